@@ -1,6 +1,7 @@
 """What every route needs of a request: the ledger, the caller, and the point in time."""
 
 import re
+from contextvars import ContextVar
 from datetime import date, datetime
 from hashlib import sha256
 from typing import Annotated, Any, NamedTuple, TypeVar
@@ -21,6 +22,9 @@ from ledger.kernel.refusals import NotAllowed
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer
 from ledger.questions.cuts import IsoDay, WrittenMoment
+from ledger.questions.inspecting.attribution import (
+    with_objections,
+)
 from ledger.questions.organising.persons import Seer, seer
 
 A = TypeVar("A", bound=Answer)
@@ -90,8 +94,11 @@ async def reader(request: Request) -> None:
     """Allow reading only for people with a role today. NotAllowed: the caller has none."""
     if not caller_of(request).reads:
         raise NotAllowed(_WHO_MAY_READ)
+    _READ.set(ledger_of(request))
 
 
+_READ: ContextVar[Ledger | None] = ContextVar("read", default=None)
+"""The ledger that the caller of this request may read."""
 _READERS: dict[str, Any] = {"dependencies": [Depends(reader)]}
 
 
@@ -189,9 +196,9 @@ IdempotencyKey = Annotated[
 
 
 def marked(response: Response, answer: A) -> A:
-    """Return the answer; its response names in a header the position it was answered for."""
+    """Return the answer with the objections to its events; a header names its position."""
     response.headers["Ledger-Position"] = str(answer.as_of.position)
-    return answer
+    return with_objections(ledger, answer) if (ledger := _READ.get()) else answer
 
 
 def link_next(response: Response, path: str, **query: object) -> None:

@@ -6,13 +6,13 @@ All values are escaped, so text that a person wrote can never become markup.
 import re
 from collections.abc import Callable, Mapping, MutableMapping
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, date, datetime
 from decimal import Decimal
 from functools import cached_property, lru_cache
 from threading import RLock
 from types import CodeType
-from typing import Annotated, Any, NamedTuple
+from typing import Annotated, Any, NamedTuple, cast
 from urllib.parse import quote, urlencode
 
 from fastapi import Depends
@@ -68,10 +68,17 @@ from ledger.office.desk.corrected import corrections_said, replacement
 from ledger.proofs.paper_signatures.verdicts import FAULTY, PAPER_VERDICTS
 from ledger.questions.answer import CutView, EventView
 from ledger.questions.cuts import IsoDay, WrittenMoment
+from ledger.questions.inspecting.attribution import (
+    CONTESTED,
+    Attribution,
+    attribution,
+    concerning,
+    objections_at,
+)
 from ledger.questions.inspecting.proof import proof_view
 from ledger.questions.inspecting.signatures import AS_ISSUED, signatures_of
 from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
-from ledger.questions.organising.directory import NamesView, season_in_words
+from ledger.questions.organising.directory import NamesView, names_over_time, season_in_words
 from ledger.questions.organising.officials import official_apart, official_called
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.plain_words import for_officials, item_named, plainly, role_at, with_titles
@@ -220,10 +227,43 @@ def render(
         tour=strip(request, template, given) if invented and caller else None,
         **given,
     )
+    if caller and caller.reads and not failed:
+        body = _with_objections(_DRAWN.get(), body)
     response = HTMLResponse(_with_verdicts(request.app.state.ledger, body), status)
     if position is not None:
         response.headers["Ledger-Position"] = str(position)
     return response
+
+
+_EVENT_LINK = re.compile(r'(<a (?:class="[^"]*" )?href="/events/(\d+)[?#"].*?)</a>', re.DOTALL)
+
+
+def _with_objections(drawing: "_Drawing", body: str) -> str:
+    """Mark each link to a contested event, and put the objections to a page's events at its top."""
+    ledger, page = drawing.ledger, drawing.page
+    is_past = page.as_of is not None or page.valid_on
+    every = objections_at(ledger, ledger.cut(page.as_of, page.valid_on)[0] if is_past else None)
+    if not every:
+        return body
+    contested = {position for one in every for position in one.events}
+
+    def marked(link: re.Match[str]) -> str:
+        drawing.shown.add(position := int(link[2]))
+        is_marked = position in contested and "<text" not in link[1]  # a chart has no room
+        return f'{link[1]} <mark class="contested">{CONTESTED}</mark></a>' if is_marked else link[0]
+
+    top, _, main = body.partition("<!--objections-->")
+    main, names = _EVENT_LINK.sub(marked, main), names_over_time(ledger, page.as_of, page.valid_on)
+    said = (with_events(one.words(names)) for one in concerning(every, drawing.shown))
+    return "".join([top, *(f'<p class="warn">{one}</p>' for one in said), main])
+
+
+def attribution_of(event: EventView) -> Attribution:
+    """Return the attribution of an event that the page shows; `render` adds the objections."""
+    drawing, behalf = _DRAWN.get(), event.on_behalf_of
+    drawing.shown.add(event.position)
+    names = cast("Mapping[str, str]", (drawing.given or {}).get("names", {}))
+    return attribution(event, called(behalf, names, event.on))
 
 
 _VERDICT = re.compile("<!--(verdict|fault|flag) ([0-9a-f]{64})-->")
@@ -432,6 +472,8 @@ def _authority(code: str) -> str:
 
 def sentence_about(event: EventView, names: Mapping[str, str]) -> str:
     """Return the sentence about an event, with the names of its day in place of codes."""
+    if drawing := _DRAWN.get(None):
+        drawing.shown.add(event.position)
     if not isinstance(names, NamesView):
         return event.says
     papers = [paper.printed for paper in event.documents]
@@ -583,6 +625,8 @@ class _Drawing:
     """What the template was given; imported macros do not see its variables."""
     about: tuple[str, ...] = ()
     """The unit or the cluster that its address or its event names."""
+    shown: set[int] = field(default_factory=set)
+    """The events that it has told or linked to so far."""
 
     @cached_property
     def rules(self) -> Regulation:
@@ -707,6 +751,7 @@ def _environment() -> Environment:
         reports_lacking=reports_lacking,
         regulation_title=regulation_title,
         out_of_date=out_of_date,
+        attribution=attribution_of,
         mend=mend_link,
         close_review=close_review_link,
         corrections_said=lambda event: corrections_said(_DRAWN.get().ledger, event),

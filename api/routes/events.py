@@ -33,7 +33,7 @@ def events(
 ) -> EventPage:
     """Return the next events after a position."""
     answer = histories.events(ledger, after=after, limit=limit, **cut._asdict())
-    marked(response, answer)
+    answer = marked(response, answer)
     if answer.next is not None:
         asked: dict[str, object] = {}
         asked |= {"as_of": answer.as_of.position} if cut.as_of is not None else {}

@@ -24,6 +24,9 @@ from ledger.questions.awarding import eligibility as eligibilities
 from ledger.questions.awarding.award_register import AwardRegister
 from ledger.questions.awarding.eligibility import Eligibility
 from ledger.questions.inspecting import history as histories
+from ledger.questions.inspecting.attribution import (
+    with_objections,
+)
 from ledger.questions.inspecting.history import History
 from ledger.questions.scoring import comparison as comparisons
 from ledger.questions.scoring import explanation as explanations
@@ -84,10 +87,11 @@ def scorecard(
     """Return a unit's scorecard in all its layers."""
     # No route is asked more often, and FastAPI takes long to resolve `Asked` and `AskedFor`.
     answer = scorecards.scorecard(ledger_of(request), season, unit, as_of=as_of, valid_on=valid_on)
+    answer = with_objections(ledger_of(request), answer)
     content = answer.model_dump_json(by_alias=True)  # once, for the tag and for the answer
     response = Response(content, media_type="application/json")
     response.headers["ETag"] = etag(answer.version, content)
-    marked(response, answer)
+    response.headers["Ledger-Position"] = str(answer.as_of.position)
     return response
 
 

@@ -47,3 +47,11 @@ class Objections(State, kind="objection", key=("body",), called="việc bị {0}
     def after(self, recorded: AnyRecorded) -> Self:
         """Return the objections after one more."""
         return replace(self, entries=self.entries | {recorded.facts.entry})
+
+
+def is_objected_with(event: AnyRecorded, entry: AnyRecorded, body: str) -> bool:
+    """Tell whether a body's objection to an entry is also one to an event.
+
+    It is to the whole act, except what that act entered for other bodies.
+    """
+    return event.act == entry.act and (entry.entered_for != body or event.entered_for == body)

@@ -4,7 +4,7 @@ Names are looked up on the way, so the ledger must still be open.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from textwrap import shorten
 
@@ -17,17 +17,21 @@ from api.pages.working_year.harm import findings_said, first_to_see, kind_of, to
 from ledger.aggregates.award.terms import Authority
 from ledger.audit.signals.query import SignalsView
 from ledger.audit.signals.view import STRENGTHS
-from ledger.cli.explaining import layer_said, void_mark, why_erased
+from ledger.cli.explaining import layer_said, why_erased
 from ledger.cli.screen import show
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import counted, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import corrections_of, corrections_said
-from ledger.questions.answer import EventView, Moment
+from ledger.questions.answer import EventView, Moment, ObjectionView
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister
 from ledger.questions.awarding.loose_ends import loose_ends
 from ledger.questions.awarding.outcome_changes import SeasonOutcomes, moved_said
 from ledger.questions.awarding.outcomes import BaselineKind
+from ledger.questions.inspecting.attribution import (
+    attribution,
+    with_objections,
+)
 from ledger.questions.inspecting.history import history
 from ledger.questions.organising.directory import NamesView, names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials, role_at, with_titles
@@ -51,7 +55,7 @@ def show_explanation(
 ) -> None:
     """Print a criterion's points with every step, or the total with what changed it."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
-    source = partial(_source, ledger, names)
+    source = partial(_source, ledger, names, objections=answer.contested)
 
     whose = f"{names.get(answer.unit, answer.unit)}, {season_in_words(ledger, answer.season)}"
     layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
@@ -114,6 +118,7 @@ def show_outcomes(
 ) -> None:
     """Print who gained and who lost: before, now, the deciding acts and their authors."""
     names, rows = names_in_season(ledger, asked.season, as_of, asked.answer.valid_on), []
+    objections = with_objections(ledger, asked.answer).contested
     for rank, row in enumerate(asked.rows(asked.moved(since)), start=1):
         lines = [f"{rank}. {names[row.unit]}: {row.before} → {row.now}"]
         for act in row.deciding:
@@ -122,7 +127,7 @@ def show_outcomes(
             says = shorten(
                 for_officials(event.says, names, about=[row.cluster]), 110, placeholder="…"
             )
-            lines.append(f"   · {about}{says} — {_source(ledger, names, event)}")
+            lines.append(f"   · {about}{says} — {_source(ledger, names, event, objections)}")
         rows.append("\n".join(lines))
     show([moved_said(len(rows), since)], rows, noun="đơn vị")
 
@@ -165,15 +170,15 @@ def show_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> None:
     show(head, rows, foot, noun="loại sai sót", abridged=bool(foot or answer.structure))
 
 
-def _source(ledger: Ledger, names: NamesView, event: EventView) -> str:
+def _source(
+    ledger: Ledger, names: NamesView, event: EventView, objections: Sequence[ObjectionView]
+) -> str:
     by, behalf = event.author, event.on_behalf_of
     role = with_titles(ledger, by.role_name, [by.body], event.on)
     who = role_at(role, names.on(by.body, event.on))
-    if event.represented:
-        who += " (Thường trực ghi thay)"
-    elif behalf:
-        who += f" (ghi thay {names_of(Authority).get(behalf) or names.on(behalf, event.on)})"
-    said = f"{who}, {viet_day(event.on)} (sự kiện {event.position}){void_mark(event)}"
+    named = behalf and (names_of(Authority).get(behalf) or names.on(behalf, event.on))
+    who += str(attribution(event, named, objections))
+    said = f"{who}, {viet_day(event.on)} (sự kiện {event.position})"
     return "; ".join([said, *corrections_said(ledger, event)])
 
 

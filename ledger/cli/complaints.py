@@ -18,6 +18,9 @@ from ledger.cli.opening import (
 )
 from ledger.kernel.values import viet_day
 from ledger.questions.disagreements.complaint import complaint
+from ledger.questions.inspecting.attribution import (
+    with_objections,
+)
 from ledger.questions.organising.clauses import event_clauses
 
 
@@ -37,6 +40,7 @@ def complaint_command(
     with opened() as ledger:
         answer = complaint(ledger, season, code, as_of=moment(as_of), valid_on=day(valid_on))
         clauses = event_clauses(ledger, answer.events)
+        answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     say(f"{answer.complaint}: {answer.says}: {answer.stage_name}")
     say(f"Thời hạn tính đến hết ngày {viet_day(answer.counted_on)}")

@@ -19,6 +19,9 @@ from ledger.cli.opening import (
 )
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.disagreements.dispute import dispute, hearing_file
+from ledger.questions.inspecting.attribution import (
+    with_objections,
+)
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
 from ledger.rulebook.regulation import Regulation
 
@@ -39,6 +42,7 @@ def dispute_command(
     with opened() as ledger:
         answer = dispute(ledger, season, dispute_code, as_of=moment(as_of), valid_on=day(valid_on))
         clauses = event_clauses(ledger, [event for part in answer.rounds for event in part.events])
+        answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     say(f"{answer.dispute}: {answer.says}")
     for part in answer.rounds:
@@ -63,6 +67,7 @@ def hearing_file_command(
             ledger, season, dispute_code, round_, as_of=moment(as_of), valid_on=day(valid_on)
         )
         clauses, rules = event_clauses(ledger, answer.referred), rules_at_hand(ledger, season)
+        answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     say(f"Hồ sơ giải quyết ý kiến {answer.dispute}, vòng {answer.round}. {answer.says}")
     if answer.escalated:

@@ -30,6 +30,10 @@ from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import VIETNAM, viet, viet_day
 from ledger.office.desk.corrected import corrections_of
 from ledger.questions.answer import EventView
+from ledger.questions.inspecting.attribution import (
+    attribution,
+    with_objections,
+)
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
 from ledger.questions.scoring.explanation import Explanation, explanation
 from ledger.rulebook.regulation import Regulation
@@ -65,6 +69,7 @@ def explain_command(
         answer = explanation(
             ledger, season, unit, criterion, as_of=moment(as_of), valid_on=day(valid_on)
         )
+        answer = with_objections(ledger, answer)
         clauses = event_clauses(ledger, [step for line in answer.lines for step in line.steps])
         mended = corrections_of(ledger, (step for line in answer.lines for step in line.steps))
         rules = rules_at_hand(ledger, season, answer.valid_on)
@@ -114,7 +119,7 @@ def _say_explanation(
 
 def void_mark(event: EventView) -> str:
     """Return a note that an event was declared entered in error; empty if it was not."""
-    return f" [vô hiệu theo sự kiện số {event.voided_by}]" if event.voided_by else ""
+    return f" [{attribution(event).void}]" if event.voided_by else ""
 
 
 def recording_time(event: EventView) -> str:

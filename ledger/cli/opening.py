@@ -213,7 +213,12 @@ def say_json(answer: BaseModel) -> None:
 
 
 def end_with_json(answer: BaseModel, *, wanted: bool) -> None:
-    """Print the body of a route and end the command, if `--json` asks for that."""
+    """Print the body of a route and end the command, if `--json` asks for that.
+
+    Otherwise print the objections to the answer's events, which come before its text.
+    """
     if wanted:
         say_json(answer)
         raise typer.Exit
+    for objection in getattr(answer, "contested", ()):
+        say(objection.words({}))

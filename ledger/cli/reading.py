@@ -44,6 +44,9 @@ from ledger.questions.awarding.eligibility import (
     verdict_words,
 )
 from ledger.questions.awarding.place_views import PlacesOfAward
+from ledger.questions.inspecting.attribution import (
+    with_objections,
+)
 from ledger.questions.inspecting.history import PAGE_MAX, event, events, history
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
@@ -175,13 +178,13 @@ def year_command(
     """Năm hoạt động của cụm, khối: đã thông qua, đăng ký, báo cáo, tổ chức những gì."""
     with opened() as ledger:
         answer = year(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
+        answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     say(f"{answer.name} ({cluster}), năm {season}, đến sự kiện số {answer.as_of.position}")
     entries = [e for name in dict.fromkeys(LISTS.values()) for e in getattr(answer, name)]
     for entry in entries:
         gone = f" [thay bằng sự kiện số {entry.replaced_by}]" if entry.replaced_by else ""
-        void = f" [vô hiệu theo sự kiện số {entry.voided_by}]" if entry.voided_by else ""
-        say(f"{entry.position:>7}  {viet_day(entry.on)}  {entry.says}{gone}{void}")
+        say(f"{entry.position:>7}  {viet_day(entry.on)}  {entry.says}{gone}{void_mark(entry)}")
     for meeting in answer.meetings:
         _say_meeting(meeting)
 
@@ -300,6 +303,7 @@ def history_command(
         answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
         clauses = event_clauses(ledger, answer.entries)
         mended = corrections_of(ledger, answer.entries)
+        answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     for entry in answer.entries:
         say_event(entry, clauses)
@@ -316,6 +320,7 @@ def events_command(
     """Các sự kiện của toàn sổ cái, theo thứ tự."""
     with opened() as ledger:
         answer = events(ledger, after=after, limit=limit or 100)
+        answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     for entry in answer.events:
         says = f"{entry.says}{void_mark(entry)}"
@@ -336,6 +341,7 @@ def event_command(
         mended = corrections_said(ledger, answer.event)
         if right := replacement(ledger, answer.event.voided_by):
             mended.append(f"đã được sửa, nay là sự kiện số {right.position}")
+        answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     say(f"Sự kiện số {position}: {answer.event.says}{void_mark(answer.event)}")
     say(f"Chuỗi {answer.event.stream}, phiên bản {answer.event.version}, {answer.event.topic}")

@@ -57,7 +57,7 @@ def reapply(owner: str) -> Erased:
             "vacuum ledger.erasable, ledger.commands, ledger.names, ledger.accounts,"
             " ledger.local_accounts, desk.forms, desk.saves, desk.uploads, desk.letterheads,"
             " desk.papers, desk.cases, desk.case_inspectors, desk.case_pins, desk.case_notes,"
-            " desk.case_closings"
+            " desk.case_closings, ledger.earlier_names"
         )
     return again
 

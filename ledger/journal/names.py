@@ -60,6 +60,16 @@ def names(
     return {person: StoredName(name and on_one_line(name), title) for person, name, title in rows}
 
 
+def names_replaced(connection: Connection[Any], council: str, after: int) -> dict[str, str]:
+    """Return the names that persons had at a position, where another one has been stored since."""
+    rows = connection.execute(
+        "select person, name from ledger.earlier_names"
+        " where council = %s and until > %s and name is not null order by until desc",
+        (council, after),
+    )
+    return {person: on_one_line(name) for person, name in rows}
+
+
 class NamedPerson(NamedTuple):
     """A reference of a council with the name behind it."""
 

@@ -37,6 +37,7 @@ DISPUTE = Table(
         ("escalated_on", "date"),
         ("decided_on", "date"),
         ("notified_on", "date"),
+        ("settled_by", "text"),
         ("position", "int8"),
     ),
     key=2,
@@ -64,6 +65,7 @@ class DisputeDraft(StateDraft[Dispute]):
         """Start without dates."""
         super().__init__(stream)
         self.days: list[date | None] = [None] * len(_DAYS)
+        self.settled_by: str | None = None
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         """Return the present row of the disagreement."""
@@ -74,9 +76,12 @@ class DisputeDraft(StateDraft[Dispute]):
             self.days[1:] = [None] * (len(_DAYS) - 1)
         if (index := _DAYS.get(type(recorded.facts))) is not None:
             self.days[index] = recorded.on
+        if isinstance(recorded.facts, DisagreementSettled):
+            self.settled_by = recorded.by.body
         row = (
             d.stage.value, d.round, d.matter.kind, d.matter.raised_by, d.matter.unit,
             d.matter.criterion, d.figure, d.claimed, d.escalated_by_role, d.outcome, *self.days,
+            self.days[1] and self.settled_by,
         )  # fmt: skip
         return {DISPUTE.name: {(self.path[1], self.path[2]): row}}
 

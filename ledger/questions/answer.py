@@ -4,7 +4,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from functools import cache, lru_cache
+from operator import not_
 from typing import Any, NamedTuple, get_args
+
+from pydantic import Field
 
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
@@ -12,7 +15,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, InPlace, standing, voided
 from ledger.kernel.fields import BASIS, STATED, fields_with
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import Code, DocumentRef, Value, viet_moment
+from ledger.kernel.values import Code, DocumentRef, Value, viet_day, viet_moment
 from ledger.ledger import AsOf, Ledger
 from ledger.rulebook.regulation import SHIPPED, regulation
 
@@ -27,11 +30,35 @@ class CutView(Value):
     recorded_at: datetime
 
 
+@dataclass(frozen=True, kw_only=True)
+class ObjectionView:
+    """A body's objection to the act of the event `entry`, whose kind is called `about`."""
+
+    position: int
+    body: Code
+    on: date
+    reason: str | None
+    entry: int
+    about: str
+    events: tuple[int, ...]
+    """The contested events: those of the act, and the copies that corrections made of them."""
+
+    def words(self, names: Mapping[str, str]) -> str:
+        """Return it in plain Vietnamese."""
+        return (
+            f"Ngày {viet_day(self.on)}, {names.get(self.body, self.body)} phản đối việc "
+            f"«{self.about}» ghi ở sự kiện số {self.entry}: "
+            f"{f'«{self.reason}»' if self.reason else 'lý do đã xóa'} (sự kiện số {self.position})."
+        )
+
+
 class Answer(Value):
     """The base of all answers; it holds their point in time."""
 
     as_of: CutView
     valid_on: date | None = None
+    contested: tuple[ObjectionView, ...] = Field(default=(), exclude_if=not_)
+    """The objections to its events, once `with_objections` has added them."""
 
 
 @dataclass(frozen=True, kw_only=True)

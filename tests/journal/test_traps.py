@@ -137,6 +137,7 @@ def test_r04_select_and_insert_are_all_the_service_needs(stand):
     assert dict(privileges) == {
         "accounts": "DELETE,INSERT,SELECT,UPDATE",
         "commands": "INSERT,SELECT",
+        "earlier_names": "SELECT",
         "entries": "INSERT,SELECT",
         "erasable": "INSERT,SELECT",
         "erasures": "SELECT",
@@ -249,6 +250,7 @@ def test_r11_there_are_no_snapshots_and_nothing_is_written_after_the_commit(stan
     assert names == {
         "accounts",
         "commands",
+        "earlier_names",
         "entries",
         "erasable",
         "erasures",

@@ -32,6 +32,7 @@ from ledger.acts.judging import rehearsing
 from ledger.acts.scope import scope_of
 from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardNominated, AwardProposed
 from ledger.aggregates.name_register import NameRegister
+from ledger.aggregates.objection import Objections
 from ledger.aggregates.scorecard import ResultNotified, Scorecard
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.audit.signals.query import signals
@@ -54,6 +55,9 @@ from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.awarding.outcomes import AwardOutcome
 from ledger.questions.disagreements.dispute import dispute
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.inspecting.attribution import (
+    objections_at,
+)
 from ledger.questions.inspecting.event_list import Wanted, event_list
 from ledger.questions.inspecting.search import search
 from ledger.questions.organising.directory import directory
@@ -641,3 +645,51 @@ def causes_are_named(season: str, cluster: str, walk: Any) -> None:
 
 _REPLAYED = 2
 """For so many units of a notice, the named acts are checked against the answers before and after."""
+
+
+# 8. Where a contested entry is shown, so is the objection
+
+
+@law
+def an_objection_is_shown_with_its_entry(
+    walk: Any, near: Sequence[AnyRecorded], *, whole: bool
+) -> Iterator[Probe]:
+    new, journal = {r.position for r in near}, walk.ledger.journal
+    for raised in _objections(walk.ledger):
+        if whole or walk.is_over or raised.position in new:
+            entry, reader = journal.at(raised.facts.entry), walk.readers.anybody()
+            drawn = Addresses(walk.ledger, Random(entry.position), [entry])  # noqa: S311 — no secret
+            own = [(reader, f"{root}/events/{entry.position}") for root in ("", "/v1")]
+            many = 20 if whole else 2
+            for person, address in (*own, *drawn.offering(many), *drawn.some(many)):
+                yield partial(shows_objections, person, address)
+            yield feed_names_objectors
+
+
+def _objections(ledger: Ledger) -> list[AnyRecorded]:
+    return [r for state in ledger.states(Objections).values() for r in state.past]
+
+
+def shows_objections(person: str, address: str, walk: Any) -> None:
+    response = walk.readers.get(person, address)
+    if response.status_code != 200 or "as_of=" in address:
+        return
+    text = re.sub(
+        r'<details class="cut">.*?</details>|<a rel=.*?>', "", response.text, flags=re.DOTALL
+    )
+    for raised in _objections(walk.ledger):
+        entry, says = raised.facts.entry, f"{address} lacks the objection {raised.position}"
+        if f'href="/events/{entry}"' in text or address == f"/events/{entry}":
+            assert f'href="/events/{raised.position}"' in text, says
+        if f'"position":{entry},"stream"' in text and '"as_of"' in text:
+            assert raised.position in [
+                o["position"] for o in response.json().get("contested", ())
+            ], says
+
+
+def feed_names_objectors(walk: Any) -> None:
+    """The feed's SQL finds the same objections as the answers do."""
+    objections = objections_at(walk.ledger)
+    for row in rows_of(walk.ledger, "changes"):
+        bodies = {one.body for one in objections if row["event"] in one.events}
+        assert {*filter(None, (row["objected_by"] or "").split("; "))} == bodies, row

@@ -6,6 +6,7 @@ stored, checked and recorded in the same way.
 
 from dataclasses import replace
 from decimal import Decimal
+from functools import cache, partial
 from typing import Annotated
 
 from fastapi import Query
@@ -23,6 +24,7 @@ from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.dispute.terms import Opinion
 from ledger.aggregates.meeting import Meeting
+from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Invalid
@@ -78,6 +80,7 @@ def hearing_page(
     meeting = vote.value("meeting") or meeting
     sitting = next((one for one in answer.sessions if one.code == meeting), answer.session)
     is_sitting = bool(sitting and (sitting.code == meeting or sitting.held_on == ledger.today()))
+    to = seer(ledger, caller.person, ledger.today())
     voter, voted = hats[BALLOT], answer.ballot if answer.matter.voted else None
     return render(
         request,
@@ -89,7 +92,8 @@ def hearing_page(
         ),
         answer=answer,
         names=names,
-        members=member_names(ledger, season, seer(ledger, caller.person, ledger.today())),
+        members=member_names(ledger, season, to),
+        voters=cache(partial(member_names, ledger, season, to, Cut(answer.as_of.position))),
         opinions=names_of(Opinion),
         stands=stands(answer),
         motion=motion,

@@ -22,6 +22,9 @@ from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView
+from ledger.questions.inspecting.attribution import (
+    with_objections,
+)
 from ledger.questions.inspecting.entries import bodies_entered_for
 from ledger.questions.inspecting.event_list import (
     CHANGES,
@@ -228,7 +231,7 @@ def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple
     names = names_in_season(ledger, season, **cut._asdict())
     shipped = rules_at_hand(ledger, season).is_shipped
     clauses = None if shipped else event_clauses(ledger, answer.events)
-    return sheet_of_events(answer, names, clauses), answer.as_of
+    return sheet_of_events(with_objections(ledger, answer), names, clauses), answer.as_of
 
 
 def _chosen(typed: Mapping[str, str], choices: Mapping[str, Mapping[str, str]]) -> list[str]:

@@ -16,7 +16,6 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView
-from ledger.questions.inspecting.entries import objections_to
 from ledger.questions.inspecting.entry import entry
 from ledger.questions.inspecting.history import event
 from ledger.questions.organising.clauses import ClauseView, rules_of_clause
@@ -57,7 +56,6 @@ def event_page(
         voids={happened.voided_by: event(ledger, happened.voided_by).event.reason}
         if happened.voided_by
         else {},
-        objections=objections_to(ledger, position, ledger.cut(**cut._asdict())[0]),
         stream_name=viet_stream(happened.stream),
         card=_card(happened.stream),
     )

@@ -19,7 +19,10 @@ _MARK = """
     insert into desk.saves (form, n, field, typed, page, person)
     select distinct s.form, (select max(n) + 1 from desk.saves where form = s.form),
            %s::text || s.field, '{}'::text[], '', ''
-      from desk.saves s join ledger.names held on held.council = %s and held.person = %s
+      from desk.saves s join (
+        select council, person, name from ledger.names
+        union select council, person, name from ledger.earlier_names
+      ) held on held.council = %s and held.person = %s
      where exists (select from unnest(s.typed) one where desk.names_in(one, held.name)
                        or s.field ~ '(^|[.])person$' and one = held.person)
         on conflict do nothing

@@ -142,6 +142,16 @@ class SideHeard(Value):
     commitment: Annotated[Text | None, Called("Mã cam kết")] = None
 
 
+class AttributionHeard(Value):
+    """An event of the file that was typed for another body, corrected, or objected to."""
+
+    position: EventAt
+    body: Annotated[Code, Called("Nơi ghi")]
+    on_behalf_of: Annotated[Code | None, Called("Ghi thay")] = None
+    corrected: Annotated[bool, Called("Đã sửa")] = False
+    objections: Annotated[tuple[Position, ...], Called("Bị phản đối tại sự kiện")] = ()
+
+
 class SessionHeard(Value):
     """A session that left the disagreement unsettled, with who came."""
 
@@ -193,7 +203,8 @@ class ProcedureHeard(Value):
 class HearingFile(Value):
     """Everything that the council is asked to decide on, as known just before the report.
 
-    Files that were frozen before findings were included have no `procedure`.
+    Files that were frozen before findings were included have no `procedure`. Older files, and
+    those with nothing to attribute, have no `attributions`.
     """
 
     round: Annotated[int, Called("Vòng"), Field(ge=1)]
@@ -208,6 +219,15 @@ class HearingFile(Value):
     sessions: Annotated[tuple[SessionHeard, ...], Called("Các phiên họp")] = ()
     open: Annotated[tuple[OpenHeard, ...], Called("Việc chưa giải quyết")] = ()
     procedure: Annotated[ProcedureHeard | None, Called("Trình tự, thủ tục")] = None
+    attributions: Annotated[tuple[AttributionHeard, ...] | None, Called("Ghi thay, phản đối")] = (
+        None
+    )
+
+    @property
+    def positions(self) -> set[int]:
+        """Return the events that it refers to, without those of its findings."""
+        parts = self.steps, self.evidence, self.sides, self.sessions, self.open
+        return {one.position for part in parts for one in part}
 
 
 class HearingFileFrozen(

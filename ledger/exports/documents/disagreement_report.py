@@ -21,6 +21,7 @@ def disagreement_report(
     row = sheet.matter
     course = [
         f"Ngày {viet_day(said.event.on)}: {shortened(said.event.says, sheet, known)}"
+        f"{known.attributed(said.event)}"
         for side in sheet.sides
         for said in side.statements
         if not said.event.topic.startswith("scorecard.")
@@ -78,7 +79,10 @@ def sides(sheet: HearingSheet, known: ClusterNames, size: float = 12) -> Printed
         for side in sheet.sides
     ]
     reasons = [
-        " ".join(sentence(s.says) for s in side.statements if s.says) for side in sheet.sides
+        " ".join(
+            f"{sentence(s.says)}{known.attributed(s.event)}" for s in side.statements if s.says
+        )
+        for side in sheet.sides
     ]
     documents = [
         "; ".join(dict.fromkeys(p.document.printed for p in side.papers)) for side in sheet.sides

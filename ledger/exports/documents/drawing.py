@@ -1,10 +1,12 @@
 """Make any paper of a season: ask the ledger for one point in time, and draw up the answer."""
 
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from datetime import date, datetime
 from functools import cached_property
 from typing import NamedTuple, TypedDict
 
+from ledger.aggregates.award import AwardProposed
 from ledger.aggregates.dispute import CouncilBallotRecorded, CouncilDecisionIssued, DisputeStage
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.exports.documents.award_decision import award_decision
@@ -18,7 +20,7 @@ from ledger.exports.documents.hearing_paper import hearing_paper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
 from ledger.exports.documents.minutes import MinutedMeeting, minutes
 from ledger.exports.documents.office import BLANK, Letterhead, OfficeSettings, Particulars
-from ledger.exports.documents.parts import PrintedPaper
+from ledger.exports.documents.parts import Notes, PrintedPaper
 from ledger.exports.documents.period_facts import report_facts
 from ledger.exports.documents.periodic_report import periodic_report
 from ledger.exports.documents.review_notice import review_notice
@@ -41,6 +43,11 @@ from ledger.questions.disagreements.dispute import hearing_file
 from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, sheet_in
 from ledger.questions.disagreements.roll_call import RollCall, roll_call
+from ledger.questions.inspecting.attribution import (
+    concerning,
+    objections_at,
+    positions_in,
+)
 from ledger.questions.inspecting.log_root import made_from
 from ledger.questions.organising.directory import (
     NamesView,
@@ -108,7 +115,31 @@ class Drawing:
         self._sheets: dict[str, HearingSheet] = {}
 
     def paper(self, wanted: WantedPaper, typed: Particulars = NOTHING_TYPED) -> PrintedPaper:
-        """Return a paper. Unknown: the ledger did not have what it is about."""
+        """Return a paper, and below it the objections to its events.
+
+        Unknown: the ledger did not have what it is about.
+        """
+        paper, every = self._paper(wanted, typed), objections_at(self._ledger, self._read.cut)
+        own = concerning(every, {*positions_in(self._sources(wanted))}) if every else ()
+        notes = Notes(tuple(one.words(self._names) for one in own))
+        return replace(paper, parts=(*paper.parts, notes)) if own else paper
+
+    def _sources(self, wanted: WantedPaper) -> object:
+        """Return the answers or events from which a paper is drawn."""
+        about, known = wanted.about, self._proceedings
+        sources: dict[str, Callable[[], object]] = {
+            "unit": lambda: self._card(about),
+            "cluster": lambda: (self.scores(about).cards, self._meeting(about)),
+            "dispute": lambda: self._sheet(about),
+            "meeting": lambda: known.at_session(Meeting.stream_id(self._code, about)),
+            "level": lambda: known.last_ballot(about),
+            "council": lambda: (known.ballots(), known.of(AwardProposed)),
+            PaperKind.AWARD_DECISION: known.last_decisions,
+            PaperKind.GRADE_DECISION: lambda: last_grades(self._council_year, about),
+        }
+        return sources.get(wanted.kind, sources[wanted.kind.trait.about])()
+
+    def _paper(self, wanted: WantedPaper, typed: Particulars) -> PrintedPaper:
         letter = self.letter(wanted, typed)
         if not wanted.kind.exists_under(self._rules):
             raise Unknown(f"quy định đang áp dụng không có {wanted.kind.trait.viet}")

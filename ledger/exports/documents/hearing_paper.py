@@ -45,7 +45,10 @@ def hearing_paper(
             Notes((count, *(f"{note}." for note in voted.notes))),
         ]
     if sheet.decision:
-        parts += [Heading("Hội đồng đã quyết định"), Notes((_decided(sheet, sheet.decision),))]
+        parts += [
+            Heading("Hội đồng đã quyết định"),
+            Notes((f"{_decided(sheet, sheet.decision)}{known.attributed(sheet.decision)}",)),
+        ]
     elif options:
         parts += [
             Heading("Nếu Hội đồng quyết định"),
@@ -115,7 +118,7 @@ def _steps(sheet: HearingSheet, known: ClusterNames) -> PrintedTable:
             PrintedRow(
                 (
                     Cell(viet_day(one.event.on), "center"),
-                    Cell(side_named(side, known)),
+                    Cell(f"{side_named(side, known)}{known.attributed(one.event)}"),
                     Cell(viet(one.points), "right"),
                     Cell(shortened(one.event.says, sheet, known)),
                 )

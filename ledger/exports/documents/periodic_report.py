@@ -315,7 +315,7 @@ def _disputes(facts: ReportFacts) -> Iterator[Part]:
             (
                 sentence(for_officials(row.says, facts.known.names)),
                 viet_day(row.raised_on),
-                sentence(row.outcome_name or row.stage_name),
+                sentence(row.outcome_name or row.settlement or row.stage_name),
             )
             for row in sorted(rows, key=lambda row: row.raised_on)
         ],

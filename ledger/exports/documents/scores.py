@@ -13,6 +13,12 @@ from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.ledger import AsOf, Ledger
+from ledger.questions.answer import EventView, ObjectionView
+from ledger.questions.inspecting.attribution import (
+    Attribution,
+    attribution,
+    objections_at,
+)
 from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import leader_title
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explained
@@ -39,6 +45,7 @@ class ClusterNames:
     """What the head and the deputy of the cluster are called."""
     rules: Regulation
     deputy_unit: str | None = None
+    objections: Sequence[ObjectionView] = ()
 
     @property
     def reviewer(self) -> str:
@@ -73,7 +80,11 @@ class ClusterNames:
     def author(self, step: FigureStep) -> str:
         """Return who set a figure, as a paper says it."""
         title = self.titles.get(Role(step.author.role), step.author.role_name)
-        return f"{title} (Thường trực ghi thay)" if step.represented else title
+        return f"{title}{self.attributed(step)}"
+
+    def attributed(self, event: EventView) -> Attribution:
+        """Return what follows an event's author or words on a paper."""
+        return attribution(event, self.names.get(event.on_behalf_of or ""), self.objections)
 
 
 @dataclass(frozen=True)
@@ -142,6 +153,7 @@ def places(
         },
         rules=ledger.regulations.of(year, day),
         deputy_unit=state.holder("DEPUTY", day, season),
+        objections=objections_at(ledger, Cut(as_of, valid_on)),
     )
 
 

@@ -19,6 +19,7 @@ COLUMNS = (
     TabColumn("Điều khoản", 14), TabColumn("Lý do, nội dung", 40), TabColumn("Ghi vào sổ lúc", 20),
     TabColumn("Ghi sau (ngày)", 10), TabColumn("Vô hiệu theo sự kiện số", 12),
     TabColumn("Ghi thay", 30), TabColumn("Vai trò nơi được ghi thay", 24),
+    TabColumn("Đã sửa", 30), TabColumn("Phản đối", 40),
 )  # fmt: skip
 
 
@@ -54,6 +55,9 @@ def _rows(
             event.voided_by,
             event.on_behalf_of and names.on(event.on_behalf_of, event.on),
             event.represented_name,
+            names.within("; ".join(event.corrects.changes)) if event.corrects else None,
+            " ".join(o.words(names) for o in answer.contested if event.position in o.events)
+            or None,
         )
         for one in event.changes:
             change = one.after - one.before if one.before is not None else None

@@ -17,9 +17,13 @@ from ledger.exports.workbooks.signal_rows import sheet_of_signals
 from ledger.journal.journal import Cut
 from ledger.kernel.values import viet, viet_day, viet_moment
 from ledger.ledger import Ledger
-from ledger.questions.answer import CutView, Moment
+from ledger.questions.answer import CutView, Moment, ObjectionView
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister, award_register
 from ledger.questions.awarding.eligibility import eligibilities_at, verdict_words
+from ledger.questions.inspecting.attribution import (
+    attribution,
+    objections_at,
+)
 from ledger.questions.inspecting.log_root import made_from
 from ledger.questions.organising.clauses import event_clauses
 from ledger.questions.organising.directory import (
@@ -107,7 +111,7 @@ def _results(
     sheets: list[Drawn] = [
         found.standings(verdicts, found.rules),
         *found.tables(),
-        found.changes(ledger),
+        found.changes(ledger, objections_at(ledger, Cut(at, valid_on))),
         found.awards(register),
     ]
     if found.whole:
@@ -212,7 +216,7 @@ class _Found(NamedTuple):
                 title = f"ĐIỂM THEO TIÊU CHÍ {self.year.upper()}"
                 yield CriteriaTable(name, title, f"{about}. {self.shown}", alike, self._layers())
 
-    def changes(self, ledger: Ledger) -> Tab:
+    def changes(self, ledger: Ledger, objections: Sequence[ObjectionView]) -> Tab:
         """Return every change of points after the self-scores, in the order of the days."""
         found = [
             (change, of.name, unit)
@@ -223,17 +227,21 @@ class _Found(NamedTuple):
         ]
         found.sort(key=lambda one: (one[0].event.on, one[0].event.order))
         clauses = event_clauses(ledger, [change.event for change, _, _ in found])
-        rows = (self._change(*one, clauses) for one in found)
+        rows = (self._change(*one, clauses, objections) for one in found)
         return self._sheet("Điều chỉnh", "ĐIỂM THAY ĐỔI SAU KHI TỰ CHẤM", CHANGES, rows)
 
     def _change(
-        self, of: PointsChange, cluster: str, unit: str, clauses: Mapping[int, str]
+        self,
+        of: PointsChange,
+        cluster: str,
+        unit: str,
+        clauses: Mapping[int, str],
+        objections: Sequence[ObjectionView],
     ) -> tuple[Cell, ...]:
         event = of.event
         criteria = {line.criterion: line.name for line in self.cards[unit].card.lines}
         who = self.names.on(event.author.body, event.on)
-        if event.represented:
-            who += f" ({self.names.on(event.by.body, event.on)} ghi thay)"
+        who += str(attribution(event, self.names.get(event.on_behalf_of or ""), objections))
         return (
             cluster, event.on, self.names.get(unit, unit), of.criterion,
             criteria.get(of.criterion), layer_names(self.rules.scoring)[of.layer],

@@ -27,6 +27,11 @@ from ledger.office.case_files.contents import CLOSED_AS, CaseFile, CaseNote, Pin
 from ledger.office.case_reports.sections import ReportSection, report_sections
 from ledger.proofs.paper_signatures.verdicts import FAULTY
 from ledger.questions.answer import EventView
+from ledger.questions.inspecting.attribution import (
+    attribution,
+    concerning,
+    objections_at,
+)
 from ledger.questions.inspecting.log_root import made_from
 from ledger.questions.inspecting.signatures import AS_ISSUED, papers_with_files, signatures_of
 from ledger.questions.organising.clauses import event_clause, rules_at_hand
@@ -110,6 +115,7 @@ class _Wording:
 
     def __init__(self, ledger: Ledger, season: str, notes: Collection[str]) -> None:
         self._ledger, self._notes = ledger, notes
+        self._objections = objections_at(ledger)
         self.names = names_in_season(ledger, season, None, None)
 
     def section(self, section: ReportSection) -> Iterator[Part]:
@@ -174,8 +180,7 @@ class _Wording:
             what.insert(0, f"{self.names.on(about[1], event.on)}.")
         if event.reason or event.erased:
             what.append(f"Lý do: {_stated(event)}")
-        if event.voided_by:
-            what.append(f"Đã được tuyên bố ghi nhầm tại sự kiện số {event.voided_by}.")
+        what += [one.words(self.names) for one in concerning(self._objections, {event.position})]
         clause = event_clause(self._ledger, event)
         grounds = [*(papers or ["Không dẫn văn bản"]), *([clause] if clause else [])]
         return PrintedRow((
@@ -227,16 +232,11 @@ class _Wording:
             yield Paragraph("Chưa kết luận.", "Đánh giá:")
 
     def _author(self, event: EventView) -> str:
-        title = with_titles(self._ledger, event.by.role_name, (event.by.body,), event.on)
-        named = role_at(title, self.names.on(event.by.body, event.on))
+        by, behalf = event.author, self.names.on(event.on_behalf_of or "", event.on)
+        title = with_titles(self._ledger, by.role_name, (by.body,), event.on)
+        named = role_at(title, self.names.on(by.body, event.on))
         who = "\u00a0".join(named.rsplit(" ", 1))  # no line begins with a name's last word
-        behalf = event.on_behalf_of
-        if behalf is None:
-            return who
-        whom = self.names.on(behalf, event.on)
-        if role := event.represented_name:
-            whom = role_at(with_titles(self._ledger, role, (behalf,), event.on), whom)
-        return f"{who}, ghi thay {whom}"
+        return f"{who}{attribution(event, behalf, self._objections)}"
 
     def _plain(self, text: str, matter: PinnedMatter) -> str:
         return sentence(for_officials(text, self.names, about=matter.units))

@@ -52,6 +52,10 @@ class Proceedings:
         held = self.of(MeetingHeld, lambda e: e.kind is MeetingKind.COUNCIL)
         return {r.stream: r.facts for r in held}
 
+    def at_session(self, stream: str) -> list[AnyRecorded]:
+        """Return a session's own events, and those that name it."""
+        return [r for r in self._events if stream in {r.stream, getattr(r.facts, "meeting", None)}]
+
     def ballots(self) -> list[Recorded[AwardBallotRecorded]]:
         """Return the council's ballots on awards."""
         return self.of(AwardBallotRecorded, lambda e: e.voters == "COUNCIL")

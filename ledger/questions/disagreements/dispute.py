@@ -260,12 +260,9 @@ def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[Event
     if file is None:
         return ()
     positions = {
-        *(part.position for part in file.steps),
-        *(part.position for part in file.evidence),
-        *(part.position for part in file.sides),
-        *(part.position for part in file.sessions),
-        *(part.position for part in file.open),
+        *file.positions,
         *(p for f in (file.procedure.findings if file.procedure else ()) for p in f.positions),
     }
     found = ledger.journal.chosen(sorted(positions))
-    return tuple(event_view(r) for r in found if r.position <= cut.position)
+    void = voiders(ledger.journal.errors(sorted({r.stream for r in found}), cut))
+    return tuple(event_view(r, void.get(r.position)) for r in found if r.position <= cut.position)

@@ -17,6 +17,7 @@ from ledger.aggregates.dispute import (
     DisagreementEscalated,
     DisagreementRaised,
     DisagreementReopened,
+    DisagreementSettled,
     Dispute,
     DisputeStage,
 )
@@ -31,7 +32,10 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, event_view, unknown_season
+from ledger.questions.inspecting.attribution import (
+    attribution,
+)
 from ledger.questions.working_year.calendar import OwedBy
 from ledger.questions.working_year.dossier import meeting_days
 from ledger.rulebook.deadlines import due_before
@@ -85,6 +89,9 @@ class DisputeRow:
     decided: Points | None = None
     decided_on: date | None = None
     voted: bool = False
+    settled_at: int | None = None
+    settlement: str | None = None
+    """Who recorded that it was settled, and whether that was the unit that had disagreed."""
     position: int
 
     @property
@@ -248,12 +255,15 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
     decided = decision if state.decision is not None else None
     claims = state.claimed is not None and state.figure is not None
     voted = state.is_with_council and state.ballot is not None and state.ballot.ballot.carried
+    settlements = (r for r in reversed(events) if isinstance(r.facts, DisagreementSettled))
+    settled = next(settlements) if state.stage is DisputeStage.SETTLED else None
+    head = clusters.title(Role.HEAD, cluster)
     return DisputeRow(
         dispute=state.code(2),
         says=matter.words(),
         kind=matter.kind,
         cluster=cluster,
-        head=clusters.title(Role.HEAD, cluster),
+        head=head,
         raised_by=matter.raised_by,
         unit=matter.unit,
         criterion=matter.criterion,
@@ -274,8 +284,19 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
         decided=next(_decided(decided), state.figure) if decided else None,
         decided_on=decided.on if decided else None,
         voted=voted,
+        settled_at=settled.position if settled else None,
+        settlement=_settlement(settled, head) if settled else None,
         position=state.positions[-1],
     )
+
+
+def _settlement(settled: AnyRecorded, head: str) -> str:
+    event = event_view(settled)
+    who = head if settled.author.role is Role.HEAD else event.author.role_name
+    typed = attribution(event, head)._replace(corrected="")
+    is_own = settled.by.body == settled.facts.matter.raised_by and not settled.entered_for
+    agreed = "chính đơn vị nêu ý kiến đã ghi" if is_own else "không phải đơn vị tự xác nhận"
+    return f"{who}{typed} ghi là đã thống nhất; {agreed}"
 
 
 def _began(events: Sequence[AnyRecorded]) -> AnyRecorded:

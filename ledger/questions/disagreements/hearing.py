@@ -31,7 +31,9 @@ from ledger.aggregates.dispute import (
     SideHeard,
     StepHeard,
 )
+from ledger.aggregates.dispute.hearing import AttributionHeard
 from ledger.aggregates.meeting import MeetingHeld
+from ledger.aggregates.objection import Objections, is_objected_with
 from ledger.aggregates.scorecard import (
     LOCKED,
     CardStage,
@@ -53,6 +55,7 @@ from ledger.journal.mapper import canonical
 from ledger.kernel.events import AnyRecorded, Recorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
+from ledger.questions.inspecting.corrected import carried_from
 from ledger.questions.working_year.dossier import DossierSources, dossier, regulations_in
 from ledger.questions.working_year.findings.year import READING, findings_to_seal
 
@@ -88,7 +91,15 @@ def prepared(stream: str, read: Read, procedure: ProcedureHeard | None = None) -
     card, award = _about(stream, matter)
     histories.update(read([card, award]))
     histories.update(read(_sessions(histories[stream], histories[card], matter)))
-    file = _file(stream, matter, histories).model_copy(update={"procedure": procedure})
+    file, events = (
+        _file(stream, matter, histories),
+        {r.position: r for h in histories.values() for r in h},
+    )
+    bodies = {*matter.parties, *(r.on_behalf_of or r.by.body for r in events.values())}
+    histories.update(objected := read([*map(Objections.stream_id, sorted(bodies))]))
+    objections = [r for history in objected.values() for r in standing(history)]
+    attributions = (*_attributions(file, events, objections),) or None
+    file = file.model_copy(update={"procedure": procedure, "attributions": attributions})
     return Prepared(file, digest(file), {s: len(h) for s, h in histories.items()})
 
 
@@ -146,6 +157,9 @@ def reproduced(stream: str, frozen: HearingFileFrozen, readings: Readings) -> Pr
         found = procedure_heard(stream, readings, part.cluster, part.at, part.on)
         part = found and _with_frozen_flags(_with_frozen_names(found, part), part)
     again = prepared(stream, readings(Cut(frozen.escalated - 1)).histories, part)
+    if again and frozen.file.attributions is None:  # earlier versions sealed none
+        file = again.file.model_copy(update={"attributions": None})
+        again = again._replace(file=file, sha256=digest(file))
     return again and _with_frozen_stage(again, frozen.file.card)
 
 
@@ -328,6 +342,29 @@ def _sides(dispute: Sequence[AnyRecorded]) -> Iterator[SideHeard]:
             case _:
                 continue
         yield SideHeard(position=r.position, topic=r.topic, side=side, commitment=r.commitment)
+
+
+def _attributions(
+    file: HearingFile, events: Mapping[int, AnyRecorded], objections: Sequence[AnyRecorded]
+) -> Iterator[AttributionHeard]:
+    def is_against(objection: AnyRecorded, r: AnyRecorded) -> bool:
+        entry, body = objection.facts.entry, objection.by.body
+        if entry in events:
+            return is_objected_with(r, events[entry], body)
+        return (r.act_from or r.position) <= entry <= r.position and r.entered_for in {body, None}
+
+    for r in (events[position] for position in sorted(file.positions)):
+        replaced = (
+            events[at] for at in (r.corrects.replaced if r.corrects else ()) if at in events
+        )
+        typed = [one for one in (*replaced, r) if not carried_from(one)]
+        against = sorted({o.position for o in objections for one in typed if is_against(o, one)})
+        corrected = any(one.corrects for one in typed)
+        if r.on_behalf_of or corrected or against:
+            yield AttributionHeard(
+                position=r.position, body=r.by.body, on_behalf_of=r.on_behalf_of,
+                corrected=corrected, objections=(*against,),
+            )  # fmt: skip
 
 
 def _session(held: AnyRecorded) -> SessionHeard:

@@ -1,7 +1,7 @@
 """Query: the roll call (điểm danh) of a session of the council: its members, and who came.
 
-Events hold only the members' codes. Names and titles come from the council's register, as they are
-today, and only for callers who may see them (ADR 14).
+Events hold only the members' codes. Names and titles come from the council's register, and only for
+callers who may see them (ADR 14). A name is that under which the session or vote was recorded.
 """
 
 from dataclasses import dataclass
@@ -14,9 +14,10 @@ from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.name_register import ERASED
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
+from ledger.journal.names import names_replaced
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import DocumentRef
+from ledger.kernel.values import LAST_POSITION, DocumentRef
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.officials import official_called
@@ -71,13 +72,16 @@ class RollCall:
 
 
 def roll_calls(
-    ledger: Ledger, season: str, to: Seer, cut: Cut | None = None
+    ledger: Ledger, season: str, to: Seer, cut: Cut | None = None, *, named_at: int | None = None
 ) -> tuple[RollCall, ...]:
-    """Return the council's sessions in a season, the earliest first."""
+    """Return the council's sessions in a season, the earliest first.
+
+    `named_at` is the position whose names are wanted, if not that of each session.
+    """
     streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
     events = chain.from_iterable(map(standing, ledger.journal.histories(streams, cut).values()))
     held = [
-        _roll_call(ledger, recorded, recorded.facts, to)
+        _roll_call(ledger, recorded, recorded.facts, to, named_at or recorded.stands_at, cut)
         for recorded in sorted(events, key=lambda r: r.order)
         if isinstance(recorded.facts, MeetingHeld) and recorded.facts.kind is MeetingKind.COUNCIL
     ]
@@ -98,21 +102,34 @@ def last_roll_call(ledger: Ledger, council: str, to: Seer) -> RollCall | None:
     """Return the last session of a council, in whichever season; its members sit in the next."""
     seasons = ledger.states_of(Season, ledger.journal.streams(Season.stream_prefix()))
     own = [season for season in seasons if season.council == council]
-    held = chain.from_iterable(roll_calls(ledger, season.code(1), to) for season in own)
+    held = chain.from_iterable(
+        roll_calls(ledger, season.code(1), to, named_at=LAST_POSITION) for season in own
+    )
     return max(reversed([*held]), key=lambda one: one.held_on, default=None)
 
 
-def member_names(ledger: Ledger, season: str, to: Seer) -> dict[str, str]:
-    """Return the names of the persons who sat in a season's sessions, if they may be seen."""
-    seats = (seat for one in roll_calls(ledger, season, to) for seat in one.seats)
+def member_names(
+    ledger: Ledger, season: str, to: Seer, cut: Cut | None = None, vote: int | None = None
+) -> dict[str, str]:
+    """Return the names of the persons who sat in a season's sessions, if they may be seen.
+
+    They are today's, or those under which the event at `vote` was first recorded.
+    """
+    at = ledger.journal.at(vote).stands_at if vote else LAST_POSITION
+    seats = (seat for one in roll_calls(ledger, season, to, cut, named_at=at) for seat in one.seats)
     return {seat.code: seat.name for seat in seats if seat.is_named}
 
 
-def _roll_call(ledger: Ledger, recorded: AnyRecorded, held: MeetingHeld, to: Seer) -> RollCall:
+def _roll_call(
+    ledger: Ledger, recorded: AnyRecorded, held: MeetingHeld, to: Seer, at: int, cut: Cut | None
+) -> RollCall:
     _, season, meeting = recorded.stream.split("/")
     council, bodies = ledger.state(Season, season).council, names_over_time(ledger, None, None)
     codes = [*held.members, held.chair, *filter(None, [held.secretary])]
     stored = ledger.names(council, codes) if to.sees(council) else {}
+    with ledger.glancing() as connection:
+        then = names_replaced(connection, council, at) if stored else {}
+        known = names_replaced(connection, council, cut.position) if then and cut else {}
     came: dict[str, Presence] = dict.fromkeys(held.members, "ABSENT")
     came |= dict.fromkeys(held.absent_in_writing, "IN_WRITING")
     came |= dict.fromkeys(held.present, "PRESENT")
@@ -120,10 +137,9 @@ def _roll_call(ledger: Ledger, recorded: AnyRecorded, held: MeetingHeld, to: See
     def seat(code: str) -> Attendee:
         own, attendance = stored.get(code), came.get(code)
         if own and own.name:
-            title = own.title or ""
-            return Attendee(
-                code=code, name=own.name, title=title, attendance=attendance, is_named=True
-            )
+            title, was, now = own.title or "", then.get(code, own.name), known.get(code, own.name)
+            name = was if was == now else f"{was} (sau sửa là {now})"
+            return Attendee(code=code, name=name, title=title, attendance=attendance, is_named=True)
         if code in bodies:
             return Attendee(code=code, name=bodies.on(code, held.held_on), attendance=attendance)
         name = member_called(code) or official_called(ledger, code, "") or code

@@ -8,6 +8,9 @@ from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, event_view, voiders
+from ledger.questions.inspecting.attribution import (
+    objections_at,
+)
 from ledger.questions.inspecting.corrected import as_typed, carried_from, copies_from
 from ledger.questions.supposing.foreseen import unit_of
 
@@ -68,13 +71,9 @@ def first_of_entry(journal: Journal, recorded: AnyRecorded) -> int:
 
 def objections_to(ledger: Ledger, position: int, cut: Cut) -> list[EventView]:
     """Return the valid objections to the act of an event, with their reasons."""
-    recorded = ledger.journal.at(position)
-    if (body := recorded.entered_for) is None:
-        return []
-    past = ledger.state(Objections, body, until=cut).past
-    versions = ledger.journal.chosen(_versions(recorded)) if past else ()
-    entries = {first_of_entry(ledger.journal, r) for r in versions}
-    raised = ledger.journal.chosen([r.position for r in past if r.facts.entry in entries])
+    raised = ledger.journal.chosen(
+        [one.position for one in objections_at(ledger, cut) if position in one.events]
+    )
     return [*map(event_view, raised)]
 
 

@@ -122,7 +122,7 @@ def _became(row: DisputeRow) -> str:
         return f"Hội đồng đã quyết định ngày {viet_day(row.decided_on)}: {outcome}"
     if row.stage == DisputeStage.ESCALATED:
         return "Đang chờ Hội đồng quyết định"
-    return f"Đang chờ {row.head} xem xét" if row.turn else "Các bên đã thống nhất"
+    return row.settlement or f"Đang chờ {row.head} xem xét"
 
 
 def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:

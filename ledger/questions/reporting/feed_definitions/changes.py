@@ -36,6 +36,7 @@ from ledger.questions.reporting.feed_definitions.declaration import (
 from ledger.questions.reporting.feed_definitions.shared_columns import (
     CRITERION_NAME,
     LAYER_NAME,
+    OBJECTED_BY,
     OF_SET,
     OF_UNIT,
     document_number,
@@ -171,10 +172,12 @@ CHANGES = declare(
         "replaces", "integer", "Sự kiện mà dòng này thay khi sửa sai; trống nếu là việc mới"
     ),
     text("corrected_by", "Mã nơi sửa sai; trống nếu việc chỉ được ghi lại theo một việc đã sửa"),
+    OBJECTED_BY,
     present="to_points",
     # Events since `begun` are found by position; earlier ones only for cards or bodies that moved.
-    select=f"""{sql.CARDS}, setting as materialized (
+    select=f"""{sql.CARDS}, {sql.OBJECTED}, setting as materialized (
         select at_position, stream, topic, role, body, behalf, represented, on_day, recorded_on,
+          coalesce(stands_at, at_position) as step,
           unnest(string_to_array(trim(criteria), ' ')) as criterion
         from (
           select * from reading.event where at_position between %(begun)s and %(head)s
@@ -182,8 +185,9 @@ CHANGES = declare(
             select notification_id from ledger.events
             where notification_id < %(begun)s and originator_id = any(array(
               select {_CARD} from cards p
-              where greatest(p.moved, p.corrected, (select max(moved) from named)) >= %(begun)s
-                and {sql.WANTED}
+              where {sql.WANTED} and %(begun)s <= greatest(
+                p.moved, p.corrected, (select max(moved) from named),
+                (select max(moved) from objected))
             ))
           ))
         ) e
@@ -197,10 +201,11 @@ CHANGES = declare(
       select p.season, p.unit, e.at_position as event, e.criterion, e.stream, e.topic, e.role,
         e.body, b.name as body_name, e.on_day as day, e.recorded_on, c.name as criterion_name,
         {sql.of_set("p")}, {sql.OF_UNIT}, p.corrected,
-        e.behalf as on_behalf_of, f.name as on_behalf_of_name, e.represented,
-        greatest(e.at_position, p.moved, p.corrected, b.moved, f.moved) as position
+        e.behalf as on_behalf_of, f.name as on_behalf_of_name, e.represented, o.objected_by,
+        greatest(e.at_position, p.moved, p.corrected, b.moved, f.moved, o.moved) as position
       from setting e join cards p on e.stream = {_CARD} left join named b on b.code = e.body
       left join named f on f.code = e.behalf
+      left join {sql.objectors("topic, step")} on (o.topic, o.step) = (e.topic, e.step)
       {sql.criterion_of("p", "e.criterion")} where {sql.WANTED}""",
     fill=_add_changes,
 )

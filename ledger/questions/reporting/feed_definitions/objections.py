@@ -29,6 +29,7 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     CLUSTER_NAME,
     CRITERION_NAME,
     DOCUMENT_NUMBER,
+    OBJECTED_BY,
     OF_SEASON,
     OF_SET,
     OF_UNIT,
@@ -70,16 +71,20 @@ DISAGREEMENTS = declare(
     name_of("kind", "Tên loại ý kiến", listed(Kind)),
     name_of("escalated_by_role", "Tên bên báo cáo lên Hội đồng", listed(Escalator)),
     name_of("outcome", "Tên kết quả giải quyết", listed(Outcome)),
+    text("settled_by", "Mã nơi ghi là đã thống nhất; khác raised_by là đơn vị không tự ghi"),
+    OBJECTED_BY,
     present="stage",
     # One that was declared an error no longer says whose it was, so every cluster hears of it.
-    select=f"""{sql.CARDS}
+    select=f"""{sql.CARDS}, {sql.OBJECTED}
       select d.season, d.code, stage, round, d.kind, raised_by, d.unit, d.criterion, figure,
         claimed, escalated_by_role, outcome, raised_on, settled_on, escalated_on, decided_on,
-        notified_on, greatest(d.position, p.moved, k.moved) as position, {sql.OF_SEASON},
+        notified_on, greatest(d.position, p.moved, k.moved, o.moved) as position, {sql.OF_SEASON},
+        settled_by, o.objected_by,
         p.unit_name as raised_by_name, p.cluster, p.cluster_name, {sql.of_set("k")},
         case when d.unit is not null then k.unit_name end as unit_name, c.name as criterion_name
       from {{at}}dispute d left join cards p on p.season = d.season and p.unit = d.raised_by
       left join cards k on k.season = d.season and k.unit = coalesce(d.unit, d.raised_by)
+      left join {sql.objectors("stream")} on o.stream = 'dispute/' || d.season || '/' || d.code
       left join errors e on e.stream = 'dispute/' || d.season || '/' || d.code
       {sql.criterion_of("k", "d.criterion")}
       where {sql.in_season("d")} and ({sql.WANTED} or e.moved is not null)""",
@@ -110,11 +115,14 @@ REPRIMANDS = declare(
     flag("withdrawn", "Văn bản đã bị thu hồi"),
     *OF_UNIT,
     POSITION,
+    OBJECTED_BY,
     present="kind",
-    select=f"""{sql.PLACED}
+    select=f"""{sql.PLACED}, {sql.OBJECTED}
       select r.season, batch, code, r.unit, kind, month, sent_on, printed, number, symbol,
-        issued_on, by_organiser, withdrawn, greatest(r.position, p.moved) as position, {sql.OF_UNIT}
+        issued_on, by_organiser, withdrawn, greatest(r.position, p.moved, o.moved) as position,
+        o.objected_by, {sql.OF_UNIT}
       from {{at}}reprimand r left join placed p on p.season = r.season and p.unit = r.unit
+      left join {sql.objectors("stream")} on o.stream = 'reprimand/' || r.season || '/' || batch
       where {sql.in_season("r")} and {sql.WANTED}""",
     fill=_add_numbers,
 )

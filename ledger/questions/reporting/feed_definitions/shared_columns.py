@@ -73,3 +73,6 @@ TYPE_NAME = name_of("type", "Tên cách chấm", listed(LeafType))
 SCORER_NAME = text("scored_by_name", "Tên bên chấm tiêu chí")
 LAYER_NAME = name_of("layer", "Tên lớp điểm", listed(Layer))
 DOCUMENT_NUMBER = text("document_number", "Số và ký hiệu của văn bản; trống nếu văn bản không ghi")
+
+
+OBJECTED_BY = text("objected_by", "Mã những nơi phản đối việc đã ghi; trống nếu không ai phản đối")

@@ -93,6 +93,43 @@ CARDS = f"""{PLACED}, criteria as not materialized (
 )"""
 """And `cards`: the same, with the version of the criteria set on which the unit was scored."""
 
+_STORED = "convert_from(state, 'UTF8')::jsonb"
+OBJECTED = f"""objected as materialized (
+  with recursive chain as (
+    select notification_id as objection, notification_id as moved, true as stands,
+      {_STORED} -> 'by' ->> 'body' as body, ({_STORED} -> 'facts' ->> 'entry')::int8 as entry
+    from ledger.events where originator_id >= 'objection/' and originator_id < 'objection0'
+      and topic = 'objection.raised.v1' and notification_id <= %(head)s
+    union all select objection, unnest(array(
+      select at_position from reading.event where voids = moved and at_position <= %(head)s
+    )), not stands, body, entry from chain
+  )
+  select e.stream, e.topic, coalesce(e.stands_at, e.at_position) as step, o.moved,
+    case when stands then o.body end as body
+  from (select distinct on (objection) * from chain order by objection, moved desc) o, lateral (
+    select * from reading.event where at_position = any(array(
+      select notification_id from ledger.events
+      where recorded_at = (select recorded_at from ledger.events where notification_id = entry)
+        and ({_STORED} -> 'act_from') is not distinct from (
+          select {_STORED} -> 'act_from' from ledger.events where notification_id = entry)
+        and ({_STORED} -> 'corrects' -> 'replaced' -> 0 is null
+          or {_STORED} -> 'corrects' -> 'changes' -> 0 is not null)
+    )) and (behalf = o.body
+      or o.body is distinct from (select behalf from reading.event where at_position = entry))
+    offset 0
+  ) e
+)"""
+"""`objected`: the steps of each contested act; `body` is null if it took its objection back."""
+
+
+def objectors(key: str) -> str:
+    """Return who objects, as `o`, by some columns of `objected`."""
+    return (
+        f"(select {key}, max(moved) as moved, string_agg(distinct body, '; ' order by body)"
+        f" as objected_by from objected group by {key}) o"
+    )
+
+
 OF_SEASON = "p.season_name, p.council_code, p.council_name, p.rules"
 OF_UNIT = f"{OF_SEASON}, p.unit_name, p.cluster, p.cluster_name"
 

@@ -1,0 +1,115 @@
+"""Attribution: who typed an event, and whether it is corrected, void or contested (ADR 58).
+
+An objection is in another stream than its event, so queries do not read it. It is added where an
+answer leaves the ledger: as a page, as JSON, on paper or in a workbook.
+"""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import is_dataclass, replace
+from typing import NamedTuple, TypeVar
+
+from ledger.aggregates.objection import EntryObjected, Objections, is_objected_with
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded, Recorded, standing
+from ledger.kernel.values import LAST_POSITION, Value
+from ledger.ledger import Ledger
+from ledger.questions.answer import Answer, CutView, EventView, ObjectionView
+from ledger.questions.inspecting.corrected import carried_from, copies_from
+
+A = TypeVar("A", bound=Answer)
+CONTESTED = "bị phản đối"
+
+
+class Attribution(NamedTuple):
+    """What follows the name of an event's author, in Vietnamese; empty where it does not apply."""
+
+    typed: str
+    corrected: str
+    void: str
+    contested: str
+
+    def __str__(self) -> str:
+        """Return all that applies in brackets, after a space."""
+        return f" ({'; '.join(filter(None, self))})" if any(self) else ""
+
+
+def attribution(
+    event: EventView, behalf: str | None = None, objections: Sequence[ObjectionView] = ()
+) -> Attribution:
+    """Return an event's attribution; `behalf` is the name of the body for which it was recorded."""
+    typed = f"ghi thay {behalf or event.on_behalf_of}" if event.on_behalf_of else ""
+    against = ", ".join(str(one.position) for one in objections if event.position in one.events)
+    return Attribution(
+        typed="Thường trực ghi thay" if event.represented else typed,
+        corrected="đã sửa" if event.corrects and event.corrects.changes else "",
+        void=f"vô hiệu theo sự kiện số {event.voided_by}" if event.voided_by else "",
+        contested=f"{CONTESTED} tại sự kiện số {against}" if against else "",
+    )
+
+
+def objections_at(ledger: Ledger, cut: Cut | None = None) -> list[ObjectionView]:
+    """Return the objections that stand now or at a point in time, in recorded order."""
+    # A correction writes to the stream of what it replaces, so only such streams outdate the cache.
+    watched: dict[str, None] = ledger.kept.answer((), objections_at, dict)
+    streams = frozenset({"objection", *watched})
+    history, views = ledger.kept.answer(
+        streams, (_raised, streams), lambda: _raised(ledger, watched)
+    )
+    return [views[r.position] for r in standing([*filter((cut or _NOW).keeps, history)])]
+
+
+_NOW = Cut(LAST_POSITION)
+
+
+def _raised(
+    ledger: Ledger, watched: dict[str, None]
+) -> tuple[list[AnyRecorded], dict[int, ObjectionView]]:
+    """Return all events on objections, and each objection's view; note the contested streams."""
+    journal, views = ledger.journal, {}
+    histories = journal.below(Objections.stream_prefix()).values()
+    history = journal.chosen([r.position for one in histories for r in one]) if histories else []
+    raised = [r for r in history if isinstance(r.facts, EntryObjected)]
+    copies = copies_from(ledger, 0) if raised else []
+    for r in raised:
+        entry, body = journal.at(r.facts.entry), r.by.body
+        act = (one for one in journal.with_its_act(entry) if not carried_from(one))
+        streams = {one.position: one.stream for one in act if is_objected_with(one, entry, body)}
+        for copy in copies:
+            if copy.corrects and streams.keys() & copy.corrects.replaced:
+                streams[copy.position] = copy.stream
+        watched |= dict.fromkeys(streams.values())
+        views[r.position] = ObjectionView(
+            position=r.position, body=body, on=r.on, reason=r.facts.reason, entry=entry.position,
+            about=entry.facts.viet_name, events=(*streams,),
+        )  # fmt: skip
+    return history, views
+
+
+def concerning(
+    objections: Sequence[ObjectionView], positions: Collection[int]
+) -> tuple[ObjectionView, ...]:
+    """Return the objections to some events, each with only these as its `events`."""
+    met = ((one, tuple(at for at in one.events if at in positions)) for one in objections)
+    return tuple(replace(one, events=events) for one, events in met if events)
+
+
+def with_objections(ledger: Ledger, answer: A) -> A:
+    """Return an answer with the objections to the events that it shows or cites."""
+    every = objections_at(ledger, Cut(answer.as_of.position, answer.valid_on))
+    own = concerning(every, {*positions_in(answer)}) if every else ()
+    return answer.model_copy(update={"contested": own}) if own else answer
+
+
+def positions_in(shown: object, name: str = "") -> Iterator[int]:
+    """Yield the events in any part of an answer: fields `position`, `positions` and `…_at`."""
+    if type(shown) is int:
+        yield from [shown] if name.endswith(("position", "positions", "_at")) else ()
+    elif isinstance(shown, EventView | Recorded):
+        yield shown.position
+    elif isinstance(shown, tuple | list | Mapping):
+        for part in shown.values() if isinstance(shown, Mapping) else shown:
+            yield from positions_in(part, name)
+    elif (is_dataclass(shown) or isinstance(shown, Value)) and not isinstance(shown, CutView):
+        for field, part in getattr(shown, "__dict__", {}).items():
+            if part and type(part) is not str and field != "proof":
+                yield from positions_in(part, field)
