@@ -12,6 +12,7 @@ from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.workbooks.results import cluster_results
 from ledger.questions.disagreements import hearing
 from ledger.questions.disagreements.dispute import hearing_file
+from ledger.questions.organising.persons import Seer
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, A, lines, member
 from tests.opening import check_ledger
 from tests.season.laws import feed_names_objectors, shows_objections
@@ -90,7 +91,8 @@ def test_an_objection_outlasts_a_correction_and_goes_when_it_is_taken_back(offic
     raised = office.put("event.object", head, entry=case.cut, reason=WHY).position
     assert shown() == {True}
     mending = {"corrects": {"position": case.cut, "reason": "gõ nhầm"}}
-    office.put("scorecard.adjust", STANDING, points="61", **mending, **CUT, **office.of(A))
+    mending = CUT | mending | {"documents": [{"printed": "Biên bản số 9/BB"}]}
+    office.put("scorecard.adjust", STANDING, points="60", **mending, **office.of(A))
     assert shown() == {True}
     office.put("event.declare-error", head, position=raised, reason="đã sửa")
     assert shown() == {False}
@@ -116,6 +118,8 @@ def test_a_vote_keeps_the_name_of_its_day_until_that_is_erased(office, case):
         office.put("person.name", STANDING, name=name, **voter)
     assert "Lê Một (sau sửa là Lê Ba)" in case.read(page)
     assert ">Lê Một<" in case.read(f"{page}?as_of={voted}")
+    drawing = Drawing(case.ledger, "2024", lambda _: OfficeSettings(), seer=Seer(all_councils=True))
+    assert "Lê Một (sau" in repr(drawing.paper(WantedPaper(PaperKind.COUNCIL_MINUTES, "HD-1")))
     assert "Lê Một" not in case.read(page, member(A))
     office.put("person.erase", STANDING, law="Luật Mẫu", reason="Yêu cầu", document=PAPER, **voter)
     assert "Lê Một" not in case.read(f"{page}?as_of={voted}")

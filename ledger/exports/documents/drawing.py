@@ -403,7 +403,11 @@ class Drawing:
         )
 
     def _roll(self, meeting: str) -> RollCall:
-        return roll_call(self._ledger, self._code, meeting, self._seer, self._read.cut)
+        events = self._proceedings.at_session(Meeting.stream_id(self._code, meeting))
+        vote = next((r.stands_at for r in events if r.facts.settles), None)
+        return roll_call(
+            self._ledger, self._code, meeting, self._seer, self._read.cut, named_at=vote
+        )
 
     def _matter(self, dispute: str) -> str:
         sheet = self._sheet(dispute)

@@ -1,7 +1,7 @@
 """Query: the roll call (điểm danh) of a session of the council: its members, and who came.
 
 Events hold only the members' codes. Names and titles come from the council's register, and only for
-callers who may see them (ADR 14). A name is that under which the session or vote was recorded.
+callers who may see them (ADR 14). A vote keeps the names under which it was recorded.
 """
 
 from dataclasses import dataclass
@@ -17,7 +17,7 @@ from ledger.journal.journal import Cut
 from ledger.journal.names import names_replaced
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import LAST_POSITION, DocumentRef
+from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.officials import official_called
@@ -76,12 +76,12 @@ def roll_calls(
 ) -> tuple[RollCall, ...]:
     """Return the council's sessions in a season, the earliest first.
 
-    `named_at` is the position whose names are wanted, if not that of each session.
+    `named_at` is the position of a vote. Its names are then given, each with a later one if any.
     """
     streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
     events = chain.from_iterable(map(standing, ledger.journal.histories(streams, cut).values()))
     held = [
-        _roll_call(ledger, recorded, recorded.facts, to, named_at or recorded.stands_at, cut)
+        _roll_call(ledger, recorded, recorded.facts, to, named_at, cut)
         for recorded in sorted(events, key=lambda r: r.order)
         if isinstance(recorded.facts, MeetingHeld) and recorded.facts.kind is MeetingKind.COUNCIL
     ]
@@ -89,10 +89,16 @@ def roll_calls(
 
 
 def roll_call(
-    ledger: Ledger, season: str, meeting: str, to: Seer, cut: Cut | None = None
+    ledger: Ledger,
+    season: str,
+    meeting: str,
+    to: Seer,
+    cut: Cut | None = None,
+    *,
+    named_at: int | None = None,
 ) -> RollCall:
     """Return one session of the council. Unknown: it was not held by then."""
-    for one in roll_calls(ledger, season, to, cut):
+    for one in roll_calls(ledger, season, to, cut, named_at=named_at):
         if one.meeting == meeting:
             return one
     raise Unknown(f"chưa ghi phiên họp {meeting} của Hội đồng trong năm thi đua {season}")
@@ -102,9 +108,7 @@ def last_roll_call(ledger: Ledger, council: str, to: Seer) -> RollCall | None:
     """Return the last session of a council, in whichever season; its members sit in the next."""
     seasons = ledger.states_of(Season, ledger.journal.streams(Season.stream_prefix()))
     own = [season for season in seasons if season.council == council]
-    held = chain.from_iterable(
-        roll_calls(ledger, season.code(1), to, named_at=LAST_POSITION) for season in own
-    )
+    held = chain.from_iterable(roll_calls(ledger, season.code(1), to) for season in own)
     return max(reversed([*held]), key=lambda one: one.held_on, default=None)
 
 
@@ -115,21 +119,26 @@ def member_names(
 
     They are today's, or those under which the event at `vote` was first recorded.
     """
-    at = ledger.journal.at(vote).stands_at if vote else LAST_POSITION
+    at = ledger.journal.at(vote).stands_at if vote else None
     seats = (seat for one in roll_calls(ledger, season, to, cut, named_at=at) for seat in one.seats)
     return {seat.code: seat.name for seat in seats if seat.is_named}
 
 
 def _roll_call(
-    ledger: Ledger, recorded: AnyRecorded, held: MeetingHeld, to: Seer, at: int, cut: Cut | None
+    ledger: Ledger,
+    recorded: AnyRecorded,
+    held: MeetingHeld,
+    to: Seer,
+    at: int | None,
+    cut: Cut | None,
 ) -> RollCall:
     _, season, meeting = recorded.stream.split("/")
     council, bodies = ledger.state(Season, season).council, names_over_time(ledger, None, None)
     codes = [*held.members, held.chair, *filter(None, [held.secretary])]
     stored = ledger.names(council, codes) if to.sees(council) else {}
     with ledger.glancing() as connection:
-        then = names_replaced(connection, council, at) if stored else {}
-        known = names_replaced(connection, council, cut.position) if then and cut else {}
+        known = names_replaced(connection, council, cut.position) if stored and cut else {}
+        then = names_replaced(connection, council, at) if stored and at else known
     came: dict[str, Presence] = dict.fromkeys(held.members, "ABSENT")
     came |= dict.fromkeys(held.absent_in_writing, "IN_WRITING")
     came |= dict.fromkeys(held.present, "PRESENT")
