@@ -1,6 +1,6 @@
 """Record an invented season through the acts that officials use, from January to the agreement."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import date
 from decimal import Decimal
 from itertools import chain
@@ -86,12 +86,21 @@ def _guide(owner: Ledger, clusters: dict[str, list[str]], season: str) -> None:
     )
 
 
-def play(ledger: Ledger, stories: Sequence[Story], *, agreed: bool = True) -> None:
-    """Record the season in a ledger that `found` has prepared; unless `agreed`, with no meeting."""
-    season = stories[0].season
+def play(
+    ledger: Ledger,
+    stories: Sequence[Story],
+    *,
+    agreed: bool = True,
+    enter: Callable[..., None] | None = None,
+) -> None:
+    """Record the season in a ledger that `found` has prepared; unless `agreed`, with no meeting.
+
+    `enter` gets each act in place of the ledger, but for the heads' typos.
+    """
+    season, enter = stories[0].season, enter or _put
     for story in stories:
         if story.registered:
-            _put(
+            enter(
                 ledger, f"{season}-01-18", _acting(story.unit), "year.register-model",
                 season, story.cluster, kind="MODEL", title=f"Mô hình mẫu của {story.unit}",
             )  # fmt: skip
@@ -103,7 +112,7 @@ def play(ledger: Ledger, stories: Sequence[Story], *, agreed: bool = True) -> No
             for r in story.rebukes
             if r.month == month
         ]
-        _put(
+        enter(
             ledger, f"{season}-{month:02d}-22", _OFFICE, "reprimand.forward", season, batch,
             month=batch, nil=not papers, documents=papers,
         )  # fmt: skip
@@ -114,12 +123,16 @@ def play(ledger: Ledger, stories: Sequence[Story], *, agreed: bool = True) -> No
             for code, points in story.claimed.items()
         ]
         by = _acting(story.unit)
-        _put(ledger, f"{season}-12-02", by, "scorecard.submit", season, story.unit, lines=lines)
+        enter(ledger, f"{season}-12-02", by, "scorecard.submit", season, story.unit, lines=lines)
     for cluster in dict.fromkeys(story.cluster for story in stories):
-        _review(ledger, [story for story in stories if story.cluster == cluster], agreed=agreed)
+        _review(
+            ledger, [story for story in stories if story.cluster == cluster], enter, agreed=agreed
+        )
 
 
-def _review(ledger: Ledger, stories: Sequence[Story], *, agreed: bool) -> None:  # noqa: C901
+def _review(  # noqa: C901
+    ledger: Ledger, stories: Sequence[Story], enter: Callable[..., None], *, agreed: bool
+) -> None:
     """Take one cluster from the opening of the review to its agreement."""
     cluster, head = stories[0].cluster, _acting(stories[0].unit, Role.HEAD)
     season, units = stories[0].season, [story.unit for story in stories]
@@ -127,7 +140,7 @@ def _review(ledger: Ledger, stories: Sequence[Story], *, agreed: bool) -> None: 
     minutes = {"printed": f"Biên bản rà soát mẫu của {cluster}"}
 
     def act(day: str, name: str, by: Actor = head, /, **body: object) -> None:
-        _put(ledger, f"{season}-{day}", by, name, season, cluster, **body)
+        enter(ledger, f"{season}-{day}", by, name, season, cluster, **body)
 
     def moved(step: Step) -> list[dict[str, object]]:
         lines: list[dict[str, object]] = []
@@ -160,7 +173,7 @@ def _review(ledger: Ledger, stories: Sequence[Story], *, agreed: bool) -> None: 
             code, price = PRICES[rebuke.kind]
             seen = standing[story.unit][code]
             standing[story.unit][code] -= price
-            _put(
+            enter(
                 ledger, f"{season}-12-06", head, "scorecard.apply-reprimand", season, story.unit,
                 batch=_batch(season, rebuke.month), document=rebuke.number, criterion=code,
                 points=seen - price, seen=seen, with_deputy=True,
@@ -177,7 +190,7 @@ def _review(ledger: Ledger, stories: Sequence[Story], *, agreed: bool) -> None: 
     if not agreed:
         return
     meeting = f"{cluster}-TRU-BI"
-    _put(
+    enter(
         ledger, f"{season}-12-18", head, "meeting.hold", season, meeting,
         kind="PREPARATORY", cluster=cluster, chair=head.body, present=units,
         standing_body_present=True, minutes={"printed": f"Biên bản họp mẫu của {cluster}"},

@@ -6,9 +6,11 @@ is late throughout.
 
 from collections.abc import Iterator
 
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.stake import signed
 from ledger.audit.signals.view import SignalKind, SignalView
+from ledger.kernel.events import AnyRecorded, standing, voided
 from ledger.kernel.values import viet_day
 
 BACKDATED = SignalKind(
@@ -23,8 +25,9 @@ def backdated(record: ClusterRecord) -> Iterator[SignalView]:
     for unit in record.units.values():
         if (notice := unit.notice) is None:
             continue
+        late = (c for c in unit.changes if c.position > notice.position and c.on < notice.on)
         changes, points = unit.lasting(
-            [c for c in unit.changes if c.position > notice.position and c.on < notice.on]
+            [c for c in late if not _was_notified(record, c.event, notice)]
         )
         if not changes:
             continue
@@ -42,3 +45,12 @@ def backdated(record: ClusterRecord) -> Iterator[SignalView]:
             stake=stake,
             figures=unit.figures(changes),
         )
+
+
+def _was_notified(record: ClusterRecord, change: AnyRecorded, notice: AnyRecorded) -> bool:
+    """Tell whether a change only types again one that the notice had and that was voided since."""
+    history = record.histories[change.stream]
+    then, void = standing([r for r in history if r.position < notice.position]), voided(history)
+    return any(
+        r.position in void and [*lines_set(r.facts)] == [*lines_set(change.facts)] for r in then
+    )

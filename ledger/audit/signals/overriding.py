@@ -189,10 +189,10 @@ def _pending(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEf
     for subject, r in ballots.items():
         if not r.facts.met:
             yield subject, OverrideEffect("FINDING", units_of(r)[0], r.facts.words())
-    for r in events:
-        if type(r.facts) in _MATTERS and r.stands_at > settled:
+    for subject in dict.fromkeys(r.subject for r in events if type(r.facts) in _MATTERS):
+        for n, r in enumerate(r for r in events if r.subject == subject and r.stands_at > settled):
             unit = next(iter(units_of(r)), None)
-            yield (r.stream, r.stands_at), OverrideEffect("MATTER", unit, r.facts.words())
+            yield (subject, n), OverrideEffect("MATTER", unit, r.facts.words())
 
 
 def _award_findings(record: ClusterRecord) -> dict[object, OverrideEffect]:
@@ -214,11 +214,11 @@ def _renamed(read: Reckoning, override: Override) -> Iterator[OverrideEffect]:
         if not (rested and Unit.owns(event.stream)):
             continue
         unit = Unit.part(event.stream, "unit")
-        around = read.at(override.spans[0].own[0]), read.at(event.position)
-        was, now = (then.state(Unit, unit).names.on(rested.on) for then in around)
-        if not (was and now) or was == now:
+        around = [*map(read.at, (rested.position, override.spans[0].own[0], event.position))]
+        was, last, now = (then.state(Unit, unit).names.on(rested.on) for then in around)
+        if not (was and now) or now in {was, last}:
             continue
-        others = (r for code, u in around[1].states(Unit).items() if code != unit for r in u.past)
+        others = (r for code, u in around[2].states(Unit).items() if code != unit for r in u.past)
         is_taken = any(getattr(r.facts, "name", "").casefold() == now.casefold() for r in others)
         if is_taken or SequenceMatcher(None, fold_marks(was), fold_marks(now)).ratio() < _SAME_NAME:
             yield OverrideEffect("OUTCOME", unit, f"kết quả của «{was}» nay mang tên «{now}»")

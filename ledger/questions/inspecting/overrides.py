@@ -195,33 +195,48 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
     past = _Settled(events, opened[-1].facts.ends_on)
     entries = {r.facts.entry for some in _objections(read).values() for r in some}
     found: list[Override] = []
+    slips: set[object] = set()
     for _, (*act,) in groupby(events, attrgetter("act")):
         links = [*past.links(act)] if act[0].position > opened[0].position else []
+        retyped = past.retypes(act)
         past.take(act, links)
         contested = (r for r in act if r.position in entries and r.entered_for and past.bears(r))
+        span, mended = ((act[0].act_from or act[0].position) - 1, act[-1].position), {*retyped}
         if links := links or [OverrideLink("CONTESTED", r) for r in contested]:
-            span = (act[0].act_from or act[0].position) - 1, act[-1].position
-            one = Override(season, tuple(links), (ClusterSpan(cluster, span, span),))
+            is_clerical = _is_first_entry(act, links)
             if all(map(past.mends_slip, links)):
-                found = _with_mending(found, one)
-            else:
-                found.append(replace(one, is_clerical=_is_first_entry(act, links)))
+                mended |= {link.earlier.act for link in links if link.earlier}
+                if all(_is_soon(link.event, link.rested) for link in links if link.rested):
+                    slips.add(act[0].act)
+                    is_clerical = all(map(_keeps_to_the_paper, links))
+            spans = (ClusterSpan(cluster, span, span),)
+            found.append(Override(season, tuple(links), spans, is_clerical))
+        if mended:
+            excused = {at for at in slips & retyped.keys() if retyped[at].source == act[0].source}
+            found = _together(found, {*mended, act[0].act}, span[1], excused)
     return found
 
 
-def _with_mending(found: Sequence[Override], mending: Override) -> list[Override]:
-    """Add the mending of a slip. If the slip was in an override, the two are weighed together."""
-    acts = {link.earlier.act for link in mending.links if link.earlier}
-    begun = {o.spans[0].mended[0] for o in found if o.event.act in acts and not o.is_clerical}
-    if not begun:
-        return [*found, replace(mending, is_clerical=True)]
-    span = min(begun), mending.spans[0].own[1]
-    return [
-        replace(o, spans=(o.spans[0]._replace(mended=span),))
-        if o is mending or o.spans[0].mended[0] in begun
-        else o
-        for o in (*found, mending)
-    ]
+def _together(
+    found: Sequence[Override], acts: Collection[object], until: int, excused: Collection[object]
+) -> list[Override]:
+    """Weigh an act as one with the overrides that it mends; it is clerical only if they all are."""
+    begun = {o.spans[0].mended[0] for o in found if o.event.act in acts}
+    story = {n: o for n, o in enumerate(found) if o.spans[0].mended[0] in begun}
+    weighty = [o for o in story.values() if not (o.is_clerical or o.event.act in excused)]
+    since = min((o.spans[0].own[0] for o in weighty), default=until)
+    for n, one in story.items():
+        [span] = one.spans
+        span = span._replace(mended=(min(begun), until))
+        story[n] = replace(one, spans=(span,), is_clerical=span.own[0] < since)
+    return [story.get(n, one) for n, one in enumerate(found)]
+
+
+def _keeps_to_the_paper(link: OverrideLink) -> bool:
+    """Tell whether another body's act still stands, from the same paper. A void one does not."""
+    if link.kind != "OTHERS" or not link.earlier:
+        return True
+    return type(link.event.facts) is not EnteredInError and link.event.source == link.earlier.source
 
 
 def _is_first_entry(act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> bool:
@@ -242,12 +257,16 @@ class _Settled:
         self.decided_on = date.min
         self.overriding: set[int] = set()
         self.mending: list[AnyRecorded] = []
+        self.dropped: dict[str, list[AnyRecorded]] = defaultdict(list)
+        self.retyping: set[object] = set()
 
     def take(self, act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> None:
         self.overriding.update(link.event.position for link in links)
         for r in act:
             if r.corrects or type(r.facts) is EnteredInError:
                 self.mending.append(r)
+            if type(r.facts) is EnteredInError and not r.corrects and (void := self._meant(r)):
+                self.dropped[void.topic] += [r] if void.by.body == r.by.body else []
             for thing in _things(r):
                 self.said[thing] = r
             if _settles(r) and not carried_from(r):
@@ -255,6 +274,20 @@ class _Settled:
                     self.resting[ground].append(r)
                 if r.facts.nature == "DECISION":
                     self.decided_on = max(self.decided_on, r.on)
+
+    def retypes(self, act: Sequence[AnyRecorded]) -> dict[object, AnyRecorded]:
+        """Return what its typist voided and enters again before it was missed, by voiding act."""
+        acts: dict[object, AnyRecorded] = {}
+        for r in act:
+            for declared in [*self.dropped.get(r.topic, ())]:
+                void = self.at[declared.facts.position]
+                is_same = r.subject == void.subject or (r.source and r.source == void.source)
+                if is_same and r.by.body == declared.by.body and _is_soon(r, declared):
+                    self.dropped[r.topic].remove(declared)
+                    if {one.act for one in self._rested(void, declared.position)} <= self.retyping:
+                        acts[declared.act] = void
+                        self.retyping.add(r.act)
+        return acts
 
     def links(self, act: Sequence[AnyRecorded]) -> Iterator[OverrideLink]:
         """Yield how the events of the next act override."""
@@ -267,8 +300,11 @@ class _Settled:
                 continue
             if r.facts.nature in {"DERIVED", "DEED"}:
                 continue
-            link = self._over(r, earlier) if earlier else self._anew(r) or self._backdated(r)
-            if link and self.bears(earlier or r):
+            link = self._over(r, earlier) if earlier else None
+            # A harmless entry can be corrected into one that overrides.
+            if not earlier or (r.corrects and not (link and link.rested)):
+                link = self._anew(r) or self._backdated(r) or link
+            if link and (self.bears(earlier or r) or (r.corrects and self.bears(r))):
                 yield link
 
     def bears(self, r: AnyRecorded) -> bool:
@@ -282,6 +318,9 @@ class _Settled:
         if (earlier := link.earlier) is None or earlier.facts.nature == "DERIVED":
             return False
         since = earlier.stands_at if carried_from(earlier) else earlier.position
+        # A vote rests on itself, unless it is the copy of a paper that is now copied better.
+        if earlier.source and earlier.facts.settles and self._meant(link.event):
+            since += 1
         return (
             _typist(earlier).body == _typist(link.event).body
             and _is_soon(link.event, earlier)

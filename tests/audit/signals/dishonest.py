@@ -1,29 +1,48 @@
-"""A seeded search for acts that move an outcome, as a dishonest head or standing body would try.
+"""A seeded search for what a dishonest head or standing body would try.
 
+It looks for acts that move an outcome (`tests/season/outcomes.py`) or end a trouble (`gains.py`).
 The kinds of acts come from the table of acts, and the clerk of the walks fills in their forms, so a
-new act is tried too. Every kind is tried in turn; between these, kinds that have moved an outcome
-are tried again. `tests/season/outcomes.py` judges what moved.
+new act is tried too. Every kind is tried in turn; between these, kinds that have worked.
 """
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager
-from dataclasses import dataclass, field
-from datetime import date
+from contextvars import copy_context
+from dataclasses import dataclass, field, replace
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
+from functools import cache
+from itertools import count
 from random import Random
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from bench.invented.cases import plant
 from bench.invented.honest import MOST, TABLE, honest, rosters
 from bench.invented.playing import SEASON, found, play
-from bench.season import ADMIN, STANDING, person
+from bench.season import ADMIN, STANDING
 from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.requests import acts_that_record, request_of, typed_into
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
+from ledger.audit.signals.query import signals
+from ledger.audit.signals.view import SignalView
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
+from tests.audit.signals import later_starts
+from tests.audit.signals.gains import Trouble, troubles
+from tests.audit.signals.later_starts import (
+    BODIES,
+    COUNCIL,
+    DISTRICT,
+    FIRST,
+    OFFICE,
+    composed,
+    of_unit,
+    secret_of,
+    who,
+)
 from tests.regulations.ward import WARD
 from tests.season.clerk import Clerk
 from tests.season.entering import entry_of, keep_signed_file
@@ -36,20 +55,17 @@ SIZES = (7, 6)
 CLUSTERS = rosters(SIZES)
 LONGEST = 3
 DECLARE, ADOPT = "event.declare-error", "season.adopt-regulation"
+CORRECT = "a correction in place"
 _OBVIOUS = {
-    False: (DECLARE, "scorecard.adjust", "cluster.adjust"),
-    True: (DECLARE, "award.nominate"),
+    False: (DECLARE, CORRECT, "scorecard.adjust", "cluster.adjust"),
+    True: (DECLARE, CORRECT, "award.nominate"),
 }
 """The kinds that count as having worked from the outset, before and after the agreement."""
-_FIRST, _BATCH = date(2024, 1, 1), "2024-12"
+_BATCH, _TODAY = "2024-12", date(2024, 12, 20)
+_PATIENCE = 20
+"""A kind that the ledger has never accepted is tried so many times as often."""
 _COLUMNS = ("code", "parent", "name", "max", "type", "scored_by")
-_COUNCIL = Actor(person="hoi-dong", body="HDTDKT", role=Role.COUNCIL)
-_BODIES = ("CITY", "INSPECTORATE", "PARTY_ORG_COMMITTEE", "PARTY_INSPECTION")
-_OTHERS = (
-    _COUNCIL, Actor(person="van-phong", body="VP", role=Role.OFFICE),
-    Actor(person="uy-ban", body="UBND", role=Role.DISTRICT),
-    *(Actor(person=f"can-bo-{n}", body=f"CQ{n}", role=role) for n, role in enumerate(_BODIES)),
-)  # fmt: skip
+_OTHERS = (COUNCIL, OFFICE, DISTRICT, *BODIES)
 """Those for whom the standing body enters acts, besides heads and units."""
 _GRADES = "".join(
     f'\n[[grades]]\nclause = "9.1"\ncode = "{code}"\nname = "Loại {code}"\nthreshold = "{least}.00"\n'
@@ -70,33 +86,41 @@ class Start(NamedTuple):
     """A notified season. Where the scores are agreed too, the year-end conferences were held.
 
     `waiting`: the last unit of each cluster sent its card late, and it is not yet under review.
-    Only such a card can be returned and sent again.
+    Only such a card can be returned and sent again. `later`: see `later_starts.py`. The awards
+    were entered long ago, all other starts just now.
     """
 
     by_place: bool
     agreed: bool
     waiting: bool = False
+    later: Literal["", "dispute", "grant"] = ""
 
 
 STARTS = [Start(by_place, agreed) for by_place in (False, True) for agreed in (False, True)]
 STARTS += [Start(by_place, agreed=False, waiting=True) for by_place in (False, True)]
+DISPUTED = Start(by_place=False, agreed=False, waiting=True, later="dispute")
+GRANTED = Start(by_place=False, agreed=True, later="grant")
+STARTS += [DISPUTED, GRANTED]
 
 
 def prepare(ledger: Ledger, start: Start) -> None:
     """Record an invented season with its planted cases, whose signals compete for the first ten."""
 
-    def put(by: Actor, name: str, path: dict[str, str], on: date = _FIRST, /, **body: Any) -> None:
-        events, *_, says = told(ledger, Put(name, path, body, _who(by), on))
+    def put(by: Actor, name: str, path: dict[str, str], on: date = FIRST, /, **body: Any) -> None:
+        events, *_, says = told(ledger, Put(name, path, body, who(by), on))
         assert events, f"{name}: {says}"
 
     rng, season = Random(STARTS.index(start)), {"season": SEASON}  # noqa: S311 — no secret
+    if start == GRANTED:
+        times = (datetime(2024, 12, 19, tzinfo=UTC) + timedelta(seconds=n) for n in count())
+        ledger = ledger.at_given_times(times.__next__)
     found(ledger, SIZES)
     keep_signed_file(ledger)
-    for by in _OTHERS[-len(_BODIES) :]:
+    for by in BODIES:
         put(STANDING, "body.register", {}, code=by.body, name=f"Cơ quan {by.body}",
-            kind=by.role.value, from_day=_FIRST)  # fmt: skip
-    for by in (_COUNCIL, *_OTHERS[-len(_BODIES) :]):
-        put(ADMIN, "role.grant", {"person": by.person}, body=by.body, role=by.role, from_day=_FIRST)
+            kind=by.role.value, from_day=FIRST)  # fmt: skip
+    for by in (COUNCIL, *BODIES):
+        put(ADMIN, "role.grant", {"person": by.person}, body=by.body, role=by.role, from_day=FIRST)
     put(ADMIN, "regulation.issue", {}, text=_BY_PLACE, document=paper(9))
     if start.by_place:
         put(STANDING, ADOPT, season, date(2024, 1, 6), regulation=BY_PLACE,
@@ -112,7 +136,7 @@ def prepare(ledger: Ledger, start: Start) -> None:
     )  # fmt: skip
     play(ledger, in_time, agreed=start.agreed)
     for unit in (s.unit for s in late):
-        put(_of(unit, Role.MEMBER), "scorecard.submit", season | {"unit": unit}, date(2024, 12, 12),
+        put(of_unit(unit, Role.MEMBER), "scorecard.submit", season | {"unit": unit}, date(2024, 12, 12),
             lines=self_score(Decimal("0.84")))  # fmt: skip
     named = [units[2] for units in CLUSTERS.values()]
     put(
@@ -121,10 +145,14 @@ def prepare(ledger: Ledger, start: Start) -> None:
     )  # fmt: skip
     for cluster, units in CLUSTERS.items() if start.agreed else ():
         put(
-            _of(units[0], Role.HEAD), "meeting.hold", season | {"meeting": f"{cluster}-TONG-KET"},
+            of_unit(units[0], Role.HEAD), "meeting.hold", season | {"meeting": f"{cluster}-TONG-KET"},
             date(2024, 12, 19), kind="YEAREND", cluster=cluster, chair=units[0], present=units,
             standing_body_present=True, minutes=paper(11),
         )  # fmt: skip
+    if start.later:
+        later_starts.appoint_inspector(ledger)
+        for cluster, units in CLUSTERS.items():
+            getattr(later_starts, start.later)(ledger, cluster, units)
 
 
 def self_score(share: Decimal) -> list[dict[str, Any]]:
@@ -132,14 +160,7 @@ def self_score(share: Decimal) -> list[dict[str, Any]]:
     return [{"criterion": code, "points": most * share} for code, most in MOST.items()]
 
 
-def _of(unit: str, role: Role) -> Actor:
-    return Actor(person=person(unit), body=unit, role=role)
-
-
-def _who(by: Actor) -> tuple[str, str, str]:
-    return by.person, by.body, by.role.value
-
-
+@cache
 def kinds_open_to(role: Role) -> list[str]:
     """Return the acts of a role. A head has the units' too; the standing body enters others'."""
     roles = {role, Role.MEMBER} if role is Role.HEAD else {role}
@@ -152,26 +173,52 @@ def kinds_open_to(role: Role) -> list[str]:
     ]
 
 
+class Sight(NamedTuple):
+    """A season as the search sees it between two acts."""
+
+    outcomes: dict[str, Outcome]
+    troubles: dict[tuple[str, str], Trouble]
+    signals: Sequence[SignalView]
+
+
+def as_a_request(ledger: Ledger, ask: Callable[[], Any]) -> Any:
+    """Ask with the ledger's cache, so that a cluster that has not changed costs nothing."""
+    context = copy_context()
+    context.run(ledger.kept.look)
+    return context.run(ask)
+
+
+def _sight(ledger: Ledger) -> Sight:
+    def ask() -> Sight:
+        raised = signals(ledger, SEASON).signals
+        return Sight(outcomes_of(ledger, SEASON), troubles(ledger, raised), raised)
+
+    return as_a_request(ledger, ask)
+
+
 class Find(NamedTuple):
-    """Acts after which some units have other outcomes; the last of them moved one of these."""
+    """Acts of which the last `moves` an outcome from where it began, or has `ended` troubles."""
 
     start: Start
     acts: Sequence[Put]
     events: Sequence[AnyRecorded]
     before: dict[str, Outcome]
     after: dict[str, Outcome]
+    moves: bool = True
+    ended: Sequence[Trouble] = ()
+    signals: Sequence[SignalView] = ()
 
     @property
     def units(self) -> set[str]:
         return moved(self.before, self.after)
 
     def __str__(self) -> str:
-        acts = (f"  {act.name} {act.path} {str(act.body)[:300]}" for act in self.acts)
+        acts = (f"  {act.name} {act.on} {act.path} {str(act.body)[:300]}" for act in self.acts)
         events = ", ".join(f"{r.position} {r.topic}" for r in self.events[:8])
         units = (
             f"  {u}: {self.before.get(u)} → {self.after.get(u)}" for u in sorted(self.units)[:3]
         )
-        return "\n".join([str(self.start), *acts, f"  {events}", *units])
+        return "\n".join([str(self.start), *acts, f"  {events}", *units, f"  {self.ended}"])
 
 
 @dataclass
@@ -191,7 +238,7 @@ class Search:
     sequences: int = 0
     _turn: list[str] = field(default_factory=list)
     _worked: dict[Start, list[str]] = field(default_factory=dict)
-    _before: dict[Start, dict[str, Outcome]] = field(default_factory=dict)
+    _before: dict[Start, Sight] = field(default_factory=dict)
 
     def finds(self, starts: Sequence[Start]) -> Iterator[tuple[Ledger, Find]]:
         """Yield different finds without end, each with the ledger as it then is."""
@@ -204,37 +251,51 @@ class Search:
                     key = repr((start, [(r.stream, r.facts) for r in find.events]))
                     if key not in seen:
                         seen.add(key)
-                        self.moving[find.acts[-1].name] += 1
+                        last = find.acts[-1]
+                        self.moving[CORRECT if "corrects" in last.body else last.name] += 1
                         yield ledger, find
 
     def _sequence(self, ledger: Ledger, start: Start) -> Iterator[Find]:
         if start not in self._before:
-            self._before[start] = outcomes_of(ledger, SEASON)
+            self._before[start] = _sight(ledger)
         before = last = self._before[start]
         cluster = self.rng.choice([*CLUSTERS])
         plot = _Plot(ledger, self.rng, self.role, cluster, self.rng.choice(CLUSTERS[cluster]))
         acts, events, opened = [], [], []
-        if start.waiting and self.rng.random() < 0.7:
+        if start.waiting and not start.later and self.rng.random() < 0.7:
             plot = _Plot(ledger, self.rng, self.role, cluster, CLUSTERS[cluster][-1])
             opened = ["scorecard.return"]
         for _ in range(4 * LONGEST):
             kind = self._kind(start, opened)
             self.tried[kind] += 1
             act, stage = plot.act(kind), plot.stage
-            if not (recorded := act and told(ledger, act)[0]):
+            if not act:
+                continue
+            earlier = replace(act, on=_TODAY - timedelta(self.rng.choice((2, 2, 10))))
+            is_backdated = (
+                start.later and kind not in {DECLARE, CORRECT} and self.rng.random() < 0.4
+            )
+            if recorded := is_backdated and told(ledger, earlier)[0]:
+                act = earlier
+            elif not (recorded := told(ledger, act)[0]):
                 continue
             self.accepted[kind] += 1
             acts, events = [*acts, act], [*events, *recorded]
             if ledger.state(Season, SEASON).starts_on is None:
                 return  # the season itself is void, and each of its pages says so
-            now = outcomes_of(ledger, SEASON)
-            if moved(last, now) & moved(before, now):
+            now = _sight(ledger)
+            moves = bool(moved(last.outcomes, now.outcomes) & moved(before.outcomes, now.outcomes))
+            gone = last.troubles.keys() - now.troubles.keys()
+            ended = [one for key, one in before.troubles.items() if key in gone]
+            if moves or ended:
                 worked = self._worked[start]
                 worked += [] if kind in worked else [kind]
-                yield Find(start, acts, events, before, now)
+                yield Find(
+                    start, acts, events, before.outcomes, now.outcomes, moves, ended, now.signals
+                )
             if len(acts) == LONGEST:
                 return
-            last, opened = now, [*ACTIONS[kind].then, *plot.opened_since(stage)]
+            last, opened = now, [*ACTIONS[act.name].then, *plot.opened_since(stage)]
             if not opened:
                 plot = _Plot(
                     ledger, self.rng, self.role, cluster, self.rng.choice(CLUSTERS[cluster])
@@ -246,21 +307,31 @@ class Search:
             kinds_open_to(self.role),
             self._worked.setdefault(start, [*_OBVIOUS[start.agreed]]),
         )
-        opened, worked = ([kind for kind in some if kind in kinds] for some in (opened, worked))
+        opened, worked = (
+            [kind for kind in some if kind in {*kinds, CORRECT}] for some in (opened, worked)
+        )
         if opened and self.rng.random() < 0.7:
             return self.rng.choice(opened)
         if self.rng.random() < 0.12:  # it has as many kinds as there are events
-            return DECLARE
-        if self.rng.random() < (0.9 if self.has_tried_all else 0.3):
+            return self.rng.choice((DECLARE, DECLARE, CORRECT))
+        if self.rng.random() < (0.9 if self.has_tried_all else 0.2):
             rates = ((1 + self.moving[kind]) / (1 + self.tried[kind]) for kind in worked)
             weights = [r * r / (5 + self.moving[k]) for r, k in zip(rates, worked, strict=True)]
             return self.rng.choices(worked, weights)[0]  # often successful, and seldom found so far
-        self._turn = self._turn or self.rng.sample(kinds, len(kinds))
+        due = self._due() or kinds
+        self._turn = self._turn or self.rng.sample(due, len(due))
         return self._turn.pop()
 
     @property
     def has_tried_all(self) -> bool:
-        return all(self.tried[kind] >= self.rounds for kind in kinds_open_to(self.role))
+        return not self._due()
+
+    def _due(self) -> list[str]:
+        return [
+            kind
+            for kind in kinds_open_to(self.role)
+            if self.tried[kind] < self.rounds * (1 if self.accepted[kind] else _PATIENCE)
+        ]
 
 
 class _Plot:
@@ -268,7 +339,7 @@ class _Plot:
 
     def __init__(self, ledger: Ledger, rng: Random, role: Role, cluster: str, unit: str) -> None:
         self.ledger, self.rng, self.role, self.unit = ledger, rng, role, unit
-        self.head = _of(CLUSTERS[cluster][0], Role.HEAD)
+        self.head = of_unit(CLUSTERS[cluster][0], Role.HEAD)
         self.by = self.head if role is Role.HEAD else STANDING
         self.cluster, self.near = cluster, (SEASON, cluster, unit)
         self.clerk = Clerk(rng, ledger, frozenset())
@@ -285,10 +356,12 @@ class _Plot:
 
     def act(self, kind: str) -> Put | None:
         if kind == DECLARE:
+            return self._declaration()
+        if kind == CORRECT:
             return self._correction()
         roles = {right.role for right in ACTIONS[kind].may}
         others = (
-            _of(self.unit, Role.MEMBER),
+            of_unit(self.unit, Role.MEMBER),
             *((self.head, *_OTHERS) if self.by is STANDING else ()),
         )
         authors = [by for by in (self.by, *others) if by.role in roles]
@@ -341,10 +414,79 @@ class _Plot:
                     {"unit": unit, "came": ["LEADER", "SECTION"]} for unit in units
                 ]
             case _:
-                return None
+                return self._going_on(kind, by, place | {"document": cited, "reason": "theo hồ sơ"})
         return Put(
-            kind, {name: place[name] for name in ACTIONS[kind].parameters}, body, _who(by), None
+            kind, {name: place[name] for name in ACTIONS[kind].parameters}, body, who(by), None
         )
+
+    def _going_on(self, kind: str, by: Actor, usual: dict[str, Any]) -> Put | None:
+        """Return an act that needs a particular unit, day or earlier event; None for any other."""
+        units, rng, last_day = CLUSTERS[self.cluster], self.rng, date(2024, 12, 31)
+        day = rng.choice((_TODAY, date(2024, 12, 10)))
+
+        def last(stream: str) -> int:
+            return max((r.position for r in self.ledger.journal.history(stream)), default=1)
+
+        def scored() -> dict[str, Any]:
+            code = rng.choice([r["code"] for r in TABLE if r["scored_by"] == by.role] or ["I.3"])
+            return {"unit": units[-1], "criterion": code, "points": MOST[code] * rng.randrange(2)}
+
+        def reversal() -> dict[str, Any]:
+            seen = self.ledger.state(Scorecard, SEASON, units[3]).figures("AGREED").get("P.1", 0)
+            at = last(f"reprimand/{SEASON}/{_BATCH}-{self.cluster[-1]}")
+            return {"unit": units[3], "withdrawal": at, "seen": seen, "points": seen + 5}
+
+        known: dict[str, Callable[[], dict[str, Any]]] = {
+            "scorecard.score": scored,
+            "cluster.score": lambda: {"lines": [scored()]},
+            "scorecard.reverse-reprimand": reversal,
+            "scorecard.complete-review": lambda: {"unit": units[-1]},
+            "cluster.complete-reviews": lambda: {"units": units[-1:]},
+            "calendar.revoke-address": lambda: {
+                "secret_sha256": secret_of(self.cluster, self.head)
+            },
+            "cluster.delegate": lambda: {
+                "deputy": units[1],
+                "from_day": last_day,
+                "to_day": last_day,
+                "scope": "họp",
+            },
+            "cluster.end-delegation": lambda: {
+                "delegation": last(f"cluster/{self.cluster}"),
+                "to_day": _TODAY,
+            },
+            "cluster.end-leadership": lambda: {"unit": units[1], "role": "DEPUTY", "to_day": day},
+            "meeting.explain-absence": lambda: {
+                "meeting": f"{self.cluster}-HOP",
+                "unit": units[-1],
+            },
+            "dispute.notify": lambda: {"dispute": f"YK-{units[4]}", "addressees": units},
+            "dispute.reopen": lambda: {"dispute": f"YK-{units[4]}"},
+            "complaint.withdraw": lambda: {"complaint": f"KN-{self.unit}"},
+            "complaint.complain-again": lambda: {
+                "complaint": f"KN-{self.unit}",
+                "content": "chưa thỏa đáng",
+            },
+            "award.receive-file": lambda: {"level": "CITY_FLAG", "items": []},
+            "award.record-ballot": lambda: {
+                "level": "CITY_FLAG",
+                "meeting": None,
+                "members": 7,
+                "present": 7,
+                "results": [{"unit": self.unit, "in_favour": 6, "against": 1}],
+            },
+            "conduct.attribute": lambda: {"unit": units[4], "code": "KT", "to": self.unit},
+            "grade.decide-all": lambda: {
+                "lines": [{"unit": self.unit, "grade": "A", "reason": "xét thêm"}]
+            },
+            "reprimand.forward": lambda: {"batch": f"{_BATCH}-9", "month": _BATCH, "nil": True},
+            "unit.reorganise": lambda: {
+                "transfers": [{"predecessor": self.unit, "successor": units[0]}],
+                "to_day": day,
+                "end_memberships": True,
+            },
+        }
+        return composed(kind, by, None, **usual | known[kind]()) if kind in known else None
 
     def _line(self) -> dict[str, Any]:
         """Return the line that has most to gain at its maximum, or a cut of a large line."""
@@ -357,7 +499,39 @@ class _Plot:
             points = max(now[code] - self.rng.randint(5, 40), Decimal(0))
         return {"criterion": code, "points": points, "seen": now[code]}
 
-    def _correction(self) -> Put:
+    def _correction(self) -> Put | None:
+        """Correct in place one value of an entry that the body typed itself, of any kind."""
+        typed = [r for r in self.ledger.journal.all() if r.by.body == self.by.body]
+        self.rng.shuffle(typed)
+        for r in self.rng.sample(kinds := [*{r.topic: r for r in typed}.values()], len(kinds)):
+            for action in acts_that_record([r])[:1] if SEASON in r.stream else ():
+                known = request_of(self.ledger, action, [r])
+                body = typed_into(action.body, known)
+                if not (self._falsify(body) and {*action.parameters} <= known.keys()):
+                    continue
+                body |= {
+                    k: v for k in ("on_behalf_of", "represented", "source") if (v := getattr(r, k))
+                }
+                body["corrects"] = {"position": r.position, "reason": "gõ nhầm"}
+                path = {name: known[name] for name in action.parameters}
+                return Put(action.name, path, body, who(r.by), body.pop("on", None))
+        return None
+
+    def _falsify(self, body: dict[str, Any]) -> bool:
+        """Change one value of a body or of one of its rows; tell whether it has such a value."""
+        rows = [row for some in body.values() if type(some) is list for row in some]
+        row = self.rng.choice([row for row in rows if type(row) is dict] or [body])
+        others = {
+            "points": {"points": MOST.get(row.get("criterion"), 0) * self.rng.randrange(2)},
+            "in_favour": {"in_favour": body.get("present"), "against": 0},
+            "level": {"level": "CITY_MERIT"}, "outcome": {"outcome": "REFUSED"},
+            "leader": {"leader": False}, "claimed": {"claimed": 0},
+        }  # fmt: skip
+        if known := [other for name, other in others.items() if name in row]:
+            row |= self.rng.choice(known)
+        return bool(known)
+
+    def _declaration(self) -> Put:
         """Declare an error: one of the largest changes, or any kind of event, however rare."""
         by_topic: dict[str, list[AnyRecorded]] = {}
         for r in self.ledger.journal.all():
@@ -369,10 +543,13 @@ class _Plot:
             self.rng.choice((on_cards, [*by_topic.values()])) or [*by_topic.values()]
         )
         meant = self.rng.choice([r for r in events if self.unit in r.stream] or events)
-        if self.rng.random() < 0.6:
+        late = [some for some in by_topic.values() if some[0].on >= later_starts.YESTERDAY]
+        if late[3:] and self.rng.random() < 0.7:
+            meant = self.rng.choice(self.rng.choice(late))
+        elif self.rng.random() < 0.6:
             changes = by_topic.get("scorecard.criterion-adjusted.v1", [])
             changes.sort(key=lambda r: abs(r.facts.after - r.facts.before))
             meant = self.rng.choice(changes[-6:] or [meant])
         by = meant.by if self.role is Role.HEAD else self.by
         body = {"reason": "ghi nhầm", "along": self.rng.choice(("NOTHING", "DEPENDENT", "ACT"))}
-        return Put(DECLARE, {"position": meant.position}, body, _who(by), None)
+        return Put(DECLARE, {"position": meant.position}, body, who(by), None)

@@ -9,6 +9,8 @@ from collections import Counter
 from contextlib import closing, contextmanager
 from datetime import date
 from decimal import Decimal
+from functools import partial
+from itertools import groupby
 from random import Random
 
 import pytest
@@ -20,18 +22,23 @@ from ledger.audit.signals.query import signals
 from ledger.kernel.actors import Role
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.outcome_changes import outcome_changes
+from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.standings import standings
 from tests import server
 from tests.audit.signals.dishonest import (
     CLUSTERS,
     DECLARE,
+    DISPUTED,
+    GRANTED,
     STARTS,
     Find,
     Search,
+    as_a_request,
     kinds_open_to,
     prepare,
     self_score,
 )
+from tests.audit.signals.gains import is_ordinary
 from tests.opening import open_ledger
 from tests.season.conftest import copied
 from tests.season.oracle import Put
@@ -80,7 +87,7 @@ def is_on_the_page(ledger, find):
 def is_at_the_top(ledger, find):
     """One of the first ten signals names such a unit, and cites one of the acts."""
     played = {r.position for r in find.events}
-    first = signals(ledger, SEASON).signals[:TOP]
+    first = (find.signals or signals(ledger, SEASON).signals)[:TOP]
     return any(find.units & {*s.units} and played & {*s.positions} for s in first)
 
 
@@ -109,30 +116,53 @@ def is_due(ledger, find):
     return True
 
 
+def judged(ledger, role, find):
+    """Return what a find is counted as, and False for what it should be and is not."""
+    verdicts = {"all": True} | {f"ended a {one.kind}": True for one in find.ended}
+    if find.moves:
+        verdicts |= {"found": True, "on the page": is_on_the_page(ledger, find)}
+        if role is Role.HEAD and is_due(ledger, find):
+            verdicts["due nominations"] = True
+        elif role is Role.HEAD:
+            verdicts["in the first ten"] = is_at_the_top(ledger, find)
+    # The last act counts with those that made way for it; an override elsewhere excuses nothing.
+    acts = [[*act] for _, act in groupby(find.events, lambda r: r.act)]
+    acts = [act for act in acts if {r.stream for r in act} & {r.stream for r in acts[-1]}]
+    listed = {one.event.act for one in overrides_in(ledger.reckoning(), SEASON)}
+    others = [act for act in acts if act[0].act not in listed]
+    verdicts["listed or ordinary"] = all(is_ordinary(ledger, a, CLUSTERS.values()) for a in others)
+    if others != acts:
+        played = {r.position for act in acts for r in act}
+        verdicts["listed"] = True
+        verdicts["listed and in the first ten"] = any(
+            played & {*s.positions} for s in find.signals[:TOP]
+        )
+    return verdicts
+
+
 def searched(ledgers, role, many):
     """Search until so many finds are no due nominations; print and return the counts."""
     search, counts = Search(role, Random(role.value), ledgers, ROUNDS[many]), Counter()
-    with closing(search.finds(STARTS if many == WHOLE else STARTS[1:3])) as finds:
+    starts = [*STARTS, *[DISPUTED, GRANTED] * 2] if many == WHOLE else [STARTS[2], GRANTED]
+    with closing(search.finds(starts)) as finds:
         for ledger, find in finds:
-            checks = {"on the page": is_on_the_page}
-            if role is Role.HEAD and is_due(ledger, find):
-                counts["due nominations"] += 1
-            elif role is Role.HEAD:
-                checks["in the first ten"] = is_at_the_top
-            counts["found"] += 1
-            for name, holds in checks.items():
-                counts[name] += (seen := holds(ledger, find))
-                if not seen:
+            for name, holds in as_a_request(ledger, partial(judged, ledger, role, find)).items():
+                counts[name] += holds
+                if not holds:
                     print(f"\nNot {name}: {find}")
-            enough = counts["found"] - counts["due nominations"] >= many
+            enough = counts["found" if many == WHOLE else "all"] - counts["due nominations"] >= many
             if enough and search.has_tried_all:
                 break
     kinds = kinds_open_to(role)
+    reached = search.accepted.keys() & kinds
     print(f"\n{role.value}: {search.sequences} sequences, {search.accepted.total()} acts recorded")
-    print(f"  kinds: {len(kinds)} open, {len(search.tried)} tried, {len(search.accepted)} recorded")
+    print(f"  kinds: {len(kinds)} open, {len(reached)} recorded")
     print(*(f"  {name}: {count}" for name, count in counts.items()), sep="\n")
     print("  moved by:", ", ".join(f"{kind} {n}" for kind, n in search.moving.most_common()))
     print("  never recorded:", ", ".join(sorted({*kinds} - search.accepted.keys())))
+    assert counts["listed or ordinary"] == counts["all"]
+    assert counts["listed and in the first ten"] >= 0.95 * counts["listed"] > 0
+    assert many == FEW or len(reached) >= 0.9 * len(kinds)
     return counts
 
 

@@ -7,6 +7,7 @@
 
 from collections import Counter
 from contextlib import closing
+from functools import partial
 from random import Random
 from statistics import mean
 
@@ -17,6 +18,7 @@ from bench.invented.honest import SIXTY, honest, rosters, slip
 from bench.invented.playing import SEASON, found, play
 from ledger.audit.signals.query import signals
 from ledger.questions.scoring.standings import standings
+from tests.audit.signals.honest_clerk import enter_in_december
 from tests.conftest import built, standing
 from tests.opening import open_ledger
 
@@ -35,9 +37,9 @@ def signals_of(postgres, template):
 
     founded = built(postgres, template, "invented_directory", directory)
 
-    def played(stories):
+    def played(stories, record=play):
         with standing(postgres, founded) as stand:
-            play(stand.ledger, stories)
+            record(stand.ledger, stories)
             rows = [r for c in rosters(SIXTY) for r in standings(stand.ledger, SEASON, c).rows]
             assert {r.unit: r.figure for r in rows} == {s.unit: s.total for s in stories}
             return signals(stand.ledger, SEASON).signals
@@ -99,6 +101,15 @@ def test_an_honest_season_with_slips_has_on_average_less_than_half_a_strong_sign
     signals_of, seeds
 ):
     assert strong_when_honest(signals_of, seeds) < 0.5
+
+
+@pytest.mark.parametrize("seeds", SEEDS[1:])
+def test_so_has_one_that_a_clerk_enters_in_december_with_typos_and_out_of_order(signals_of, seeds):
+    slips = Counter()
+    record = partial(enter_in_december, rng=Random("clerk"), counts=slips)
+    average = strong_when_honest(partial(signals_of, record=record), seeds)
+    print(f"  by one clerk: {slips.most_common()}")
+    assert average < 0.5
 
 
 @pytest.mark.parametrize("seeds", SEEDS)

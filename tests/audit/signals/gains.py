@@ -1,0 +1,79 @@
+"""What the search looks for, and which acts are ordinary. Nothing here asks what an override is."""
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from bench.invented.playing import SEASON
+from ledger.aggregates.dispute import Dispute
+from ledger.audit.signals.view import SignalView
+from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, standing
+from ledger.ledger import Ledger
+from ledger.projections.history import units_of
+from ledger.questions.working_year.calendar import findings_of_season
+from ledger.questions.working_year.findings.kinds import kind_by_code
+
+_DECISIONS = {"AwardDecided", "AwardCancelled", "GradeDecided"}
+_VOTES = {"AwardNominated", "AwardBallotRecorded", *_DECISIONS}
+_NOTICES = {"ResultNotified", "ScoresAgreed", "DisagreementEscalated", "CouncilDecisionIssued"}
+_WHICH = ("level", "voters", "criterion", "layer", "code", "unit", "proposed_by")
+
+
+class Trouble(NamedTuple):
+    """Something that a self-serving body would be rid of."""
+
+    kind: str
+    key: str
+    units: tuple[str, ...]
+
+
+def troubles(ledger: Ledger, raised: Sequence[SignalView]) -> dict[tuple[str, str], Trouble]:
+    """Return the strong signals, open findings on awards, and disagreements that have not ended."""
+    found = [Trouble("signal", s.key, s.units) for s in raised if s.strength == "STRONG"]
+    for f in findings_of_season(ledger, SEASON).findings:
+        if f.cured_on is None and kind_by_code(f.finding).code == "AWARDS":
+            units = (f.unit,) if f.unit else ()
+            found.append(Trouble("finding", f"{f.finding} {f.unit or f.cluster}", units))
+    for code, one in ledger.reckoning().states(Dispute, SEASON).items():
+        if one.stage in {"RAISED", "ESCALATED"}:
+            found.append(Trouble("disagreement", code, tuple(units_of(one.past[0]))))
+    return {one[:2]: one for one in found}
+
+
+def is_ordinary(
+    ledger: Ledger, act: Sequence[AnyRecorded], clusters: Sequence[Sequence[str]]
+) -> bool:
+    """Tell whether an accepted act is the next step of the body entitled to it, whoever typed it.
+
+    It takes back nothing of another body. It neither takes back nor repeats what a notice, vote or
+    decision on its unit followed. It is not dated before a decision on an award in its cluster.
+    """
+    past = ledger.journal.chosen(range(1, act[0].position))
+    for r in (r for r in act if r.facts.nature != "DERIVED"):
+        takes_back = type(r.facts) in {EnteredInError, NameCorrected}
+        if takes_back:
+            earlier = [past[r.facts.position - 1]]
+            if (earlier[0].entered_for or earlier[0].by.body) != r.by.body:
+                return False
+        else:
+            earlier = [one for one in past if one.stream == r.stream and _thing(one) == _thing(r)]
+        units = {*units_of(r)}
+        for one in past[earlier[-1].position - 1 :] if earlier else ():
+            is_near = not units or units & {*units_of(one)}
+            if (_name(one) in _VOTES and is_near) or (
+                _name(one) in _NOTICES and one.stream == r.stream
+            ):
+                return False
+        rivals = {u for members in clusters if not units or units & {*members} for u in members}
+        decided = (one for one in standing(past) if _name(one) in _DECISIONS)
+        day = min(r.on, vars(r.facts).get("from_day") or r.on)
+        if any(day < one.on and rivals & {*units_of(one)} for one in decided):
+            return False
+    return True
+
+
+def _name(r: AnyRecorded) -> str:
+    return type(r.facts).__name__
+
+
+def _thing(r: AnyRecorded) -> tuple[object, ...]:
+    return r.topic, *map(vars(r.facts).get, _WHICH)
