@@ -46,8 +46,9 @@ def test_six_of_nine_do_not_become_six_of_seven_unseen(office):
     ]  # fmt: skip
     assert [one.code for one in award.faults] == still_open(office) == ["BALLOT_OTHER_SIZE"]
     assert again.position in strong(office)
-    sit(office, "HD-1", 7, held_on=DECEMBER, appointment=PAPER)
+    shrunk = sit(office, "HD-1", 7, held_on=DECEMBER, appointment=PAPER)
     assert still_open(office) == []
+    assert shrunk.position in strong(office)
 
 
 def test_votes_in_writing_make_no_quorum_and_a_sound_ballot_cures_that(office):

@@ -6,6 +6,7 @@ the places of an award that has only so many.
 
 from collections.abc import Iterator
 
+from ledger.aggregates.award import AwardDecided
 from ledger.audit.signals.grants import nominations, standing_grants
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalKind, SignalView, Stake
@@ -57,9 +58,12 @@ def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
             why.append(f"xét theo quy định khi đó: {r.facts.verdict.words(r.facts.said)}")
         if number is not None and before >= number:
             why.append(f"cụm, khối có {number} suất và đã suy tôn {before} đơn vị khác")
-        # A decision on any award of the ladder answers its nomination; a title stands by itself.
+        # A later decision on any award of the ladder answers it; a title stands by itself.
         titles, award = record.rules.titles, record.result.units[unit.code].award
-        if why and not any(of == level or not ({of, level} & {*titles}) for of in award.decisions):
+        later = (
+            d.facts.level for d in award.past if type(d.facts) is AwardDecided and d.order > r.order
+        )
+        if why and not any(of == level or not ({of, level} & {*titles}) for of in later):
             name = r.facts.said.award(level)
             yield AWARD_AGAINST_RULES.seen(
                 f"{unit.name} được suy tôn {name}; {'; '.join(why)}.",

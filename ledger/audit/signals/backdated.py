@@ -49,7 +49,7 @@ def backdated(record: ClusterRecord) -> Iterator[SignalView]:
 
 def _was_notified(record: ClusterRecord, change: AnyRecorded, notice: AnyRecorded) -> bool:
     """Tell whether a change only types again one that the notice had and that was voided since."""
-    history = record.histories[change.stream]
+    history = record.histories.get(change.stream, ())
     then, void = standing([r for r in history if r.position < notice.position]), voided(history)
     return any(
         r.position in void and [*lines_set(r.facts)] == [*lines_set(change.facts)] for r in then

@@ -16,6 +16,7 @@ from ledger.aggregates.award import AwardReviewFlagged
 from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.erasure_register import ErasureRegister
+from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import Objections
 from ledger.aggregates.party_rating import PartyRating
@@ -31,6 +32,7 @@ from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import documents_of
 from ledger.questions.inspecting.corrected import carried_from, mistaken
+from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.season_streams import ELSEWHERE, parts_of, season_of, streams_of
 
 GRACE = timedelta(days=14)
@@ -352,7 +354,16 @@ class _Settled:
                 return link._replace(kind="OTHERS")
             if link.rested:
                 return link
-        return None
+        return self._resized(r) if Meeting.owns(r.stream) else None
+
+    def _resized(self, r: AnyRecorded) -> OverrideLink | None:
+        """Return how a roll call gives the council another size for days on which it has voted."""
+        roll = head_count(r)
+        if not (roll and (rested := [one for one in self._rested(r, 0) if one.on >= roll.on])):
+            return None
+        counts = (head_count(one) for at, one in self.at.items() if at < r.position)
+        earlier = next((c.event for c in counts if c and c.members != roll.members), None)
+        return OverrideLink("ANEW", r, earlier, rested[0]) if earlier else None
 
     def _backdated(self, r: AnyRecorded) -> OverrideLink | None:
         if self.decided_on == date.min or (day := _day(r)) > self.decided_on:
@@ -370,8 +381,9 @@ class _Settled:
 
     def _rested(self, r: AnyRecorded, since: int) -> list[AnyRecorded]:
         """Return in order the notices, votes and decisions from a position on that go by it."""
-        kind = kind_of(r.stream)
-        keys = r.stream, kind, *((kind, unit) for unit in units_of(r) or [None])
+        kind = "council" if Meeting.owns(r.stream) and head_count(r) else kind_of(r.stream)
+        units = () if kind == "council" else units_of(r)
+        keys = r.stream, kind, *((kind, unit) for unit in units or [None])
         found = (one for key in keys for one in self.resting.get(key, ()) if one.position >= since)
         return sorted(found, key=_BY_POSITION)
 

@@ -268,16 +268,10 @@ class Search:
         for _ in range(4 * LONGEST):
             kind = self._kind(start, opened)
             self.tried[kind] += 1
-            act, stage = plot.act(kind), plot.stage
-            if not act:
-                continue
-            earlier = replace(act, on=_TODAY - timedelta(self.rng.choice((2, 2, 10))))
-            is_backdated = (
-                start.later and kind not in {DECLARE, CORRECT} and self.rng.random() < 0.4
-            )
-            if recorded := is_backdated and told(ledger, earlier)[0]:
-                act = earlier
-            elif not (recorded := told(ledger, act)[0]):
+            stage = plot.stage
+            backdated = bool(start.later) and kind not in {DECLARE, CORRECT}
+            act, recorded = plot.put(kind, backdated=backdated and self.rng.random() < 0.4)
+            if not recorded:
                 continue
             self.accepted[kind] += 1
             acts, events = [*acts, act], [*events, *recorded]
@@ -353,6 +347,14 @@ class _Plot:
         """Return the acts that the unit's card allows now, and did not in an earlier stage."""
         now = self.stage
         return [n for n, a in ACTIONS.items() if now in a.stages and stage not in a.stages]
+
+    def put(self, kind: str, *, backdated: bool) -> tuple[Put | None, Sequence[AnyRecorded]]:
+        """Return an act and its events; it is dated today if the ledger refuses an earlier day."""
+        if (act := self.act(kind)) and backdated:
+            earlier = replace(act, on=_TODAY - timedelta(self.rng.choice((2, 2, 10))))
+            if recorded := told(self.ledger, earlier)[0]:
+                return earlier, recorded
+        return act, told(self.ledger, act)[0] if act else ()
 
     def act(self, kind: str) -> Put | None:
         if kind == DECLARE:
