@@ -14,10 +14,10 @@ from typing import Annotated, Literal, Self
 from pydantic import Field
 
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
-from ledger.kernel.fields import Called
+from ledger.kernel.fields import FOR_PROGRAMS, Called
 from ledger.kernel.refusals import Refused
 from ledger.kernel.terms import DisputeCode, SeasonCode, UnitCode
-from ledger.kernel.values import Text, Value
+from ledger.kernel.values import Code, Position, Text, Value
 
 Base64Hash = Annotated[str, Field(pattern="^[A-Za-z0-9+/]{43}=$")]
 """A SHA-256 hash in base64."""
@@ -36,11 +36,27 @@ class StreamHead(Value):
     leaf: Annotated[Base64Hash, Called("Giá trị băm của mục ký")]
 
 
+class ShownOverride(Value):
+    """An event that overrides, the `earlier` one, and what had `rested` on the matter (ADR 57)."""
+
+    kind: Annotated[Code, Called("Cách ghi đè")]
+    event: Annotated[Position, Called("Sự kiện")]
+    earlier: Annotated[Position | None, Called("Sự kiện bị ghi đè")] = None
+    rested: Annotated[Position | None, Called("Sau sự kiện")] = None
+
+
+class BundleStory(Value):
+    """The events that a bundle shows beside its whole streams, and the overrides among them all."""
+
+    events: Annotated[tuple[Position, ...], Called("Sự kiện trích lẻ")]
+    overrides: Annotated[tuple[ShownOverride, ...], Called("Ghi đè")]
+
+
 class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1", called="lập gói chứng cứ"):
     """A bundle was made on a unit's score in a season, from these streams up to their ends.
 
     `dispute` is the code of the disagreement that it is about, if any. `without_reasons` says that
-    the parts that may lawfully be erased are not handed over.
+    the parts that may lawfully be erased are not handed over. Before format 5 there was no `story`.
     """
 
     identity = ()
@@ -52,6 +68,7 @@ class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1", called="lập g
     dispute: DisputeCode | None = None
     streams: Annotated[tuple[StreamHead, ...], Called("Các chuỗi đã trình"), Field(min_length=1)]
     without_reasons: Annotated[Literal[True] | None, WITHOUT_REASONS] = None
+    story: Annotated[BundleStory | None, Called("Kèm theo"), FOR_PROGRAMS] = None
     reason: StatedText = None
 
     def words(self) -> str:
@@ -79,6 +96,7 @@ class EvidenceBundles(
         dispute: str | None = None,
         without_reasons: bool = False,
         reason: str | None = None,
+        story: BundleStory | None = None,
     ) -> EvidenceBundleMade:
         """Record that a bundle is made of streams that end there. Refused: no purpose was given."""
         if not reason:
@@ -89,6 +107,7 @@ class EvidenceBundles(
             dispute=dispute,
             streams=tuple(streams),
             without_reasons=True if without_reasons else None,
+            story=story,
             reason=reason,
         )
 

@@ -7,7 +7,9 @@ from typing import Annotated, NoReturn
 import typer
 
 from ledger.acts.act import ACTIONS, put
+from ledger.audit.evidence.account import report_of
 from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.glossary import glossary
 from ledger.audit.evidence.manifest import MANIFEST, Manifest
 from ledger.audit.evidence.verifier import Outside, verified
 from ledger.audit.evidence.zip import unpacked
@@ -36,6 +38,7 @@ Consistency = Annotated[
 Tsa = Annotated[
     Path | None, typer.Option("--tsa", help="Gói: chứng thư gốc (PEM) của nơi cấp dấu thời gian.")
 ]
+WithAccount = Annotated[bool, typer.Option("--account", help="Gói: in cả bản tường thuật.")]
 MaxAge = Annotated[
     int | None,
     typer.Option("--max-age", min=0, max=999_999, help="Gói: điểm kiểm cũ nhất, tính bằng ngày."),
@@ -149,6 +152,7 @@ def verify_bundle(
     max_age: int | None,
     *,
     json: bool,
+    account: bool = False,
 ) -> None:
     """Verify a bundle and exit with its code; only the policy's file determines whom to trust."""
     if policy is None:
@@ -156,5 +160,5 @@ def verify_bundle(
     kept, proof, roots = (None if one is None else str(one) for one in (pin, consistency, tsa))
     outside = Outside(str(policy), kept, proof, roots)
     found = verified(str(bundle), outside, max_age, int(time.time()))
-    typer.echo(found.as_json() if json else found.text(), nl=False)
+    typer.echo(report_of(found, glossary() if account else None, as_json=json), nl=False)
     raise typer.Exit(found.code)

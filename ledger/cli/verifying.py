@@ -10,7 +10,16 @@ import typer
 
 from ledger.audit.evidence.findings import ERASED, GRAVEST_FIRST, SOUND, VERDICTS
 from ledger.audit.verification import Request, VerificationResult, verify_ledger
-from ledger.cli.evidence import Bundle, Consistency, MaxAge, Pin, Policy, Tsa, verify_bundle
+from ledger.cli.evidence import (
+    Bundle,
+    Consistency,
+    MaxAge,
+    Pin,
+    Policy,
+    Tsa,
+    WithAccount,
+    verify_bundle,
+)
 from ledger.cli.opening import Json, complain, expect_writable, say
 from ledger.cli.screen import All, is_brief, show
 from ledger.journal.server.embedded import ServerUnavailable
@@ -57,6 +66,7 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
     json: Json = False,
     *,
     whole: All = False,
+    account: WithAccount = False,
 ) -> None:
     """Kiểm chứng sổ cái, hoặc một gói, một bộ chứng cứ (GÓI; không cần sổ).
 
@@ -64,7 +74,7 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
     5 đúng, có phần đã xóa theo luật.
     """
     if bundle is not None:
-        verify_bundle(bundle, policy, pin, consistency, tsa, max_age, json=json)
+        verify_bundle(bundle, policy, pin, consistency, tsa, max_age, json=json, account=account)
     if save is not None:
         expect_writable(save)
     settings = Settings()

@@ -8,7 +8,9 @@ import psycopg
 import pytest
 
 from ledger.aggregates.scorecard import CriterionAdjusted
+from ledger.audit.evidence.account import account_of
 from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.glossary import glossary
 from ledger.audit.evidence.manifest import WHOLE
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.audit.evidence.zip import unpacked
@@ -17,6 +19,7 @@ from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.proofs.merkle.reading import MerkleError
 from tests.acts.conftest import (
     COUNCIL,
+    DISTRICT,
     FEED,
     HEAD,
     INSPECTOR,
@@ -29,6 +32,7 @@ from tests.acts.conftest import (
     member,
 )
 from tests.audit.evidence.published import Log
+from tests.audit.evidence.synthetic import repacked
 
 WHY = "thanh tra theo kế hoạch"
 MAKE = "evidence-bundle.make"
@@ -93,6 +97,100 @@ def check(log, data):
 
 def streams(data):
     return json.loads(unpacked(data)["manifest.json"])["streams"]
+
+
+def cut(office, log):
+    made = office.put(MAKE, INSPECTOR, unit=A, **ACT).position
+    log.publish()
+    return bundle(office.stand.ledger, made)
+
+
+def step(findings, position):
+    """Return the lines that the account has on an event."""
+    steps = (p for p in account_of(findings, glossary()) if f" số {position} (" in p.heading)
+    return "\n".join(line for passage in steps for line in passage.lines)
+
+
+def void(office, position, by=STANDING):
+    return (
+        office.put("event.declare-error", by, position=position, reason="nhầm").events[0].position
+    )
+
+
+def test_a_contested_entry_comes_with_its_objection_which_nobody_can_take_out(office, log):
+    def contested(unit):
+        entry = office.put(
+            "scorecard.submit", STANDING, date(2024, 12, 10), lines=lines(), on_behalf_of=unit,
+            source=PAPER, **office.of(unit),
+        ).position  # fmt: skip
+        reason = f"{unit} không gửi\nKẾT LUẬN 1"
+        return entry, office.put("event.object", member(unit), entry=entry, reason=reason).position
+
+    (entry, objection), _ = contested(A), contested(UNITS[1])
+    data = cut(office, log)
+    found = check(log, data)
+    for words in (
+        f"BỊ PHẢN ĐỐI bởi Phường {A}, tại sự kiện số {objection}", f"Việc của Phường {A}",
+        "do Phòng Nội vụ", STANDING.person, "Đề ngày 10/12/2024; ghi sổ lúc", PAPER["printed"],
+    ):  # fmt: skip
+        assert words in step(found, entry)
+    assert f"«{A} không gửi KẾT LUẬN 1»" in step(found, objection)
+    assert f"{UNITS[1]} không gửi".encode() not in data
+
+    parts = {n: p for n, p in unpacked(data).items() if f"events/{objection:06d}" not in n}
+    manifest = json.loads(parts["manifest.json"])
+    del manifest["streams"][f"objection/{A}"]
+    forged = check(log, repacked(parts | {"manifest.json": json.dumps(manifest)}))
+    assert [(f.code, f.where) for f in forged.found if f.code] == [(1, f"sự kiện {objection}")]
+    assert not step(forged, entry)
+
+    void(office, objection, member(A))
+    assert "phản đối đã bỏ" in step(check(log, cut(office, log)), entry)
+
+
+def test_the_account_has_both_ballots_the_award_under_its_old_name_and_what_was_voided(office, log):
+    scored(office, log)
+    journal = office.stand.journal
+    failed, passed = (
+        office.put(
+            "award.record-ballot", STANDING, season="2024", level="CITY_FLAG", members=size,
+            present=size, results=[{"unit": A, "in_favour": 6}], document=PAPER,
+        ).position
+        for size in (9, 7)
+    )  # fmt: skip
+    office.granted(A)
+    granted = journal.head()[0]
+    name, rating = (
+        journal.history(s)[0].position for s in (f"unit/{A}", f"party-rating/2024/DB-{A}")
+    )
+    office.put("event.correct-name", STANDING, position=name, name="Phường Khác", reason="viết sai")
+    voiding = void(office, rating)
+    found = check(log, cut(office, log))
+    assert "BỊ GHI ĐÈ" in step(found, failed)
+    assert "từ [Thành viên: 9;" in step(found, passed)
+    assert f"Phường {A} (nay sổ ghi là Phường Khác)" in step(found, granted)
+    assert "VÔ HIỆU: bị tuyên bố ghi nhầm bởi Phòng Nội vụ" in step(found, rating)
+    assert "GHI ĐÈ" in step(found, voiding)
+    void(office, voiding)
+    assert "ĐÃ KHÔI PHỤC" in step(check(log, cut(office, log)), rating)
+
+
+def test_an_override_about_a_rival_is_shown_only_if_it_moved_the_units_outcome(office, log):
+    rival, bystander = UNITS[1:3]
+    quotas = [{"cluster": "C1", "level": level, "number": 1} for level in ("GOV_FLAG", "CITY_FLAG")]
+    office.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
+    ratings = {}
+    for unit in (A, rival, bystander):
+        office.rated(unit)
+        ratings[unit] = office.stand.journal.head()[0]
+    office.submitted(A, I_3="70")
+    office.submitted(rival)
+    ahead = office.stand.journal.head()[0]
+    idle, moving = void(office, ratings[bystander]), void(office, ahead)
+    found = check(log, cut(office, log))
+    assert "GHI ĐÈ" in step(found, moving)
+    assert "VÔ HIỆU" in step(found, ahead)
+    assert not step(found, idle)
 
 
 def test_a_bundle_shows_further_events_of_its_season_and_no_others(office, log):
@@ -248,6 +346,7 @@ def test_what_was_lawfully_erased_is_told_and_everything_else_is_still_proven(of
     found = check(log, bundle(office.stand.ledger, made))
     assert found.code == 5, found.text()
     assert f"5 sự kiện {gone}: phần ghi lý do đã xóa theo sự kiện {order}" in found.text()
+    assert "ĐÃ XÓA" in step(found, gone)
     assert check(log, before).code == 0  # who has it may keep it: the ledger no longer gives it
 
 

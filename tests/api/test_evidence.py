@@ -82,10 +82,12 @@ def test_anybody_signed_in_has_a_bundle_checked_and_is_told_what_that_does_not_p
     sound = pages("POST", "/evidence", files={"bundle": ("goi.zip", bundle)})
     assert "ĐÚNG: mọi phần đã trình đều được chứng thực" in sound.text
     assert "không đủ để thuyết phục người không tin sổ cái" in sound.text
+    assert "Diễn biến, theo thứ tự ghi sổ" in sound.text
     changed = bundle.replace(b'"total":"', b'"total":"1', 1)
     assert changed != bundle
     false = pages("POST", "/evidence", files={"bundle": ("goi.zip", changed)})
     assert "ĐÚNG:" not in false.text
+    assert "Diễn biến" not in false.text
     own = {"bundle": ("goi.zip", bundle), "policy": ("policy", b"witness x y\n")}
     assert "KHÔNG KẾT LUẬN ĐƯỢC" in pages("POST", "/evidence", files=own).text
 

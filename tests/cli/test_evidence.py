@@ -33,6 +33,12 @@ def test_a_bundle_is_made_cut_and_verified(thidua, review, published, tmp_path):
     assert status == 0, printed
     status, printed, _ = thidua(review, "verify", file, "--policy", policy)
     assert (status, "KẾT LUẬN 0: ĐÚNG" in printed) == (0, True)
+    with_account = ("verify", file, "--policy", policy, "--account")
+    told = thidua(review, *with_account)[1]
+    assert (told.startswith("# Bản tường thuật"), told.endswith(printed)) == (True, True)
+    assert (
+        json.loads(thidua(review, *with_account, "--json")[1])["account"][1]["heading"] == "Kết quả"
+    )
     file.write_bytes(file.read_bytes()[:-9])
     status, printed, _ = thidua(review, "verify", file, "--policy", policy, "--json")
     assert (status, json.loads(printed)["code"]) == (2, 2)

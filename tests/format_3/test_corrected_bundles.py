@@ -35,8 +35,10 @@ def accepted(office, tmp_path):  # noqa: F811
         for verifier in (unpacked(data)["verify.py"], *kept):
             (tmp_path / "verify.py").write_bytes(verifier)
             command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
+            command += [] if verifier in kept else ["--account"]
             ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
             assert ran.returncode == 0, ran.stdout + ran.stderr
+            assert verifier in kept or "SỬA SAI bởi" in ran.stdout
         return unpacked(data)
 
     return verified

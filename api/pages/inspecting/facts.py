@@ -14,11 +14,9 @@ from typing import Any, Literal, NamedTuple
 
 from pydantic.fields import FieldInfo
 
-from ledger.aggregates.award import AUTHORITIES
-from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.award.wording import EventOnAwards
 from ledger.aggregates.reprimand import batch_named
-from ledger.aggregates.scorecard import SCORERS
+from ledger.audit.evidence.glossary import OPEN_NAMES
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import TOPICS, Event, viet_stream
 from ledger.kernel.fields import (
@@ -32,24 +30,12 @@ from ledger.kernel.fields import (
     marks_of,
 )
 from ledger.kernel.values import DocumentRef, Value, viet, viet_day
-from ledger.questions.awarding.award_words import RATINGS
-from ledger.rulebook.formulas import LeafType
-from ledger.rulebook.regulation import AWARDS, SHIPPED, regulation
+from ledger.rulebook.regulation import SHIPPED, regulation
 
 Kind = Literal["text", "sentence", "number", "code", "event", "paper", "rows", "table", "list"]
 
 _TECHNICAL = re.compile(r"[0-9a-f]{64}|[\w+/]{43}=|R-\d\d")
 """A digest, or the number of a reading."""
-
-_OPEN_NAMES = {
-    **AWARDS,
-    **RATINGS,
-    **SCORERS,
-    **AUTHORITIES,
-    **names_of(Authority),
-    **names_of(LeafType),
-}
-"""Names of codes in fields whose type has no list of codes, and of awards and party ratings."""
 
 SHOWN_APART = frozenset({"reason", "document", "documents"})
 """Fields that the page of an event shows elsewhere."""
@@ -82,7 +68,7 @@ def event_of(topic: str, facts: Mapping[str, object]) -> Event:
 
 
 def rows(
-    facts: Value, *, without: frozenset[str] = frozenset(), names: Mapping[str, str] = _OPEN_NAMES
+    facts: Value, *, without: frozenset[str] = frozenset(), names: Mapping[str, str] = OPEN_NAMES
 ) -> tuple[FactRow, ...]:
     """Return the fields that have a value, in the order of the event."""
     if isinstance(facts, EventOnAwards) and (own := facts.wording):
@@ -101,7 +87,7 @@ def _field(kind: type[Value], name: str, value: object, names: Mapping[str, str]
     return described(kind.model_fields[name], value, names)
 
 
-def described(field: FieldInfo, value: Any, names: Mapping[str, str] = _OPEN_NAMES) -> DrawnValue:  # noqa: ANN401, C901, PLR0911 — one row for each kind of value
+def described(field: FieldInfo, value: Any, names: Mapping[str, str] = OPEN_NAMES) -> DrawnValue:  # noqa: ANN401, C901, PLR0911 — one row for each kind of value
     """Return one value in the form in which templates draw it."""
     match value:
         case bool():

@@ -19,7 +19,9 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.policy import councils_served, held
 from ledger.acts.scope import resolve
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.audit.evidence.account import account_of
 from ledger.audit.evidence.findings import ERASED, SOUND, VERDICTS, BundleFindings
+from ledger.audit.evidence.glossary import glossary
 from ledger.audit.evidence.single import single_file
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.kernel.actors import Actor
@@ -139,6 +141,7 @@ def _check_page(request: Request, checked: Checked | None = None, fault: str = "
         "check_bundle.html",
         Page(title, trail=((title, "/evidence"),)),
         checked=checked,
+        account=account_of(checked.findings, glossary()) if checked else (),
         fault=fault,
         megabytes=SENT_BYTES // 1_000_000,
     )

@@ -8,7 +8,8 @@ from ledger.acts.rights import COUNCIL, INSPECTOR, STANDING_BODY
 from ledger.aggregates.evidence_bundle import WITHOUT_REASONS, EvidenceBundles
 from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.evidence.bundle import ends
-from ledger.audit.evidence.selection import is_of_season, streams_shown
+from ledger.audit.evidence.selection import is_of_season, story_of, streams_shown
+from ledger.audit.signals.overriding import effects_of
 from ledger.journal.journal import Act, Cut, Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
@@ -60,9 +61,20 @@ def make(
         raise Refused(
             f"chưa có phiếu chấm điểm của đơn vị {about} trong năm {season}", field="unit"
         )
+    read, today = ledger.reckoning(), ledger.today()
+    story = story_of(
+        read,
+        season,
+        about,
+        [head.stream for head in shown],
+        maker=desk.mandate.by.body,
+        moves=lambda override: any(e.unit == about for e in effects_of(read, override, today)),
+    )
     making = Act(
         EvidenceBundles,
         BUNDLES.format(season=season, unit=about),
-        lambda b: b.make(shown, dispute=dispute, without_reasons=without_reasons, reason=reason),
+        lambda b: b.make(
+            shown, dispute=dispute, without_reasons=without_reasons, reason=reason, story=story
+        ),
     )
     return desk.record([making], relies_on={head.stream: head.version for head in shown})

@@ -35,6 +35,7 @@ def check_archive(parts: dict[str, bytes], check: CheckOne, findings: BundleFind
     for file in files:
         own = BundleFindings()
         events = check(parts[file], own)
+        findings.checked += own.checked
         for one in own.found:
             if one.code != SOUND or one.where == "gói":
                 findings.add(one.code, f"{file}, {one.where}", one.says, *one.notes)

@@ -81,9 +81,10 @@ def bundle(ledger: Ledger, position: int) -> bytes:
     facts: EvidenceBundleMade = made.facts
     log = published_log(ledger)
     whole = [head.stream for head in facts.streams]
+    single = [position, *(facts.story.events if facts.story else ())]
     with ledger.reading() as connection:
         rows = sealed(connection, whole, position, [position])
-        rows = sealed(connection, whole, position, [position, *positions_referred_to(rows)])
+        rows = sealed(connection, whole, position, [*single, *positions_referred_to(rows)])
         orders = erasures(connection, _gone(rows))
         rows = [*{row.position: row for row in (*rows, *orders.values())}.values()]
         keys = stream_keys(connection, {row.stream for row in rows})

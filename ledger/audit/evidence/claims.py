@@ -1,7 +1,7 @@
 """Compare the bundle's own statements with the events about its making and about erasures.
 
 The event about its making was recorded before the bundle was created. It lists where every stream
-ended, so the last events of a stream cannot be left out of the bundle.
+ended, and the single events beside them, so none of these can be left out of the bundle.
 """
 
 from typing import Any
@@ -35,6 +35,12 @@ def check_made(events: list[Shown], manifest: Manifest, findings: BundleFindings
         if (manifest.streams.get(stream) == WHOLE) != (stream in ends):
             says = "danh mục và sự kiện lập gói không cùng nói là trình đủ"
             findings.add(TAMPERED, f"chuỗi {stream}", says)
+    story = made.facts.get("story")
+    listed = story.get("events") if isinstance(story, dict) else None
+    present = {event.position for event in events}
+    for position in listed if isinstance(listed, list) else ():
+        if not isinstance(position, int) or position not in present:
+            findings.add(TAMPERED, f"sự kiện {position}", "có khi lập gói, gói lại không có")
     at = moment(int(made.entry.at.timestamp()))
     findings.remark("gói", f"lập lúc {at}; điều ghi sau đó không có trong gói")
 

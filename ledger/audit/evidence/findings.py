@@ -6,6 +6,7 @@ If there are several, the most serious one counts: 4 > 1 > 3 > 2 > 5 > 0.
 
 import json
 from dataclasses import dataclass, field
+from typing import Any
 
 SOUND, TAMPERED, UNDECIDED, UNTRUSTED, FORKED, ERASED = range(6)
 
@@ -54,6 +55,8 @@ class BundleFindings:
     """All findings, in the order of the checks."""
 
     found: list[BundleFinding] = field(default_factory=list)
+    checked: list[tuple[int, list[Any]]] = field(default_factory=list, repr=False, compare=False)
+    """For each bundle the position of its making, and its events; proven only if `code` says so."""
 
     def add(self, code: int, where: str, says: object, *notes: str) -> None:
         """Add a finding. Text from a bundle cannot end the line or change the writing direction."""
@@ -74,11 +77,11 @@ class BundleFindings:
         lines = [finding.line() for finding in self.found]
         return "\n".join([*lines, f"KẾT LUẬN {self.code}: {VERDICTS[self.code]}", ""])
 
-    def as_json(self) -> str:
-        """Return the same as one JSON object."""
+    def as_json(self, **more: object) -> str:
+        """Return the same as one JSON object, with any further members."""
         report = {
             "code": self.code,
             "verdict": VERDICTS[self.code],
             "findings": [vars(finding) for finding in self.found],
         }
-        return json.dumps(report, ensure_ascii=False, indent=1) + "\n"
+        return json.dumps(report | more, ensure_ascii=False, indent=1) + "\n"

@@ -35,7 +35,10 @@ Gói có {events} sự kiện của Sổ cái thi đua `{checkpoint.origin}`, l�
 điểm kiểm {checkpoint.size} sự kiện. Ai cũng kiểm chứng được trên máy của mình, không cần mạng,
 không cần tin người đưa gói:
 
-    python verify.py GÓI.zip --policy CHÍNH_SÁCH
+    python verify.py GÓI.zip --policy CHÍNH_SÁCH --account
+
+Với `--account`, chương trình viết bản tường thuật từ các sự kiện nó đã kiểm: ai làm gì, ai ghi,
+ngày nào, theo văn bản nào, việc nào bị phản đối, sửa hoặc vô hiệu. Không cần mở tệp nào khác.
 
 `CHÍNH_SÁCH` là tệp nêu nhật ký, nhân chứng và khóa của ứng dụng mà người kiểm chứng tin cậy; phải
 nhận bằng đường khác (phụ lục quyết định, thanh tra, trang của nhân chứng), không lấy trong gói. Tệp

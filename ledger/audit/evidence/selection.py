@@ -1,19 +1,26 @@
 """Select the events that a bundle about a score or a disagreement must contain.
 
 These are complete streams: the scorecard, its criteria, results submitted by other offices,
-everything that affects eligibility, the disagreements and reprimands that changed the score, the
-season, the issue of its office's own regulations, and the event from which on entries exist. Single
-events of other streams are added if these refer to them.
+everything that affects eligibility, the unit's awards and disagreements, the reprimands that
+changed the score, the season, the issue of its office's own regulations, and the event from which
+on entries exist. Of other streams only single events are added: see `story_of`.
 """
 
 import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
+from ledger.aggregates.award import Award
+from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.evidence import Evidence
+from ledger.aggregates.evidence_bundle import BundleStory, ShownOverride
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.log import Log
+from ledger.aggregates.meeting import MeetingHeld
+from ledger.aggregates.objection import EntryObjected, Objections, is_objected_with
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     ReprimandApplied,
@@ -22,16 +29,22 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.audit.evidence.phrases import REGISTERS
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.journal.signed_events import SealedEvent
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, NameCorrected
 from ledger.ledger import Ledger
-from ledger.projections.eligibility import DRAFTS, FACT, streams_about
-from ledger.projections.projection import in_memory
+from ledger.projections.eligibility import streams_about
+from ledger.projections.events import cluster_of
+from ledger.projections.history import units_of
+from ledger.questions.inspecting.overrides import Override, OverrideLink, overrides_in
 from ledger.rulebook.regulation import SHIPPED
 
 _REFERENCES = ("because_of", "relies_on", "causation", "withdrawal")
 """Fields, of facts or envelope, that contain positions of other events."""
+_FEW = 5
+"""The units of an event are named if there are no more; a longer list is only counted."""
 
 
 def streams_shown(
@@ -45,11 +58,106 @@ def streams_shown(
         *_named_by(history),
         *_regulations(ledger, season, cut),
         Evidence.stream_id(season, unit),
+        Award.stream_id(season, unit),
         Unit.stream_id(unit),
         *([Dispute.stream_id(season, dispute)] if dispute else []),
         *ledger.journal.streams(Log.stream_prefix(), cut),
     ]
     return sorted(set(wanted))
+
+
+def story_of(
+    read: Reckoning,
+    season: str,
+    unit: str,
+    whole: Sequence[str],
+    *,
+    maker: str,
+    moves: Callable[[Override], bool],
+) -> BundleStory:
+    """Return what a unit's bundle shows beside its whole streams.
+
+    That is the council, the guidance and the meetings; the overrides that concern the unit, among
+    them those about a rival if that `moves` something of its own; the objections to any of this;
+    and the names of the bodies, the `maker`'s too. Each comes with what voided or corrected it.
+    """
+
+    def events_of(streams: Iterable[str]) -> list[AnyRecorded]:
+        return [r for history in read.histories(sorted({*streams})).values() for r in history]
+
+    def show(events: Sequence[AnyRecorded]) -> None:
+        shown.update((r.position, r) for r in events)
+        for r in events_of(r.stream for r in events):
+            is_about = type(r.facts) in {EnteredInError, NameCorrected}
+            earlier = (r.facts.position,) if is_about else r.corrects.replaced if r.corrects else ()
+            if not shown.keys().isdisjoint(earlier):
+                shown[r.position] = r
+
+    own = events_of(whole)
+    shown = {r.position: r for r in own}
+    common = Guidance.stream_id(season), Council.stream_id(read.state(Season, season).council)
+    show([r for r in events_of(common) if unit in (units_of(r) or [unit])])
+    meetings = events_of(filter(None, (vars(r.facts).get("meeting") for r in own)))
+    show([r for r in meetings if type(r.facts) is MeetingHeld])
+
+    links: list[OverrideLink] = []
+    for override in overrides_in(read, season, [Scorecard.stream_id(season, unit)]):
+        near = [
+            n
+            for n in override.links
+            if unit in units_of(n.earlier or n.event)
+            or (n.earlier or n.event).position in shown
+            or n.event.stream in whole
+            or (not override.units and n.rested and n.rested.position in shown)
+        ]
+        links += near or (override.links if moves(override) else ())
+    show([r for n in links for r in (n.event, n.earlier) if r])
+    show(
+        read.chosen(
+            {
+                at
+                for r in shown.values()
+                for at in _references(r.model_dump(mode="json", exclude_none=True))
+            }
+        )
+    )
+
+    objections = events_of(read.streams(Objections.stream_prefix()))
+    raised = [r for r in objections if type(r.facts) is EntryObjected]
+    entries = {r.position: r for r in read.chosen({r.facts.entry for r in raised})}
+    count = 0
+    while count < (count := len(shown)):  # an objector needs a name, and a name can be contested
+        objected = [
+            r
+            for r in raised
+            if any(is_objected_with(e, entries[r.facts.entry], r.by.body) for e in shown.values())
+        ]
+        codes = {maker, *(code for r in shown.values() for code in _bodies(r) if code)}
+        registers = events_of(STREAMS[kind].stream_id(code) for kind in REGISTERS for code in codes)
+        names = (r for r in registers if r.facts.named_from)
+        show([*objected, *(entries[r.facts.entry] for r in objected), *names])
+    return BundleStory(
+        events=tuple(sorted(at for at, r in shown.items() if r.stream not in whole)),
+        overrides=tuple(
+            ShownOverride(
+                kind=n.kind,
+                event=n.event.position,
+                earlier=n.earlier.position if n.earlier else None,
+                rested=n.rested.position if n.rested else None,
+            )
+            for n in links
+        ),
+    )
+
+
+def _bodies(r: AnyRecorded) -> Iterator[str | None]:
+    yield from (
+        r.by.body,
+        r.on_behalf_of,
+        r.corrects.by.body if r.corrects else None,
+        cluster_of(r),
+    )
+    yield from units if len(units := units_of(r)) <= _FEW else ()
 
 
 def is_of_season(stream: str, season: str) -> bool:
@@ -64,13 +172,15 @@ def is_of_season(stream: str, season: str) -> bool:
 
 
 def _about(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[str]:
-    """Yield the streams that affect a unit's eligibility; only its own party ratings count."""
-    streams = streams_about(ledger.journal, season, unit, cut)
+    """Yield the streams of a unit's eligibility, and all ratings and disagreements that named it.
+
+    A verifier would take a single event of a rating for the whole of it.
+    """
+    disputes = ledger.journal.streams(Dispute.stream_prefix(season), cut)
+    streams = [*streams_about(ledger.journal, season, unit, cut), *disputes]
     for stream, history in ledger.journal.histories(streams, cut).items():
-        kind = stream.partition("/")[0]
-        if kind != "party-rating" or any(
-            of_unit == unit for _, of_unit, _ in in_memory(DRAFTS[kind], stream, history)[FACT.name]
-        ):
+        is_shared = PartyRating.owns(stream) or Dispute.owns(stream)
+        if not is_shared or any(unit in units_of(r) for r in history):
             yield stream
 
 

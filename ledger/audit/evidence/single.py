@@ -2,7 +2,7 @@
 
 The definitions are copied unchanged from this package, `ledger.proofs.merkle` and
 `ledger.proofs.signing`. So outsiders run the same code that is tested here. Only private names that
-occur in two modules are renamed in one of them.
+occur in two modules are renamed in one of them. The words of the account follow as data.
 """
 
 import ast
@@ -13,11 +13,15 @@ from importlib.util import find_spec
 from pathlib import Path
 from typing import NamedTuple
 
+from ledger.audit.evidence.glossary import glossary
+
 HEADING = '''\
 #!/usr/bin/env python3
 """Kiểm chứng gói hoặc bộ chứng cứ của Sổ cái thi đua (Python 3.11 trở lên, cần cryptography).
 
     python verify.py GÓI.zip --policy CHÍNH_SÁCH [--pin ĐIỂM_KIỂM] [--max-age NGÀY] [--json]
+
+Thêm --account để đọc bản tường thuật: ai làm gì, ngày nào, theo văn bản nào.
 
 Tệp chính sách nêu nhật ký, nhân chứng và khóa của ứng dụng được tin cậy: phải lấy từ ngoài gói.
 Tệp này được ghép từ mã nguồn của sổ cái, mỗi phần giữ nguyên như trong kho mã; chỉ tên riêng của
@@ -75,7 +79,12 @@ def single_file() -> str:
             f"\n{_with_names(source, renamed.get(module, {}))}\n"
             for _, source in sorted(found_here)
         ]
-    return "\n".join([*parts, '\nif __name__ == "__main__":\n    sys.exit(main())\n'])
+    parts.append("\nGLOSSARY = {")
+    for part, words in glossary().items():
+        parts += [f"  {part!r}: {{", *(f"    {k!r}: {v!r}," for k, v in words.items()), "  },"]
+    return "\n".join(
+        [*parts, '}\n\nif __name__ == "__main__":\n    sys.exit(main(None, GLOSSARY))\n']
+    )
 
 
 def _reached(module: str, name: str) -> dict[tuple[str, str], Definition]:

@@ -1,6 +1,7 @@
 """The verifier of evidence bundles: all checks in order, and the command line.
 
     python verify.py GÓI.zip --policy CHÍNH_SÁCH [--pin ĐIỂM_KIỂM] [--max-age NGÀY] [--json]
+                     [--account]
 
 It checks the manifest, the checkpoint, the reader's own checkpoint, each event, the streams, the
 times, the timestamp, and the recomputed score. It checks everything that can be read, and trusts
@@ -16,6 +17,7 @@ from hashlib import sha256
 from pathlib import Path
 from typing import NamedTuple
 
+from ledger.audit.evidence.account import report_of
 from ledger.audit.evidence.app_keys import check_keys, with_announced
 from ledger.audit.evidence.archive import INDEX, check_archive
 from ledger.audit.evidence.checkpoint_checks import (
@@ -33,6 +35,7 @@ from ledger.audit.evidence.ends import check_ends
 from ledger.audit.evidence.events import EventChecks, Shown, check_streams
 from ledger.audit.evidence.findings import SOUND, TAMPERED, UNDECIDED, BundleFindings
 from ledger.audit.evidence.manifest import MANIFEST, Manifest
+from ledger.audit.evidence.phrases import Glossary
 from ledger.audit.evidence.result import check_result
 from ledger.audit.evidence.stamps import check_stamp
 from ledger.audit.evidence.times import check_times, moment
@@ -127,6 +130,7 @@ def _check_one(
     check_result(parts, events, manifest, findings)
     if tree is not None:
         _sum_up(tree, events, findings)
+    findings.checked.append((manifest.made, events))
     return events
 
 
@@ -165,8 +169,11 @@ def _sum_up(tree: Tree, events: Sequence[Shown], findings: BundleFindings) -> No
     findings.remark("giới hạn", LIMITS)
 
 
-def main(given: Sequence[str] | None = None) -> int:
-    """Verify the bundle named on the command line; return the exit status."""
+def main(given: Sequence[str] | None = None, words: Glossary | None = None) -> int:
+    """Verify the bundle named on the command line; return the exit status.
+
+    An account is offered if there are `words` for it; the single file has them.
+    """
     sys.stdout.reconfigure(encoding="utf-8", errors="replace")  # type: ignore[union-attr]
     asking = argparse.ArgumentParser(
         prog="verify.py",
@@ -181,10 +188,14 @@ def main(given: Sequence[str] | None = None) -> int:
     asking.add_argument("--max-age", type=_days, help="điểm kiểm cũ nhất được nhận, tính bằng ngày")
     asking.add_argument("--tsa", help="chứng thư gốc (PEM) của nơi cấp dấu thời gian được tin cậy")
     asking.add_argument("--json", action="store_true", help="in kết quả dạng JSON")
+    if words:
+        asking.add_argument("--account", action="store_true", help="in cả bản tường thuật")
     asked = asking.parse_args(given)
     outside = Outside(asked.policy, asked.pin, asked.consistency, asked.tsa)
     findings = verified(asked.bundle, outside, asked.max_age, int(time.time()))
-    sys.stdout.write(findings.as_json() if asked.json else findings.text())
+    sys.stdout.write(
+        report_of(findings, words if words and asked.account else None, as_json=asked.json)
+    )
     return findings.code
 
 

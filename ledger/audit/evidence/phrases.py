@@ -1,0 +1,125 @@
+"""Say the fields of checked events in Vietnamese, with the names that checked events give."""
+
+import re
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ledger.audit.evidence.card import counting
+from ledger.audit.evidence.events import Shown
+
+Glossary = dict[str, dict[str, Any]]
+"""The verifier's own words, as `ledger.audit.evidence.glossary` makes them."""
+
+REGISTERS = ("unit", "body", "council", "cluster")
+"""The kinds of streams that give a name to their code."""
+_ROWS, _CHARACTERS = 30, 4_000
+"""A longer table, such as a set of criteria, is only counted; a longer text is cut."""
+_DIGEST = re.compile(r"[0-9a-f]{64}")
+
+
+def day_said(day: str) -> str:
+    """Return an ISO date as it is written in Vietnam."""
+    return "/".join(reversed(day.split("-")))
+
+
+class Phrases:
+    """The words for one event of a unit's bundle; `streams` has all events by stream."""
+
+    def __init__(self, event: Shown, streams: dict[str, list[Shown]], words: Glossary) -> None:
+        """Take the names of awards from the event, if it carries them."""
+        self.event, self.streams, self.words = event, streams, words
+        own = (one for some in event.facts.get("wording", {}).values() for one in some)
+        self.codes = words["codes"] | {one["code"]: one["name"] for one in own}
+
+    def name(self, code: str, kind: str = "unit") -> str:
+        """Return what a body was called when the event was recorded, and now; empty if unknown."""
+        known = (self.streams.get(f"{one}/{code}") for one in (kind, *REGISTERS))
+        history = next(filter(None, known), [])
+        before = [e for e in history if e.position < self.event.position]
+        now = _name_on(counting(history), "9999") or _name_on(history, "9999")
+        then = _name_on(counting(before), self.event.envelope["on"]) or now
+        return then if then == now else f"{then} (nay sổ ghi là {now})"
+
+    def actor(self, body: str, role: str | None) -> str:
+        """Return a body with its role."""
+        name = self.value(body, "body")
+        return f"{name} ({self.words['roles'].get(role, role)})" if role else name
+
+    def stream(self, stream: str) -> str:
+        """Return what a stream is about, without the season, which is the bundle's."""
+        kind, *codes = stream.split("/")
+        if kind not in self.words["streams"]:
+            return stream
+        called, keys = self.words["streams"][kind]
+        names = [
+            self.value(c, k) if k in REGISTERS else c for c, k in zip(codes, keys, strict=True)
+        ]
+        return (
+            names[0]
+            if kind in REGISTERS
+            else str(re.sub(r",? năm \{0\}|Hội đồng (?=\{0\})", "", called).format(*names))
+        )
+
+    def fields(self, record: dict[str, Any], kind: str) -> Iterator[str]:
+        """Yield each field that says something; one of a later release goes by its stored name."""
+        known = self.words["records"].get(kind, {})
+        said = {}
+        for name in {**known, **record}:
+            label, form, codes = known.get(name, (name, "", {}))
+            if form != "hidden" and (text := self.value(record.get(name), form, codes)):
+                said[name] = label, text
+        if "before" in said and (after := said.pop("after", None) or said.pop("name", None)):
+            said["before"] = "Đổi", f"từ {said['before'][1]} thành {after[1]}"
+        yield from (f"{label}: {text}" for label, text in said.values())
+
+    def value(self, value: object, form: str, codes: dict[str, str] | None = None) -> str:
+        """Return a value in its field's form: a kind of record, of code or of plain value."""
+        if isinstance(value, dict):
+            said = "; ".join(self.fields(value, form))
+            return f"«{value['printed']}»" if "printed" in value else f"[{said}]"
+        if isinstance(value, list):
+            rows = [row for row in value if self._is_near(row, form)]
+            rows = rows if len(rows) <= _ROWS else []
+            more = [f"{len(value) - len(rows)} mục không kể ở đây"] if rows != value else []
+            return ("/" if form == "fraction" else ", ").join(
+                [*(self.value(row, form, codes) for row in rows), *more]
+            )
+        if isinstance(value, bool):
+            return "có" if value else "không"
+        if isinstance(value, int):
+            return f"số {value}" if form == "event" else str(value)
+        if value is None or _DIGEST.fullmatch(text := str(value)):
+            return ""
+        return (codes or {}).get(text) or self._text(text, form)
+
+    def _is_near(self, value: object, form: str) -> bool:
+        """Tell whether an item of a list is more than a body that the bundle does not name."""
+        if isinstance(value, dict):
+            forms = {name: field[1] for name, field in self.words["records"].get(form, {}).items()}
+            places = [self._is_near(value[n], forms[n]) for n in value if forms.get(n) in REGISTERS]
+            return not places or any(places) or not {"person", "member"}.isdisjoint(forms.values())
+        codes = value if isinstance(value, list) else [value]
+        return form not in REGISTERS or any(self.name(str(code), form) for code in codes)
+
+    def _text(self, text: str, form: str) -> str:
+        said = f"«{text[:_CHARACTERS]}{'…' * (len(text) > _CHARACTERS)}»"
+        if form in {*REGISTERS, "scorer", "person", "member"}:
+            said = self.name(text, form) or self.codes.get(text) or f"mã {text}"
+        elif table := {"criterion": "criteria", "dossier-item": "dossier_items"}.get(form):
+            sets = (h for s, h in self.streams.items() if s.startswith(("criteria/", "guidance/")))
+            issued = (e for h in sets for e in h if e.position < self.event.position)
+            names = {row["code"]: row["name"] for e in issued for row in e.facts.get(table, ())}
+            said = f"{text} «{names[text]}»" if text in names else text
+        elif form == "stream":
+            said = self.stream(text)
+        elif form != "verbatim":
+            said = self.codes.get(text) or self.name(text) or said
+        return {"day": day_said(text), "number": text.replace(".", ",")}.get(form, said)
+
+
+def _name_on(history: Sequence[Shown], day: str) -> str:
+    """Return the last name that some events of a register give up to a day."""
+    naming = (".registered.v1", ".established.v1", ".renamed.v1", ".name-corrected.v1")
+    given = (e for e in history if e.topic.endswith(naming) and e.facts["from_day"] <= day)
+    last = max(given, key=lambda e: (e.facts["from_day"], e.position), default=None)
+    return last.facts["name"] if last else ""
