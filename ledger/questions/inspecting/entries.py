@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.objection import Objections
 from ledger.journal.journal import Cut, Journal
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded, voided
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, event_view, voiders
 from ledger.questions.inspecting.attribution import (
@@ -85,7 +85,9 @@ def contested(ledger: Ledger) -> list[AnyRecorded]:
     entries = ledger.journal.chosen(named)
     entries += copies_from(ledger, min(r.stands_at for r in entries))  # perhaps on another card
     streams = sorted({r.stream for r in entries if {*_versions(r)} & {*named}})
-    valid = [r for history in ledger.journal.histories(streams).values() for r in standing(history)]
+    events = [r for history in ledger.journal.histories(streams).values() for r in history]
+    gone = voided(events)
+    valid = (r for r in events if r.position not in gone)
     return ledger.journal.chosen([r.position for r in valid if {*_versions(r)} & {*named}])
 
 

@@ -168,6 +168,7 @@ def year(
         self_score_due=_in_season(due[0], of) if due else None,
         self_score_due_by=due[1] if due else None,
         meetings=meetings_in(ledger.reckoning(known), season, cluster, outcomes, rules),
+        contested=(),
         **lists,
     )
 
