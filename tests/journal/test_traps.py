@@ -116,6 +116,7 @@ def test_r03_two_ledgers_on_one_server_share_nothing(stand):
         "ledger.head_forward",
         "ledger.head_reached",
         "ledger.in_place",
+        "ledger.name_replaced",
         "ledger.only_as_ordered",
         "ledger.only_fingerprint_as_ordered",
         "ledger.only_for_owner",

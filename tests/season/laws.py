@@ -690,6 +690,6 @@ def shows_objections(person: str, address: str, walk: Any) -> None:
 def feed_names_objectors(walk: Any) -> None:
     """The feed's SQL finds the same objections as the answers do."""
     objections = objections_at(walk.ledger)
-    for row in rows_of(walk.ledger, "changes"):
+    for row in (*rows_of(walk.ledger, "changes"), *rows_of(walk.ledger, "ballots")):
         bodies = {one.body for one in objections if row["event"] in one.events}
         assert {*filter(None, (row["objected_by"] or "").split("; "))} == bodies, row

@@ -28,6 +28,7 @@ from ledger.questions.reporting.feed_definitions.declaration import (
 )
 from ledger.questions.reporting.feed_definitions.shared_columns import (
     DOCUMENT_NUMBER,
+    OBJECTED_BY,
     OF_UNIT,
     document_number,
     listed,
@@ -92,16 +93,20 @@ BALLOTS = declare(
     DOCUMENT_NUMBER,
     *OF_UNIT,
     POSITION,
+    OBJECTED_BY,
     present="members",
-    select=f"""{sql.PLACED}
+    select=f"""{sql.PLACED}, {sql.OBJECTED}
       select s.*, v.notification_id as event, {sql.OF_UNIT},
-        greatest(v.notification_id, e.moved, p.moved) as position
+        greatest(v.notification_id, e.moved, p.moved, o.moved) as position, o.objected_by
       from (
         select season, unit, null as dispute, 'award/' || season || '/' || unit as stream
         from {{at}}award
         union select season, raised_by, code, 'dispute/' || season || '/' || code from {{at}}dispute
       ) s join ledger.events v on v.originator_id = s.stream and v.topic in {_TOPICS}
       left join placed p on p.season = s.season and p.unit = s.unit
+      left join {sql.objectors("topic, step")} on o.topic = v.topic and o.step = coalesce(
+        (select stands_at from reading.event where at_position = v.notification_id),
+        v.notification_id)
       left join errors e on e.stream = s.stream
       where {sql.in_season("s")} and v.notification_id <= %(head)s
         and ({sql.WANTED} or s.dispute is not null and e.moved is not null)""",
