@@ -41,6 +41,7 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     ),
     "event.object": (
         (
+            "INSPECTOR",
             "CITY",
             "COUNCIL",
             "DISTRICT",

@@ -127,6 +127,9 @@ def test_a_name_is_mended_from_any_card(page, unit):
     write(page.get_by_label("Tên viết đúng"), "Phường Hoa Sữa")
     with page.expect_navigation():
         page.click("button:text('Sửa tên')")
+    if unit != UNSCORED:  # its result would stand under quite another name
+        with page.expect_navigation():
+            page.click("button:text('Vẫn sửa tên')")
     assert clicks(page) <= 4
     page.goto(card)
     assert "Hoa Sữa" in page.inner_text("h1")
