@@ -6,10 +6,11 @@ import sys
 from pathlib import Path
 
 from ledger.audit.evidence.bundle import bundle
-from tests.acts.conftest import COUNCIL, INSPECTOR, STANDING, A
+from tests.acts.conftest import COUNCIL, INSPECTOR, PAPER, STANDING, A
 from tests.acts.test_corrections import as_administrator_too, first_of, take_back
 from tests.acts.test_evidence_bundles import ACT, MAKE, log, scored  # noqa: F401 — a fixture
 from tests.office.desk.conftest import office, stand  # noqa: F401 — fixtures
+from tests.regulations.ward import WARD, under
 
 
 def test_it_accepts_a_bundle_after_wide_corrections_and_a_corrected_name(office, log, tmp_path):  # noqa: F811
@@ -23,7 +24,22 @@ def test_it_accepts_a_bundle_after_wide_corrections_and_a_corrected_name(office,
     review = take_back(office, journal.history(f"scorecard/2024/{A}")[1].position)
     assert len(review.events) > 5
 
-    made = office.put(MAKE, INSPECTOR, unit=A, **ACT).position
+    is_accepted(office, log, tmp_path, office.put(MAKE, INSPECTOR, unit=A, **ACT).position)
+
+
+def test_it_accepts_a_ballot_by_two_thirds_without_a_quorum(office, log, tmp_path):  # noqa: F811
+    text = WARD.replace("ballot_percent = 80", 'ballot_percent = "2/3"')
+    ward = under(office.stand, text + '\n[council]\nclause = "4.2"\npresent = 2\nof = 3\n')
+    ward.submitted(A)
+    (voted,) = ward.put(
+        "award.record-ballot", STANDING, season="2026", level="CO-TP", members=15, present=3,
+        in_writing=10, results=[{"unit": A, "in_favour": 10}], document=PAPER,
+    ).events  # fmt: skip
+    assert (voted.facts.needed, voted.facts.met, voted.facts.short_of) == (10, True, (2, 3))
+    is_accepted(ward, log, tmp_path, ward.put(MAKE, INSPECTOR, **ACT | ward.of(A)).position)
+
+
+def is_accepted(office, log, tmp_path, made):  # noqa: F811
     log.publish()
     kept = lzma.decompress(Path(__file__).with_name("verify.py.xz").read_bytes())
     (tmp_path / "verify.py").write_bytes(kept)

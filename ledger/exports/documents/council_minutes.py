@@ -26,7 +26,7 @@ from ledger.exports.documents.parts import (
     head,
 )
 from ledger.exports.documents.scores import sentence
-from ledger.kernel.events import Recorded
+from ledger.kernel.events import AnyRecorded, Recorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet
 from ledger.questions.awarding.proceedings import subject
@@ -163,6 +163,7 @@ def _disagreements(
     ballots = known.of(CouncilBallotRecorded, lambda e: e.meeting == stream)
     decisions = known.of(CouncilDecisionIssued, lambda e: e.meeting == stream)
     reserved = known.of(OpinionReserved, lambda e: e.meeting == stream)
+    counted: list[AnyRecorded] = [*ballots, *decisions]
     heard = {subject(r): r.facts.matter for r in ballots}
     heard |= {subject(r): r.facts.matter for r in decisions}
     for code, about in heard.items():
@@ -170,7 +171,7 @@ def _disagreements(
         said = said or [
             one for r in decisions if subject(r) == code for one in _ruled(r.facts, year)
         ]
-        faults = (f for r in (*ballots, *decisions) if subject(r) == code for f in known.faults(r))
+        faults = (f for r in counted if subject(r) == code for f in known.faults(r))
         said += [Paragraph(f"{says}.", "Lưu ý:") for says in dict.fromkeys(faults)]
         said += [
             Paragraph(

@@ -262,6 +262,16 @@ def test_the_count_has_each_units_votes_and_who_has_enough(ward):
     assert "Có 01 tập thể đủ số phiếu đồng ý" in said(ward, COUNT)
 
 
+def test_a_count_with_another_size_says_so_and_names_the_one_before(ward):
+    ballot(ward)
+    ward.put(
+        "award.record-ballot", COUNCIL, season=SEASON, level="CO-TP", members=2, present=2,
+        results=[{"unit": B, "in_favour": 2}], **cited("BB 3"),
+    )  # fmt: skip
+    assert cells(drawn(ward, COUNT))[0][-1] == "Đủ phiếu, xem lưu ý"
+    assert all(words in said(ward, COUNT) for words in ("ở đây tính 2", "2/4 đồng ý"))
+
+
 def test_a_decision_on_a_disagreement_follows_the_vote_until_it_is_recorded(ward):
     vote(ward, "FOR", "FOR", "AGAINST", "FOR")
     voted = "phiên họp ngày 26/12/2026 (3/4 thành viên đồng ý với phương án tính 73,00 điểm)"

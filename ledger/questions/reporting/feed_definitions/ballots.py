@@ -7,7 +7,7 @@ from typing import Any
 
 from psycopg import Connection
 
-from ledger.aggregates.award.procedure_events import AwardBallotRecorded, Voters
+from ledger.aggregates.award import AwardBallotRecorded, Voters
 from ledger.aggregates.dispute import CouncilBallotRecorded, CouncilDecisionIssued
 from ledger.aggregates.meeting import Meeting
 from ledger.journal.mapper import decode
