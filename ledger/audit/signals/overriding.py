@@ -19,6 +19,7 @@ from ledger.aggregates.dispute import (
     DisagreementReopened,
     DisagreementSettled,
 )
+from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.inquiry import InquiryPut
 from ledger.aggregates.matter import MatterOpened
 from ledger.aggregates.season import Season
@@ -31,7 +32,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
 from ledger.kernel.values import fold_marks, viet_day
 from ledger.projections.history import units_of
-from ledger.questions.awarding.deciding_acts import changed_traits
+from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
 from ledger.questions.inspecting.overrides import ClusterSpan, Override
@@ -59,6 +60,7 @@ _MATTERS = (
 )  # fmt: skip
 _SAME_NAME = 0.8
 """Two spellings of one name are at least so alike."""
+_CONFERRED = ("nominated", "granted", "graded")
 _GONE = AwardOutcome(left=True)
 
 
@@ -93,14 +95,15 @@ def is_strong(read: Reckoning, override: Override, on: date) -> bool:
 
 
 def override_signals(
-    read: Reckoning, overrides: Iterable[Override], on: date, others: Iterable[SignalView]
+    read: Reckoning, overrides: Iterable[Override], on: date, others: Sequence[SignalView]
 ) -> Iterator[SignalView]:
-    """Yield a signal for each strong override, unless one of the `others` tells all that it did."""
-    told = {at for signal in others if signal.strength == "STRONG" for at in signal.positions}
+    """Yield a signal for each strong override: one of the `others`, if that tells all it did."""
+    told = {at: s for s in reversed(others) if s.strength == "STRONG" for at in s.positions}
     for one in (one for one in overrides if is_strong(read, one, on)):
         effects, positions = effects_of(read, one, on), [link.event.position for link in one.links]
         kinds = dict.fromkeys(effect.kind for effect in effects)
-        if [*kinds] == ["OUTCOME"] and not one.objections and told.intersection(positions):
+        if [*kinds] == ["OUTCOME"] and not one.objections and told.keys() & positions:
+            yield next(told[at] for at in positions if at in told)
             continue
         moved = [effect.unit for effect in effects if effect.unit]
         units = [*dict.fromkeys((*(u for u in one.units if u in moved), *moved))] or one.units
@@ -132,7 +135,7 @@ def override_said(override: Override) -> str:
     if earlier and type(earlier.facts) is EnteredInError:
         return "lấy lại một việc đã bỏ"
     verb = "bỏ" if type(event.facts) is EnteredInError else "sửa"
-    if earlier and earlier.erased_by == event.position:
+    if ErasureRegister.owns(event.stream):
         verb = "xóa nội dung"
     if kind == "OTHERS":
         return f"{verb} việc {what} của nơi khác"
@@ -157,13 +160,19 @@ def _changed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[
         _seen(read, season, span.cluster, on, at) for at in (*span.own, *span.mended)
     )
     effects = []
-    for unit, was in before.outcomes.items():
-        now, at_last = (seen.outcomes.get(unit, _GONE) for seen in (after, last))
-        if changed_traits(was, now) & changed_traits(first.outcomes.get(unit, was), at_last):
+    for unit in {**before.outcomes, **after.outcomes}:
+        was, now, *around = (s.outcomes.get(unit, _GONE) for s in (before, after, first, last))
+        if _moved(was, now) & _moved(*around):
             said = differences(was, now, after.rules, before.rules)
             effects.append(OverrideEffect("OUTCOME", unit, "; ".join(words for _, words in said)))
     removed = first.removable.keys() - after.removable.keys() - last.removable.keys()
     return [*effects, *(effect for key, effect in before.removable.items() if key in removed)]
+
+
+def _moved(was: AwardOutcome, now: AwardOutcome) -> set[tuple[str, str]]:
+    """Return what a unit gained or lost, with a nomination or an award that was to be expected."""
+    gained = traits_of(now) - traits_of(was)
+    return {*changed_traits(was, now), *(one for one in gained if one[0] in _CONFERRED)}
 
 
 @reckoned
@@ -177,7 +186,8 @@ def _seen(read: Reckoning, season: str, cluster: str, on: date, position: int) -
         for signal in signals_within(then, record):
             if signal.strength == "STRONG":
                 removable[signal.key] = OverrideEffect("SIGNAL", signal.units[0], signal.says)
-    scored = cluster_outcomes(then, season, cluster, on, reviews=False) if members else {}
+    last_day = max(on, year.ends_on or on)  # as in the standings, which count a coming leaving
+    scored = cluster_outcomes(then, season, cluster, last_day, reviews=False) if members else {}
     outcomes = {unit: history.outcome for unit, history in scored.items()}
     return _Seen(outcomes, removable, then.regulations.of(year, on))
 

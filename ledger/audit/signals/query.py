@@ -6,7 +6,7 @@ from decimal import Decimal
 
 from ledger.aggregates.season import Season
 from ledger.audit.signals.catalogue import signals_in
-from ledger.audit.signals.overriding import override_signals
+from ledger.audit.signals.overriding import OVERRIDE, override_signals
 from ledger.audit.signals.record import SeasonRecord, season_record
 from ledger.audit.signals.view import SignalView
 from ledger.journal.journal import Cut
@@ -58,7 +58,11 @@ def signals(
     rules = ledger.regulations.of(year, record.on)
     beside = streams_outside_seasons([rules.id], record.clusters, record.units)
     ranked = signals_in(read, record, cited_pdfs(ledger, season, cut, beside))
-    ranked = *override_signals(read, overrides_in(read, season), record.on, ranked), *ranked
+    first = {
+        s.key: s for s in override_signals(read, overrides_in(read, season), record.on, ranked)
+    }
+    own = [signal for signal in first.values() if signal.signal == OVERRIDE.code]
+    ranked = *own, *sorted(ranked, key=lambda signal: signal.key not in first)
     return SignalsView(
         as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, on=record.on,
         regulation=rules.id,

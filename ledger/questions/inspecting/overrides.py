@@ -12,7 +12,7 @@ from itertools import groupby
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
-from ledger.aggregates.award import AwardReviewFlagged
+from ledger.aggregates.award import AwardNominated, AwardReviewFlagged
 from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.erasure_register import ErasureRegister
@@ -366,7 +366,7 @@ class _Settled:
         return OverrideLink("ANEW", r, earlier, rested[0]) if earlier else None
 
     def _backdated(self, r: AnyRecorded) -> OverrideLink | None:
-        if self.decided_on == date.min or (day := _day(r)) > self.decided_on:
+        if self.decided_on == date.min or (day := min(_day(r), r.on)) > self.decided_on:
             return None
         void = mistaken(self.mending)
         for one in self._rested(r, 0):
@@ -395,6 +395,8 @@ def _settles(r: AnyRecorded) -> bool:
 def _grounds(r: AnyRecorded) -> Iterator[object]:
     own, of_all = _GROUNDS.get(kind_of(r.stream), ((), ()))
     yield from (r.stream, vars(r.facts).get("meeting"), *of_all)
+    if of_all and r.facts.nature == "DECISION":  # rivals are put forward for the same places
+        yield kind_of(r.stream)
     yield from ((kind, unit) for unit in (None, *units_of(r)) for kind in own)
 
 
@@ -405,6 +407,8 @@ def _things(r: AnyRecorded) -> Sequence[object]:
         return ()
     if type(facts) is SelfScoreSubmitted:  # it stands in the review until that changes it
         return [r.subject, *((stream, "REVIEW", line.criterion) for line in facts.lines)]
+    if type(facts) is AwardNominated and not facts.beside:  # it replaces one for any other award
+        return [(stream, r.topic)]
     if Scorecard.owns(stream):
         lines = () if "reprimand" in facts.identity else lines_set(facts)
         return [(stream, line.layer, line.criterion) for line in lines]

@@ -85,7 +85,7 @@ def dispute(ledger: Ledger, cluster: str, units: Sequence[str]) -> None:
         put(
             "cluster.score",
             by,
-            lines=[{"unit": units[-1], "criterion": c, "points": MOST[c]} for c in theirs],
+            lines=[{"unit": units[-1], "criterion": c, "points": MOST[c] / 2} for c in theirs],
         )
     put(
         "cluster.delegate",

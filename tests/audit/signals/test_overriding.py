@@ -192,6 +192,36 @@ def test_a_paper_dated_before_the_decision_is_weak_for_fourteen_days(desk):
     assert desk.listed_if_late(late, LATER) == ["BACKDATED OUTCOME"]
 
 
+def test_a_leaving_is_backdated_by_its_act_even_if_its_day_is_still_ahead(desk):
+    desk.grant()
+    desk.put(
+        "cluster.leave",
+        CITY,
+        date(2024, 12, 21),
+        cluster="C1",
+        unit=A,
+        to_day="2024-12-29",
+        document=PAPER,
+    )
+    assert desk.listed_if_late(desk.stand.journal.history("cluster/C1")[-1].position, LATER)[
+        0
+    ].startswith("BACKDATED OUTCOME")
+
+
+def test_a_decision_also_went_by_what_the_rivals_got(desk):
+    desk.grant()
+    late = desk.at(
+        "award.decide",
+        CITY,
+        date(2024, 12, 21),
+        outcome="GRANTED",
+        level="CITY_FLAG",
+        document=PAPER,
+        **desk.of(B),
+    )
+    assert desk.listed_if_late(late, LATER) == ["BACKDATED OUTCOME"]
+
+
 def test_an_entry_cannot_be_backdated_unseen_by_correcting_it(desk):
     desk.grant()
     entry = desk.inspect(on=date(2024, 12, 23))
