@@ -43,12 +43,11 @@ _IN_ORDER = {
 _AWARDS = (("CITY_FLAG", 900, 2), ("CITY_MERIT", 850, 3))
 
 
-def enter_in_december(
-    ledger: Ledger, stories: Sequence[Story], rng: Random, counts: Counter[str]
-) -> None:
+def enter_in_december(ledger: Ledger, stories: Sequence[Story], counts: Counter[str]) -> None:
     """Record the season as the standing body; count the papers and what went wrong with them."""
     ledger.today = lambda: date(2024, 12, 31)
     keep_signed_file(ledger)
+    rng = Random(str([story.total for story in stories]))  # noqa: S311 — no secret
     desk, papers = _Desk(ledger, rng, counts), []
     for by in (CITY, PARTY):
         desk.put(composed("body.register", STANDING, FIRST, code=by.body, name=f"Cơ quan {by.body}",
@@ -109,9 +108,11 @@ def _awarding(stories: Sequence[Story]) -> Iterator[Put]:
 
 
 def _from_paper(act: Put, number: int) -> Put:
-    if act.by == who(STANDING):
-        return act
     source = paper(2000 + number)
+    if act.by == who(STANDING):
+        return (
+            act if "document" in act.body else replace(act, body=act.body | {"documents": [source]})
+        )
     if act.by[2] == "COUNCIL" or act.body.get("with_deputy"):
         source["file"] = sha256(SIGNED).hexdigest()
     entered = {"on_behalf_of": act.by[1], "represented": act.by[2], "source": source}

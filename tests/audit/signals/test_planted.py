@@ -106,7 +106,7 @@ def test_an_honest_season_with_slips_has_on_average_less_than_half_a_strong_sign
 @pytest.mark.parametrize("seeds", SEEDS[1:])
 def test_so_has_one_that_a_clerk_enters_in_december_with_typos_and_out_of_order(signals_of, seeds):
     slips = Counter()
-    record = partial(enter_in_december, rng=Random("clerk"), counts=slips)
+    record = partial(enter_in_december, counts=slips)
     average = strong_when_honest(partial(signals_of, record=record), seeds)
     print(f"  by one clerk: {slips.most_common()}")
     assert average < 0.5
