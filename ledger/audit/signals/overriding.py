@@ -4,7 +4,7 @@ What it changed is the difference between its clusters just before it and just a
 do not alter that, so what it removed can still be read.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from difflib import SequenceMatcher
 from typing import Literal, NamedTuple
@@ -95,15 +95,18 @@ def is_strong(read: Reckoning, override: Override, on: date) -> bool:
 
 
 def override_signals(
-    read: Reckoning, overrides: Iterable[Override], on: date, others: Sequence[SignalView]
+    read: Reckoning, overrides: Sequence[Override], on: date, others: Sequence[SignalView]
 ) -> Iterator[SignalView]:
     """Yield a signal for each strong override: one of the `others`, if that tells all it did."""
     told = {at: s for s in reversed(others) if s.strength == "STRONG" for at in s.positions}
     for one in (one for one in overrides if is_strong(read, one, on)):
         effects, positions = effects_of(read, one, on), [link.event.position for link in one.links]
         kinds = dict.fromkeys(effect.kind for effect in effects)
-        if [*kinds] == ["OUTCOME"] and not one.objections and told.keys() & positions:
-            yield next(told[at] for at in positions if at in told)
+        mended = {span.mended for span in one.spans}
+        story = (o for o in overrides if any(span.mended in mended for span in o.spans))
+        cited = told.keys() & (link.event.position for o in story for link in o.links)
+        if [*kinds] == ["OUTCOME"] and not one.objections and cited:
+            yield told[min(cited)]
             continue
         moved = [effect.unit for effect in effects if effect.unit]
         units = [*dict.fromkeys((*(u for u in one.units if u in moved), *moved))] or one.units
@@ -134,6 +137,10 @@ def override_said(override: Override) -> str:
         return f"ghi lùi ngày việc {what} khi đã có quyết định ngày {viet_day(rested.on)}"
     if earlier and type(earlier.facts) is EnteredInError:
         return "lấy lại một việc đã bỏ"
+    if kind == "ANEW" and rested and not (event.corrects or "position" in event.facts.identity):
+        verb = "ghi thay" if event.entered_for else "ghi"
+        when = "lần nữa" if rested.topic == event.topic else f"sau «{rested.facts.viet_name}»"
+        return f"{verb} việc «{event.facts.viet_name}» {when}"
     verb = "bỏ" if type(event.facts) is EnteredInError else "sửa"
     if ErasureRegister.owns(event.stream):
         verb = "xóa nội dung"
@@ -156,9 +163,10 @@ def _sentence(read: Reckoning, override: Override, units: Sequence[str]) -> str:
 
 @reckoned
 def _changed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[OverrideEffect]:
-    before, after, first, last = (
-        _seen(read, season, span.cluster, on, at) for at in (*span.own, *span.mended)
-    )
+    first, last = (_seen(read, season, span.cluster, on, at) for at in span.mended)
+    if first.outcomes == last.outcomes and first.removable.keys() <= last.removable.keys():
+        return []
+    before, after = (_seen(read, season, span.cluster, on, at) for at in span.own)
     effects = []
     for unit in {**before.outcomes, **after.outcomes}:
         was, now, *around = (s.outcomes.get(unit, _GONE) for s in (before, after, first, last))

@@ -26,6 +26,7 @@ from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.questions.awarding.cluster_result import ClusterResult, cluster_result
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
 from ledger.questions.inspecting.corrected import reasoned_acts
+from ledger.questions.inspecting.overrides import clerical_acts
 from ledger.questions.organising.rosters import rosters
 from ledger.questions.scoring.reprimand_states import ReprimandView, reprimand_states
 from ledger.questions.supposing.foreseen import unit_of
@@ -67,6 +68,8 @@ class ClusterRecord:
     histories: Mapping[str, Sequence[AnyRecorded]]
     reasoned: Collection[object]
     bodies: Collection[str | None]
+    clerical: Collection[object] = ()
+    """The corrections that only copied a paper better, before anything went by the slip."""
 
     @cached_property
     def stakes(self) -> Stakes:
@@ -149,6 +152,7 @@ def cluster_record(read: Reckoning, season: str, cluster: str, on: date) -> Clus
         dossier=dossier, members=members, units=units, tables=[*_tables(read, units.values())],
         outcomes=outcomes, names=names, histories=read.histories([*{r.stream for r in acts}]),
         reasoned=reasoned, bodies={getattr(r.facts, "body", None) for r in council.past},
+        clerical=clerical_acts(read, season, cluster) if any(r.corrects for r in acts) else (),
     )  # fmt: skip
 
 

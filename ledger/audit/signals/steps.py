@@ -96,6 +96,8 @@ def _weight(record: ClusterRecord, step: OutcomeStep, ordinary: Collection[int])
             for one in facts
         ):
             return "MEETING"
+    is_copying = step.corrector and step.events[0].source and step.events[0].act in record.clerical
     as_reviewer = role is Role.STANDING_BODY and (voids or not record.rules.scoring.review)
     on_cards = any(Scorecard.owns(r.stream) for r in step.events)
-    return "INTERESTED" if role in _INTERESTED or (as_reviewer and on_cards) else "OTHER"
+    is_interested = role in _INTERESTED or (as_reviewer and on_cards and not is_copying)
+    return "INTERESTED" if is_interested else "OTHER"

@@ -28,6 +28,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected
 from ledger.kernel.fields import values_in
+from ledger.kernel.values import VIETNAM
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import documents_of
@@ -159,6 +160,11 @@ def overrides_by(read: Reckoning, act: Sequence[AnyRecorded]) -> list[Override]:
     return [one for one in found if one.event.position in positions]
 
 
+def clerical_acts(read: Reckoning, season: str, cluster: str) -> set[object]:
+    """Return the acts of a cluster that override only as typing does."""
+    return {one.event.act for one in _of_cluster(read, season, cluster) if one.is_clerical}
+
+
 @reckoned
 def _objections(read: Reckoning) -> Mapping[object, tuple[AnyRecorded, ...]]:
     """Return the valid objections by the act that they are to."""
@@ -232,6 +238,13 @@ def _together(
         span = span._replace(mended=(min(begun), until))
         story[n] = replace(one, spans=(span,), is_clerical=span.own[0] < since)
     return [story.get(n, one) for n, one in enumerate(found)]
+
+
+def _went_by_paper(settled: AnyRecorded, copy: AnyRecorded) -> bool:
+    """Tell whether a notice or vote is that copy, or was made on paper before it was typed."""
+    typed_on = copy.first_recorded_at.astimezone(VIETNAM).date()
+    is_older = settled.stands_at == copy.stands_at or settled.on < typed_on
+    return bool(settled.source and settled.facts.settles and is_older)
 
 
 def _keeps_to_the_paper(link: OverrideLink) -> bool:
@@ -320,14 +333,11 @@ class _Settled:
         if (earlier := link.earlier) is None or earlier.facts.nature == "DERIVED":
             return False
         since = earlier.stands_at if carried_from(earlier) else earlier.position
-        # A vote rests on itself, unless it is the copy of a paper that is now copied better.
-        if earlier.source and earlier.facts.settles and self._meant(link.event):
-            since += 1
-        return (
-            _typist(earlier).body == _typist(link.event).body
-            and _is_soon(link.event, earlier)
-            and all(r.act == link.event.act for r in self._rested(earlier, since))
-        )
+        rested = [r for r in self._rested(earlier, since) if r.act != link.event.act]
+        if earlier.source and self._meant(link.event):  # a paper is now copied better
+            rested = [r for r in rested if not _went_by_paper(r, earlier)]
+        is_own = _typist(earlier).body == _typist(link.event).body
+        return is_own and _is_soon(link.event, earlier) and not rested
 
     def _meant(self, r: AnyRecorded) -> AnyRecorded | None:
         """Return the event that one voids or corrects."""

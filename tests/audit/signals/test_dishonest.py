@@ -21,8 +21,7 @@ from bench.season import STANDING, person
 from ledger.audit.signals.query import signals
 from ledger.kernel.actors import Role
 from ledger.questions.awarding.award_register import award_register
-from ledger.questions.awarding.outcome_changes import SeasonOutcomes, _compared, outcome_changes
-from ledger.questions.awarding.outcomes import cluster_outcomes
+from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.standings import standings
 from tests import server
@@ -85,20 +84,6 @@ def is_on_the_page(ledger, find):
     }
 
 
-def is_chosen_for_the_page(ledger, find):
-    """The same, without the page's search for deciding acts, which would take most of the time."""
-    asked, played = (
-        SeasonOutcomes(ledger, SEASON, None, None, None),
-        {r.position for r in find.events},
-    )
-    return find.units <= {
-        unit
-        for cluster in asked.clusters
-        for unit, history in cluster_outcomes(asked.read, SEASON, cluster, asked.on).items()
-        if _compared(history) and any(r.position in played for s in history.steps for r in s.events)
-    }
-
-
 def is_at_the_top(ledger, find):
     """One of the first ten signals names such a unit, and cites one of the acts.
 
@@ -135,11 +120,11 @@ def is_due(ledger, find):
     return True
 
 
-def judged(ledger, role, find, is_shown):
+def judged(ledger, role, find):
     """Return what a find is counted as, and False for what it should be and is not."""
     verdicts = {"all": True} | {f"ended a {one.kind}": True for one in find.ended}
     if find.moves:
-        verdicts |= {"found": True, "on the page": is_shown(ledger, find)}
+        verdicts |= {"found": True, "on the page": is_on_the_page(ledger, find)}
         if role is Role.HEAD and is_due(ledger, find):
             verdicts["due nominations"] = True
         elif role is Role.HEAD:
@@ -162,17 +147,14 @@ def judged(ledger, role, find, is_shown):
 def searched(ledgers, role, many):
     """Search until so many finds are no due nominations; print and return the counts."""
     search, counts = Search(role, Random(role.value), ledgers, ROUNDS[many]), Counter()
-    starts = [*STARTS, *[DISPUTED, GRANTED] * 2] if many == WHOLE else [STARTS[2], GRANTED]
+    starts = [*STARTS, *[DISPUTED, GRANTED] * 2] if many == WHOLE else [*STARTS[1:3], GRANTED]
     with closing(search.finds(starts)) as finds:
         for ledger, find in finds:
-            is_shown = is_on_the_page if counts["found"] < FEW else is_chosen_for_the_page
-            for name, holds in as_a_request(
-                ledger, partial(judged, ledger, role, find, is_shown)
-            ).items():
+            for name, holds in as_a_request(ledger, partial(judged, ledger, role, find)).items():
                 counts[name] += holds
                 if not holds:
                     print(f"\nNot {name}: {find}")
-            enough = counts["found" if many == WHOLE else "all"] - counts["due nominations"] >= many
+            enough = counts["found"] - counts["due nominations"] >= many
             if enough and search.has_tried_all:
                 break
     kinds = kinds_open_to(role)

@@ -1,7 +1,7 @@
 """Which acts are overrides, and which of those are strong (ADR 57)."""
 
 from contextvars import copy_context
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
 
 import pytest
 
@@ -9,6 +9,7 @@ from ledger.audit.signals.overriding import effects_of, is_strong
 from ledger.audit.signals.query import signals
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
+from ledger.kernel.values import VIETNAM
 from ledger.questions.awarding.outcomes import cluster_outcomes
 from ledger.questions.inspecting.overrides import GRACE, overrides_in
 from tests.acts.conftest import (
@@ -54,17 +55,17 @@ class Desk(Office):
         usual = {"code": "TT", "body": "Thanh tra", "signs_of_violation": True, "document": PAPER}
         return self.at("conduct.open-inspection", by, on, **self.of(A) | usual | more)
 
-    def adjust(self, seen, points, **more):
+    def adjust(self, seen, points, by=HEAD, **more):
         line = {"criterion": "I.1", "seen": seen, "points": points, "documents": [PAPER]}
-        return self.at("scorecard.adjust", HEAD, reason="rà soát", **self.of(B), **line, **more)
+        return self.at("scorecard.adjust", by, reason="rà soát", **self.of(B), **line, **more)
 
-    def notify(self):
+    def notify(self, by=HEAD, **more):
         self.put(
             "cluster.notify-results",
-            HEAD,
+            by,
             units=[B],
             addressees=[{"kind": "UNIT", "code": B}],
-            **CLUSTER,
+            **CLUSTER | more,
         )
 
     def vote(self, members, **more):
@@ -176,6 +177,21 @@ def test_a_correction_after_the_notice_is_one_override_and_its_undoing_another(d
     assert desk.listed() == ["ANEW OUTCOME"]
     desk.void(corrected, HEAD)
     assert desk.listed() == ["ANEW"] * 2
+
+
+def test_a_notice_given_on_paper_before_a_slip_did_not_rest_on_it(desk):
+    for_head = {"by": STANDING, "on_behalf_of": HEAD.body, "represented": "HEAD", "source": MINUTES}
+    ledger, wrong = desk.stand.ledger, desk.adjust("380", "37", **for_head)
+    desk.notify(**for_head)
+    corrected = desk.adjust("380", "379", **for_head, **instead_of(wrong))
+    assert desk.listed() == ["OTHERS"]
+    assert {s.key: s.strength for s in signals(ledger, "2024").signals} == {f"CROSSED~{B}": "WEAK"}
+    assert desk.listed_if_late(corrected, LATER) == ["OTHERS OUTCOME"]
+
+    on_its_day = {"recorded_at": datetime(2024, 12, 25, tzinfo=VIETNAM)}
+    typed = [r.model_copy(update=on_its_day) for r in ledger.journal.since(wrong - 1)]
+    [override] = overrides_in(ledger.reckoning(Cut(wrong - 1)).supposing(typed), "2024")
+    assert not override.is_clerical
 
 
 @pytest.mark.parametrize("in_place", [False, True])

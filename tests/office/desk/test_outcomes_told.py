@@ -100,5 +100,6 @@ def test_the_awards_of_a_regulation_that_no_longer_applies_keep_their_names(offi
     ).position  # fmt: skip
     notify(office)
     office.put("event.declare-error", STANDING, position=adopted, reason="Ghi nhầm")
-    (signal,) = signals(office.stand.ledger, "2024").signals
+    override, signal = signals(office.stand.ledger, "2024").signals
+    assert override.signal == "OVERRIDE"
     assert "không còn được xét Cờ thi đua của UBND Thành phố" in signal.at_stake
