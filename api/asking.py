@@ -22,9 +22,7 @@ from ledger.kernel.refusals import NotAllowed
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer
 from ledger.questions.cuts import IsoDay, WrittenMoment
-from ledger.questions.inspecting.attribution import (
-    with_objections,
-)
+from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.persons import Seer, seer
 
 A = TypeVar("A", bound=Answer)

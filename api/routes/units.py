@@ -24,9 +24,7 @@ from ledger.questions.awarding import eligibility as eligibilities
 from ledger.questions.awarding.award_register import AwardRegister
 from ledger.questions.awarding.eligibility import Eligibility
 from ledger.questions.inspecting import history as histories
-from ledger.questions.inspecting.attribution import (
-    with_objections,
-)
+from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.inspecting.history import History
 from ledger.questions.scoring import comparison as comparisons
 from ledger.questions.scoring import explanation as explanations

@@ -28,10 +28,7 @@ from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegist
 from ledger.questions.awarding.loose_ends import loose_ends
 from ledger.questions.awarding.outcome_changes import SeasonOutcomes, moved_said
 from ledger.questions.awarding.outcomes import BaselineKind
-from ledger.questions.inspecting.attribution import (
-    attribution,
-    with_objections,
-)
+from ledger.questions.inspecting.attribution import attribution, with_objections
 from ledger.questions.inspecting.history import history
 from ledger.questions.organising.directory import NamesView, names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials, role_at, with_titles

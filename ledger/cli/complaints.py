@@ -18,9 +18,7 @@ from ledger.cli.opening import (
 )
 from ledger.kernel.values import viet_day
 from ledger.questions.disagreements.complaint import complaint
-from ledger.questions.inspecting.attribution import (
-    with_objections,
-)
+from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.clauses import event_clauses
 
 

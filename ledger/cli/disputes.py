@@ -19,9 +19,7 @@ from ledger.cli.opening import (
 )
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.disagreements.dispute import dispute, hearing_file
-from ledger.questions.inspecting.attribution import (
-    with_objections,
-)
+from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
 from ledger.rulebook.regulation import Regulation
 

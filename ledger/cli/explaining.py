@@ -30,10 +30,7 @@ from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import VIETNAM, viet, viet_day
 from ledger.office.desk.corrected import corrections_of
 from ledger.questions.answer import EventView
-from ledger.questions.inspecting.attribution import (
-    attribution,
-    with_objections,
-)
+from ledger.questions.inspecting.attribution import attribution, with_objections
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
 from ledger.questions.scoring.explanation import Explanation, explanation
 from ledger.rulebook.regulation import Regulation

@@ -44,9 +44,7 @@ from ledger.questions.awarding.eligibility import (
     verdict_words,
 )
 from ledger.questions.awarding.place_views import PlacesOfAward
-from ledger.questions.inspecting.attribution import (
-    with_objections,
-)
+from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.inspecting.history import PAGE_MAX, event, events, history
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand

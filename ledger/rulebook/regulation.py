@@ -16,13 +16,7 @@ from hashlib import sha256
 from importlib.resources import files
 from typing import Annotated, Any, Literal, Self, get_args
 
-from pydantic import (
-    ConfigDict,
-    Field,
-    TypeAdapter,
-    WithJsonSchema,
-    model_validator,
-)
+from pydantic import ConfigDict, Field, TypeAdapter, WithJsonSchema, model_validator
 
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called, CodeOf

@@ -10,6 +10,7 @@ from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.workbooks.results import cluster_results
+from ledger.kernel.refusals import Refused
 from ledger.questions.disagreements import hearing
 from ledger.questions.disagreements.dispute import hearing_file
 from ledger.questions.organising.persons import Seer
@@ -121,7 +122,25 @@ def test_a_vote_keeps_the_name_of_its_day_until_that_is_erased(office, case):
     drawing = Drawing(case.ledger, "2024", lambda _: OfficeSettings(), seer=Seer(all_councils=True))
     assert "Lê Một (sau" in repr(drawing.paper(WantedPaper(PaperKind.COUNCIL_MINUTES, "HD-1")))
     assert "Lê Một" not in case.read(page, member(A))
-    office.put("person.erase", STANDING, law="Luật Mẫu", reason="Yêu cầu", document=PAPER, **voter)
+    order = {"law": "Luật Mẫu", "document": PAPER, **voter}
+    office.refused(Refused, "person.erase", STANDING, reason="ông Lê Hai yêu cầu", **order)
+    office.put("person.erase", STANDING, reason="Yêu cầu", **order)
     assert "Lê Một" not in case.read(f"{page}?as_of={voted}")
     with case.ledger.glancing() as connection:
         assert {*connection.execute("select name from ledger.earlier_names")} == {(None,)}
+
+
+def test_an_objection_to_a_voiding_comes_with_the_void_event(office, case):
+    void = office.put("event.declare-error", STANDING, position=case.said, reason="nhầm").position
+    office.put("event.object", member(A), entry=void, reason=WHY)
+    assert all(WHY in case.read(f"{root}/events/{case.said}") for root in ("", "/v1"))
+
+
+def test_the_hearing_names_a_ballot_without_a_quorum_and_the_one_before(office, case):
+    office.put("dispute.escalate", HEAD, reason="chưa xong", **OF)
+    for members in (9, 7):
+        count = {"members": members, "votes_for": 4, "votes_against": 0}
+        office.put("dispute.record-ballot", COUNCIL, ballot=count, **OF)
+    heard, found = case.read(f"{HEARD}/hearing"), case.read("/v1/seasons/2024/findings")
+    assert all(says in heard for says in ("ở đây tính 7", "có mặt 4 trên 7", "4/9 đồng ý"))
+    assert all(code in found for code in ("COUNCIL_OTHER_SIZE", "COUNCIL_NO_QUORUM"))

@@ -12,7 +12,8 @@ from ledger.exports.documents.office import OfficeSettings
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.disagreements.dispute import dispute, hearing_file
-from ledger.questions.inspecting.entries import contested, entered_for, objections_to
+from ledger.questions.inspecting.attribution import concerning, objections_at
+from ledger.questions.inspecting.entries import contested, entered_for
 from ledger.questions.inspecting.event_list import Wanted, whole_list
 from ledger.questions.inspecting.history import history
 from ledger.questions.reporting.feeds import feed
@@ -160,7 +161,7 @@ def test_an_objection_follows_a_carried_entry_and_a_correction_is_an_entry_of_it
         (a.event.order[0], a.more, a.objected) for a in entered_for(ledger, HEAD_UNIT)
     ] == before
     assert [r.position for r in contested(ledger)] == [year.position("cut")]
-    assert len(objections_to(ledger, year.position("cut"), ledger.cut(None)[0])) == 1
+    assert len(concerning(objections_at(ledger), {year.position("cut")})) == 1
     year.mend("cut", points="113")
     year.mend("sheet", day=4)
     latest = entered_for(ledger, HEAD_UNIT)[0]

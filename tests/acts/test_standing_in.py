@@ -12,8 +12,9 @@ from ledger.kernel.actors import Role
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.projections.papers import paper_code
 from ledger.questions.answer import event_view
+from ledger.questions.inspecting.attribution import concerning, objections_at
 from ledger.questions.inspecting.document import document
-from ledger.questions.inspecting.entries import contested, entered_for, objections_to
+from ledger.questions.inspecting.entries import contested, entered_for
 from ledger.questions.inspecting.event_list import Wanted, event_list
 from ledger.questions.inspecting.history import event as event_whole
 from ledger.questions.working_year.calendar import findings_of_cluster
@@ -238,7 +239,7 @@ def test_the_body_sees_its_entries_and_objects_and_only_it_takes_that_back(offic
     office.refused(NotAllowed, "event.object", STANDING, on_behalf_of=HEAD_UNIT, **objection)
     raised = office.put("event.object", head, **objection).position
     office.refused(Refused, "event.object", head, **objection)
-    assert [one.reason for one in objections_to(ledger, entry, ledger.cut(None)[0])] == [
+    assert [one.reason for one in concerning(objections_at(ledger), {entry})] == [
         "Biên bản ghi 375"
     ]
     assert [one.position for one in contested(ledger)] == [entry]
@@ -247,9 +248,9 @@ def test_the_body_sees_its_entries_and_objects_and_only_it_takes_that_back(offic
 
     office.put("event.declare-error", STANDING, position=entry, reason="Nhầm", along="ACT")
     assert (contested(ledger), entered_for(ledger, HEAD_UNIT)) == ([], [])
-    assert objections_to(ledger, entry, ledger.cut(None)[0])
+    assert concerning(objections_at(ledger), {entry})
     office.put("event.declare-error", head, position=raised, reason="Xem nhầm")
-    assert not objections_to(ledger, entry, ledger.cut(None)[0])
+    assert not concerning(objections_at(ledger), {entry})
 
 
 def test_the_inspector_lists_all_entries_and_finds_them_under_the_represented_role(office):

@@ -55,9 +55,7 @@ from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.awarding.outcomes import AwardOutcome
 from ledger.questions.disagreements.dispute import dispute
 from ledger.questions.disagreements.dispute_list import disputes
-from ledger.questions.inspecting.attribution import (
-    objections_at,
-)
+from ledger.questions.inspecting.attribution import objections_at
 from ledger.questions.inspecting.event_list import Wanted, event_list
 from ledger.questions.inspecting.search import search
 from ledger.questions.organising.directory import directory

@@ -22,9 +22,7 @@ from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutView
-from ledger.questions.inspecting.attribution import (
-    with_objections,
-)
+from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.inspecting.entries import bodies_entered_for
 from ledger.questions.inspecting.event_list import (
     CHANGES,

@@ -17,7 +17,7 @@ from ledger.kernel.events import AnyRecorded, viet_stream
 from ledger.kernel.fields import EVENT, STREAM, fields_with, words_of
 from ledger.kernel.values import DocumentRef, viet, viet_day
 
-_FOLLOWING = frozenset({"before", "figure", "total", "computed", "conflict", "wording"})
+_FOLLOWING = frozenset({"before", "figure", "total", "computed", "conflict", "wording", "short_of"})
 """Fields that change with what was typed."""
 
 

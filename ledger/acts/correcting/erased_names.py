@@ -84,6 +84,13 @@ _SAYS = {
 }
 
 
+def earlier_names(ledger: Ledger, council: str, person: str) -> list[str]:
+    """Return the names that a person had before; they are erased with the present one."""
+    query = "select name from ledger.earlier_names where (council, person) = (%s, %s) order by 1"
+    with ledger.glancing() as connection:
+        return [name for (name,) in connection.execute(query, (council, person)) if name]
+
+
 def names_in(ledger: Ledger, text: str, name: str) -> bool:
     """Tell whether a text has a whole name, in any case and with or without its marks."""
     with ledger.glancing() as connection:

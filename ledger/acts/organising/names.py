@@ -15,6 +15,7 @@ from ledger.acts.administering.accounts import unlinking
 from ledger.acts.administering.administrators import keep_administrator
 from ledger.acts.correcting.erased_names import (
     clearing_titles,
+    earlier_names,
     kept_in_minutes,
     marking_fields,
     names_in,
@@ -116,16 +117,17 @@ def erase_person(
     if also:
         version |= keep_administrator(desk, also[0], "person")
     texts = [law, reason, *(document.model_dump(mode="json").values() if document else ())]
-    name = (held and held.name) or ""
+    names = [held.name, *earlier_names(desk.ledger, council, person)] if held and held.name else []
     desk.faults.check(
-        not name or not any(names_in(desk.ledger, str(text), name) for text in texts if text),
+        not any(names_in(desk.ledger, str(text), name) for name in names for text in texts if text),
         "căn cứ, lý do và văn bản không được nêu chính tên phải xóa",
         field="law",
     )
     concerned = chain(
-        touched(desk.ledger, person, name), kept_in_minutes(desk.ledger, council, person)
+        *(touched(desk.ledger, person, name) for name in names),
+        kept_in_minutes(desk.ledger, council, person),
     )
-    notices = tuple(concerned) if name else ()
+    notices = tuple(dict.fromkeys(concerned)) if names else ()
     receipt = desk.record(
         [
             Act(

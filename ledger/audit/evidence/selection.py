@@ -112,15 +112,8 @@ def story_of(
         ]
         links += near or (override.links if moves(override) else ())
     show([r for n in links for r in (n.event, n.earlier) if r])
-    show(
-        read.chosen(
-            {
-                at
-                for r in shown.values()
-                for at in _references(r.model_dump(mode="json", exclude_none=True))
-            }
-        )
-    )
+    stored = [r.model_dump(mode="json", exclude_none=True) for r in shown.values()]
+    show(read.chosen({at for event in stored for at in _references(event)}))
 
     objections = events_of(read.streams(Objections.stream_prefix()))
     raised = [r for r in objections if type(r.facts) is EntryObjected]
@@ -151,12 +144,7 @@ def story_of(
 
 
 def _bodies(r: AnyRecorded) -> Iterator[str | None]:
-    yield from (
-        r.by.body,
-        r.on_behalf_of,
-        r.corrects.by.body if r.corrects else None,
-        cluster_of(r),
-    )
+    yield from (r.by.body, r.on_behalf_of, (r.corrects or r).by.body, cluster_of(r))
     yield from units if len(units := units_of(r)) <= _FEW else ()
 
 

@@ -43,11 +43,7 @@ from ledger.questions.disagreements.dispute import hearing_file
 from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, sheet_in
 from ledger.questions.disagreements.roll_call import RollCall, roll_call
-from ledger.questions.inspecting.attribution import (
-    concerning,
-    objections_at,
-    positions_in,
-)
+from ledger.questions.inspecting.attribution import concerning, objections_at, positions_in
 from ledger.questions.inspecting.log_root import made_from
 from ledger.questions.organising.directory import (
     NamesView,

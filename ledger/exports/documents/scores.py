@@ -14,11 +14,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import EventView, ObjectionView
-from ledger.questions.inspecting.attribution import (
-    Attribution,
-    attribution,
-    objections_at,
-)
+from ledger.questions.inspecting.attribution import Attribution, attribution, objections_at
 from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import leader_title
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explained

@@ -1,4 +1,4 @@
-"""Query: the feed `overrides`, a whole snapshot. It has no free texts and no names of persons."""
+"""Query: the feed `overrides`, a whole snapshot. It has no reasons, and looks up no person."""
 
 from collections.abc import Iterable, Iterator
 from datetime import date
@@ -27,7 +27,7 @@ OVERRIDES = declare(
     SEASON,
     FeedColumn("event", "integer", "Số của sự kiện ghi đè đầu tiên trong lần ghi", key=True),
     day("recorded_on", "Ngày ghi vào sổ"),
-    text("person", "Mã người ghi"),
+    FeedColumn("person", "text", "Mã người ghi", personal=True),
     text("body", "Mã nơi ghi"),
     text("body_name", "Tên nơi ghi"),
     text("over", "Mã những nơi có việc bị ghi đè, cách nhau bằng dấu chấm phẩy"),
@@ -36,10 +36,10 @@ OVERRIDES = declare(
     flag("strong", "Là dấu hiệu mạnh"),
     flag("objected", "Bị phản đối"),
     text("says", "Việc đã làm"),
-    text("before", "Việc bị ghi đè, hoặc quyết định đã có"),
-    text("after", "Việc mới ghi"),
-    text("documents", "Văn bản được dẫn"),
-    text("effects", "Điều đã đổi hoặc đã mất"),
+    FeedColumn("before", "text", "Việc bị ghi đè, hoặc quyết định đã có", personal=True),
+    FeedColumn("after", "text", "Việc mới ghi", personal=True),
+    FeedColumn("documents", "text", "Văn bản được dẫn", personal=True),
+    FeedColumn("effects", "text", "Điều đã đổi hoặc đã mất", personal=True),
     present="kinds",
 )
 

@@ -20,10 +20,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import CutView, Moment, ObjectionView
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister, award_register
 from ledger.questions.awarding.eligibility import eligibilities_at, verdict_words
-from ledger.questions.inspecting.attribution import (
-    attribution,
-    objections_at,
-)
+from ledger.questions.inspecting.attribution import attribution, objections_at
 from ledger.questions.inspecting.log_root import made_from
 from ledger.questions.organising.clauses import event_clauses
 from ledger.questions.organising.directory import (

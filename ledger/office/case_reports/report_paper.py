@@ -27,11 +27,7 @@ from ledger.office.case_files.contents import CLOSED_AS, CaseFile, CaseNote, Pin
 from ledger.office.case_reports.sections import ReportSection, report_sections
 from ledger.proofs.paper_signatures.verdicts import FAULTY
 from ledger.questions.answer import EventView
-from ledger.questions.inspecting.attribution import (
-    attribution,
-    concerning,
-    objections_at,
-)
+from ledger.questions.inspecting.attribution import attribution, concerning, objections_at
 from ledger.questions.inspecting.log_root import made_from
 from ledger.questions.inspecting.signatures import AS_ISSUED, papers_with_files, signatures_of
 from ledger.questions.organising.clauses import event_clause, rules_at_hand

@@ -42,7 +42,7 @@ from ledger.questions.awarding.cluster_result import (
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
-from ledger.questions.organising.council_size import count_faults, head_count
+from ledger.questions.organising.council_size import faults_of_count, head_count
 from ledger.questions.organising.rosters import MemberPlace, places
 from ledger.rulebook.awarding import CONDITION, AwardCase, contradictions, steps_asked, void_grounds
 from ledger.rulebook.placing import Placing, depends_on_cluster
@@ -421,10 +421,8 @@ class _ClusterRegister:
         """Return a row with the council's ballots, and what is wrong with the last one."""
         ballots, faults = [], []
         for r in (r for r in award.past if r.facts.level == row.level and head_count(r)):
-            every, e = count_faults(self._read, Award.part(r.stream, "season")), r.facts
-            faults = [
-                ContradictionView(**f._asdict()) for f in every if f.positions[0] == r.position
-            ]
+            e = r.facts
+            faults = [ContradictionView(**f._asdict()) for f in faults_of_count(self._read, r)]
             passed = "đủ phiếu nhưng chưa đúng quy định" if faults else "đạt"
             says = f"{passed if e.met else 'không đạt'} ({e.in_favour}/{e.members})"
             ballots.append(AwardReason(position=r.position, on=r.on, says=says))

@@ -11,7 +11,7 @@ from ledger.aggregates.grade import GradeDecided, UnitGrade
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, Recorded, standing
-from ledger.questions.organising.council_size import ballot_notes, count_faults
+from ledger.questions.organising.council_size import ballot_notes, faults_of_count
 
 E = TypeVar("E", bound=Event)
 
@@ -62,8 +62,7 @@ class Proceedings:
 
     def faults(self, counted: AnyRecorded) -> list[str]:
         """Return in Vietnamese what is wrong with the size or quorum of a ballot."""
-        every = count_faults(self._read, self._season)
-        return [f.says for f in every if f.positions[0] == counted.position]
+        return [fault.says for fault in faults_of_count(self._read, counted)]
 
     def notes(self, ballots: Iterable[AnyRecorded], name: Callable[[str], str]) -> list[str]:
         """Return what a paper must say beside ballots on awards, with the units' names."""

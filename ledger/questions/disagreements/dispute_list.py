@@ -33,9 +33,7 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, event_view, unknown_season
-from ledger.questions.inspecting.attribution import (
-    attribution,
-)
+from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.working_year.calendar import OwedBy
 from ledger.questions.working_year.dossier import meeting_days
 from ledger.rulebook.deadlines import due_before

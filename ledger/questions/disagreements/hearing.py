@@ -91,10 +91,8 @@ def prepared(stream: str, read: Read, procedure: ProcedureHeard | None = None) -
     card, award = _about(stream, matter)
     histories.update(read([card, award]))
     histories.update(read(_sessions(histories[stream], histories[card], matter)))
-    file, events = (
-        _file(stream, matter, histories),
-        {r.position: r for h in histories.values() for r in h},
-    )
+    file = _file(stream, matter, histories)
+    events = {r.position: r for h in histories.values() for r in h}
     bodies = {*matter.parties, *(r.on_behalf_of or r.by.body for r in events.values())}
     histories.update(objected := read([*map(Objections.stream_id, sorted(bodies))]))
     objections = [r for history in objected.values() for r in standing(history)]

@@ -105,7 +105,7 @@ def positions_in(shown: object, name: str = "") -> Iterator[int]:
     if type(shown) is int:
         yield from [shown] if name.endswith(("position", "positions", "_at")) else ()
     elif isinstance(shown, EventView | Recorded):
-        yield shown.position
+        yield from filter(None, (shown.position, vars(shown).get("voided_by")))
     elif isinstance(shown, tuple | list | Mapping):
         for part in shown.values() if isinstance(shown, Mapping) else shown:
             yield from positions_in(part, name)

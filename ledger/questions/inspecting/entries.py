@@ -8,9 +8,6 @@ from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, event_view, voiders
-from ledger.questions.inspecting.attribution import (
-    objections_at,
-)
 from ledger.questions.inspecting.corrected import as_typed, carried_from, copies_from
 from ledger.questions.supposing.foreseen import unit_of
 
@@ -67,14 +64,6 @@ def first_of_entry(journal: Journal, recorded: AnyRecorded) -> int:
     return next(
         r.position for r in act if r.entered_for == recorded.entered_for and not carried_from(r)
     )
-
-
-def objections_to(ledger: Ledger, position: int, cut: Cut) -> list[EventView]:
-    """Return the valid objections to the act of an event, with their reasons."""
-    raised = ledger.journal.chosen(
-        [one.position for one in objections_at(ledger, cut) if position in one.events]
-    )
-    return [*map(event_view, raised)]
 
 
 def contested(ledger: Ledger) -> list[AnyRecorded]:

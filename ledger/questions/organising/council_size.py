@@ -74,10 +74,15 @@ def count_faults(read: Reckoning, season: str) -> tuple[CountFault, ...]:
     return tuple(_faults(read, season, own)) if (own := _counts(read, season)) else ()
 
 
+def faults_of_count(read: Reckoning, counted: AnyRecorded) -> list[CountFault]:
+    """Return what is wrong with one session or ballot."""
+    every = count_faults(read, season_of(counted.stream) or "")
+    return [fault for fault in every if fault.positions[0] == counted.position]
+
+
 def ballot_notes(read: Reckoning, ballot: AnyRecorded) -> tuple[str, ...]:
     """Return what must be said beside a ballot's result: its faults, and the ballots before it."""
-    season = season_of(ballot.stream) or ""
-    notes = [f.says for f in count_faults(read, season) if f.positions[0] == ballot.position]
+    notes = [fault.says for fault in faults_of_count(read, ballot)]
     for r in standing(read.histories([ballot.stream])[ballot.stream]):
         if r.subject == ballot.subject and r.order < ballot.order and (count := head_count(r)):
             votes = r.facts.in_favour if Award.owns(r.stream) else r.facts.ballot.votes_for
