@@ -18,6 +18,8 @@ from ledger.questions.inspecting.corrected import carried_from, copies_from
 
 A = TypeVar("A", bound=Answer)
 CONTESTED = "bị phản đối"
+_CITING = "position", "positions", "_at", "_by", "because_of", "rests_on", "forwarded", "withdrawal"
+"""How the names of fields end whose numbers are events."""
 
 
 class Attribution(NamedTuple):
@@ -101,9 +103,9 @@ def with_objections(ledger: Ledger, answer: A) -> A:
 
 
 def positions_in(shown: object, name: str = "") -> Iterator[int]:
-    """Yield the events in any part of an answer: fields `position`, `positions` and `…_at`."""
+    """Yield the events in any part of an answer."""
     if type(shown) is int:
-        yield from [shown] if name.endswith(("position", "positions", "_at")) else ()
+        yield from [shown] if name.endswith(_CITING) else ()
     elif isinstance(shown, EventView | Recorded):
         yield from filter(None, (shown.position, vars(shown).get("voided_by")))
     elif isinstance(shown, tuple | list | Mapping):
