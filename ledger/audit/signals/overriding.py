@@ -13,6 +13,7 @@ from ledger.aggregates.award import AwardBallotRecorded
 from ledger.aggregates.complaint import ComplaintReceived
 from ledger.aggregates.conduct import InspectionOpened
 from ledger.aggregates.dispute import (
+    CouncilBallotRecorded,
     CouncilDecisionIssued,
     DisagreementEscalated,
     DisagreementRaised,
@@ -22,6 +23,7 @@ from ledger.aggregates.dispute import (
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.inquiry import InquiryPut
 from ledger.aggregates.matter import MatterOpened
+from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.audit.signals.catalogue import signals_within
@@ -29,7 +31,7 @@ from ledger.audit.signals.record import ClusterRecord, season_record
 from ledger.audit.signals.view import SignalKind, SignalView, Stake
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrected, standing
 from ledger.kernel.values import fold_marks, viet_day
 from ledger.projections.history import units_of
 from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
@@ -58,6 +60,7 @@ _MATTERS = (
     DisagreementRaised, DisagreementReopened, DisagreementEscalated, CouncilDecisionIssued,
     InquiryPut, InspectionOpened, MatterOpened, ComplaintReceived,
 )  # fmt: skip
+_BALLOTS = AwardBallotRecorded, CouncilBallotRecorded
 _SAME_NAME = 0.8
 """Two spellings of one name are at least so alike."""
 _CONFERRED = ("nominated", "granted", "graded")
@@ -130,26 +133,27 @@ def override_signals(
 def override_said(override: Override) -> str:
     """Return in Vietnamese what was done, as the end of a sentence about who did it."""
     kind, event, earlier, rested = override.links[0]
-    what = f"«{(earlier or event).facts.viet_name}»"
-    if kind == "CONTESTED":
-        return f"ghi thay việc {what}"
-    if kind == "BACKDATED" and rested:
-        return f"ghi lùi ngày việc {what} khi đã có quyết định ngày {viet_day(rested.on)}"
     if earlier and type(earlier.facts) is EnteredInError:
-        return "lấy lại một việc đã bỏ"
-    if kind == "ANEW" and rested and not (event.corrects or "position" in event.facts.identity):
-        verb = "ghi thay" if event.entered_for else "ghi"
-        when = "lần nữa" if rested.topic == event.topic else f"sau «{rested.facts.viet_name}»"
-        return f"{verb} việc «{event.facts.viet_name}» {when}"
-    verb = "bỏ" if type(event.facts) is EnteredInError else "sửa"
-    if ErasureRegister.owns(event.stream):
-        verb = "xóa nội dung"
+        return "khôi phục một việc đã bỏ"
+    new, old = (f"việc «{r.facts.viet_name}»" for r in (event, earlier or event))
+    if kind == "BACKDATED" and rested:
+        return f"ghi lùi ngày {new} khi đã có quyết định ngày {viet_day(rested.on)}"
+    if type(event.facts) is EnteredInError:
+        did = f"gạch bỏ {old}"
+    elif ErasureRegister.owns(event.stream):
+        did = f"xóa nội dung {old}"
+    elif NameRegister.owns(event.stream):
+        return "sửa hoặc xóa họ tên một thành viên đã biểu quyết"
+    elif type(event.facts) is NameCorrected:
+        did = "sửa tên"
+    elif kind == "OTHERS" or (event.corrects and earlier):
+        did = f"sửa {old}"
+    else:
+        again = " lần nữa" if earlier and new == old else ""
+        did = f"{'ghi thay' if event.entered_for else 'ghi'} {new}{again}"
     if kind == "OTHERS":
-        return f"{verb} việc {what} của nơi khác"
-    is_later = rested and rested != earlier
-    return f"{verb} việc {what}" + (
-        f" sau «{rested.facts.viet_name}»" if rested and is_later else ""
-    )
+        return f"{did} của nơi khác"
+    return f"{did} sau «{rested.facts.viet_name}»" if rested and rested != earlier else did
 
 
 def _sentence(read: Reckoning, override: Override, units: Sequence[str]) -> str:
@@ -201,12 +205,17 @@ def _seen(read: Reckoning, season: str, cluster: str, on: date, position: int) -
 
 
 def _pending(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEffect]]:
-    """Yield a stream's matters for the council or an inspector, and its ballots that failed."""
+    """Yield a stream's matters for the council or an inspector, and its ballots' results."""
     settled = max((r.stands_at for r in events if type(r.facts) is DisagreementSettled), default=0)
-    ballots = {r.subject: r for r in events if type(r.facts) is AwardBallotRecorded}
+    ballots = {r.subject: r for r in events if type(r.facts) in _BALLOTS}
     for subject, r in ballots.items():
-        if not r.facts.met:
-            yield subject, OverrideEffect("FINDING", units_of(r)[0], r.facts.words())
+        unit, says = next(iter(units_of(r)), None), r.facts.words()
+        on_award = type(r.facts) is AwardBallotRecorded
+        has_passed = r.facts.met if on_award else r.facts.ballot.carried
+        if on_award and not has_passed:
+            yield subject, OverrideEffect("FINDING", unit, says)
+        else:
+            yield (subject, has_passed), OverrideEffect("OUTCOME", unit, f"không còn «{says}»")
     for subject in dict.fromkeys(r.subject for r in events if type(r.facts) in _MATTERS):
         for n, r in enumerate(r for r in events if r.subject == subject and r.stands_at > settled):
             unit = next(iter(units_of(r)), None)

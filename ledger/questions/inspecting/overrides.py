@@ -83,7 +83,7 @@ class Override:
     """One act that overrides, as far as a season is concerned. Its events lack their texts.
 
     `is_clerical`: it is a first entry from a paper, or it mends the typist's own slip before
-    anything rested on that; both within `GRACE`.
+    anything rested on that; both within `GRACE`. Or a body restores its own event.
     """
 
     season: str
@@ -91,6 +91,7 @@ class Override:
     spans: tuple[ClusterSpan, ...] = ()
     is_clerical: bool = False
     objections: tuple[AnyRecorded, ...] = ()
+    council: str = ""
 
     @property
     def event(self) -> AnyRecorded:
@@ -109,8 +110,9 @@ class Override:
 
     @property
     def over(self) -> tuple[str, ...]:
-        """The other bodies whose acts it goes over."""
-        whose = (_whose(n.earlier or n.rested or n.event) for n in self.links)
+        """The other bodies whose acts it goes over. The council's votes are its own, always."""
+        events = (n.earlier or n.rested or n.event for n in self.links)
+        whose = (self.council if self.council and head_count(r) else _whose(r) for r in events)
         return tuple(body for body in dict.fromkeys(whose) if body != self.by.body)
 
     @property
@@ -131,7 +133,7 @@ def overrides_in(
     """Return a season's overrides in order; with `streams`, only of the clusters that have any."""
     found = [o for part in parts_of(read, season, streams) for o in _of_cluster(read, season, part)]
     found += _of_texts(read, season)
-    joined = []
+    joined, council = [], read.state(Season, season).council
     for _, (first, *more) in groupby(
         sorted(found, key=lambda o: o.event.position), lambda o: o.event.act
     ):
@@ -146,6 +148,7 @@ def overrides_in(
                 tuple(span for part in parts for span in part.spans),
                 all(part.is_clerical for part in parts),
                 _objections(read).get(first.event.act, ()),
+                council,
             )
         )
     return joined
@@ -211,7 +214,7 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
         contested = (r for r in act if r.position in entries and r.entered_for and past.bears(r))
         span, mended = ((act[0].act_from or act[0].position) - 1, act[-1].position), {*retyped}
         if links := links or [OverrideLink("CONTESTED", r) for r in contested]:
-            is_clerical = _is_first_entry(act, links)
+            is_clerical = _is_first_entry(act, links) or past.restores_own(links)
             if all(map(past.mends_slip, links)):
                 mended |= {link.earlier.act for link in links if link.earlier}
                 if all(_is_soon(link.event, link.rested) for link in links if link.rested):
@@ -282,8 +285,8 @@ class _Settled:
                 self.mending.append(r)
             if type(r.facts) is EnteredInError and not r.corrects and (void := self._meant(r)):
                 self.dropped[void.topic] += [r] if void.by.body == r.by.body else []
-            for thing in _things(r):
-                self.said[thing] = r
+            if r.facts.nature != "DERIVED" and "reprimand" not in r.facts.identity:
+                self.said.update(dict.fromkeys(_things(r), r))
             if _settles(r) and not carried_from(r):
                 for ground in _grounds(r):
                     self.resting[ground].append(r)
@@ -339,6 +342,13 @@ class _Settled:
         is_own = _typist(earlier).body == _typist(link.event).body
         return is_own and _is_soon(link.event, earlier) and not rested
 
+    def restores_own(self, links: Sequence[OverrideLink]) -> bool:
+        """Tell whether a body only undoes the act by which another voided its event."""
+        voids = [n.earlier for n in links if n.earlier and n.kind == "OTHERS"]
+        voids = [r for r in voids if type(r.facts) is EnteredInError]
+        whose = (_whose(r) for r in map(self._meant, voids) if r)
+        return len(voids) == len(links) and links[0].event.by.body in whose
+
     def _meant(self, r: AnyRecorded) -> AnyRecorded | None:
         """Return the event that one voids or corrects."""
         if type(r.facts) in {EnteredInError, NameCorrected}:
@@ -348,7 +358,7 @@ class _Settled:
     def _over(self, r: AnyRecorded, earlier: AnyRecorded) -> OverrideLink | None:
         if earlier.facts.nature == "DERIVED" and type(earlier.facts) is not AwardReviewFlagged:
             return None
-        rested = next(iter(self._rested(earlier, self._since(earlier))), None)
+        rested = _weightiest(self._rested(earlier, self._since(earlier)))
         if _whose(earlier) != _typist(r).body:
             return OverrideLink("OTHERS", r, earlier, rested)
         is_anew = rested or earlier.position in self.overriding
@@ -358,8 +368,10 @@ class _Settled:
         for earlier in filter(None, map(self.said.get, _things(r))):
             # A register only says something anew for the days that it covers.
             first_day = date.min if season_of(r.stream) else _day(r)
+            if "reprimand" in r.facts.identity:  # it is news, unless it claims to have come before
+                first_day = r.on + timedelta(days=1)
             rested = (one for one in self._rested(r, self._since(earlier)) if one.on >= first_day)
-            link = OverrideLink("ANEW", r, earlier, next(rested, None))
+            link = OverrideLink("ANEW", r, earlier, _weightiest(rested))
             if _replaces(r, earlier) and earlier.position not in mistaken(self.mending):
                 return link._replace(kind="OTHERS")
             if link.rested:
@@ -402,6 +414,11 @@ def _settles(r: AnyRecorded) -> bool:
     return bool(r.facts.settles or r.facts.nature == "DECISION")
 
 
+def _weightiest(rested: Iterable[AnyRecorded]) -> AnyRecorded | None:
+    """Return the first decision, or else the first notice or vote."""
+    return max(rested, key=lambda r: r.facts.nature == "DECISION", default=None)
+
+
 def _grounds(r: AnyRecorded) -> Iterator[object]:
     own, of_all = _GROUNDS.get(kind_of(r.stream), ((), ()))
     yield from (r.stream, vars(r.facts).get("meeting"), *of_all)
@@ -420,8 +437,7 @@ def _things(r: AnyRecorded) -> Sequence[object]:
     if type(facts) is AwardNominated and not facts.beside:  # it replaces one for any other award
         return [(stream, r.topic)]
     if Scorecard.owns(stream):
-        lines = () if "reprimand" in facts.identity else lines_set(facts)
-        return [(stream, line.layer, line.criterion) for line in lines]
+        return [(stream, line.layer, line.criterion) for line in lines_set(facts)]
     return [stream if PartyRating.owns(stream) and not facts.identity else r.subject]
 
 

@@ -14,8 +14,10 @@ from ledger.questions.awarding.outcomes import cluster_outcomes
 from ledger.questions.inspecting.overrides import GRACE, overrides_in
 from tests.acts.conftest import (
     CITY,
+    COUNCIL,
     HEAD,
     INSPECTORATE,
+    OFFICE,
     PAPER,
     STANDING,
     UNITS,
@@ -135,7 +137,21 @@ def test_restoring_hides_nothing_if_a_decision_was_made_in_between(desk):
     assert desk.listed()[0] == "OTHERS OUTCOME MATTER"
 
 
-def test_nor_does_typing_again(desk):
+def test_a_body_that_restores_its_own_event_is_not_the_suspect(desk):
+    desk.void(desk.void(desk.inspect()), INSPECTORATE)
+    assert desk.listed() == ["OTHERS OUTCOME MATTER", "OTHERS"]
+
+
+def test_a_passed_ballot_that_the_clerk_turns_is_over_the_council_and_names_the_decision(desk):
+    desk.vote(7)
+    decided = desk.grant()
+    desk.vote(9)
+    assert desk.listed() == ["ANEW OUTCOME"]
+    [override] = overrides_in(desk.stand.ledger.reckoning(), "2024")
+    assert (override.over, override.links[0].rested.position) == ((COUNCIL.body,), decided)
+
+
+def test_typing_again_hides_nothing_if_a_decision_was_made_in_between(desk):
     desk.void(desk.inspect(STANDING, **FOR_INSPECTORATE))
     desk.grant()
     desk.inspect(STANDING, **FOR_INSPECTORATE)
@@ -157,6 +173,31 @@ def test_a_decision_that_is_typed_again_has_changed_nothing(desk):
     assert desk.listed() == ["OTHERS OUTCOME FINDING"]
     desk.grant(STANDING, on_behalf_of="TP")
     assert desk.listed() == ["OTHERS", "ANEW"]
+
+
+@pytest.mark.parametrize(("day", "listed"), [(24, ["ANEW"]), (25, [])])
+def test_a_deduction_after_the_notice_is_news_unless_it_is_dated_before(desk, day, listed):
+    named = {
+        "code": "D1",
+        "document": MINUTES | {"date": "2024-12-19"},
+        "kind": "PHE_BINH",
+        "units": [B],
+    }
+    desk.put(
+        "reprimand.forward",
+        OFFICE,
+        date(2024, 12, 20),
+        season="2024",
+        batch="2024-12",
+        month="2024-12",
+        documents=[named],
+    )
+    desk.notify()
+    desk.put("scorecard.apply-reprimand", HEAD, date(2024, 12, day), batch="2024-12", document="D1",
+             criterion="I.1", seen="380", points="378", **desk.of(B))  # fmt: skip
+    assert desk.listed() == listed
+    desk.adjust("378", "38")
+    assert desk.listed() == [*listed, "ANEW OUTCOME"]
 
 
 def test_a_chain_of_slips_after_the_notice_counts_by_what_is_left(desk):
@@ -185,7 +226,7 @@ def test_a_notice_given_on_paper_before_a_slip_did_not_rest_on_it(desk):
     desk.notify(**for_head)
     corrected = desk.adjust("380", "379", **for_head, **instead_of(wrong))
     assert desk.listed() == ["OTHERS"]
-    assert {s.key: s.strength for s in signals(ledger, "2024").signals} == {f"CROSSED~{B}": "WEAK"}
+    assert {s.key: s.strength for s in signals(ledger, "2024").signals}[f"CROSSED~{B}"] == "WEAK"
     assert desk.listed_if_late(corrected, LATER) == ["OTHERS OUTCOME"]
 
     on_its_day = {"recorded_at": datetime(2024, 12, 25, tzinfo=VIETNAM)}

@@ -69,7 +69,7 @@ def test_an_inspector_learns_that_an_inquiry_was_voided_objects_and_restores_it(
     page = follow(inspector, inspector.read("/"), "bỏ việc")
     assert "Vì sao tăng?" in page.main.text
     form = follow(inspector, page, "Phản đối")
-    assert "Ghi đè: bỏ việc" in form.main.text
+    assert "Ghi đè: gạch bỏ việc" in form.main.text
     submit(inspector, submit(inspector, form, entry=str(asked + 1), reason="Có hỏi thật"))
     office.refused(Refused, "event.object", OFFICE, entry=asked + 1, reason="Không liên quan")
     assert "Có hỏi thật" in clerk.read(f"{PAGE}?kind=objected").main.text
