@@ -4,15 +4,16 @@ from itertools import chain
 from typing import Protocol
 
 from api.pages.menu import desk
-from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL
+from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL, LOCKED
 from ledger.acts.correcting.objections import OBJECTING
 from ledger.acts.scope import is_author, taken_away
 from ledger.aggregates.dispute import HearingFileFrozen
-from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged
+from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, Scorecard
 from ledger.kernel.actors import Role
 from ledger.kernel.events import EnteredInError, standing
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, event_view
+from ledger.questions.inspecting.attribution import objections_at
 from ledger.questions.organising.present_roles import PresentRole, at_work
 from ledger.questions.organising.season_streams import season_of
 
@@ -97,6 +98,20 @@ def role_to_restore(ledger: Ledger, person: str, declaration: int) -> PresentRol
         return None
     places = (at_work(ledger, person, ledger.today(), s) for s in (None, season_of(own.stream)))
     return next((r for at in places for r in at.roles if is_author(r.body, r.role, own)), None)
+
+
+def is_locked_for(ledger: Ledger, role: PresentRole, stream: str) -> bool:
+    """Tell whether a stream is a locked card on which a role can restore nothing."""
+    is_bound = Scorecard.owns(stream) and role.role not in ABOVE_THE_LOCK
+    return is_bound and ledger.states_of(Scorecard, [stream])[0].stage in LOCKED
+
+
+def desk_to_object(ledger: Ledger, person: str, position: int) -> str | None:
+    """Return where a person objects to an entry made for their body, unless it has objected."""
+    body = ledger.journal.at(position).entered_for
+    if not body or any(o.body == body and position in o.events for o in objections_at(ledger)):
+        return None
+    return objecting_desks(ledger, person).get(body)
 
 
 def objecting_desks(ledger: Ledger, person: str) -> dict[str, str]:

@@ -29,6 +29,7 @@ from api.pages.inspecting.facts import rows
 from api.pages.mending import (
     COMPUTED,
     entry_of,
+    is_locked_for,
     meant_by,
     origin_of,
     role_to_mend,
@@ -74,6 +75,7 @@ from ledger.questions.inspecting.attribution import (
     attribution,
     concerning,
     objections_at,
+    respelt_since,
 )
 from ledger.questions.inspecting.proof import proof_view
 from ledger.questions.inspecting.signatures import AS_ISSUED, signatures_of
@@ -250,12 +252,17 @@ def _with_objections(drawing: "_Drawing", body: str) -> str:
     def marked(link: re.Match[str]) -> str:
         drawing.shown.add(position := int(link[2]))
         is_marked = position in contested and "<text" not in link[1]  # a chart has no room
+        is_marked = is_marked and f" {CONTESTED}" not in link[1]
         return f'{link[1]} <mark class="contested">{CONTESTED}</mark></a>' if is_marked else link[0]
 
     top, _, main = body.partition("<!--objections-->")
     main, names = _EVENT_LINK.sub(marked, main), names_over_time(ledger, page.as_of, page.valid_on)
     said = (with_events(one.words(names)) for one in concerning(every, drawing.shown))
-    return "".join([top, *(f'<p class="warn">{one}</p>' for one in said), main])
+    banners = [f'<p class="warn">{one}</p>' for one in said]
+    if more := banners[2:]:
+        summary = f"<summary>Còn {len(more)} phản đối nữa</summary>"
+        banners[2:] = ['<details class="fold">', summary, *more, "</details>"]
+    return "".join([top, *banners, main])
 
 
 def attribution_of(event: EventView) -> Attribution:
@@ -554,7 +561,7 @@ def mend_link(
     if not event or drawing.caller is None or drawing.page.as_of is not None:
         return Markup()
     ledger, position = drawing.ledger, event if isinstance(event, int) else event.position
-    person, restorer = drawing.caller.person, None
+    person, restorer, restores = drawing.caller.person, None, False
     if isinstance(event, int):
         topic, stream, by = origin_of(ledger, position)
     else:
@@ -563,14 +570,20 @@ def mend_link(
         is_void = bool(event.voided_by) and not replacement(ledger, event.voided_by)
         says = "Khôi phục" if is_void != takes_back else says
         says += " lần sửa" if takes_back and not is_void and undone_by(ledger, position) else ""
-        if is_void != takes_back:
+        if restores := is_void != takes_back:
             restorer = role_to_restore(ledger, person, event.voided_by or position)
-    if topic in COMPUTED or not (restorer or role_to_mend(ledger, person, stream, by)):
+    role = role_to_mend(ledger, person, stream, by) or restorer
+    if topic in COMPUTED or not role or (restores and is_locked_for(ledger, role, stream)):
         return Markup()
     return _MEND.format(position, "?whole=1" if whole else "", says)
 
 
 _MEND = Markup(' <a class="mend" href="/events/{}/correction{}">{}</a>')
+
+
+def _name_then(unit: str, decision: int) -> tuple[str, int] | None:
+    ledger, page = _DRAWN.get().ledger, _DRAWN.get().page
+    return respelt_since(ledger, unit, decision, page.as_of, page.valid_on)
 
 
 def close_review_link(season: str, unit: str, level: str) -> Markup:
@@ -752,6 +765,7 @@ def _environment() -> Environment:
         regulation_title=regulation_title,
         out_of_date=out_of_date,
         attribution=attribution_of,
+        name_then=_name_then,
         mend=mend_link,
         close_review=close_review_link,
         corrections_said=lambda event: corrections_said(_DRAWN.get().ledger, event),

@@ -3,12 +3,14 @@
 from io import BytesIO
 from types import SimpleNamespace
 
+import docx
 import pytest
 from openpyxl import load_workbook
 
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
+from ledger.exports.documents.word import written
 from ledger.exports.workbooks.results import cluster_results
 from ledger.kernel.refusals import Refused
 from ledger.questions.disagreements import hearing
@@ -57,14 +59,19 @@ def test_contested_words_reach_the_council_with_the_objection(office, case):
         for address in (path, f"/v1{path}"):
             shows_objections(STANDING.person, address, case)
             assert WHY in case.read(address)
-    assert '(Thường trực ghi thay) <mark class="contested">' in case.read(f"{HEARD}/hearing")
+    heard = case.read(f"{HEARD}/hearing")
+    assert f'số {case.said} <mark class="contested">' in heard
+    assert '<p class="stated"><q>đã đủ</q>' in heard
     assert WHY not in case.read(f"{HEARD}/hearing?as_of={case.said}")
     assert "contested" not in case.read(f"/v1/events/{case.cut}")
     drawing = Drawing(case.ledger, "2024", lambda _: OfficeSettings())
     for kind in (PaperKind.HEARING_PAPER, PaperKind.DISAGREEMENT_REPORT):
         paper = repr(drawing.paper(WantedPaper(kind, "YK1")))
         assert f"chấp nhận. (Thường trực ghi thay; bị phản đối tại sự kiện số {raised})" in paper
-        assert WHY in paper
+        assert WHY in paper.partition("BlankBallot")[0]
+        assert r"Đã đủ.\nĐơn vị" in paper
+    word = written(drawing.paper(WantedPaper(PaperKind.DISAGREEMENT_REPORT, "YK1")))
+    assert WHY in docx.Document(BytesIO(word)).paragraphs[-1].text
     assert case.readers.follow("disagreements")["2024", "YK1"]["objected_by"] == A
     assert check_ledger(office.stand.owner) == []
 
@@ -142,5 +149,49 @@ def test_the_hearing_names_a_ballot_without_a_quorum_and_the_one_before(office, 
         count = {"members": members, "votes_for": 4, "votes_against": 0}
         office.put("dispute.record-ballot", COUNCIL, ballot=count, **OF)
     heard, found = case.read(f"{HEARD}/hearing"), case.read("/v1/seasons/2024/findings")
-    assert all(says in heard for says in ("ở đây tính 7", "có mặt 4 trên 7", "4/9 đồng ý"))
+    assert all(says in heard for says in ("nhưng lần này ghi 7", "có mặt 4 trên 7", "4/9 đồng ý"))
     assert all(code in found for code in ("COUNCIL_OTHER_SIZE", "COUNCIL_NO_QUORUM"))
+
+
+def test_an_entry_is_objected_to_from_its_page_and_can_still_be_corrected(office, case):
+    page, offer = f"/events/{case.said}", f"event.object?entry={case.said}"
+    assert offer in case.read(page, member(A))
+    assert offer not in case.read(page)
+    office.put("event.object", member(A), entry=case.said, reason=WHY)
+    assert offer not in case.read(page, member(A))
+    assert "bị phản đối <mark" not in case.read("/")
+    office.put("dispute.escalate", HEAD, reason="chưa xong", **OF)
+    office.put(
+        "dispute.state-position", STANDING, statement="đơn vị chấp nhận", on_behalf_of=A,
+        represented="MEMBER", source=PAPER | {"printed": "Công văn số 99/CV"},
+        corrects={"position": case.said, "reason": "gõ nhầm"}, **OF,
+    )  # fmt: skip
+    assert WHY in case.read(f"{HEARD}/hearing")
+
+
+def test_the_hearing_shows_a_void_escalation_and_folds_the_third_objection(office, case):
+    sent = office.put("dispute.escalate", HEAD, reason="chưa xong", **OF).events[0]
+    void = office.put(
+        "event.declare-error", HEAD, position=sent.position, reason="nhầm", along="ACT"
+    )
+    office.put("dispute.settle", HEAD, outcome="giữ nguyên", **OF)
+    for body, entry in ((A, void.position), (A, case.said), (HEAD_UNIT, case.cut)):
+        office.put("event.object", member(body), entry=entry, reason=WHY)
+    heard = case.read(f"{HEARD}/hearing")
+    for says in ("vô hiệu theo", f"«bỏ việc {sent.facts.viet_name}»", "Còn 1 phản đối nữa"):
+        assert says in heard
+
+
+def test_an_award_keeps_its_name_and_a_locked_card_offers_a_head_no_restoring(office):
+    office.rated(A)
+    office.agreed(A)
+    office.granted(A)
+    journal, readers = office.stand.journal, Readers(office.stand.ledger)
+    name = journal.history(f"unit/{A}")[0].position
+    office.put("event.correct-name", STANDING, position=name, name="Phường Khác", reason="viết sai")
+    for page in (CARD, "/seasons/2024/awards?cluster=C1"):
+        assert f"tên khi quyết định: Phường {A}" in readers.get(STANDING.person, page).text
+    own = next(r.position for r in journal.history(f"scorecard/2024/{A}") if r.by == HEAD)
+    office.put("event.declare-error", STANDING, position=own, reason="nhầm")
+    for by in (HEAD, STANDING):
+        assert (">Khôi phục<" in readers.get(by.person, f"/events/{own}").text) == (by == STANDING)

@@ -397,3 +397,25 @@ def test_a_making_that_says_other_ends_than_there_were_is_found(office, find, ot
         owner.rollback()
     assert found
     assert {f.where for f in found} == {f"vị trí {made}"}
+
+
+def test_the_account_has_the_vote_on_a_disagreement_and_a_bodys_own_restoring(office, log):
+    of = {"season": "2024", "dispute": "YK1"}
+    office.put("scorecard.submit", member(A), lines=lines(), **office.of(A))
+    voiding = void(office, office.stand.journal.head()[0])
+    back = office.put(
+        "event.declare-error", member(A), position=voiding, reason="đúng", along="ACT"
+    )
+    office.put("scorecard.open-review", HEAD, **office.of(A))
+    office.put(
+        "dispute.raise", member(A), season="2024", cluster="C1", code="YK1", kind="SCORE", unit=A,
+        criterion="I.3", claimed="70", reason="đã đủ",
+    )  # fmt: skip
+    office.put("dispute.escalate", HEAD, reason="chưa xong", **of)
+    count = {"members": 7, "votes_for": 7, "votes_against": 0}
+    voted = office.put("dispute.record-ballot", COUNCIL, ballot=count, **of).position
+    found = check(log, cut(office, log))
+    head, outcome, *_ = account_of(found, glossary())
+    assert all(says in str(head.lines) for says in ("Nơi lập gói: ", "Hồ sơ trình đủ: "))
+    assert f"số {voted} (" in outcome.lines[-1]
+    assert "khôi phục việc của chính mình" in step(found, back.events[0].position)

@@ -11,6 +11,7 @@ from api.pages.awarding.pipeline import marks_of, pipeline_of
 from api.pages.working_year.harm import TITLES, by_harm, first_to_see, serious
 from ledger.proofs.paper_signatures.verdicts import FAULTY
 from ledger.questions.awarding.award_register import AwardProgress, AwardRegister, ContradictionView
+from ledger.questions.organising import council_size
 from ledger.questions.working_year import findings
 from ledger.questions.working_year.calendar import FindingView
 from ledger.rulebook.awarding import ContradictionCode
@@ -32,6 +33,8 @@ def finding(code: str, cured_on: date | None = None) -> FindingView:
 def test_every_finding_that_is_not_about_a_duty_has_a_kind_and_a_title():
     source = "".join(p.read_text("utf-8") for p in Path(findings.__file__).parent.glob("*.py"))
     codes = {*re.findall(r'code="(\w+)"', source), *re.findall(r'yield "(PAPER_\w+)"', source)}
+    counts = re.findall(r'CountFault\(f"{of}(\w+)"', Path(council_size.__file__).read_text("utf-8"))
+    codes |= {of + fault for of in ("BALLOT", "COUNCIL") for fault in counts}
     assert {*codes, *get_args(ContradictionCode), *(f"PAPER_{v}" for v in FAULTY)} == set(TITLES)
 
 

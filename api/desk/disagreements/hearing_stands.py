@@ -1,6 +1,6 @@
 """What the room sees of a hearing sheet: the two sides, the motion between them, and warnings."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
@@ -50,10 +50,11 @@ def foremost(option: FigureOption, unit: str) -> list[Shift]:
     return [s for s in shifts if len(shifts) <= _NAMED or s.unit == unit or s.gains or s.loses]
 
 
-def stands(sheet: HearingSheet) -> tuple[Stand | None, Stand]:
+def stands(sheet: HearingSheet, contested: Container[int] = ()) -> tuple[Stand | None, Stand]:
     """Return the side that is disagreed with, if there is one, and the side that disagrees.
 
     Among several others it is the last to have set the disputed figure, else the cluster's head.
+    Words in a `contested` event are quoted only if the side has no others.
     """
     matter = sheet.matter
 
@@ -62,7 +63,8 @@ def stands(sheet: HearingSheet) -> tuple[Stand | None, Stand]:
         return max((one.event.position for one in its), default=0)
 
     def stand(side: SideView, points: Decimal | None) -> Stand:
-        said = next((one for one in reversed(side.statements) if one.says), None)
+        spoken = (one for one in reversed(side.statements) if one.says)
+        said = min(spoken, key=lambda one: one.event.position in contested, default=None)
         return Stand(side, points, set_at(side, points) or None, said, option_of(sheet, points))
 
     first, *others = sheet.sides

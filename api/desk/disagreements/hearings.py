@@ -4,6 +4,7 @@ The forms on the sheet are those of the acts, sent to the same address as their 
 stored, checked and recorded in the same way.
 """
 
+from collections.abc import Container
 from dataclasses import replace
 from decimal import Decimal
 from functools import cache, partial
@@ -21,17 +22,20 @@ from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopened
 from api.desk.hats import Hat
 from api.pages.rendering import CutAsked, Page, called, render
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.dispute import DisputeStage
+from ledger.aggregates.dispute import DisagreementEscalated, Dispute, DisputeStage
 from ledger.aggregates.dispute.terms import Opinion
 from ledger.aggregates.meeting import Meeting
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import names_of
+from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import Code, points
 from ledger.ledger import Ledger
+from ledger.questions.answer import EventView, event_view, voiders
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
 from ledger.questions.disagreements.roll_call import member_names
+from ledger.questions.inspecting.attribution import objections_at
 from ledger.questions.organising.directory import names_in_season, standing_bodies
 from ledger.questions.organising.persons import seer
 from ledger.questions.organising.present_roles import at_work
@@ -82,6 +86,8 @@ def hearing_page(
     is_sitting = bool(sitting and (sitting.code == meeting or sitting.held_on == ledger.today()))
     to = seer(ledger, caller.person, ledger.today())
     voter, voted = hats[BALLOT], answer.ballot if answer.matter.voted else None
+    until = Cut(answer.as_of.position, answer.valid_on)
+    contested = {at for one in objections_at(ledger, until) for at in one.events}
     return render(
         request,
         "desk/hearing.html",
@@ -95,7 +101,8 @@ def hearing_page(
         members=member_names(ledger, season, to),
         voters=cache(partial(member_names, ledger, season, to, Cut(answer.as_of.position))),
         opinions=names_of(Opinion),
-        stands=stands(answer),
+        stands=stands(answer, contested),
+        voided=_voided(ledger, Dispute.stream_id(season, dispute), until, contested),
         motion=motion,
         option=option_of(answer, motion),
         alike=after.same_award and len({o.rank for o in after.options if not o.refused}) == 1,
@@ -133,6 +140,18 @@ def hearing_page(
             DECISION, decision if decision.typed else _as_voted(answer), "outcome"
         ),
     )
+
+
+def _voided(ledger: Ledger, stream: str, cut: Cut, contested: Container[int]) -> list[EventView]:
+    """Return a disagreement's void escalations, and other steps whose voiding is contested."""
+    history = ledger.journal.histories([stream], cut)[stream]
+    void = voiders(history)
+    return [
+        event_view(r, void[r.position])
+        for r in history
+        if r.position in void and r.facts.nature != "DERIVED" and r.topic != EnteredInError.topic
+        if isinstance(r.facts, DisagreementEscalated) or void[r.position] in contested
+    ]
 
 
 def _steps(ledger: Ledger, person: str, answer: HearingSheet) -> list[tuple[str, str]]:

@@ -6,8 +6,9 @@ from fastapi import Path, Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, Sees, ledger_of, page_router
+from api.asking import Asked, Sees, caller_of, ledger_of, page_router
 from api.pages.inspecting.facts import SHOWN_APART, event_of
+from api.pages.mending import desk_to_object
 from api.pages.rendering import CutAsked, Page, render
 from ledger.acts.overrulings import overruled_with
 from ledger.aggregates.scorecard.movements import lines_set
@@ -41,6 +42,7 @@ def event_page(
     happened = answer.event
     title = f"Sự kiện số {position}"
     facts = event_of(happened.topic, answer.facts)
+    is_open = happened.on_behalf_of and not happened.voided_by and cut.as_of is None
     return render(
         request,
         "event.html",
@@ -50,6 +52,7 @@ def event_page(
         happened=facts,
         moves=[m for m in lines_set(facts) if m.before is not None and m.before != m.after],
         overruled=overruled_with(ledger, position),
+        objecting=is_open and desk_to_object(ledger, caller_of(request).person, position),
         apart=SHOWN_APART,
         stored=entry(ledger, position, **cut._asdict()),
         rule=_rule(ledger, happened),

@@ -32,7 +32,9 @@ def object_to(
     desk: Desk,
     *,
     entry: Annotated[
-        Position, Called("Việc bị phản đối", "Việc ghi thay, ghi đè sai.", 305), CodeOf("entry")
+        Position,
+        Called("Việc bị phản đối", "Phản đối không tự hủy việc đã ghi.", 305),
+        CodeOf("entry"),
     ],
     reason: Reason = None,
 ) -> Receipt:

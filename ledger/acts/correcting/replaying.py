@@ -198,7 +198,7 @@ def decided_again(step: AnyRecorded, present: Past, other: Past) -> Event:
 
 def reproduced(step: AnyRecorded, past: Past) -> tuple[Action | None, Sequence[AnyRecorded]]:
     """Return an act that records a step in a past, with all its events; None if no act does."""
-    for action in acts_that_record([step]) if step.facts.nature != "DERIVED" else ():
+    for action in acts_that_record([step]) if step.facts.nature not in {"DERIVED", "DEED"} else ():
         try:
             if _own(step, made := _run(action, step, past)):
                 return action, made

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta, timezone
 from typing import Any, NamedTuple
 
-from ledger.audit.evidence.card import LAYERS, card_of, counting
+from ledger.audit.evidence.card import LAYERS, card_of
 from ledger.audit.evidence.claims import ORDERED
 from ledger.audit.evidence.events import Shown
 from ledger.audit.evidence.findings import ERASED, SOUND, BundleFindings
@@ -17,8 +17,15 @@ from ledger.audit.evidence.phrases import REGISTERS, Glossary, Phrases, day_said
 
 _DECLARED, _OBJECTED = "fact.entered-in-error.v1", "objection.raised.v1"
 _LAYER_NAMES = ("tự chấm", "sau rà soát", "thống nhất", "Hội đồng")
-_OUTCOMES = ("ballot-recorded", "decided", "cancelled", "review-flagged", "review-closed")
-_BRIEF = ("outcome", "level", "voters", "members", "in_favour", "met")
+_OUTCOMES = (
+    "ballot-recorded",
+    "decided",
+    "cancelled",
+    "review-flagged",
+    "review-closed",
+    "council-decision-issued",
+)
+_BRIEF = ("outcome", "level", "voters", "members", "in_favour", "met", "motion", "ballot")
 _UNSAID = {"dispute.hearing-file-frozen.v1": "file", "regulation.issued.v1": "text"}
 """Whole documents in events. A hearing file repeats other events, without later objections."""
 _UNREADABLE = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
@@ -86,15 +93,17 @@ class _Account:
 
     def passages(self) -> Iterator[Passage]:
         say, season = self.say(self.made), self.made.facts["season"]
-        year = (
-            e.facts["name"] for e in counting(self.streams[f"season/{season}"]) if "name" in e.facts
-        )
         history = self.streams[f"scorecard/{season}/{self.unit}"]
         unit = self.say([*history, self.made][0]).value(self.unit, "unit")
+        whole = f"Hồ sơ trình đủ: {'; '.join(map(say.stream, self.whole))}."
         yield Passage(
             0,
-            f"Bản tường thuật: {unit}, {[f'năm {season}', *year][-1]}",
-            [f"Gói lập theo sự kiện số {self.made.position}", *self.who(self.made)],
+            f"Bản tường thuật: {unit}, {say.stream(f'season/{season}')}",
+            [
+                f"Gói lập theo sự kiện số {self.made.position}",
+                *self.who(self.made, "Nơi lập gói:"),
+                whole,
+            ],
         )
 
         card = card_of(history)
@@ -102,10 +111,12 @@ class _Account:
             f"Điểm {name}: {say.value(card.total(layer), 'number') or 'chưa đủ'}"
             for layer, name in zip(LAYERS[: card.reached], _LAYER_NAMES, strict=False)
         ]
-        for e in filter(self.is_step, self.streams[f"award/{season}/{self.unit}"]):
+        heard = [e for s in self.whole if s.startswith("dispute/") for e in self.streams[s]]
+        for e in filter(self.is_step, [*heard, *self.streams[f"award/{season}/{self.unit}"]]):
             if e.topic.split(".")[1] in _OUTCOMES:
                 brief = self.say(e).fields({name: e.facts.get(name) for name in _BRIEF}, e.topic)
-                outcome.append(self.summed_up(e, *brief))
+                matter = [say.stream(e.stream)] if e in heard else []
+                outcome.append(self.summed_up(e, *matter, *brief))
         yield Passage(1, "Kết quả", outcome)
 
         steps = sorted(filter(self.is_step, self.at.values()), key=_place)
@@ -114,9 +125,8 @@ class _Account:
             1, "Việc bị phản đối, sửa, vô hiệu hoặc ghi đè", marked or ["Không thấy trong gói."]
         )
         scope = "Gói lập theo cách cũ, có thể thiếu bỏ phiếu, khen thưởng, phản đối và ghi đè."
-        whole = f"Hồ sơ trình đủ: {'; '.join(map(say.stream, self.whole))}."
         yield Passage(
-            1, "Điều gói này không cho biết", [*([] if self.story else [scope]), *_UNKNOWN, whole]
+            1, "Điều gói này không cho biết", [*([] if self.story else [scope]), *_UNKNOWN]
         )
 
         yield Passage(1, "Diễn biến, theo thứ tự ghi sổ")
@@ -181,7 +191,18 @@ class _Account:
             over = "".join(
                 f", {says} {self.cited(at)}" for at, says in reversed(ends.items()) if at
             )
-            yield f"GHI ĐÈ ({self.words['overrides'].get(link['kind'], link['kind'])}){over}"
+            kind = self.words["overrides"].get(link["kind"], link["kind"])
+            is_own = link["kind"] == "OTHERS" and self.restores_own(e)
+            yield f"GHI ĐÈ ({'khôi phục việc của chính mình' if is_own else kind}){over}"
+
+    def restores_own(self, e: Shown) -> bool:
+        meant, restores = e, True
+        while meant.topic == _DECLARED:
+            if (at := meant.facts["position"]) not in self.at or at >= meant.position:
+                return False
+            meant, restores = self.at[at], not restores
+        author = meant.envelope.get("on_behalf_of") or meant.envelope["by"]["body"]
+        return restores and meant is not e and author == e.envelope["by"]["body"]
 
     def objections(self, e: Shown) -> Iterator[Shown]:
         """Yield the objections to an event's act, except those to what it entered for others."""
@@ -205,14 +226,14 @@ class _Account:
             elif n.topic == _DECLARED and undone and not gone:
                 yield f"từng bị vô hiệu {self.by(n)}; ĐÃ KHÔI PHỤC {self.by(undone)}"
 
-    def who(self, e: Shown) -> Iterator[str]:
+    def who(self, e: Shown, lead: str = "Việc của") -> Iterator[str]:
         say, envelope, by = self.say(e), e.envelope, e.envelope["by"]
         typist, person = say.actor(by["body"], by["role"]), f"người ghi mang mã {by['person']}"
         if body := envelope.get("on_behalf_of"):
             how = "GHI THAY" if by["role"] == "STANDING_BODY" else "làm thay"
             typist = f"{say.actor(body, envelope.get('represented'))}, do {typist} {how}"
         is_derived = self.words["natures"].get(e.topic) == "DERIVED"
-        yield f"{'Sổ tự ghi theo việc' if is_derived else 'Việc'} của {typist}; {person}"
+        yield f"{'Sổ tự ghi theo việc của' if is_derived else lead} {typist}; {person}"
         recorded = _local(envelope["recorded_at"])
         if first := _correction(e).get("first_recorded_at"):
             was = "".join(f" (sự kiện số {position})" for position in _replaced(e)[:1])

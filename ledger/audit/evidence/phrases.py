@@ -50,6 +50,9 @@ class Phrases:
         kind, *codes = stream.split("/")
         if kind not in self.words["streams"]:
             return stream
+        year = counting(self.streams.get(stream, [])) if kind == "season" else ()
+        if named := [e.facts["name"] for e in year if "name" in e.facts]:
+            return str(named[-1])
         called, keys = self.words["streams"][kind]
         names = [
             self.value(c, k) if k in REGISTERS else c for c, k in zip(codes, keys, strict=True)

@@ -79,7 +79,7 @@ def sides(sheet: HearingSheet, known: ClusterNames, size: float = 12) -> Printed
         for side in sheet.sides
     ]
     reasons = [
-        " ".join(
+        "\n".join(
             f"{sentence(s.says)}{known.attributed(s.event)}" for s in side.statements if s.says
         )
         for side in sheet.sides

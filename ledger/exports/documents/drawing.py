@@ -20,7 +20,7 @@ from ledger.exports.documents.hearing_paper import hearing_paper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
 from ledger.exports.documents.minutes import MinutedMeeting, minutes
 from ledger.exports.documents.office import BLANK, Letterhead, OfficeSettings, Particulars
-from ledger.exports.documents.parts import Notes, PrintedPaper
+from ledger.exports.documents.parts import BlankBallot, Notes, PrintedPaper
 from ledger.exports.documents.period_facts import report_facts
 from ledger.exports.documents.periodic_report import periodic_report
 from ledger.exports.documents.review_notice import review_notice
@@ -111,14 +111,16 @@ class Drawing:
         self._sheets: dict[str, HearingSheet] = {}
 
     def paper(self, wanted: WantedPaper, typed: Particulars = NOTHING_TYPED) -> PrintedPaper:
-        """Return a paper, and below it the objections to its events.
+        """Return a paper, with the objections to its events at its end or above its ballot.
 
         Unknown: the ledger did not have what it is about.
         """
         paper, every = self._paper(wanted, typed), objections_at(self._ledger, self._read.cut)
         own = concerning(every, {*positions_in(self._sources(wanted))}) if every else ()
         notes = Notes(tuple(one.words(self._names) for one in own))
-        return replace(paper, parts=(*paper.parts, notes)) if own else paper
+        parts = paper.parts
+        at = next((n for n, part in enumerate(parts) if isinstance(part, BlankBallot)), len(parts))
+        return replace(paper, parts=(*parts[:at], notes, *parts[at:])) if own else paper
 
     def _sources(self, wanted: WantedPaper) -> object:
         """Return the answers or events from which a paper is drawn."""

@@ -91,7 +91,7 @@ def hearing_paper(
     return letter.paper(
         layout="form",
         title="Phiếu hồ sơ giải quyết ý kiến khác nhau",
-        under=(f"Số {sheet.dispute}, năm thi đua {sheet.season}",),
+        under=(f"Số {sheet.dispute}, {letter.year}",),
         parts=(*parts, *([] if sheet.decision else [ballot]), *([frozen] if frozen else [])),
     )
 

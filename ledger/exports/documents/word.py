@@ -117,7 +117,10 @@ def _add(document: Document, part: Part) -> None:
             for line in others:
                 document.add_paragraph(line, style="Annex")
             document.add_paragraph(style="Addressee").add_run(part.note).italic = True
-        case Notes() | BlankBallot():
+        case Notes():
+            note = Cell("\n".join(part.lines), part.align, italic=part.italic)
+            _fill(document.add_paragraph(), note, 11, document.styles["Cell"].style_id)
+        case BlankBallot():
             raise TypeError(f"{part.kind}: only forms have this part, and they are only printed")
         case _:
             _add_end(document, part)

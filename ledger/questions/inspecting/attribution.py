@@ -6,14 +6,16 @@ answer leaves the ledger: as a page, as JSON, on paper or in a workbook.
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import is_dataclass, replace
+from datetime import date
 from typing import NamedTuple, TypeVar
 
 from ledger.aggregates.objection import EntryObjected, Objections, is_objected_with
+from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
-from ledger.kernel.events import AnyRecorded, Recorded, standing
+from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, Recorded, standing
 from ledger.kernel.values import LAST_POSITION, Value
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, CutView, EventView, ObjectionView
+from ledger.questions.answer import Answer, CutView, EventView, Moment, ObjectionView
 from ledger.questions.inspecting.corrected import carried_from, copies_from
 
 A = TypeVar("A", bound=Answer)
@@ -82,9 +84,38 @@ def _raised(
         watched |= dict.fromkeys(streams.values())
         views[r.position] = ObjectionView(
             position=r.position, body=body, on=r.on, reason=r.facts.reason, entry=entry.position,
-            about=entry.facts.viet_name, events=(*streams,),
+            about=_called(ledger, entry), events=(*streams,),
         )  # fmt: skip
     return history, views
+
+
+def _called(ledger: Ledger, entry: AnyRecorded) -> str:
+    """Return what an event is called; a declaration of error by what it voids or restores."""
+    verb = ""
+    while isinstance(entry.facts, EnteredInError):
+        entry = ledger.journal.at(entry.facts.position)
+        verb = "khôi phục " if verb == "bỏ việc " else "bỏ việc "
+    return f"{verb}{entry.facts.viet_name}"
+
+
+def respelt_since(
+    ledger: Ledger, unit: str, position: int, as_of: Moment, valid_on: date | None
+) -> tuple[str, int] | None:
+    """Return a unit's name when an event was recorded and its last respelling, if they differ."""
+
+    def ask() -> dict[str, Sequence[AnyRecorded]]:
+        units = ledger.journal.below(Unit.stream_prefix()).items()
+        return {s: h for s, h in units if any(r.topic == NameCorrected.topic for r in h)}
+
+    stream = Unit.stream_id(unit)
+    if not (history := ledger.kept.answer(("unit",), respelt_since, ask).get(stream)):
+        return None
+    event, cut = ledger.journal.at(position), ledger.cut(as_of, valid_on)[0]
+    known = [*filter(cut.keeps, history)]
+    before = [r for r in known if r.position < event.stands_at]
+    then, now = (Unit.folded(stream, events).names.on(event.on) for events in (before, known))
+    since = [r for r in known[len(before) :] if isinstance(r.facts, NameCorrected | EnteredInError)]
+    return (then, since[-1].position) if since and then and then != now else None
 
 
 def concerning(

@@ -110,7 +110,7 @@ def _faults(read: Reckoning, season: str, own: Sequence[HeadCount]) -> Iterator[
             says = (
                 f"Hội đồng có {entered.members} thành viên theo "
                 f"{'điểm danh' if entered.is_roll else 'lần bỏ phiếu'} ngày "
-                f"{viet_day(entered.on)}, ở đây tính {count.members}"
+                f"{viet_day(entered.on)}, nhưng lần này ghi {count.members}"
             )
             yield CountFault(f"{of}_OTHER_SIZE", clause, says, (r.position, entered.event.position))
         for one in (count, at):

@@ -269,7 +269,7 @@ def test_a_count_with_another_size_says_so_and_names_the_one_before(ward):
         results=[{"unit": B, "in_favour": 2}], **cited("BB 3"),
     )  # fmt: skip
     assert cells(drawn(ward, COUNT))[0][-1] == "Đủ phiếu, xem lưu ý"
-    assert all(words in said(ward, COUNT) for words in ("ở đây tính 2", "2/4 đồng ý"))
+    assert all(words in said(ward, COUNT) for words in ("nhưng lần này ghi 2", "2/4 đồng ý"))
 
 
 def test_a_decision_on_a_disagreement_follows_the_vote_until_it_is_recorded(ward):

@@ -22,7 +22,7 @@ KINDS = (
         "MOVED_AFTER_AWARD": "Đã tặng, cần xem xét lại",
         "AGAINST_RULES": "Chưa đủ điều kiện khi xét",
         "BALLOT_UNMET": "Không đủ phiếu của Hội đồng",
-        "BALLOT_OTHER_SIZE": "Bỏ phiếu sai số thành viên",
+        "BALLOT_OTHER_SIZE": "Số thành viên khi bỏ phiếu không khớp",
         "BALLOT_NO_QUORUM": "Bỏ phiếu khi thiếu người dự",
         "STANDARDS_UNMET": "Không đạt tiêu chuẩn",
         "GRADE_AGAINST_RULES": "Xếp loại trái quy định",
