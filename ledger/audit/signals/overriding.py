@@ -198,8 +198,11 @@ def _seen(read: Reckoning, season: str, cluster: str, on: date, position: int) -
         for signal in signals_within(then, record):
             if signal.strength == "STRONG":
                 removable[signal.key] = OverrideEffect("SIGNAL", signal.units[0], signal.says)
-    last_day = max(on, year.ends_on or on)  # as in the standings, which count a coming leaving
-    scored = cluster_outcomes(then, season, cluster, last_day, reviews=False) if members else {}
+    # What is still ahead counts, as in the standings. If nothing is, the record's replay serves.
+    days = on, max(on, year.ends_on or on)
+    now, ahead = ((rosters(then, season, day).get(cluster), year.regulation(day)) for day in days)
+    day = min(days) if now == ahead else max(days)
+    scored = cluster_outcomes(then, season, cluster, day, reviews=False) if members else {}
     outcomes = {unit: history.outcome for unit, history in scored.items()}
     return _Seen(outcomes, removable, then.regulations.of(year, on))
 
