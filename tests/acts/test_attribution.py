@@ -151,6 +151,7 @@ def test_the_hearing_names_a_ballot_without_a_quorum_and_the_one_before(office, 
     heard, found = case.read(f"{HEARD}/hearing"), case.read("/v1/seasons/2024/findings")
     assert all(says in heard for says in ("nhưng lần này ghi 7", "có mặt 4 trên 7", "4/9 đồng ý"))
     assert all(code in found for code in ("COUNCIL_OTHER_SIZE", "COUNCIL_NO_QUORUM"))
+    assert "OVERRIDE~" in case.read("/v1/seasons/2024/signals")
 
 
 def test_an_entry_is_objected_to_from_its_page_and_can_still_be_corrected(office, case):
