@@ -73,7 +73,7 @@ class Event(Value):
     by itself is worked out again, or stays. A DEED was done, whatever it was about.
     """
     settles: ClassVar[bool] = False
-    """Whether it is a notice or a vote. To change its grounds afterwards is an override."""
+    """Whether it is a notice, vote or verification. To change its grounds later is an override."""
     registers: ClassVar[bool] = False
     """Whether it registers its stream's code, so that events which name the code need it."""
     begins: ClassVar[bool] = False

@@ -646,6 +646,7 @@ class ScoreVerified(
 ):
     """The council verified (thẩm định) the agreed figures without changing them."""
 
+    settles = True
     follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
     identity = ()
     rests_on = (
