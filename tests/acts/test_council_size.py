@@ -4,6 +4,7 @@ from datetime import date
 
 from ledger.audit.signals.query import signals
 from ledger.questions.awarding.award_register import award_register
+from ledger.questions.reporting.feeds import feed
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.acts.conftest import PAPER, STANDING, UNITS
 
@@ -67,3 +68,9 @@ def test_only_a_decision_changes_the_size_and_the_roll_says_who_came(office):
     sit(office, "HD-3", 7, appointment=PAPER)
     vote(office, 6, 7, meeting="HD-3")
     assert still_open(office) == of_session
+
+
+def test_a_ballot_is_in_its_feed_before_any_other_step_of_the_award(office):
+    counted = vote(office, 6, 9)
+    (row,) = feed(office.stand.ledger, "ballots").rows
+    assert (row["event"], row["in_favour"], row["members"]) == (counted.position, 6, 9)

@@ -100,7 +100,7 @@ BALLOTS = declare(
         greatest(v.notification_id, e.moved, p.moved, o.moved) as position, o.objected_by
       from (
         select season, unit, null as dispute, 'award/' || season || '/' || unit as stream
-        from {{at}}award
+        from placed
         union select season, raised_by, code, 'dispute/' || season || '/' || code from {{at}}dispute
       ) s join ledger.events v on v.originator_id = s.stream and v.topic in {_TOPICS}
       left join placed p on p.season = s.season and p.unit = s.unit
