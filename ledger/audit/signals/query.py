@@ -22,6 +22,8 @@ from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.findings.signed_papers import streams_outside_seasons
 
+_READ_FIRST = 10
+"""Signals that tell of overrides leave their places by stake only to be among so many."""
 _CITERS = 4
 """So many units that cite one file show that it is a common table."""
 
@@ -62,7 +64,9 @@ def signals(
         s.key: s for s in override_signals(read, overrides_in(read, season), record.on, ranked)
     }
     own = [signal for signal in first.values() if signal.signal == OVERRIDE.code]
-    ranked = *own, *sorted(ranked, key=lambda signal: signal.key not in first)
+    ranked = *own, *ranked
+    if any(signal.key in first for signal in ranked[_READ_FIRST:]):
+        ranked = tuple(sorted(ranked, key=lambda signal: signal.key not in first))
     return SignalsView(
         as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, on=record.on,
         regulation=rules.id,
