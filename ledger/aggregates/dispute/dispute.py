@@ -404,7 +404,9 @@ class Dispute(
         if self.matter is None and not isinstance(facts, DisagreementRaised):
             return self
         state = self._moved(recorded)
-        matter = facts.matter if isinstance(facts, DisputeEvent) else self.matter
+        # A sealed file keeps the matter as it was typed, also after a correction.
+        is_stated = isinstance(facts, DisputeEvent) and facts.nature != "DERIVED"
+        matter = facts.matter if is_stated else self.matter
         return replace(state, matter=matter, positions=(*self.positions, recorded.position))
 
     def _moved(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one case per event
