@@ -157,9 +157,9 @@ def _touched(connection: Connection[Any], batch: Batch) -> dict[str, set[str | N
 
 @cache
 def _feeds_of(kind: str) -> list[str]:
-    """Return the feeds that read what streams of a kind write."""
+    """Return the feeds that read streams of a kind, or the tables that these write."""
     tables = {t.name for p in PROJECTIONS if kind in p.drafts for t in p.drafts[kind].tables}
-    return [name for name, feed in FEEDS.items() if feed.tables & tables]
+    return [name for name, feed in FEEDS.items() if feed.tables & tables or kind in feed.streams]
 
 
 def _write(cursor: Cursor[DictRow], log: str, table: ReportTable, rows: Iterable[FeedRow]) -> None:

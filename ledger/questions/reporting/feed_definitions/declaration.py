@@ -66,6 +66,11 @@ class Feed(NamedTuple):
         """Return the names of the tables it reads."""
         return set(re.findall(r"\{at\}(\w+)", self.select))
 
+    @property
+    def streams(self) -> set[str]:
+        """Return the kinds of streams that its query names, to read them from the journal."""
+        return set(re.findall(r"'([\w-]+)/", self.select))
+
 
 def declare(
     title: str,
