@@ -16,12 +16,9 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.bodies import LimitedRequest
-from api.desk.filling import IGNORED, KINDS, FileKind, FilledForm, OfficeTable, read_sheets
-from api.desk.filling.filled_form import DEFAULT
-from api.desk.filling.refilling import rows_changed, without_changes
 from api.desk.forms.beside_tables import keep_papers
 from api.desk.forms.days import DAY, overdue, recorded_papers, with_day_explained
-from api.desk.forms.fields import Filled, FormField, drawn
+from api.desk.forms.fields import drawn
 from api.desk.forms.on_page import ON_PAGE
 from api.desk.forms.places import chosen
 from api.desk.forms.proposals import proposed
@@ -39,6 +36,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.office_files import (
     KEPT_DAYS,
@@ -48,6 +46,9 @@ from ledger.office.desk.office_files import (
     office_file,
     remove_file,
 )
+from ledger.office.filling import IGNORED, KINDS, FileKind, FilledForm, OfficeTable, read_sheets
+from ledger.office.filling.filled_form import DEFAULT
+from ledger.office.filling.refilling import rows_changed, without_changes
 from ledger.questions.organising.directory import names_now
 from ledger.tables import UnreadableFile, open_sheets
 from ledger.tables.candidates import years_of

@@ -12,7 +12,7 @@ from decimal import Decimal
 from hashlib import sha256
 from random import Random
 
-from api.desk.forms.fields import GIVEN, Filled, FormField, drawn
+from api.desk.forms.fields import drawn
 from api.desk.forms.places import chosen
 from api.desk.forms.proposals import proposed
 from api.desk.forms.trying import place_for, tried
@@ -24,6 +24,7 @@ from ledger.kernel.refusals import LedgerError
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Form
 from ledger.questions.organising.directory import people
 from ledger.questions.organising.present_roles import at_work

@@ -15,7 +15,6 @@ from fastapi.dependencies.utils import get_flat_params
 from fastapi.routing import APIRoute
 from starlette.testclient import TestClient
 
-from api.desk.filling import KINDS
 from api.desk.forms.sheets import SHEETS
 from ledger.acts.act import ACTIONS
 from ledger.acts.policy import may_read
@@ -29,6 +28,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.ledger import Ledger
 from ledger.office.desk import sessions
+from ledger.office.filling import KINDS
 from ledger.questions.answer import Answer
 from ledger.questions.organising.directory import people
 from ledger.questions.reporting.feeds import FEEDS

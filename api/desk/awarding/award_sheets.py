@@ -16,8 +16,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import Filled, FormField, drawn, elsewhere, every
-from api.desk.forms.line_names import LineNames
+from api.desk.forms.fields import drawn, elsewhere
 from api.desk.forms.rows import FILL
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
@@ -30,7 +29,9 @@ from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import Filled, FormField, every
 from ledger.office.desk.forms import Form, kept_until
+from ledger.office.desk.line_names import LineNames
 from ledger.questions.awarding.award_candidates import AwardCandidate, candidates
 from ledger.questions.awarding.award_register import (
     AwardProgress,

@@ -9,8 +9,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, elsewhere, wrong_fields
-from api.desk.forms.line_names import LineNames
+from api.desk.forms.fields import drawn, elsewhere, wrong_fields
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
@@ -22,7 +21,9 @@ from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Form, Typed, kept_until
+from ledger.office.desk.line_names import LineNames
 from ledger.questions.awarding.grades import GradedUnit, cluster_grades
 from ledger.questions.organising.directory import names_in_season
 

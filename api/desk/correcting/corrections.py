@@ -13,7 +13,6 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, By, page_router
 from api.desk.correcting.refilling import act_that_records, refilled
 from api.desk.correcting.wrong_entry import POSITION, WHOLE
-from api.desk.forms.fields import Filled
 from api.desk.forms.filled import read_as
 from api.desk.forms.recording import described, net_described
 from api.desk.forms.sent import SentForm
@@ -48,6 +47,7 @@ from ledger.kernel.refusals import LedgerError, NotAllowed, Refused, Unknown
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import replacement
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, new_id
 from ledger.questions.answer import event_view, voiders
 from ledger.questions.organising.directory import NamesView, names_now, names_over_time

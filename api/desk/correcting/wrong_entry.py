@@ -6,7 +6,6 @@ from typing import NamedTuple
 from pydantic import BaseModel
 
 from api.desk.forms.days import paper_day, with_paper_day
-from api.desk.forms.paper_lines import with_details_read
 from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.replaying import Past
 from ledger.acts.scope import named_by_stream
@@ -17,6 +16,7 @@ from ledger.kernel.events import AnyRecorded, successors
 from ledger.kernel.values import DocumentRef, position_written
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Typed
+from ledger.office.desk.paper_lines import with_details_read
 
 POSITION, WHOLE, REASON = "corrects.position", "corrects.whole", "corrects.reason"
 

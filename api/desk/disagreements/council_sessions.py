@@ -13,7 +13,6 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.desk.disagreements.roll_form import ATTENDANCE, HOLD, RollRow, roll_faults, roll_rows
-from api.desk.forms.fields import Filled
 from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopened
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import CutAsked, Page, render
@@ -27,6 +26,7 @@ from ledger.kernel.values import Code, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import Filled
 from ledger.questions.disagreements.dispute_list import StateAsked, TurnAsked, disputes
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.disagreements.roll_call import last_roll_call, roll_calls

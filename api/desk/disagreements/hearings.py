@@ -17,7 +17,7 @@ from starlette.responses import Response
 from api.asking import Asked, By, page_router
 from api.desk.disagreements.hearing_stands import cautions, foremost, motion_of, option_of, stands
 from api.desk.disagreements.onward import BALLOT, DECISION, next_matter
-from api.desk.forms.fields import Filled, FormField, drawn, with_file_needed
+from api.desk.forms.fields import drawn, with_file_needed
 from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopened
 from api.desk.hats import Hat
 from api.pages.rendering import CutAsked, Page, called, render
@@ -32,6 +32,7 @@ from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import Code, points
 from ledger.ledger import Ledger
+from ledger.office.desk.form_fields import Filled, FormField
 from ledger.questions.answer import EventView, event_view, voiders
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
 from ledger.questions.disagreements.roll_call import member_names

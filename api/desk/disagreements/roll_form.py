@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from itertools import count
 from typing import NamedTuple
 
-from api.desk.forms.fields import Filled
 from ledger.aggregates.meeting.terms import member_called, member_code
 from ledger.ledger import Ledger
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Typed
 from ledger.questions.disagreements.roll_call import VIET_PRESENCE, RollCall
 

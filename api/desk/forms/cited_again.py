@@ -2,10 +2,10 @@
 
 from collections.abc import Mapping
 
-from api.desk.forms.fields import Filled
 from ledger.kernel.actors import Actor
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.ledger import Ledger
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.known_documents import known_documents
 from ledger.office.desk.uploads import Upload

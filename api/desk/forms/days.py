@@ -11,15 +11,15 @@ from typing import Any, NamedTuple
 
 from pydantic import BaseModel
 
-from api.desk.forms.fields import FormField
-from api.desk.forms.paper_lines import details_in
 from api.pages.rendering import ENVIRONMENT
 from ledger.acts.act import ACTIONS
 from ledger.kernel.fields import plain
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.ledger import Ledger
+from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed
+from ledger.office.desk.paper_lines import details_in
 from ledger.questions.working_year.board import boards
 
 DAY = "on"

@@ -12,12 +12,13 @@ from pydantic import BaseModel, ValidationError
 from pydantic.fields import FieldInfo
 
 from api.bodies import strict_json
-from api.desk.forms.fields import Filled, variants
+from api.desk.forms.fields import variants
 from ledger.kernel.code_names import names_of
 from ledger.kernel.fields import NUMBER, marks_of, plain, words_of
 from ledger.kernel.json_input import in_vietnamese
 from ledger.kernel.refusals import Path
 from ledger.kernel.values import DayMark, viet_day, with_point
+from ledger.office.desk.form_fields import Filled
 
 M = TypeVar("M", bound=BaseModel)
 

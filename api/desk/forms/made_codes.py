@@ -8,11 +8,11 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from api.desk.forms.fields import Filled, FormField, FormRow
 from ledger.acts.organising.new_codes import NewCodes
 from ledger.aggregates.season import Season
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
+from ledger.office.desk.form_fields import Filled, FormField, FormRow
 from ledger.office.desk.forms import Typed
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.directory import directory

@@ -2,13 +2,13 @@
 
 from starlette.requests import Request
 
-from api.desk.forms.fields import Filled
 from api.desk.forms.sheets import as_stored
 from api.desk.forms.trying import tried
 from api.desk.hats import Hat
 from api.pages.rendering import address
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
 from ledger.office.desk.office_files import office_file
 from ledger.questions.organising.directory import names_over_time

@@ -11,7 +11,6 @@ from typing import get_args
 
 from pydantic import BaseModel
 
-from api.desk.forms.fields import Filled, FormField
 from api.desk.forms.sent import PLACE
 from api.pages.rendering import ENVIRONMENT, called
 from ledger.acts.act import ACTIONS, Action
@@ -23,6 +22,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf, marks_in, marks_of, plain
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import WITHIN_UNIT, ChoiceGroup, Choices
+from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form
 
 NEW = "new."

@@ -18,10 +18,8 @@ from api.desk.disagreements.onward import IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
 from api.desk.forms.cited_again import with_details
 from api.desk.forms.drafting import to_draft
-from api.desk.forms.fields import Filled
 from api.desk.forms.forewarning import WHY, fault_of, reasons_given
 from api.desk.forms.on_page import ON_PAGE, page_of
-from api.desk.forms.paper_lines import details_read, lines_read
 from api.desk.forms.places import concerned
 from api.desk.forms.rows import DROP, list_of, with_rows
 from api.desk.forms.sent import Sent, SentForm
@@ -50,8 +48,10 @@ from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.corrected import net_effect
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
 from ledger.office.desk.paper_drafts import changed_since, paper_field
+from ledger.office.desk.paper_lines import details_read, lines_read
 from ledger.office.desk.papers import departures, outdated_among
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.awarding.loose_ends import left_open

@@ -6,7 +6,7 @@ They post the whole form like every button, so they work without a script and lo
 import re
 from collections.abc import Sequence
 
-from api.desk.forms.fields import GIVEN, Filled
+from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
 
 ADD, DROP = "add:", "drop:"

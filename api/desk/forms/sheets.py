@@ -10,7 +10,6 @@ from typing import NamedTuple
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.desk.forms.fields import Filled
 from api.desk.forms.proposals import proposed
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS, Action
@@ -21,6 +20,7 @@ from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import shared, uploads
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed
 
 

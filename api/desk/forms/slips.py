@@ -16,7 +16,7 @@ from api.desk.correcting.correcting_slip import correcting_slip
 from api.desk.correcting.wrong_entry import wrong_entry
 from api.desk.forms.charges import charged, with_tariff
 from api.desk.forms.days import overdue
-from api.desk.forms.fields import Filled, drawn, elsewhere, wrong_fields
+from api.desk.forms.fields import drawn, elsewhere, wrong_fields
 from api.desk.forms.made_codes import as_proposed, with_code_folded, with_row_codes_folded
 from api.desk.forms.places import about_one, chosen, concerned, entered_at
 from api.desk.forms.proposals import proposed, without_what_stands
@@ -34,6 +34,7 @@ from ledger.kernel.values import position_written
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
 from ledger.office.desk.uploads import listed
 from ledger.questions.inspecting.inquiries import InquiryView, inquiries

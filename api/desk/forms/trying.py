@@ -10,10 +10,9 @@ from pydantic import BaseModel
 from api.bodies import PartlyReadError, strict_json
 from api.desk.correcting.wrong_entry import WrongEntry, is_correction, wrong_entry
 from api.desk.forms.days import DAY, DaySaid, batches_of, day_said, paper_day, with_paper_day
-from api.desk.forms.fields import SEEN, Filled
+from api.desk.forms.fields import SEEN
 from api.desk.forms.filled import body_of, left_empty, name_of, names_of_faults
 from api.desk.forms.made_codes import with_code
-from api.desk.forms.paper_lines import lines_read, with_details_read
 from api.desk.forms.sheets import SHEETS
 from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import refused_besides
@@ -25,7 +24,9 @@ from ledger.kernel.refusals import Fault, LedgerError, NotAllowed
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed
+from ledger.office.desk.paper_lines import lines_read, with_details_read
 from ledger.office.desk.uploads import Upload
 
 

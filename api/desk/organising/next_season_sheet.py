@@ -11,7 +11,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, elsewhere, wrong_fields
+from api.desk.forms.fields import drawn, elsewhere, wrong_fields
 from api.desk.forms.filled import typed_from
 from api.desk.forms.rows import APART
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
@@ -28,6 +28,7 @@ from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import letterheads, shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Form, Typed
 from ledger.questions.organising.coming_season import (
     ComingSeason,

@@ -12,8 +12,6 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, page_router
 from api.desk.administering.invitations import invitation_ways, invited_page
 from api.desk.forms.beside_tables import keep_papers
-from api.desk.forms.fields import FormField
-from api.desk.forms.paper_lines import details_in
 from api.desk.forms.sent import SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.previews import ShownPreview, back_to, said_about
@@ -24,6 +22,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Conflict, NotAllowed, Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, uploads
+from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.office_files import (
     KEPT_DAYS,
     OfficeFile,
@@ -32,6 +31,7 @@ from ledger.office.desk.office_files import (
     office_file,
     remove_file,
 )
+from ledger.office.desk.paper_lines import details_in
 from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges, units_listed
 from ledger.office.enrolment.unit_list import UNIT_LIST, read_unit_list, unit_list_template
 from ledger.questions.inspecting.signatures import signatures_of

@@ -15,7 +15,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.days import overdue
-from api.desk.forms.fields import Filled, drawn
+from api.desk.forms.fields import drawn
 from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
@@ -26,6 +26,7 @@ from ledger.kernel.values import Code, viet, with_point
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_in_season

@@ -12,8 +12,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import GIVEN, Filled, drawn
-from api.desk.forms.line_names import LineNames
+from api.desk.forms.fields import drawn
 from api.desk.forms.on_page import PAGES
 from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
@@ -25,7 +24,9 @@ from ledger.kernel.values import Code, with_point
 from ledger.ledger import Ledger
 from ledger.office.desk import reissues, shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Form, Typed, kept_until
+from ledger.office.desk.line_names import LineNames
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.cluster_review import Awaited, ClusterReview, cluster_review
 

@@ -16,7 +16,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.days import overdue
-from api.desk.forms.fields import GIVEN, Filled, FormField, drawn, every
+from api.desk.forms.fields import drawn
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
@@ -27,6 +27,7 @@ from ledger.kernel.values import Code, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.form_fields import GIVEN, Filled, FormField, every
 from ledger.office.desk.forms import SHARED_DAYS, Form, Typed
 from ledger.questions.organising.coming_season import a_year_later
 from ledger.questions.organising.directory import names_in_season

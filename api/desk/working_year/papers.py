@@ -16,7 +16,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, By, ByIfServed, page_router
 from api.desk.forms.drafting import draft_of, to_draft, with_signed
-from api.desk.forms.fields import Filled, FormField, drawn
+from api.desk.forms.fields import drawn
 from api.desk.forms.filled import read_as
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
@@ -33,6 +33,7 @@ from ledger.kernel.refusals import LedgerError, Refused, Unknown
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import letterheads, paper_drafts, papers, shared
+from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form, new_id
 from ledger.office.desk.paper_drafts import Drafted
 from ledger.office.desk.papers import IssuedPaper

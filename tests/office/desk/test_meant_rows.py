@@ -7,7 +7,7 @@ import openpyxl
 import pytest
 from openpyxl.styles import Font
 
-from api.desk.filling import KINDS, read_sheets
+from ledger.office.filling import KINDS, read_sheets
 from ledger.office.season_files.comparing import compare_summary
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.tables import Answers, open_sheets

@@ -2,9 +2,9 @@
 
 import pytest
 
-from api.desk.filling import KINDS, read_sheets
 from ledger.acts.act import ACTIONS
 from ledger.office.desk.choices import Choices
+from ledger.office.filling import KINDS, read_sheets
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.tables import Answers, open_sheets
 from tests.acts.conftest import HEAD, PARTY, member

@@ -6,13 +6,13 @@ from dataclasses import replace
 import openpyxl
 import pytest
 
-from api.desk.filling import KINDS, read_sheets
-from api.desk.forms.fields import FormField, FormRow
 from api.desk.forms.places import unfillable
 from ledger.acts.act import ACTIONS
 from ledger.kernel.refusals import Refused
 from ledger.office.desk import forms
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import FormField, FormRow
+from ledger.office.filling import KINDS, read_sheets
 from ledger.office.season_files.files import LAYOUTS
 from ledger.tables import Answers, open_sheets, read_table
 from tests.acts.conftest import HEAD, PAPER, PARTY, STANDING, member

@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from api.desk.filling import KINDS
+from ledger.office.filling import KINDS
 from ledger.office.season_files import FaultyFiles, season_load
 from ledger.office.season_files.files import CRITERIA, criterion_of, find_files, read_files
 from ledger.office.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria

@@ -5,9 +5,9 @@ from types import SimpleNamespace
 from typing import NamedTuple
 from unicodedata import normalize
 
-from api.desk.filling import self_scores
 from ledger.aggregates.criteria import Criterion
 from ledger.office.enrolment.unit_list import read_unit_list
+from ledger.office.filling import self_scores
 from ledger.office.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.rulebook.leaf import Leaf
 from ledger.tables import Answers, UnreadableFile, open_sheets

@@ -11,14 +11,14 @@ from itertools import islice, takewhile
 
 from pydantic import ValidationError
 
-from api.desk.filling.filled_form import KINDS, FileKind, FilledForm
-from api.desk.forms.paper_lines import details_in
 from ledger.acts.awarding.results import DecidedInSeason
 from ledger.aggregates.results import ResultKind
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Typed
+from ledger.office.desk.paper_lines import details_in
+from ledger.office.filling.filled_form import KINDS, FileKind, FilledForm
 from ledger.questions.cuts import day_written
 from ledger.tables import Column
 from ledger.tables.cells import a_day, a_text

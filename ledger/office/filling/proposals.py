@@ -1,9 +1,9 @@
 """Fill in proposals for awards (đề nghị khen thưởng) from the list that goes with a letter."""
 
-from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from api.desk.forms.fields import GIVEN, Filled
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
+from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.tables import Column
 from ledger.tables.cells import a_text
 from ledger.tables.office_tables import OfficeTable

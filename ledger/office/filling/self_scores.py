@@ -4,11 +4,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal, InvalidOperation
 
-from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from api.desk.forms.fields import GIVEN, Filled
 from ledger.kernel.values import viet, with_point
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
+from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leaf import Leaf
 from ledger.tables import Column, FileRow, FileTable

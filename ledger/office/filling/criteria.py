@@ -9,13 +9,13 @@ from collections.abc import Iterator, Mapping
 from decimal import Decimal
 from typing import Any
 
-from api.desk.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
-from api.desk.forms.fields import GIVEN, FormField
 from ledger.aggregates.criteria import VIET_REWARDED, Criterion, LeafType
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.form_fields import GIVEN, FormField
 from ledger.office.desk.forms import Typed
+from ledger.office.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
 from ledger.office.season_files.issued_criteria import (
     COLUMNS,
     DEFAULTS,

@@ -4,11 +4,11 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from api.desk.filling.filled_form import KINDS, FileKind, FilledForm
-from api.desk.forms.fields import GIVEN
 from ledger.kernel.values import viet_day
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed
+from ledger.office.filling.filled_form import KINDS, FileKind, FilledForm
 from ledger.tables import Column
 from ledger.tables.cells import a_day, a_text
 from ledger.tables.damage import damage

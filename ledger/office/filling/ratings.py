@@ -9,10 +9,10 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 
-from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from api.desk.forms.fields import Filled
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Typed
+from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
 from ledger.tables import Column
 from ledger.tables.candidates import NO, at_header, choose, column_of

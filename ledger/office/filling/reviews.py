@@ -1,14 +1,14 @@
 """Fill in a cluster's review (rà soát điểm) from its summary: the figures that differ."""
 
-from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from api.desk.filling.self_scores import COLUMNS, read_cards
-from api.desk.forms.fields import GIVEN, Filled
-from api.desk.forms.line_names import LineNames
 from ledger.aggregates.scorecard import OPEN_FOR_HEAD
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
+from ledger.office.desk.line_names import LineNames
+from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling.self_scores import COLUMNS, read_cards
 from ledger.tables.faults import FileFault
 from ledger.tables.office_tables import OfficeTable
 from ledger.tables.unit_columns import REVIEWED

@@ -5,8 +5,16 @@
 Nothing is recorded here: the form is checked and recorded like one that was typed.
 """
 
-from api.desk.filling import criteria, proposals, ratings, reprimands, results, reviews, self_scores
-from api.desk.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling import (
+    criteria,
+    proposals,
+    ratings,
+    reprimands,
+    results,
+    reviews,
+    self_scores,
+)
+from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.tables.office_tables import IGNORED, OfficeTable, read_sheets
 
 __all__ = [

@@ -4,10 +4,10 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from api.desk.forms.fields import FormField
 from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Typed
 from ledger.tables import Column
 from ledger.tables.office_tables import OfficeTable
