@@ -13,6 +13,7 @@ from ledger.tables.cells import words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.headings import YEARLY, Header, plain
 from ledger.tables.left_out import row_words, rows_left_out
+from ledger.tables.paper_head import other_year, years_in
 from ledger.tables.printed_sums import LOOK_AGAIN, on_line
 from ledger.tables.sheets import Sheet, SheetRow, letters
 
@@ -21,10 +22,6 @@ NONE_OF_SEASON = "không có bảng nào của năm thi đua này"
 _SHARED = ("unit", "units", "cluster", "level", "award", "year")
 """Columns in which a merged cell speaks for each of its rows. Merged points are not repeated."""
 _A_YEAR = re.compile(r"(?:\w{1,3} )?nam(?: hoc)? 20\d\d(?: 20\d\d)?")
-_DAY = re.compile(r"\bngay\b[ 0-9]*(?:thang\b[ 0-9]*)?nam 20\d\d")
-_YEARS = re.compile(r"\b(?:nam(?: hoc| thi dua| cong tac)?|thang \d\d?) (20\d\d)(?: (20\d\d))?\b")
-_ONLY_YEARS = re.compile(r"\b(20\d\d)(?: (20\d\d))?\b")
-_CITES = re.compile(r"\b(?:kem theo|can cu)\b.*|^theo\b.*")
 _TITLE_CELLS, _TITLE_ROWS, _NAMED = 2, 3, 12
 
 
@@ -159,24 +156,3 @@ def _are_read(reading: FileReading, sheet: Sheet, rows: Sequence[SheetRow], how:
 
 def _where(reading: FileReading, sheet: Sheet) -> str:
     return f"Trang «{shown(sheet.name)}»" if sheet.name else f"Tệp {reading.file}"
-
-
-def years_in(title: str, *, bare: bool = False) -> list[list[int]]:
-    """Return the years that a title names; `bare`: also those without «năm» before them.
-
-    The day on which a paper was signed and the papers that it cites are not its year.
-
-    >>> years_in("Năm học 2023-2024 (kèm theo Kế hoạch năm 2022)"), years_in("Số 2023")
-    ([[2023, 2024]], [])
-    """
-    if "20" not in title:
-        return []
-    text = _DAY.sub("", _CITES.sub("", plain(title.replace("(", " ").replace(")", " "))))
-    spans = (_ONLY_YEARS if bare else _YEARS).findall(text)
-    return [[int(year) for year in span if year] for span in spans]
-
-
-def other_year(named: Sequence[Sequence[int]], years: Sequence[int]) -> str:
-    """Return the first of some named years if none of them is the season's; otherwise nothing."""
-    is_other = named and not any({*span} <= {*years} for span in named)
-    return "-".join(map(str, named[0])) if is_other else ""

@@ -13,9 +13,9 @@ from ledger.questions.scoring.standings import Standing, standings
 from ledger.tables.cells import words
 from ledger.tables.faults import shown
 from ledger.tables.headings import plain
-from ledger.tables.meant_rows import other_year, years_in
 from ledger.tables.names import suggestion, unit_named
 from ledger.tables.opening import open_sheets
+from ledger.tables.paper_head import other_year, years_in
 from ledger.tables.printed_sums import LOOK_AGAIN, on_line
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheets

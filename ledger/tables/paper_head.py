@@ -1,0 +1,103 @@
+"""Read what a paper says around its table (phần đầu văn bản): whose it is, and of which day."""
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import date
+from itertools import takewhile
+from typing import NamedTuple
+from unicodedata import normalize
+
+from ledger.tables.cells import typed_day, words
+from ledger.tables.headings import LOOKED_AT, Header, is_figure, plain
+from ledger.tables.names import Namesakes, is_collective, unit_in_head
+from ledger.tables.sheets import Sheet, SheetRow
+
+_DAY = re.compile(r"\bngay\b[ 0-9]*(?:thang\b[ 0-9]*)?nam 20\d\d")
+_YEARS = re.compile(r"\b(?:nam(?: hoc| thi dua| cong tac)?|thang \d\d?) (20\d\d)(?: (20\d\d))?\b")
+_ONLY_YEARS = re.compile(r"\b(20\d\d)(?: (20\d\d))?\b")
+_CITES = re.compile(r"\b(?:kem theo|can cu)\b.*|^theo\b.*")
+_TITLE = re.compile(r"(?i)((?:bảng|phiếu|danh sách|kết quả|báo cáo|biên bản|tổng hợp|tờ trình) .*)")
+_ISSUER = re.compile(r"(?i)((?:ubnd|(?:ủy|uỷ) ban|hội đồng|ban|đảng bộ|\w+ (?:ủy|uỷ)) .*)")
+_DATELINE = re.compile(
+    r"(?i)(?:(?!.*\b(?:theo|căn cứ) )[^/:]{1,40}, ?)?ngày(?: \w+:|:)? (\d.*\d)\.?"
+)
+_ATTACHED = re.compile(r"(?i).*\bkèm theo (\D+\d[^()]*)\)?\.?")
+_OWNER = re.compile(r"(?i)(?:tên )?(?:đơn vị(?! tính)|tập thể)[^:]{0,20}: ?(\w.*)")
+_SIDE_BY_SIDE = 2
+"""A letterhead has two columns; so have the signatures."""
+
+
+class PaperHead(NamedTuple):
+    """The lines above a table, and what they say. What they do not say is empty, or None."""
+
+    lines: Sequence[str]
+    title: str
+    years: Sequence[int]
+    """The year that it is about; two for a school year."""
+    day: date | None
+    """That of its own dateline, above or below the table; never that of `document`."""
+    document: str
+    """What it is attached to, such as «Quyết định số 15/QĐ-UBND ngày 20/01/2026»."""
+    issuer: str
+
+    def named(self, names: Mapping[str, str]) -> str | None:
+        """Return the code of the only unit or cluster among some that it names exactly."""
+        return unit_in_head(self.lines, "", names)
+
+    def owner(self, names: Mapping[str, str]) -> str:
+        """Return the words that seem to name its unit, to ask about where `named` finds none."""
+        namesakes, lines = Namesakes(names), self.lines[::-1]
+        likely = (*filter(namesakes.of, lines), *filter(is_collective, lines), "")
+        return _first(_OWNER, lines) or likely[0]
+
+
+def paper_head(sheet: Sheet, header: Header | None = None) -> PaperHead:
+    """Return what stands above a header; without one, above the first row that is a table's."""
+    top, end = sheet.rows[:LOOKED_AT], sheet.rows[:-LOOKED_AT:-1]
+    cells = _texts(top[: header.first] if header else takewhile(_is_prose, top))
+    lines = [" ".join(text.split()) for text in cells]
+    around = (
+        line for text in cells + _texts(takewhile(_is_prose, end)) for line in text.split("\n")
+    )
+    title = _first(_TITLE, lines)
+    return PaperHead(
+        lines,
+        title,
+        next((span for line in (title, *lines) for span in years_in(line)), ()),
+        typed_day(_first(_DATELINE, (" ".join(line.split()) for line in around))),
+        _first(_ATTACHED, lines),
+        _first(_ISSUER, lines),
+    )
+
+
+def _texts(rows: Iterable[SheetRow]) -> list[str]:
+    return [normalize("NFC", text) for row in rows for text in map(words, row.cells or ()) if text]
+
+
+def _is_prose(row: SheetRow) -> bool:
+    return len(texts := _texts([row])) <= _SIDE_BY_SIDE and not any(map(is_figure, texts))
+
+
+def _first(pattern: re.Pattern[str], lines: Iterable[str]) -> str:
+    return next((match[1] for line in lines if (match := pattern.fullmatch(line[:500]))), "")
+
+
+def years_in(title: str, *, bare: bool = False) -> list[list[int]]:
+    """Return the years that a title names; `bare`: also those without «năm» before them.
+
+    The day on which a paper was signed and the papers that it cites are not its year.
+
+    >>> years_in("Năm học 2023-2024 (kèm theo Kế hoạch năm 2022)"), years_in("Số 2023")
+    ([[2023, 2024]], [])
+    """
+    if "20" not in title:
+        return []
+    text = _DAY.sub("", _CITES.sub("", plain(title.replace("(", " ").replace(")", " "))))
+    spans = (_ONLY_YEARS if bare else _YEARS).findall(text)
+    return [[int(year) for year in span if year] for span in spans]
+
+
+def other_year(named: Sequence[Sequence[int]], years: Sequence[int]) -> str:
+    """Return the first of some named years if none of them is the season's; otherwise nothing."""
+    is_other = named and not any({*span} <= {*years} for span in named)
+    return "-".join(map(str, named[0])) if is_other else ""

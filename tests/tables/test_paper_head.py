@@ -1,0 +1,37 @@
+"""What stands above and below a table."""
+
+from datetime import date
+
+import pytest
+
+from ledger.tables import open_sheets
+from ledger.tables.paper_head import paper_head
+
+TABLE = "TT;Nội dung;Ghi chú\n1;Thu;ngày 01/02/2026\n"
+
+
+def head_of(above, below=""):
+    return paper_head(open_sheets("a.csv", f"sep=;\n{above}\n{TABLE}{below}".encode()).sheets[0])
+
+
+def test_a_head_gives_issuer_title_year_document_and_unit():
+    paper, title = "Quyết định số 88-QĐ/ĐU ngày 08/12/2025", "BẢNG ĐIỂM KHỐI TRƯỜNG HỌC NĂM 2026"
+    head = head_of(f"UBND XÃ MẪU;;CỘNG HÒA\nTRƯỜNG KIM ĐỒNG\n{title}\n(Kèm theo {paper})")
+    assert head[1:] == (title, [2026], None, paper, "UBND XÃ MẪU")
+    assert head.named({"K": "Khối trường học", "L": "Khối phòng"}) == "K"
+    misspelt = {"A": "Trường Kim Đông"}
+    assert (head.named(misspelt), head.owner(misspelt)) == (None, "TRƯỜNG KIM ĐỒNG")
+
+
+@pytest.mark.parametrize(
+    ("above", "below", "day"),
+    [
+        (";;Phường 5, ngày 16 tháng 11 năm 2026", "", date(2026, 11, 16)),
+        ("Ngày lập: 16/11/2026", "", date(2026, 11, 16)),
+        ("", ";;Mẫu, ngày 16 tháng 11 năm 2026\nNGƯỜI LẬP;;CHỦ TỊCH", date(2026, 11, 16)),
+        ("Mẫu, ngày ... tháng 11 năm 2026", "", None),
+        ("Căn cứ Kế hoạch số 5, ngày 16/01/2026", "", None),
+    ],
+)
+def test_only_a_dateline_gives_the_day(above, below, day):
+    assert head_of(above, below).day == day
