@@ -46,7 +46,7 @@ from ledger.office.desk.office_files import (
     office_file,
     remove_file,
 )
-from ledger.office.filling import IGNORED, KINDS, FileKind, FilledForm, OfficeTable, read_sheets
+from ledger.office.filling import IGNORED, KINDS, FileKind, FilledForm, TableReading, read_sheets
 from ledger.office.filling.filled_form import DEFAULT
 from ledger.office.filling.refilling import rows_changed, without_changes
 from ledger.questions.organising.directory import names_now
@@ -55,10 +55,10 @@ from ledger.tables.candidates import years_of
 from ledger.tables.headings import plain
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
 from ledger.tables.noted import with_notes
-from ledger.tables.office_tables import ask_for_missing
 from ledger.tables.overruling import overruled, rulings_said
 from ledger.tables.printed_sums import is_doubt
 from ledger.tables.questions import Preview, answered
+from ledger.tables.table import ask_for_missing
 
 ENVIRONMENT.globals["filled_from_files"] = KINDS
 
@@ -299,7 +299,7 @@ class _Understood:
         self.choices = Choices(ledger, hat.actor, self.action, file.place)
         season = ledger.state(Season, self.choices.season)
         years = years_of(season.starts_on, season.ends_on) if "season" in file.place else ()
-        self.table: OfficeTable = read_sheets(
+        self.table: TableReading = read_sheets(
             sheets, self.kind.columns, answers, file.meanings, years
         )
         self._lacking = self.table.missing

@@ -163,7 +163,9 @@ def with_named_column(
     candidates = {key: header.label(at) for key, at in places.items()} | {NO: "không cột nào"}
     fault = at_header(reading, sheet, header, min(places.values()), f"không thấy cột «{called}»")
     chosen = choose(reading, fault, f"Cột nào là «{called}»?", candidates)
-    return header.with_place(column, places[chosen]) if chosen in places else header
+    if chosen in places:
+        return header.with_place(column, places[chosen])
+    return header._replace(declined=header.declined.union(places.values()))
 
 
 def with_named_columns(

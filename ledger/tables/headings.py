@@ -191,6 +191,8 @@ class Header(NamedTuple):
     """The usual heading of each column that was looked for."""
     printed: tuple[Mapping[int, str], ...] = ()
     """The filled cells of each of its rows, which may stand again on every page."""
+    declined: frozenset[int] = frozenset()
+    """The columns among which it was chosen already, so that none is asked about again."""
 
     def heading(self, at: int) -> str:
         """Return the heading of a column; nothing if it has none."""
@@ -225,6 +227,7 @@ class Header(NamedTuple):
             headings=[*self.headings, *[""] * (at + 1 - len(self.headings))],
             twice=tuple(name for name in self.twice if name != column),
             rivals={name: places for name, places in self.rivals.items() if name != column},
+            declined=self.declined | {*self.rivals.get(column, ()), self.places.get(column, at)},
         )
 
     def unknown(self) -> list[str]:

@@ -1,16 +1,68 @@
 """Name what a reader does not take (phần bỏ qua): sheets, columns and rows, with the reason."""
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 
-from ledger.tables.candidates import column_of
+from ledger.tables.candidates import NO, FileReading, at_header, choose, column_of, remark
 from ledger.tables.cells import words
 from ledger.tables.faults import shown
 from ledger.tables.grids import IGNORED
-from ledger.tables.headings import Header, is_figure, is_total, plain, show_header
+from ledger.tables.headings import YEARLY, Header, is_figure, is_total, plain, show_header
+from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.sheets import Sheet, SheetRow, letters
 
 _QUOTED = 12
 """So many rows are named with their words; further ones by number."""
+_BESIDE = re.compile(
+    r"^(?:s?tt|so tt|ma|muc$|ngay|cong$|hang$)\b|\b(?:thu tu|toi da|(?:thang|khung) diem|diem chuan"
+    r"|tong|t[iy] le|chenh lech|xep (?:hang|thu)|thu hang|dien thoai|s?dt|fax|nam sinh)\b"
+)
+"""Headings of figures that label a row, or follow from others."""
+_RESULT = re.compile(
+    r"x$|(?:co thi dua|(?:bang|giay) khen|huan chuong|tap the l(?:ao dong|d\w*)|ttld\w+|k?ht\w*nv"
+    r"|(?:khong )?hoan thanh(?: tot| xuat sac)?(?: nhiem vu)?$)\b"
+)
+_OF_FIGURES = ("points", "max", "votes", "year", "document")
+_OF_RESULTS = ("award", "title", "grade", "party")
+
+
+def unread_columns(sheet: Sheet, header: Header) -> list[int]:
+    """Return the columns with figures or results that are not read, and that nobody has judged."""
+    judged = {*header.places.values(), *header.declined, *sheet.grid.ruled_columns}
+    unread = []
+    for at in range(max(len(row.cells or ()) for row in sheet.rows[header.last :])):
+        if at in judged or header.heading(at) == IGNORED:
+            continue
+        cells, heading = column_of(sheet, header, at), plain(header.heading(at))
+        is_beside = _BESIDE.search(heading) or not (heading or at)
+        telling = [
+            (is_figure(cell) and not is_beside) or bool(_RESULT.match(plain(cell)))
+            for cell in {*cells} - {"", "-", "0"}
+        ]
+        copies = (cells == column_of(sheet, header, read) for read in header.places.values())
+        if any(telling) and not any(copies):
+            unread.append(at)
+    return unread
+
+
+def with_unread_asked(reading: FileReading, sheet: Sheet, header: Header) -> Header:
+    """Return the header once a person has said what each of `unread_columns` is; commands warn."""
+    for at in unread_columns(sheet, header):
+        has_figures = any(map(is_figure, column_of(sheet, header, at)))
+        says = f"{header.label(at)} có {'số liệu' if has_figures else 'kết quả'} chưa được đọc"
+        if not reading.answers.preview:
+            remark(reading, f"{says}, {LOOK_AGAIN}")
+            continue
+        candidates = {NO: "bỏ qua cột này"}
+        for name in _OF_FIGURES if has_figures else _OF_RESULTS:
+            if name in header.places and name in YEARLY:
+                candidates[name] = f"đọc thay cho {header.label(header.places[name])}"
+            elif name in header.called.keys() - header.places.keys():
+                candidates[name] = f"đọc là «{header.called[name]}»"
+        fault = at_header(reading, sheet, header, at, says)
+        chosen = choose(reading, fault, f"Có đọc {header.label(at)} không?", candidates) or NO
+        header = header if chosen == NO else header.with_place(chosen, at)
+    return header
 
 
 def sheets_left_out(names: Iterable[str]) -> Iterator[str]:

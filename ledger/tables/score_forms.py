@@ -218,7 +218,7 @@ def _summaries(
             ).read()
         show_header(sheet, header)
         sheet.grid.meanings |= {at: issued.units[unit] for unit, at in columns.items()}
-    if not (reading.rows or reading.faults):
+    if not (reading.taken or reading.faults):
         reading.faults.append(FileFault(sheets.file, 0, "", f"không có {issued.layer} của năm này"))
     taken = {sheet.name for sheet, _ in wide}
     reading.remarks += sheets_left_out(s.name for s in sheets.sheets if s.name not in taken)
@@ -547,7 +547,7 @@ class _Form:
     def _add(self, line: int, code: str, column: str, given: Mapping[str, Cell]) -> None:
         cells = {"unit": self.unit, "code": code, "points": "", **given}
         known = [(_COLUMNS[name], cell) for name, cell in cells.items()]
-        self.reading.rows.append(self.reading.row(line, known, self._part(column)))
+        self.reading.taken.append(self.reading.row(line, known, self._part(column)))
 
     def _fault(
         self,

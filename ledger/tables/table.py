@@ -1,17 +1,27 @@
 """Read the rows of a table (bảng) that is found by its headings, and collect all errors.
 
-A row with an error is kept with the names of its unreadable cells, so that later checks can use the
-other cells and report no error twice.
+    columns -> `TableReading.find` -> a `SheetLayout` for each sheet -> `walk` -> `RowReading.value`
+
+Every kind of table is read so. A kind that fills a form asks only for the cells that it needs, so
+a signature is no error. `find_table` reads all cells into a `FileTable`. There a row with an error
+is kept with the names of its unreadable cells, so that later checks report no error twice.
 """
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from ledger.tables.candidates import confirmed_unit, remark, with_chosen_columns, with_named_columns
+from ledger.tables.candidates import (
+    column_of,
+    confirmed_unit,
+    remark,
+    with_chosen_columns,
+    with_named_columns,
+)
 from ledger.tables.cells import (
     BadCell,
     NearName,
@@ -19,6 +29,7 @@ from ledger.tables.cells import (
     Unclear,
     a_code,
     a_day,
+    a_text,
     points,
     scored,
     words,
@@ -26,16 +37,33 @@ from ledger.tables.cells import (
 )
 from ledger.tables.damage import damage, no_value
 from ledger.tables.faults import FileFault, questions_of
-from ledger.tables.headings import Header, header_of, is_figure, is_foot, is_total
-from ledger.tables.left_out import around_left_out, rows_left_out, sheets_left_out
+from ledger.tables.grids import IGNORED
+from ledger.tables.headings import (
+    LOOKED_AT,
+    MOVED,
+    Header,
+    header_of,
+    is_figure,
+    is_foot,
+    is_total,
+    outside_named,
+    plain,
+)
+from ledger.tables.left_out import (
+    around_left_out,
+    rows_left_out,
+    sheets_left_out,
+    with_unread_asked,
+)
 from ledger.tables.meant_rows import NONE_OF_SEASON, meant_rows
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
-from ledger.tables.printed_sums import figure
+from ledger.tables.printed_sums import LOOK_AGAIN, figure
 from ledger.tables.questions import NOTHING_ANSWERED, QUESTIONS, Answers, FileQuestion, Key
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile, letters
 
 _DECIMALS = 2
+_NO_HEADER = Header(0, 0, {}, ())
 _DAY = re.compile(r"[0-9]+[-/.][0-9]+[-/.][0-9]+")
 _NONE: frozenset[str] = frozenset()
 """One set for all sound rows: a new empty one takes more memory than the rest of a row."""
@@ -45,7 +73,8 @@ class Column(NamedTuple):
     """A column: its reader, whether it or a cell in it may be missing, and its usual headings.
 
     `asked`: if the headings of two columns fit, a person says which is meant. Otherwise the better
-    heading is taken, and the other column is named as left out.
+    heading is taken, and the other column is named as left out. `above`: a table that lacks only
+    this column may have its one value in the paper's head, where its kind reads it.
     """
 
     name: str
@@ -54,6 +83,7 @@ class Column(NamedTuple):
     blank: bool = False
     headings: tuple[str, ...] = ()
     asked: bool = False
+    above: bool = False
 
 
 def spare(name: str, reader: Reader, *headings: str) -> Column:
@@ -187,7 +217,106 @@ def fault_at(
     return FileFault(file, line, column, says, found, accepts, part.sheet, cell, heading, question)
 
 
-def cell_at(row: SheetRow, at: int | None) -> Cell:
+class FileColumn(NamedTuple):
+    """A column of the file: its place, its words, and what it was taken for, if anything."""
+
+    at: int
+    says: str
+    column: str | None
+
+
+@dataclass(frozen=True)
+class SheetLayout:
+    """A sheet with a table: where its header ends, and what its columns are."""
+
+    sheet: Sheet
+    headings: tuple[FileColumn, ...]
+    last: int
+    """The last row of the header among those that are not blank."""
+    header: Header = _NO_HEADER
+
+    @classmethod
+    def of(cls, sheet: Sheet, header: Header, written: Sheet | None = None) -> "SheetLayout":
+        """Return the table under a header; `written` has the headings before any was explained."""
+        says = [*header.headings]
+        for row in written.rows[header.first : header.last + 1] if written else ():
+            for at, cell in enumerate(row.cells or ()):
+                if len(plain(cell)) > 1 and not is_figure(cell) and at < len(says):  # not «(3)»
+                    says[at] = words(cell)
+        headings = tuple(FileColumn(at, text, None) for at, text in enumerate(says) if text)
+        return cls(sheet, headings, header.last).with_header(header)
+
+    @cached_property
+    def places(self) -> Mapping[str, int]:
+        """Return where the known columns are."""
+        return self.header.places or {h.column: h.at for h in self.headings if h.column}
+
+    @cached_property
+    def placed(self) -> TablePart:
+        """Return what names the place of a cell once the sheet is gone."""
+        headings = {h.column: h.says for h in self.headings if h.column}
+        return TablePart(self.sheet.name, self.places, headings)
+
+    def with_header(self, header: Header) -> "SheetLayout":
+        """Return the table with its columns where a person said that they are."""
+        means = {at: name for name, at in header.places.items()}
+        headings = tuple(one._replace(column=means.get(one.at)) for one in self.headings)
+        return replace(self, headings=headings, header=header)
+
+    @property
+    def above(self) -> str:
+        """Return the words above the table, such as the name of the unit that sent it."""
+        first = self.sheet.rows[: self.last]
+        return " ".join(words(cell) for row in first for cell in row.cells or ())
+
+
+class RowReading(NamedTuple):
+    """A row of a sheet, with its number there."""
+
+    table: "TableReading"
+    part: SheetLayout
+    number: int
+    cells: Sequence[Cell]
+
+    @property
+    def ruled(self) -> str | None:
+        """What a person has said that the row is."""
+        return self.part.sheet.grid.ruled_rows.get(self.number)
+
+    def took(self, role: str, note: str = "") -> None:
+        """Note for the preview what the row was taken for."""
+        self.part.sheet.grid.took(self.number, role, note)
+
+    def records(self, column: str, value: object) -> None:
+        """Note for the preview what will be recorded for a cell."""
+        self.part.sheet.grid.records(self.number, self.part.places.get(column), value)
+
+    def text(self, column: str) -> str:
+        """Return a cell as people see it; empty if the file has no such column."""
+        return words(cell_at(self, self.part.places.get(column)))
+
+    def value(self, column: str) -> Any:  # noqa: ANN401 — each column has its own type
+        """Return the value of a cell; None if it is empty, or cannot be read, which is an error."""
+        if not self.text(column):
+            return None
+        cell = self.cells[self.part.places[column]]
+        given = ((c, cell) for c in self.table.columns if c.name == column)
+        return self.table.row(self.number, given, self.part.placed)[column]
+
+    def is_usable(self) -> bool:
+        """Tell whether the ledger could keep the text of each known cell; if not, add the error."""
+        cells = ((Column(name, a_text, blank=True), self.text(name)) for name in self.part.places)
+        return self.table.row(self.number, cells, self.part.placed).sound
+
+    def at(self, column: str, says: str, accepts: str | None = None) -> FileFault:
+        """Return an error in a cell, or in the whole row, to add or to ask at."""
+        found = self.text(column) or None
+        return fault_at(
+            self.table.file, self.part.placed, self.number, column, says, found, accepts
+        )
+
+
+def cell_at(row: SheetRow | RowReading, at: int | None) -> Cell:
     """Return a cell of a row; a blank one if the row or the table has no such column."""
     return row.cells[at] if row.cells and at is not None and at < len(row.cells) else ""
 
@@ -245,32 +374,49 @@ def find_table(
     A title with a year that is not among the season's `years` is a question. `read` reads a sheet
     in place of `TableReading.read`.
     """
-    known = {c.name: (c.name, *c.headings) for c in layout.columns}
-    needed = frozenset(c.name for c in layout.columns if not c.optional)
-    guess = answers.preview is not None
-    found = [(sheet, header_of(sheet, known, needed, guess=guess)) for sheet in sheets.visible]
-    whole = [(s, h) for s, h in found if h and needed <= h.places.keys()]
-    partly = [(s, h) for s, h in found if h]
     reading = TableReading(layout, sheets.file, answers)
-    for sheet, header in () if whole else [(s, h) for s, h in partly if h.places] or partly:
-        named = with_named_columns(reading, sheet, header, needed)
-        whole += [(sheet, named)] if needed <= named.places.keys() else []
-    if not whole and reading.faults:
-        reading.whole = False
-        return reading.table()
-    if not whole:
-        return _no_table(layout, sheets, *(partly or found or [(Sheet("", ()), None)])[0])
-    reading.remarks.extend(sheets.remarks)
-    for sheet, header in reading.meant(whole, years):
-        (read or TableReading.read)(reading, sheet, header)
-    taken = {sheet.name for sheet, _ in whole}
-    reading.remarks += sheets_left_out(s.name for s in sheets.sheets if s.name not in taken)
+    reading.find(sheets, {}, years, guess=answers.preview is not None)
+    ask_for_missing(reading)
+    if not reading.missing:
+        for part in reading.parts:
+            header = part.header if read else with_unread_asked(reading, part.sheet, part.header)
+            (read or TableReading.read)(reading, part.sheet, header)
+        reading.name_other_sheets()
+    elif not reading.faults:
+        return _no_table(reading)
     return reading.table()
 
 
-def _no_table(layout: Layout, sheets: Sheets, sheet: Sheet, header: Header | None) -> FileTable:
+def read_sheets(
+    sheets: Sheets,
+    columns: Sequence[Column],
+    answers: Answers,
+    meanings: Mapping[str, str],
+    years: Sequence[int] = (),
+) -> "TableReading":
+    """Return the tables of a file as `TableReading.find` leaves them, with no row read yet."""
+    reading = TableReading(Layout(sheets.file, tuple(columns)), sheets.file, answers)
+    reading.find(sheets, meanings, years)
+    return reading
+
+
+def ask_for_missing(table: "TableReading") -> None:
+    """Ask which columns are those that a table lacks."""
+    is_above = any(c.above and table.missing == (c.name,) for c in table.columns)
+    needed = set() if is_above else {*table.missing}
+    named = [
+        part.with_header(with_named_columns(table, part.sheet, part.header, needed))
+        for part in table.parts
+    ]
+    if table.missing and (whole := [part for part in named if needed <= part.places.keys()]):
+        table.settle(whole)
+
+
+def _no_table(reading: "TableReading") -> FileTable:
     """Return a table without its headings: which ones are missing, or why they were not found."""
-    accepts = f"các cột {layout.names}"
+    layout, sheets, parts = reading.layout, reading.sheets, reading.parts
+    sheet = parts[0].sheet if parts else (*sheets.visible, Sheet("", ()))[0]
+    header, accepts = parts[0].header if parts else None, f"các cột {layout.names}"
     at = header.first if header else 0
     row = sheet.rows[at] if sheet.rows else SheetRow(1, ())
     part = TablePart(sheet.name)
@@ -283,29 +429,99 @@ def _no_table(layout: Layout, sheets: Sheets, sheet: Sheet, header: Header | Non
     if header is None:
         says = "không có dòng tiêu đề" if not sheet.rows else "không tìm thấy dòng tiêu đề"
     else:
-        missing = [c.name for c in layout.columns if not c.optional and c.name not in header.places]
-        says = f"thiếu cột {', '.join(missing)}"
+        says = f"thiếu cột {', '.join(reading.missing)}"
     faults.append(fault_at(sheets.file, part, row.number, "", says, accepts=accepts))
     return FileTable(layout, readable=False, faults=faults, named=sheets.file)
 
 
 class TableReading:
-    """Collects the rows, errors and remarks of one table, for the modules that find it."""
+    """A file that is being read: its tables, and the rows, errors and remarks so far."""
+
+    sheets: Sheets
+    """With the headings that a person explained in usual words, and the rows that are meant."""
+    parts: tuple[SheetLayout, ...] = ()
+    missing: tuple[str, ...] = ()
+    """Needed columns that no sheet has; `parts` are then the tables that come closest."""
+    years: Sequence[int] = ()
 
     def __init__(self, layout: Layout, file: str, answers: Answers) -> None:
-        self.layout = layout
-        self.file = file
+        self.layout, self.columns = layout, layout.columns
+        self.file, self.sheets = file, Sheets(file, ())
         self.answers = answers
-        self.rows: list[FileRow] = []
+        self.taken: list[FileRow] = []
         self.faults: list[FileFault] = []
         self.remarks: list[str] = []
         self.totals: list[FileRow] = []
         self.whole = True
         """False if rows were not read because a question is open."""
         self._asked: Counter[str] = Counter()
-        self._values: dict[tuple[str, type, Cell], Any] = {}
+        self._values: dict[tuple[Reader, bool, type, Cell], Any] = {}
+        self._added: set[FileFault] = set()
+        self._left_out: dict[tuple[str, str], dict[int, SheetRow]] = {}
         self._every = frozenset(column.name for column in layout.columns)
         self._filled = [c.name for c in layout.columns if not (c.optional or c.blank)]
+
+    @property
+    def questions(self) -> list[FileQuestion]:
+        """Return what a person must decide, in the order in which it was met."""
+        return questions_of(self.faults)
+
+    # Finding the tables
+
+    def find(
+        self,
+        sheets: Sheets,
+        meanings: Mapping[str, str],
+        years: Sequence[int],
+        *,
+        guess: bool = True,
+    ) -> None:
+        """Find the visible sheets that have the needed columns.
+
+        `meanings` says for plain headings which columns they mean; that counts before the usual
+        ones. A title with a year outside the season's `years` is a question.
+        """
+        usual = {c.name: (*c.headings, c.name)[0] for c in self.columns}
+        known = {c.name: (c.name, *c.headings) for c in self.columns}
+        needed = [c.name for c in self.columns if not c.optional]
+        self.sheets = _explained(sheets, {h: usual.get(c, IGNORED) for h, c in meanings.items()})
+        self.years = years
+        found = [
+            SheetLayout.of(sheet, header, written)
+            for sheet, written in zip(self.sheets.visible, sheets.visible, strict=True)
+            if (header := header_of(sheet, known, frozenset(needed), guess=guess))
+        ]
+
+        def lacks(part: SheetLayout) -> tuple[str, ...]:
+            return tuple(name for name in needed if name not in part.places)
+
+        best = sorted(found, key=lambda p: (bool(lacks(p)), -len(p.places), -len(p.sheet.rows)))
+        self.missing = lacks(best[0]) if found else tuple(needed)
+        self.parts = tuple(
+            part
+            for part in found
+            if lacks(part) == self.missing and (part.places or part.headings == best[0].headings)
+        )
+        self.remarks += sheets.remarks
+        self.remarks += dict.fromkeys(s for p in self.parts for s in _unread_as_before(p, meanings))
+        if not self.missing:
+            self.settle(self.parts)
+
+    def settle(self, found: Sequence[SheetLayout]) -> None:
+        """Ask which sheets, rows and columns are meant, and keep only those, also in `sheets`."""
+        asked = [column.name for column in self.columns if column.asked]
+        parts = {part.sheet.name: part for part in found}
+        sheets = {
+            s.name: replace(s, hidden=s.hidden or s.name in parts) for s in self.sheets.sheets
+        }
+        self.parts, self.missing = (), ()
+        for sheet, before in self.meant([(p.sheet, p.header) for p in found], self.years):
+            if header := with_chosen_columns(self, sheet, before, asked):
+                sheets[sheet.name] = sheet
+                self.parts += (replace(parts[sheet.name], sheet=sheet).with_header(header),)
+            else:
+                self.whole = False
+        self.sheets = replace(self.sheets, sheets=tuple(sheets.values()))
 
     def meant(
         self, tables: Sequence[tuple[Sheet, Header]], years: Sequence[int]
@@ -314,56 +530,85 @@ class TableReading:
         kept = [(rows, h) for sheet, h in tables if (rows := meant_rows(self, sheet, h, years))]
         if not kept:
             self.whole = False
-            self.faults.append(FileFault(self.file, 0, "", NONE_OF_SEASON))
+            way_out = "nếu một cột khác là của năm này, hãy chọn lại ở đầu cột đó"
+            accepts = way_out if self.answers.preview else None
+            self.add(FileFault(self.file, 0, "", NONE_OF_SEASON, accepts=accepts))
         return kept
 
+    # Rows and cells
+
+    def walk(
+        self,
+        part: SheetLayout,
+        *,
+        sums: bool = False,
+        is_note: Callable[[RowReading], bool] | None = None,
+    ) -> Iterator[RowReading]:
+        """Yield the rows below a header; lines whose cells cannot be told apart are errors.
+
+        `sums`: also those that a person has ruled groups or totals. `is_note` tells the rows to
+        leave out, whatever commas they have.
+        """
+        for line in part.sheet.rows[part.last + 1 :]:
+            row = RowReading(self, part, line.number, line.cells or ())
+            if not sums and row.ruled in {"group", "total"}:
+                continue
+            again = None if row.ruled else part.header.again(row.cells)
+            if is_note and row.cells and is_note(row):
+                self.leave_out(row, "không ghi mã và số liệu")
+            elif says := line.fault or split_by_comma(part.sheet, part.header, line):
+                self._refuse(row, says)
+            elif again == "moved":
+                self._refuse(row, MOVED)
+                return
+            elif again and not outside_named(row.text("max")):
+                self.leave_out(row, "lặp lại tiêu đề")
+            else:
+                row.took(row.ruled or "line")
+                yield row
+
+    def rows(self, part: SheetLayout) -> Iterator[RowReading]:
+        """Yield the usable rows, for kinds in which no row depends on the one before it."""
+        return filter(RowReading.is_usable, self.walk(part))
+
     def read(self, sheet: Sheet, header: Header) -> None:
-        """Read the rows below a header."""
-        asked = [column.name for column in self.layout.columns if column.asked]
-        if (chosen := with_chosen_columns(self, sheet, header, asked)) is None:
-            self.whole = False
-            return
-        header = chosen
-        part = TablePart(
-            sheet.name, header.places, {n: header.headings[at] for n, at in header.places.items()}
-        )
-        line = sheet.rows[header.first].number
+        """Read every cell of the rows below a header."""
+        found = SheetLayout.of(sheet, header)
+        part, line = found.placed, sheet.rows[header.first].number
         for name in header.twice:
-            self.faults.append(fault_at(self.file, part, line, name, "cột ghi hai lần"))
+            self.add(fault_at(self.file, part, line, name, "cột ghi hai lần"))
         for unread in around_left_out(sheet, header):
             self.remark(unread)
-        columns = [(c, header.places[c.name]) for c in self.layout.columns if c.name in part.places]
-        rows = sheet.rows[header.last + 1 :]
-        widths = Counter(len(row.cells) for row in rows if row.cells is not None)
+        columns = [(c, header.places[c.name]) for c in self.columns if c.name in part.places]
+        widths = {len(row.cells) for row in sheet.rows[header.last + 1 :] if row.cells is not None}
         width = len(header.headings) if sheet.delimiter else 0
-        others: list[SheetRow] = []
         figures = [(c.name, at) for c, at in columns if c.reader in {points, scored}]
-        for row in rows:
-            if (ruled := sheet.grid.ruled_rows.get(row.number)) in {"group", "total"}:
-                continue
-            if row.cells is None:
-                self.faults.append(fault_at(self.file, part, row.number, "", row.fault))
-                self.rows.append(FileRow(row.number, {}, self._every, part))
-            elif (other := not ruled and self._is_other(row.cells, part)) and not _has_values(
-                row, columns
+
+        def is_note(row: RowReading) -> bool:
+            return (
+                not row.ruled and self._is_other(row.cells, part) and not _has_values(row, columns)
+            )
+
+        for row in self.walk(found, is_note=is_note):
+            if (
+                figures
+                and not row.ruled
+                and self._is_other(row.cells, part)
+                and any(map(is_total, row.cells))
             ):
-                others.append(row)
-            elif other and figures and any(map(is_total, row.cells)):
                 sums = {
                     name: figure(cell_at(row, at), self.answers.decimal) for name, at in figures
                 }
                 self.totals.append(FileRow(row.number, sums, part=part))
-                sheet.grid.took(row.number, "total")
+                row.took("total")
             elif width and (
                 says := _misaligned(row.cells, width, sheet.delimiter, uniform=len(widths) == 1)
             ):
-                self.faults.append(fault_at(self.file, part, row.number, "", says))
-                self.rows.append(FileRow(row.number, {}, self._every, part))
+                self._refuse(row, says)
             else:
-                size = len(row.cells)
-                given = [(c, row.cells[at] if at < size else "") for c, at in columns]
-                self.rows.append(self.row(row.number, given, part))
-        self.remarks += rows_left_out(sheet, others, "không ghi mã và số liệu")
+                given = [(c, cell_at(row, at)) for c, at in columns]
+                self.taken.append(self.row(row.number, given, part))
+        self.name_left_out()
 
     def _is_other(self, cells: Sequence[Cell], part: TablePart) -> bool:
         """Tell whether a row looks like a group's name, a total or a signature.
@@ -389,7 +634,7 @@ class TableReading:
         values: dict[str, Any] = {}
         broken: list[str] = []
         for column, cell in given:
-            key = (column.name, type(cell), cell)
+            key = (column.reader, column.blank, type(cell), cell)
             try:
                 if key not in self._values:
                     self._values[key] = _value(column, cell, self.answers)
@@ -402,23 +647,41 @@ class TableReading:
                     broken.append(column.name)
             except BadCell as bad:
                 broken.append(column.name)
-                self._add(bad, part, line, column.name, words(cell) or None)
+                self._add_bad(bad, part, line, column.name, words(cell) or None)
         if (grid := self.answers.grid(self.file, part.sheet)).key:
-            grid.took(line, "line")
+            grid.roles.setdefault(line, ("line", ""))
             for name, value in values.items():
                 grid.records(line, part.places.get(name), None if isinstance(value, str) else value)
         return FileRow(line, values, frozenset(broken) if broken else _NONE, part)
 
-    def _add(
+    # Errors, questions and remarks
+
+    def add(self, fault: FileFault) -> None:
+        """Add an error unless it is known: some cells are read more than once."""
+        if fault not in self._added:
+            self._added.add(fault)
+            self.faults.append(fault)
+
+    def fault(self, row: RowReading, column: str, says: str, accepts: str | None = None) -> None:
+        """Add an error in a cell, or in a whole row."""
+        self.add(row.at(column, says, accepts))
+
+    def _refuse(self, row: RowReading, says: str) -> None:
+        self.fault(row, "", says)
+        self.taken.append(FileRow(row.number, {}, self._every, row.part.placed))
+
+    def unread(self, row: RowReading, column: str, bad: BadCell) -> None:
+        """Add the error of a cell that a kind has read itself."""
+        self._add_bad(bad, row.part.placed, row.number, column, row.text(column))
+
+    def _add_bad(
         self, bad: BadCell, part: TablePart, line: int, column: str, found: str | None
     ) -> None:
         """Add the error of a cell."""
         if isinstance(bad, Unclear):
             self.ask(part, line, column, bad.says, bad.key, found)
         else:
-            self.faults.append(
-                fault_at(self.file, part, line, column, bad.says, found, bad.accepts)
-            )
+            self.add(fault_at(self.file, part, line, column, bad.says, found, bad.accepts))
 
     def ask(
         self, part: TablePart, line: int, column: str, says: str, key: Key, found: str | None = None
@@ -433,10 +696,37 @@ class TableReading:
         """Add a remark unless it was made already."""
         remark(self, says)
 
+    def name_ignored(self) -> None:
+        """Ask about unread columns with figures or results; name the others, and other sheets."""
+        self.parts = tuple(
+            part.with_header(with_unread_asked(self, part.sheet, part.header))
+            for part in self.parts
+        )
+        for part in self.parts:
+            for says in around_left_out(part.sheet, part.header):
+                self.remark(says)
+        self.name_other_sheets()
+
+    def name_other_sheets(self) -> None:
+        """Remark on the sheets that are not read."""
+        taken = {part.sheet.name for part in self.parts}
+        self.remarks += sheets_left_out(s.name for s in self.sheets.sheets if s.name not in taken)
+
+    def leave_out(self, row: RowReading, why: str) -> None:
+        """Keep a row that is not taken, to be named with the others of its reason."""
+        rows = self._left_out.setdefault((row.part.sheet.name, why), {})
+        rows[row.number] = SheetRow(row.number, row.cells)
+
+    def name_left_out(self) -> None:
+        """Remark on the rows that were not taken."""
+        for (sheet, why), rows in self._left_out.items():
+            named = Sheet(sheet, (), grid=self.answers.grid(self.file, sheet))
+            self.remarks += rows_left_out(named, [*rows.values()], why)
+        self._left_out.clear()
+
     def table(self) -> FileTable:
         """Return the table that was read."""
-        days = {column.name for column in self.layout.columns if column.reader is a_day}
-        if any(name in days and written_day_first(cell) for name, _, cell in self._values):
+        if any(read is a_day and written_day_first(cell) for read, _, _, cell in self._values):
             order = "tháng/ngày/năm" if self.answers.dates == "month" else "ngày/tháng/năm"
             self.remarks.append(f"ngày được đọc theo thứ tự {order}")
         for n, fault in enumerate(self.faults):
@@ -445,8 +735,8 @@ class TableReading:
                 self.faults[n] = fault._replace(says=says)
         return FileTable(
             self.layout,
-            tuple(self.rows),
-            readable=self.whole,
+            tuple(self.taken),
+            readable=self.whole and not self.missing,
             faults=self.faults,
             remarks=self.remarks,
             named=self.file,
@@ -454,7 +744,35 @@ class TableReading:
         )
 
 
-def _has_values(row: SheetRow, columns: Iterable[tuple[Column, int]]) -> bool:
+def _explained(sheets: Sheets, usual: Mapping[str, str]) -> Sheets:
+    """Return the sheets with other words in headings: the usual ones, or a dash if it is ignored.
+
+    Only the first row with a heading changes: «Điểm thưởng» may also be a criterion below it.
+    """
+    if not usual:
+        return sheets
+
+    def explained(sheet: Sheet) -> Sheet:
+        rows, left = [*sheet.rows], dict(usual)
+        for n, row in enumerate(rows[:LOOKED_AT]):
+            if met := left.keys() & map(plain, row.cells or ()):
+                rows[n] = row._replace(cells=tuple(left.get(plain(c), c) for c in row.cells or ()))
+                left = {heading: says for heading, says in left.items() if heading not in met}
+        return replace(sheet, rows=rows)
+
+    return replace(sheets, sheets=tuple(map(explained, sheets.sheets)))
+
+
+def _unread_as_before(part: SheetLayout, meanings: Mapping[str, str]) -> Iterator[str]:
+    """Yield a warning for each filled column that is left out because one of another file was."""
+    for at, says, means in part.headings:
+        is_said = means or at in part.sheet.grid.ruled_columns
+        is_unread = not is_said and meanings.get(plain(says)) == IGNORED
+        if is_unread and any(column_of(part.sheet, part.header, at)):
+            yield f"bỏ qua cột «{says}», như đã chọn cho một tệp trước, {LOOK_AGAIN}"
+
+
+def _has_values(row: RowReading, columns: Iterable[tuple[Column, int]]) -> bool:
     """Tell whether a row has points or a day, and so is no heading and no signature."""
     return any(
         (column.reader in {points, scored} and (is_figure(text) or no_value(text)))

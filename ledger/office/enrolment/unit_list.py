@@ -36,7 +36,6 @@ from ledger.tables.candidates import (
 from ledger.tables.cells import BadCell, a_text, words
 from ledger.tables.faults import shown
 from ledger.tables.headings import (
-    MOVED,
     Header,
     is_foot,
     is_total,
@@ -44,7 +43,7 @@ from ledger.tables.headings import (
     numbered,
     plain,
 )
-from ledger.tables.left_out import around_left_out, row_words, rows_left_out
+from ledger.tables.left_out import around_left_out, row_words, rows_left_out, with_unread_asked
 from ledger.tables.names import spelling
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
@@ -54,6 +53,7 @@ from ledger.tables.table import (
     Column,
     FileTable,
     Layout,
+    SheetLayout,
     TablePart,
     TableReading,
     cell_at,
@@ -191,6 +191,7 @@ def _read(reading: TableReading, sheet: Sheet, found: Header) -> None:
             reading.whole = False
             return
     header = _with_telling_columns(reading, sheet, header, headings)
+    header = with_unread_asked(reading, sheet, header)
     headings |= {name: header.headings[at] for name, at in header.places.items()}
     part = TablePart(sheet.name, header.places, headings)
     for unread in around_left_out(sheet, header):
@@ -210,24 +211,17 @@ class _Listing:
     signed: bool = False
 
     def read(self) -> None:
-        sheet, header, others = self.sheet, self.header, list[SheetRow]()
+        sheet, header = self.sheet, self.header
         rows = sheet.rows[header.last + 1 :]
         has_numbers = any(_is_counted(cell_at(row, header.places.get("number"))) for row in rows)
         for row in sheet.rows[: header.first]:
             if sheet.grid.ruled_rows.get(row.number) == "group":
                 self._title_row(row)
-        for row in sorted([*rows, *self._ruled_out()], key=lambda row: row.number):
-            again = header.again(row.cells or ())
-            if (
-                says := row.fault
-                or split_by_comma(sheet, header, row)
-                or (again == "moved" and MOVED)
-            ):
-                self._fault(row, "", says)
-                continue
+        every = sorted([*sheet.rows, *self._ruled_out()], key=lambda row: row.number)
+        for met in self.reading.walk(SheetLayout.of(replace(sheet, rows=every), header), sums=True):
+            row, ruled = SheetRow(met.number, met.cells), met.ruled
             cells = _cells(row, header)
-            ruled = sheet.grid.ruled_rows.get(row.number)
-            role = ruled or ("out" if again else self._role(row, cells, has_numbers=has_numbers))
+            role = ruled or self._role(row, cells, has_numbers=has_numbers)
             if role == "out" and ruled and cells["cluster"]:
                 self._begin_cluster(row, "cluster", cells["cluster"])
             elif role == "group" or (role == "heading" and _names_a_cluster(cells)):
@@ -235,11 +229,11 @@ class _Listing:
             elif role == "line":
                 self._line(row, cells)
             elif not ruled:
-                others.append(row)
+                self.reading.leave_out(met, "không phải là dòng của một đơn vị")
                 is_alone = plain(cell_at(row, 0)) == plain(row_words(row)) != ""
                 if is_alone and not any(cells.values()) and "cluster" not in header.places:
                     self.cluster = ""  # a title in an unread column may begin another cluster
-        self.reading.remarks += rows_left_out(sheet, others, "không phải là dòng của một đơn vị")
+        self.reading.name_left_out()
 
     def _ruled_out(self) -> list[SheetRow]:
         """Return the rows that a person has taken out; they may still name the next cluster."""
@@ -374,7 +368,7 @@ class _Listing:
             own = {"unit": name, "cluster": self.cluster, "lead": lead}
             own = cells | own if name in owners else own
             part = replace(self.part, places={**self.part.places, "unit": self.part.places[column]})
-            self.reading.rows.append(
+            self.reading.taken.append(
                 self.reading.row(row.number, [(c, own.get(c.name, "")) for c in _READ], part)
             )
             recorded.setdefault(column, []).append(f"{name} ({TITLES[lead]})" if lead else name)
@@ -394,7 +388,7 @@ class _Listing:
         found: str | None = None,
         accepts: str | None = None,
     ) -> None:
-        self.reading.faults.append(
+        self.reading.add(
             fault_at(self.reading.file, self.part, row.number, column, says, found, accepts)
         )
 

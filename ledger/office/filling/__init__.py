@@ -15,7 +15,8 @@ from ledger.office.filling import (
     self_scores,
 )
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from ledger.tables.office_tables import IGNORED, OfficeTable, read_sheets
+from ledger.tables.grids import IGNORED
+from ledger.tables.table import TableReading, read_sheets
 
 __all__ = [
     "IGNORED",
@@ -23,7 +24,7 @@ __all__ = [
     "FileDifference",
     "FileKind",
     "FilledForm",
-    "OfficeTable",
+    "TableReading",
     "criteria",
     "proposals",
     "ratings",

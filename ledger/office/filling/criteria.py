@@ -28,7 +28,7 @@ from ledger.office.season_files.issued_criteria import (
 )
 from ledger.rulebook.leaf import OUTSIDE_BASE
 from ledger.tables.headings import plain
-from ledger.tables.office_tables import OfficeTable
+from ledger.tables.table import TableReading
 
 ACT = "criteria.issue"
 _ALL = "all_clusters"
@@ -37,7 +37,7 @@ _REWARDS: Mapping[str, str] = {
 }
 
 
-def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
+def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form that issues a table of criteria with the rows of a file."""
     rows = read_criteria(table, criteria_rows(table), choices.rules.scale.total)
     defaults = [*_ask_for_lacking(table, choices, rows)]
@@ -65,7 +65,7 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
 
 
 def _ask_for_lacking(
-    table: OfficeTable, choices: Choices, rows: dict[str, ReadCriterion]
+    table: TableReading, choices: Choices, rows: dict[str, ReadCriterion]
 ) -> Iterator[FormField]:
     """Yield a question for each column that some rows lack, and put its answer into them."""
     ways = {code: name for code, name in names_of(LeafType).items() if code not in OUTSIDE_BASE}

@@ -10,8 +10,8 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Typed
 from ledger.tables import Column
-from ledger.tables.office_tables import OfficeTable
 from ledger.tables.questions import CHOICE
+from ledger.tables.table import TableReading
 
 DEFAULT = f"{CHOICE}san-"
 """Begins the key of a question that has a default, and so does not hold the file back."""
@@ -65,7 +65,7 @@ class FileKind(NamedTuple):
     holds: str
     """What a file of this kind has, such as «điểm tự chấm»."""
     columns: tuple[Column, ...]
-    fill: Callable[[OfficeTable, Choices, Typed], FilledForm]
+    fill: Callable[[TableReading, Choices, Typed], FilledForm]
     headings: Sequence[str] = ()
     """Those of its template; by default one for each column."""
     known: Callable[[Choices], Iterable[Sequence[Cell]]] = lambda _: ()

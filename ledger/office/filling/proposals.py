@@ -6,8 +6,8 @@ from ledger.office.desk.forms import Typed
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.tables import Column
 from ledger.tables.cells import a_text
-from ledger.tables.office_tables import OfficeTable
 from ledger.tables.proposals import HEADINGS, read_proposals
+from ledger.tables.table import TableReading
 
 ACT = "award.propose-all"
 COLUMNS = tuple(
@@ -22,7 +22,7 @@ COLUMNS = tuple(
 )
 
 
-def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
+def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of many proposals with the units in a file, without those known already."""
     table.name_ignored()
     names, proposed = choices.named_in_season(*choices.names("unit")), choices.proposed_levels

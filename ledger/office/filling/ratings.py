@@ -15,14 +15,14 @@ from ledger.office.desk.forms import Typed
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
 from ledger.tables import Column
-from ledger.tables.candidates import NO, at_header, choose, column_of
+from ledger.tables.candidates import NO, at_header, choose, column_of, confirmed_unit
 from ledger.tables.cells import a_text
-from ledger.tables.damage import no_value
+from ledger.tables.grids import IGNORED
 from ledger.tables.headings import Header, is_total, plain
 from ledger.tables.names import unit_named
-from ledger.tables.office_tables import IGNORED, OfficeRow, OfficeTable, SheetLayout
 from ledger.tables.printed_sums import DIFFERS, figure, on_line
 from ledger.tables.sheets import letters
+from ledger.tables.table import RowReading, SheetLayout, TableReading
 
 ACT, OF_UNITS = "party-rating.record-all", "party-rating.record-units"
 COLUMNS = (
@@ -67,7 +67,7 @@ _NAMED = 10
 
 
 def fill(
-    table: OfficeTable, choices: Choices, typed: Typed, *, by: str = "organisation"
+    table: TableReading, choices: Choices, typed: Typed, *, by: str = "organisation"
 ) -> FilledForm:
     """Return the form of many ratings with the levels in a file; its rows are `by` unit or not."""
     table.parts = tuple(filter(None, [_with_one_block(table, part) for part in table.parts]))
@@ -108,7 +108,7 @@ def fill(
     return form
 
 
-def _with_one_block(table: OfficeTable, part: SheetLayout) -> SheetLayout | None:
+def _with_one_block(table: TableReading, part: SheetLayout) -> SheetLayout | None:
     """Return a table with only the columns of the rating that counts; None while that is asked."""
     header, blocks = part.header, {letters(min(b.values())): b for b in _blocks(part)}
     candidates = {key: _label(part, block) for key, block in blocks.items()}
@@ -126,7 +126,8 @@ def _with_one_block(table: OfficeTable, part: SheetLayout) -> SheetLayout | None
     if chosen not in blocks:
         return None
     places = {"organisation": header.places["organisation"], **blocks[chosen]}
-    return part.with_header(header._replace(places=places))
+    declined = frozenset(at for block in blocks.values() for at in block.values())
+    return part.with_header(header._replace(places=places, declined=declined))
 
 
 def _blocks(part: SheetLayout) -> Iterator[dict[str, int]]:
@@ -161,7 +162,7 @@ def _label(part: SheetLayout, block: Mapping[str, int]) -> str:
     return f"cột {letters(first)}–{letters(last)}" + (f" «{above}»" if above else "")
 
 
-def _read(table: OfficeTable, choices: Choices, by: str) -> dict[str, PartyLevel]:
+def _read(table: TableReading, choices: Choices, by: str) -> dict[str, PartyLevel]:
     """Return the level of each organisation or unit in a file; other rows are checks, or left out.
 
     In a list `by` unit, an organisation's name stands for the units that it covers.
@@ -184,7 +185,9 @@ def _read(table: OfficeTable, choices: Choices, by: str) -> dict[str, PartyLevel
                 not (code or row.ruled) and not any(_level(row, c) for c in filled)
             ):
                 table.leave_out(row, "không ghi mức xếp loại")
-            elif not (code := code or table.near_unit(row, "organisation", _UNKNOWN, name, names)):
+            elif not (
+                code := code or confirmed_unit(table, row.at("organisation", _UNKNOWN), name, names)
+            ):
                 continue
             elif code in levels:
                 table.fault(row, "organisation", "ghi hai lần")
@@ -205,19 +208,19 @@ def _covered(name: str, choices: Choices) -> list[str]:
     return [unit for unit in units if choices.organisation_of.get(unit) == organisation]
 
 
-def _only_level(row: OfficeRow, filled: Sequence[str]) -> PartyLevel | None:
+def _only_level(row: RowReading, filled: Sequence[str]) -> PartyLevel | None:
     """Return the level of a row; add an error if it has several, or something else."""
     column, *others = filled
     level = _level(row, column)
     if others:
         row.table.fault(row, others[0], "dòng này đã đánh dấu một mức khác")
-    elif level is None and not no_value(row.text(column)):
+    elif level is None:
         accepts = ", ".join(PARTY_LEVELS.values()) if column == "level" else "dấu x"
         row.table.fault(row, column, "không phải mức xếp loại", accepts)
     return None if others else level
 
 
-def _level(row: OfficeRow, column: str) -> PartyLevel | None:
+def _level(row: RowReading, column: str) -> PartyLevel | None:
     """Return the level that a cell states, in words or by a mark under its name."""
     text = row.text(column)
     if column == "level":
@@ -230,7 +233,7 @@ def _named(text: str) -> PartyLevel | None:
     return _BY_WORDS.get(plain(text).replace(" ", ""))
 
 
-def _compare(row: OfficeRow, counted: Mapping[str, int]) -> None:
+def _compare(row: RowReading, counted: Mapping[str, int]) -> None:
     """Remark on each printed count of a level that is not that of the rows."""
     printed = {level: figure(row.text(level)) for level in PARTY_LEVELS}
     if not any(printed.values()):

@@ -10,11 +10,11 @@ from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed
 from ledger.office.filling.filled_form import KINDS, FileKind, FilledForm
 from ledger.tables import Column
+from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import a_day, a_text
-from ledger.tables.damage import damage
 from ledger.tables.headings import is_foot, is_total, plain
 from ledger.tables.names import unit_named
-from ledger.tables.office_tables import OfficeRow, OfficeTable
+from ledger.tables.table import RowReading, TableReading
 
 ACT = "reprimand.forward"
 COLUMNS = (
@@ -49,11 +49,11 @@ _SEVERAL = re.compile(r"^(UBND )?các ", re.IGNORECASE)
 class _Paper:
     """A document, which may stand in several rows: one for each unit."""
 
-    row: OfficeRow
+    row: RowReading
     units: dict[str, None] = field(default_factory=dict)
 
 
-def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
+def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of a month's documents with those of a file, without those known already."""
     table.name_ignored()
     names = choices.named_in_season(*choices.names("unit"))
@@ -82,12 +82,15 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     return form
 
 
-def _papers(table: OfficeTable, names: Mapping[str, str]) -> dict[str, _Paper]:
+def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
     """Return the documents of a file; any other row is an error, or is named as passed over."""
     papers: dict[str, _Paper] = {}
     for part in table.parts:
         printed = ""
-        for row in table.rows(part):
+        for row in table.walk(part):
+            if not row.is_usable():
+                printed = ""
+                continue
             own, units = row.text("printed"), list(_units(row.text("units"), names))
             if not (row.ruled or _is_a_paper(row, units)):
                 table.leave_out(row, "không ghi số văn bản và đơn vị")
@@ -113,7 +116,7 @@ def _papers(table: OfficeTable, names: Mapping[str, str]) -> dict[str, _Paper]:
     return papers
 
 
-def _is_a_paper(row: OfficeRow, units: Sequence[tuple[str, str | None]]) -> bool:
+def _is_a_paper(row: RowReading, units: Sequence[tuple[str, str | None]]) -> bool:
     """Tell a document's row from a heading, a total or a signature."""
     printed = row.text("printed")
     if any(code for _, code in units) or _NUMBER.search(printed):
@@ -125,13 +128,13 @@ def _is_a_paper(row: OfficeRow, units: Sequence[tuple[str, str | None]]) -> bool
     return bool(row.text("date") and (printed or row.text("subject"))) and not is_foot(row.cells)
 
 
-def _said(row: OfficeRow, column: str) -> object:
+def _said(row: RowReading, column: str) -> object:
     """Return what a cell says, however it is written."""
     return (column == "date" and row.value(column)) or plain(row.text(column))
 
 
 def _codes(
-    row: OfficeRow, units: Sequence[tuple[str, str | None]], names: Mapping[str, str]
+    row: RowReading, units: Sequence[tuple[str, str | None]], names: Mapping[str, str]
 ) -> Iterator[str]:
     """Yield the units of a row; an unknown name is a question or an error."""
     if not units:
@@ -139,11 +142,10 @@ def _codes(
     for name, code in units:
         if code:
             yield code
-        elif not damage(name):  # the table has named that already
+        else:
             which = "" if name == row.text("units") else f"«{name}» "
-            if near := row.table.near_unit(
-                row, "units", f"không rõ {which}là đơn vị nào", name, names
-            ):
+            at = row.at("units", f"không rõ {which}là đơn vị nào")
+            if near := confirmed_unit(row.table, at, name, names):
                 yield near
 
 

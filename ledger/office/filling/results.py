@@ -7,7 +7,6 @@ their numbers only (ADR 14).
 import re
 from collections.abc import Iterator, Mapping
 from datetime import date
-from itertools import islice, takewhile
 
 from pydantic import ValidationError
 
@@ -21,10 +20,11 @@ from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling.filled_form import KINDS, FileKind, FilledForm
 from ledger.questions.cuts import day_written
 from ledger.tables import Column
+from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import a_day, a_text
 from ledger.tables.headings import plain
 from ledger.tables.names import unit_named
-from ledger.tables.office_tables import OfficeRow, OfficeTable
+from ledger.tables.table import RowReading, TableReading
 
 ACT = "results.record"
 COLUMNS = (
@@ -62,7 +62,7 @@ _A_PERSON = re.compile(
 """Begins the name of a person: a form of address, or a common family name."""
 
 
-def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
+def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form with the results of a file, without those that are known or refused."""
     table.name_ignored()
     listed, lines, again = choices.result_list(), list[dict[str, str]](), list[str]()
@@ -93,7 +93,9 @@ def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     return form
 
 
-def _rows_of_units(table: OfficeTable, names: Mapping[str, str]) -> Iterator[tuple[OfficeRow, str]]:
+def _rows_of_units(
+    table: TableReading, names: Mapping[str, str]
+) -> Iterator[tuple[RowReading, str]]:
     """Yield the rows with a unit's results; any other is an error, or is named as passed over."""
     persons = []
     for row in (row for part in table.parts for row in table.rows(part)):
@@ -108,14 +110,16 @@ def _rows_of_units(table: OfficeTable, names: Mapping[str, str]) -> Iterator[tup
         elif not name:
             table.fault(row, "unit", "để trống")
             yield row, ""  # the form asks whose it is
-        elif unit := unit or table.near_unit(row, "unit", "không rõ là đơn vị nào", name, names):
+        elif unit := unit or confirmed_unit(
+            table, row.at("unit", "không rõ là đơn vị nào"), name, names
+        ):
             row.records("unit", names[unit])
             yield row, unit
     if persons:
         table.remarks.append(f"bỏ qua dòng {', '.join(persons)}: sổ không ghi khen thưởng cá nhân")
 
 
-def _results(row: OfficeRow) -> Iterator[tuple[str, ResultKind, str]]:
+def _results(row: RowReading) -> Iterator[tuple[str, ResultKind, str]]:
     """Yield the column, kind and name of each result in a row."""
     for column, kind in _KIND_IN.items():
         name = " ".join(row.text(column).split())
@@ -130,14 +134,14 @@ def _results(row: OfficeRow) -> Iterator[tuple[str, ResultKind, str]]:
             yield from ((column, kind, one.strip()) for one in each if plain(one))
 
 
-def _paper(row: OfficeRow) -> dict[str, str]:
+def _paper(row: RowReading) -> dict[str, str]:
     """Return the fields of a row's decision, as somebody would type them."""
     day: date | None = row.value("date")
     parts = {"date": viet_day(day) if day else row.text("date"), "issuer": row.text("issuer")}
     return {"printed": row.text("document"), **parts} if row.text("document") else {}
 
 
-def _document(row: OfficeRow) -> DocumentRef | None:
+def _document(row: RowReading) -> DocumentRef | None:
     """Return a row's decision with its day; what else is wrong with it, the form says."""
     if not (printed := row.text("document")):
         return None
@@ -148,16 +152,11 @@ def _document(row: OfficeRow) -> DocumentRef | None:
         return DocumentRef(printed="?")
 
 
-def _place(row: OfficeRow, column: str, refused: Refused) -> None:
-    """Add each error of a result at its cell, unless another result of the row had it."""
-    known = row.table.faults
+def _place(row: RowReading, column: str, refused: Refused) -> None:
+    """Add each error of a result at its cell."""
     for fault in refused.errors:
         field = str(fault.path[-1])
         row.table.fault(row, field if field in {"year", "document"} else column, fault.says)
-        if known[-1] in takewhile(
-            lambda one: one.line == row.number, islice(reversed(known), 1, None)
-        ):
-            known.pop()
 
 
 def _units(choices: Choices) -> list[tuple[str]]:

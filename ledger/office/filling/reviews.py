@@ -10,13 +10,13 @@ from ledger.office.desk.line_names import LineNames
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.office.filling.self_scores import COLUMNS, read_cards
 from ledger.tables.faults import FileFault
-from ledger.tables.office_tables import OfficeTable
+from ledger.tables.table import TableReading
 from ledger.tables.unit_columns import REVIEWED
 
 ACT = "cluster.adjust"
 
 
-def fill(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
+def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the shared sheet with the file's figures; a blank cell leaves its line as it is."""
     draft, form, fields = Filled(typed), FilledForm(typed), dict[str, str]()
     rows = (f"lines.{n}." for n in draft.rows("lines"))

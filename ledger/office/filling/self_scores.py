@@ -14,9 +14,9 @@ from ledger.rulebook.leaf import Leaf
 from ledger.tables import Column, FileRow, FileTable
 from ledger.tables.cells import a_text
 from ledger.tables.meant_points import meant
-from ledger.tables.office_tables import OfficeTable
 from ledger.tables.score_forms import Issued, find_self_scores
 from ledger.tables.self_scores import FORM
+from ledger.tables.table import TableReading
 from ledger.tables.unit_columns import OWN
 
 ONE, MANY = "scorecard.submit", "cluster.submit-scores"
@@ -60,7 +60,7 @@ class ReadCard:
             yield f"tệp không có tiêu chí {', '.join(missing)}"
 
 
-def fill_one(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
+def fill_one(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of a unit's self-score with the lines of a file."""
     unit = choices.one_unit
     cards = read_cards(table, choices, unit)
@@ -98,7 +98,7 @@ def fill_one(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
     return form
 
 
-def fill_many(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
+def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of a cluster's self-scores with the lines of a file.
 
     Units whose self-score is the same in the ledger are left out.
@@ -143,7 +143,7 @@ def fill_many(table: OfficeTable, choices: Choices, typed: Typed) -> FilledForm:
 
 
 def read_cards(
-    table: OfficeTable, choices: Choices, unit: str, layer: str = OWN
+    table: TableReading, choices: Choices, unit: str, layer: str = OWN
 ) -> dict[str, ReadCard]:
     """Return the scores in a file by unit; a form that names no unit is that of `unit`."""
     issued = Issued(
@@ -188,7 +188,7 @@ def read_cards(
     return cards
 
 
-def _line(table: OfficeTable, found: FileTable, row: FileRow, leaf: Leaf) -> ReadLine:
+def _line(table: TableReading, found: FileTable, row: FileRow, leaf: Leaf) -> ReadLine:
     """Return a line; a cell that cannot be read goes into the form as it was written."""
     written = {
         fault.column: fault.found or ""

@@ -56,7 +56,6 @@ from ledger.tables.cells import (
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.headings import Header, find_header, header_of, is_figure
 from ledger.tables.named_codes import accepting_names
-from ledger.tables.office_tables import OfficeRow, OfficeTable, ask_for_missing, read_sheets
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
@@ -69,8 +68,11 @@ from ledger.tables.table import (
     FileRow,
     FileTable,
     Layout,
-    TablePart,
+    RowReading,
+    TableReading,
+    ask_for_missing,
     find_table,
+    read_sheets,
     read_table,
     spare,
     together,
@@ -442,9 +444,9 @@ def _criteria(
     return criteria
 
 
-def _issued_table(table: OfficeTable, clusters: Mapping[str, str], scale: object) -> FileTable:
+def _issued_table(table: TableReading, clusters: Mapping[str, str], scale: object) -> FileTable:
     """Return an issued table as rows of `criteria.csv`, for each cluster that it is meant for."""
-    of_group: dict[tuple[str | None, str | None], list[OfficeRow]] = {}
+    of_group: dict[tuple[str | None, str | None], list[RowReading]] = {}
     key: tuple[str | None, str | None] = (None, None)
     for row in () if table.missing else criteria_rows(table):
         if row.text("cluster") or row.text("group"):  # else it is that of the row above
@@ -470,7 +472,7 @@ def _issued_table(table: OfficeTable, clusters: Mapping[str, str], scale: object
     )
 
 
-def _clusters_meant(table: OfficeTable, clusters: Mapping[str, str]) -> list[str]:
+def _clusters_meant(table: TableReading, clusters: Mapping[str, str]) -> list[str]:
     """Return the clusters of a table that names none; of several, a person says which."""
     if len(clusters) <= 1:
         return [*clusters]
@@ -483,16 +485,15 @@ def _clusters_meant(table: OfficeTable, clusters: Mapping[str, str]) -> list[str
 
 def _as_row(one: ReadCriterion, cluster: str | None, group: str | None) -> FileRow:
     """Return a criterion as a row; an error is added if its code or name cannot be recorded."""
-    row, part = one.row, one.row.part
-    for column, reader in (("code", a_criterion), ("name", a_text)):
+    row = one.row
+    for column, reader in (("code", a_criterion), ("name", a_text)) if row.is_usable() else ():
         try:
             reader(getattr(one, column))
         except BadCell as bad:
             row.table.unread(row, column, bad)
     cells = {name: value or None for name, value in one._asdict().items() if name != "row"}
     cells |= {"cluster": cluster, "group": group, "max": figure(one.max), "cap": figure(one.cap)}
-    headings = {h.column: h.says for h in part.headings if h.column}
-    return FileRow(row.number, cells, part=TablePart(part.sheet.name, part.places, headings))
+    return FileRow(row.number, cells, part=row.part.placed)
 
 
 def _names(table: FileTable, column: str) -> dict[str, str]:

@@ -7,7 +7,6 @@ The maxima of groups and the printed total check the rows below them.
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from decimal import Decimal
 from typing import Any, NamedTuple
 
@@ -40,12 +39,11 @@ from ledger.tables.headings import (
     plain,
     row_number,
 )
-from ledger.tables.office_tables import FileColumn, OfficeRow, OfficeTable, SheetLayout
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.self_scores import CAP, FORM
 from ledger.tables.sheets import Cell
-from ledger.tables.table import Column
+from ledger.tables.table import Column, RowReading, SheetLayout, TableReading
 
 
 def a_scorer(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
@@ -115,11 +113,11 @@ class ReadCriterion(NamedTuple):
     scored_by: str
     rule: Any
     cap: str
-    row: OfficeRow
+    row: RowReading
     rewards: str = ""
 
 
-def criteria_rows(table: OfficeTable) -> Iterator[OfficeRow]:
+def criteria_rows(table: TableReading) -> Iterator[RowReading]:
     """Settle which sheets and columns are read, and return the rows of the table.
 
     Of a table in several parts, the numbered heading above each part is a row too.
@@ -130,11 +128,11 @@ def criteria_rows(table: OfficeTable) -> Iterator[OfficeRow]:
         for row in part.sheet.rows[: part.header.first][-1:] if len(table.parts) > 1 else ():
             title = " ".join(map(words, row.cells or ())).strip()
             if row_number("", title).number or _kind_named(title):
-                yield OfficeRow(table, part, row.number, [*[""] * part.places["name"], title])
-        yield from table.rows(part, sums=True)
+                yield RowReading(table, part, row.number, [*[""] * part.places["name"], title])
+        yield from table.walk(part, sums=True)
 
 
-def _one_table(table: OfficeTable) -> tuple[SheetLayout, ...]:
+def _one_table(table: TableReading) -> tuple[SheetLayout, ...]:
     """Return the sheets to read: a person says which one, or that they are parts of one table."""
     if len(table.parts) <= 1:
         return table.parts
@@ -147,7 +145,7 @@ def _one_table(table: OfficeTable) -> tuple[SheetLayout, ...]:
     return tuple(part for n, part in enumerate(table.parts, 1) if chosen in {str(n), "0"})
 
 
-def _with_numbers(table: OfficeTable, part: SheetLayout) -> SheetLayout | None:
+def _with_numbers(table: TableReading, part: SheetLayout) -> SheetLayout | None:
     """Return a table with its column of numbers, if a person must name it; None while asked."""
     sheet, header = part.sheet, part.header
     unknown = (
@@ -170,20 +168,18 @@ def _with_unheaded_numbers(part: SheetLayout) -> SheetLayout:
         return part
     if not any(map(is_number, column_of(part.sheet, part.header, at))):
         return part
-    others = (one for one in part.headings if one.at != at)
-    unheaded = replace(part, headings=(FileColumn(at, heading or "STT", "code"), *others))
-    return unheaded.with_header(part.header.with_place("code", at))
+    return part.with_header(part.header.with_place("code", at))
 
 
 def read_criteria(
-    table: OfficeTable, given: Iterable[OfficeRow], scale: object = None
+    table: TableReading, given: Iterable[RowReading], scale: object = None
 ) -> dict[str, ReadCriterion]:
     """Return the criteria by their codes; every other row is a check, an error or left out.
 
     `scale` is what they must add up to, if it is a figure.
     """
     rows: dict[str, ReadCriterion] = {}
-    totals: list[tuple[OfficeRow, str]] = []
+    totals: list[tuple[RowReading, str]] = []
     numbering, last = Numbering(), ""
     lines = _to_the_end([(row, row_number(row.text("code"), row.text("name"))) for row in given])
     has_numbers = any(written.words and is_number(written.number) for _, written in lines)
@@ -223,22 +219,22 @@ def read_criteria(
     return _shown(_with_groups(table, rows))
 
 
-def _total(row: OfficeRow, last: str) -> list[tuple[OfficeRow, str]]:
+def _total(row: RowReading, last: str) -> list[tuple[RowReading, str]]:
     """Return a total with the code of the row before it; one without a figure is left out."""
-    if not (row.ruled or is_figure(bare_maximum(row.text("max")))):
+    if not row.is_usable() or not (row.ruled or is_figure(bare_maximum(row.text("max")))):
         row.table.leave_out(row, "dòng tổng không có số để đối chiếu")
         return []
     row.took("total")
     return [(row, last)]
 
 
-def _is_header(row: OfficeRow, written: RowNumber) -> bool:
+def _is_header(row: RowReading, written: RowNumber) -> bool:
     """Tell whether a row calls the maxima below it bonuses or deductions, as a new header does."""
     return not (row.ruled or is_number(written.number)) and bool(outside_named(row.text("max")))
 
 
 def _part_begun(
-    row: OfficeRow, written: RowNumber, rows: Mapping[str, ReadCriterion]
+    row: RowReading, written: RowNumber, rows: Mapping[str, ReadCriterion]
 ) -> ReadCriterion | None:
     """Return the part of bonuses or deductions that a further header begins.
 
@@ -258,7 +254,7 @@ def _part_begun(
     return ReadCriterion(code, "", name, "", kind, "SELF", None, "", row)
 
 
-def _to_the_end(lines: list[tuple[OfficeRow, RowNumber]]) -> list[tuple[OfficeRow, RowNumber]]:
+def _to_the_end(lines: list[tuple[RowReading, RowNumber]]) -> list[tuple[RowReading, RowNumber]]:
     """Return the rows without further sections of the paper, such as «II. Nhận xét».
 
     They may begin below the last points, where a number and its words share the cell for numbers.
@@ -282,7 +278,7 @@ def _to_the_end(lines: list[tuple[OfficeRow, RowNumber]]) -> list[tuple[OfficeRo
     return lines[:end]
 
 
-def _following(lines: Sequence[tuple[OfficeRow, RowNumber]]) -> list[tuple[RowNumber, RowNumber]]:
+def _following(lines: Sequence[tuple[RowReading, RowNumber]]) -> list[tuple[RowNumber, RowNumber]]:
     """Return for each row the next one with a number, and the next with a number or points."""
     following = [(RowNumber(), RowNumber())] * len(lines)
     for n in range(len(lines) - 1, 0, -1):
@@ -293,7 +289,7 @@ def _following(lines: Sequence[tuple[OfficeRow, RowNumber]]) -> list[tuple[RowNu
 
 
 def _free_code(
-    numbering: Numbering, row: OfficeRow, heads: str, written: RowNumber, below: RowNumber
+    numbering: Numbering, row: RowReading, heads: str, written: RowNumber, below: RowNumber
 ) -> str:
     """Return the code of a row without a number."""
     if heads:
@@ -328,7 +324,7 @@ def _heads(name: str, after: str, *, has_points: bool) -> str:
     return _UNNUMBERED.get(_kind_named(name), "") if is_part and is_short else ""
 
 
-def _is_criterion(row: OfficeRow) -> bool:
+def _is_criterion(row: RowReading) -> bool:
     """Tell whether rows with points and no number are criteria; a person says so once for all."""
     table, says = row.table, "có điểm nhưng không ghi số mục"
     asks = "Các dòng có điểm mà không ghi số mục là gì?"
@@ -338,14 +334,14 @@ def _is_criterion(row: OfficeRow) -> bool:
     return choose(table, _at(row, says), asks, candidates) != NO
 
 
-def _at(row: OfficeRow, says: str) -> FileFault:
+def _at(row: RowReading, says: str) -> FileFault:
     return FileFault(
         row.table.file, row.number, "", says, row.text("name"), sheet=row.part.sheet.name
     )
 
 
 def _ask_about_deductions(
-    table: OfficeTable, rows: dict[str, ReadCriterion], totals: Sequence[Decimal | None]
+    table: TableReading, rows: dict[str, ReadCriterion], totals: Sequence[Decimal | None]
 ) -> None:
     """Ask about each lone row that speaks of taking points off, unless a total counts it."""
     groups = {one.parent for one in rows.values()}
@@ -362,7 +358,7 @@ def _ask_about_deductions(
                 rows[code] = one._replace(type="penalty")
 
 
-def _with_groups(table: OfficeTable, rows: dict[str, ReadCriterion]) -> dict[str, ReadCriterion]:
+def _with_groups(table: TableReading, rows: dict[str, ReadCriterion]) -> dict[str, ReadCriterion]:
     """Return the rows with groups as they are issued: not scored, and with a maximum."""
     below: dict[str, list[ReadCriterion]] = {}
     for code, one in reversed([*rows.items()]):
@@ -403,7 +399,7 @@ def total_of(rows: Mapping[str, ReadCriterion]) -> Decimal:
 
 
 def _parent(
-    row: OfficeRow, code: str, written: RowNumber, rows: Mapping[str, ReadCriterion]
+    row: RowReading, code: str, written: RowNumber, rows: Mapping[str, ReadCriterion]
 ) -> str:
     """Return the nearest row above whose code begins a row's own, unless a ruling says otherwise.
 
@@ -426,9 +422,11 @@ def _parent(
 
 
 def _read(
-    row: OfficeRow, code: str, parent: str, name: str, rows: Mapping[str, ReadCriterion]
+    row: RowReading, code: str, parent: str, name: str, rows: Mapping[str, ReadCriterion]
 ) -> ReadCriterion:
     """Return a row; one below «Điểm trừ» is a penalty too, and so is one with a minus."""
+    if not row.is_usable() and row.text("name") and row.value("name") is None:
+        name = ""  # the row keeps its place in the tree, and the form asks for its name
     most, cap = row.value("max"), row.value("cap")
     if not row.text("max") and (named := _MAXIMUM_IN_NAME.search(name)):
         most, name = figure(named[1], row.table.answers.decimal), name[: named.start()] or name
@@ -450,7 +448,7 @@ def _read(
     )
 
 
-def _kind_below(part: ReadCriterion, row: OfficeRow, name: str) -> str:
+def _kind_below(part: ReadCriterion, row: RowReading, name: str) -> str:
     """Return the kind of a row's part; below «Điểm cộng, điểm trừ» a sign or a person says it."""
     sign = row.text("max")[:1]
     if not _BOTH.search(plain(part.name)) or row.text("type") or sign in {*"-−–"}:
@@ -470,9 +468,9 @@ def _sums(rows: Sequence[ReadCriterion]) -> tuple[Decimal, ...]:
 
 
 def _compare(
-    table: OfficeTable,
+    table: TableReading,
     rows: Mapping[str, ReadCriterion],
-    totals: Sequence[tuple[OfficeRow, str]],
+    totals: Sequence[tuple[RowReading, str]],
     scale: Decimal | None,
 ) -> None:
     """Remark on each group and total that is not the sum of its rows, and ask at the likely cell.
@@ -497,7 +495,7 @@ def _compare(
         groups = (one for c in ended for one in sums[c])
         checks.append((row, "tổng cộng", (*whole[:2], *groups), counting))
 
-    def term(row: OfficeRow) -> Summand:
+    def term(row: RowReading) -> Summand:
         value = abs(figure(row.text("max"), table.answers.decimal) or _NONE)
         at = Summand(row.part.sheet.name, row.number, row.part.places["max"], value, _LEAST)
         return at._replace(most=scale) if scale else at

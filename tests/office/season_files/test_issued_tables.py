@@ -11,8 +11,8 @@ from ledger.office.season_files.files import CRITERIA, criterion_of, find_files,
 from ledger.office.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.tables import Answers, open_sheets
 from ledger.tables.faults import questions_of
-from ledger.tables.office_tables import read_sheets
 from ledger.tables.printed_sums import is_doubt
+from ledger.tables.table import read_sheets
 from tests.office.season_files.office import OFFICER
 from tests.office.season_files.test_kept_files import SUMS, folder, load, sums
 from tests.tables.test_word_tables import word

@@ -15,12 +15,11 @@ from ledger.tables.arithmetic import AS_WRITTEN
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.left_out import row_words
 from ledger.tables.names import spelling
-from ledger.tables.office_tables import ask_for_missing, read_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import figure
 from ledger.tables.questions import Preview
 from ledger.tables.sheets import letters
-from ledger.tables.table import cell_at
+from ledger.tables.table import ask_for_missing, cell_at, read_sheets
 from tests.tables.generated.drafts import MISTYPED, UNKNOWN, YEAR, Draft, drafted
 
 PARTS = [range(first, first + 250) for first in range(0, 2000, 250)]
