@@ -1,6 +1,8 @@
 """The first page of an empty ledger (mở sổ): the office, then its bodies and its first person."""
 
+import re
 from collections.abc import Mapping
+from datetime import timedelta
 from typing import Annotated
 
 from fastapi import APIRouter, Depends, Path
@@ -27,6 +29,8 @@ from ledger.operations.first_start.usual_bodies import (
 
 router = APIRouter(prefix=PATH, include_in_schema=False, route_class=Route)
 
+_WINDING_UP = timedelta(days=90)
+"""So long after New Year, the papers at hand are mostly last year's."""
 _USED = (
     "địa chỉ này không dùng được nữa. Nếu sổ đã mở, hãy đăng nhập; nếu chưa, hãy dùng địa chỉ mà "
     "lệnh mở sổ in ra ở lần chạy gần nhất"
@@ -50,7 +54,7 @@ async def _typed(request: Request) -> dict[str, str]:
 def ask_office(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> Response:
     """Return the form that asks which office this is."""
     _expect_unused(request, ledger, secret)
-    return _page(request, "office", {})
+    return _page(request, "office", {"year": str((ledger.today() - _WINDING_UP).year)})
 
 
 @router.post("/{secret}")
@@ -66,14 +70,17 @@ def found(
     faults = Faults()
     office = checked_name(faults, typed.get("office", ""), "office")
     faults.check(typed.get("kind") in OFFICE_KINDS, "hãy chọn một loại", field="kind")
+    year = re.match(r"20[0-9]{2}\b|$", typed.get("year", "").strip())
+    faults.check(year, "cần một năm có bốn chữ số", field="year")
     try:
         faults.refuse()
     except Refused as refused:
         return _page(request, "office", typed, faults_of(refused))
     kind, today = OFFICE_KINDS[typed["kind"]], ledger.today()
     if step != "founding":
-        first = viet_day(proposed_first_day(kind, today))
-        proposed = {"from_day": first, "kept_from": viet_day(today), "standing": "1"}
+        first = proposed_first_day(kind, today)
+        first = min(first, first.replace(year=int(year[0]))) if year and year[0] else first
+        proposed = {"from_day": viet_day(first), "kept_from": viet_day(today), "standing": "1"}
         return _page(request, "founding", typed | proposed | proposed_names(office, kind))
     try:
         person = found_office(ledger, kind, typed)

@@ -2,6 +2,8 @@
 
 from datetime import date, timedelta
 
+import pytest
+
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import VIETNAM
 from ledger.questions.working_year.calendar import calendar, calendars, findings_of_cluster
@@ -46,3 +48,14 @@ def test_the_day_is_said_once_and_is_not_after_the_ledgers_first(office):
     office.put(ACT, STANDING, council="HD", kept_from=first)
     again = office.refused(Refused, ACT, STANDING, council="HD", kept_from=date(2024, 1, 1))
     assert "chỉ ghi một lần" in again.says
+
+
+@pytest.mark.parametrize(("kept_from", "found"), [("2024-08-01", ["0 trên 1"]), ("2025-01-31", [])])
+def test_conferences_due_before_the_day_are_not_missed_after_the_year(office, kept_from, found):
+    ledger = office.stand.ledger
+    ledger.today = lambda: date(2025, 3, 1)
+    office.put(ACT, STANDING, council="HD", kept_from=kept_from)
+    findings = findings_of_cluster(ledger, "2024", "C1").findings
+    assert [one.says for one in findings if one.finding == "FEW_SESSIONS"] == [
+        f"Trong năm chỉ họp {count} hội nghị của cụm, khối" for count in found
+    ]

@@ -97,7 +97,7 @@ def clerk(browser):
 
 def prepare(clerk: Clerk) -> None:
     """The ward's regulation has a hundred points, and no preparatory meeting."""
-    found_office(clerk)
+    found_office(clerk, YEAR)
     clerk.news()
     clerk.click("Ghi quy chế", "Dùng mẫu cho")
     clerk.type("Số (nếu có)", "15")

@@ -230,8 +230,9 @@ def self_scores(units: list[str]) -> bytes:
     return saved(book)
 
 
-def found_office(clerk: Official) -> None:
-    clerk.type("Tên cơ quan", "Phường Mẫu")
+def found_office(clerk: Official, year: int = YEAR, office: str = "Phường Mẫu") -> None:
+    clerk.type("Tên cơ quan", office)
+    clerk.type("Năm thi đua cần ghi", str(year))
     clerk.tick("Phường")
     clerk.click("Tiếp tục")
     clerk.type("Họ và tên", "Nguyễn Văn Mẫu")

@@ -115,6 +115,7 @@ def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk
     assert checklist(ledger).missing["people"]
     local_accounts.invite(ledger, "co.mai", by=admin)
     assert "còn 2 việc" in clerk.open("/")
+    clerk.open("/", "Nạp bảng tiêu chí")  # also without a role in the block
     lead_the_block(clerk, ledger, admin)
     clerk.open("/", "Nạp bảng tiêu chí")
     assert clerk.named("file")
@@ -140,3 +141,22 @@ def test_a_split_makes_the_codes_of_its_new_units_unless_one_is_given(clerk, sta
         "unit/TRUONG-MAI",
         "unit/TRUONG-MAI-A",
     )
+
+
+@pytest.mark.parametrize(
+    ("typed", "first"),
+    [
+        ({}, "01/01/2025"),
+        ({"year": "2026"}, "01/01/2026"),
+        ({"kind": "SCHOOL", "year": "2026"}, "01/08/2025"),
+    ],
+)
+def test_in_january_the_first_page_asks_for_the_year_and_proposes_the_last(
+    clerk, stand, tmp_path, typed, first
+):
+    stand.ledger.today = lambda: date(2026, 1, 15)
+    clerk.open(new_address(tmp_path))
+    clerk.press("Tiếp tục", {"office": "Phường Mẫu", "kind": "WARD"} | typed)
+    clerk.press("Mở sổ", ME)
+    clerk.click("Mở năm thi đua")
+    assert clerk.page.main.one("input", name="starts_on").attributes["value"] == first

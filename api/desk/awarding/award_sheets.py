@@ -40,6 +40,7 @@ from ledger.questions.awarding.award_register import (
     award_register,
 )
 from ledger.questions.organising.directory import names_in_season
+from ledger.questions.working_year.turns import UPWARD
 from ledger.rulebook.awarding import steps_asked
 from ledger.rulebook.placing import has_places
 from ledger.rulebook.regulation import Grantor, Regulation, Step
@@ -144,8 +145,9 @@ def page(
 ) -> Response:
     """Return the sheet of a step with the draft that the people of the office share."""
     form = begun(ledger, hat, step.act, place)
-    if not form.id and (named := request.query_params.get(_FOR)):
-        form = form._replace(typed=[*(one for one in form.typed if one[0] != _FOR), (_FOR, named)])
+    if not form.id:
+        named = {n: v for n, v in request.query_params.items() if v and n in {_FOR, UPWARD}}
+        form = form._replace(typed=[*(t for t in form.typed if t[0] not in named), *named.items()])
     return draw(step, request, ledger, hat, form, as_stored(ledger, form))
 
 
@@ -175,7 +177,7 @@ def draw(
         form=form,
         action=action,
         step=step,
-        lead=_BY_PLACE if by_place else step.lead,
+        lead=_PICK if filled.value(UPWARD) else _BY_PLACE if by_place else step.lead,
         steps=[
             (one, _link(hat, one, form.place))
             for one in STEPS
@@ -184,7 +186,7 @@ def draw(
         answer=register,
         structure=[q for q in register.structure if cluster in {None, q.cluster}],
         by_cluster=by_cluster,
-        ahead=len({r.candidate.unit for r in rows if _is_awaited(step, r, choices)}),
+        ahead=len({r.candidate.unit for r in rows if _is_awaited(step, r, choices, filled)}),
         breaching=len({a.unit for r in rows for a in r.candidate.awards if a.faults}),
         fields=fields,
         wrong=[*_wrong(fields, rows, filled, names)],
@@ -203,9 +205,9 @@ def draw(
     )
 
 
-def _is_awaited(step: AwardSheetStep, row: AwardRow, choices: Choices) -> bool:
+def _is_awaited(step: AwardSheetStep, row: AwardRow, choices: Choices, filled: Filled) -> bool:
     """Tell whether a row waits for the step: a new sheet has its award filled in."""
-    new = _suggested(Filled([]), row.name, step, row.candidate, row.about, choices)
+    new = _suggested(filled, row.name, step, row.candidate, row.about, choices)
     return not step.chooses_level or bool(new.value(f"{row.name}level"))
 
 
@@ -259,7 +261,9 @@ def _about(
         known = {award.level: award for award in one.awards}
         titles = [a.level for a in one.awards if a.beside and a.status == "NOMINATED"]
         titles += [code for code in one.by_place if code in rules.titles]
-        return {"": None} | {
+        passes_on = step.act == "award.propose-all" and hat.actor.role is not Role.COUNCIL
+        above = {a.level: a for a in one.awards if passes_on and a.beside and a.goes_upward}
+        return {"": None, **above} | {
             code: award
             for code in titles
             if step.step is None or step.step in steps_asked(rules, code)
@@ -284,6 +288,9 @@ def _suggested(
     """Return a new row, filled in for the award or the title that a unit may be proposed for."""
     if not step.chooses_level:
         return filled
+    if filled.value(UPWARD):
+        above = (a for a in one.awards if a.goes_upward and title == (a.level if a.beside else ""))
+        return Filled([(f"{name}level", award.level) for award in above][:1])
     done = {award.level for award in one.awards if step.is_done(award) or award.authority}
     if step.act == "award.propose-all":  # the council does not propose what it voted down
         done |= {award.level for award in one.awards if award.ballot_met is False}
@@ -337,8 +344,7 @@ def _upward(
             row
             for row in rows
             for award in row.candidate.awards
-            if not row.about and award.level == level and award.status == "PROPOSED"
-            if "DISTRICT" not in award.proposed_by
+            if not row.about and award.level == level and award.goes_upward
         ]
         if waiting:
             says = f"Điền {len(waiting)} đơn vị để {rules.name_of('DISTRICT')} trình cấp trên"

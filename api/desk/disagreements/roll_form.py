@@ -56,6 +56,17 @@ def _free_codes(ledger: Ledger, council: str, taken: set[str]) -> Iterator[str]:
             yield code
 
 
+def with_free_members(ledger: Ledger, council: str, typed: Typed) -> Typed:
+    """Return a roll in which no newcomer has a code that another roll gave to somebody else."""
+    rows = [*typed_rows(Filled(typed))]
+    stored = ledger.names(council, [row.member for row in rows if not row.carried])
+    free = _free_codes(ledger, council, {row.member for row in rows})
+    new = {
+        r.member: next(free) for r in rows if r.member in stored and stored[r.member].name != r.name
+    }
+    return [(name, new.get(value, value)) for name, value in typed]
+
+
 def typed_rows(filled: Filled) -> Iterator[RollRow]:
     """Yield the rows that the page sent, empty ones too; none for a form from elsewhere."""
     for n in filled.rows(ROWS) if filled.below(f"{ROWS}.") else ():

@@ -1,5 +1,6 @@
 """The day of an act on the desk (ngày của việc): as typed, else its paper's, else today.
 
+A vote and the council's roll take their session's day before their paper's.
 The API has no such rule: there an act without a day is today's.
 """
 
@@ -13,6 +14,7 @@ from pydantic import BaseModel
 
 from api.pages.rendering import ENVIRONMENT
 from ledger.acts.act import ACTIONS
+from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.kernel.fields import plain
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, viet_day
@@ -33,7 +35,8 @@ _DONE_NOW = frozenset(
 """Acts that are done in the ledger itself; their paper is only what allows them."""
 _OWN_DAYS = ("sent_on", "held_on", "adopted_on", "registered_on", "received_on")
 """Fields that say when a duty was met."""
-_BATCH = "reprimand.forward"
+_BATCH, _ROLL = "reprimand.forward", "meeting.hold"
+_VOTES = frozenset({"award.record-ballot", "cluster.record-ballot", "dispute.record-ballot"})
 
 
 class PaperDay(NamedTuple):
@@ -77,6 +80,14 @@ def with_paper_day(act: str, body: BaseModel) -> BaseModel:
     return body.model_copy(update={DAY: max([taken.day, *_own_days(body)])})
 
 
+def session_day(ledger: Ledger, form: Form, body: BaseModel) -> date | None:
+    """Return the day of the session whose roll a form records, or at which its vote was taken."""
+    given = dict(body)
+    if form.act in _VOTES and given["meeting"]:
+        return ledger.state(Meeting, form.place["season"], given["meeting"]).held_on
+    return given["held_on"] if form.act == _ROLL and given["kind"] is MeetingKind.COUNCIL else None
+
+
 def without_days_derived(act: str, typed: Typed) -> Typed:
     """Return a recorded act's fields without the details, days and month that its papers give.
 
@@ -100,6 +111,8 @@ def without_days_derived(act: str, typed: Typed) -> Typed:
     optional = [n for n in (DAY, *_OWN_DAYS) if n in given and not fields[n].is_required()]
     if days and all(given[name] == days[0] for name in (DAY, *_OWN_DAYS) if name in given):
         derived.update(optional)
+    if act == _ROLL and given.get("kind") == "COUNCIL" and given.get(DAY) == given.get("held_on"):
+        derived.add(DAY)
     return [(name, value) for name, value in typed if name not in derived]
 
 
@@ -150,6 +163,8 @@ def with_day_explained(
     if due:
         hint = f"Hạn {viet_day(due)} đã qua. Việc này làm ngày nào?"
         hint += " Văn bản có ghi ngày thì bỏ trống được." if has_paper else ""
+    elif act in _VOTES:
+        hint = "Bỏ trống là ngày của phiên họp, nếu không thì của văn bản, hoặc hôm nay."
     elif has_paper:
         hint = "Bỏ trống là ngày của văn bản; văn bản không ghi ngày thì là hôm nay."
     else:
@@ -177,6 +192,7 @@ def day_said(ledger: Ledger, form: Form, body: BaseModel) -> DaySaid:
     if day is None:
         missed = None if _own_days(body) else overdue(ledger, form)
         return DaySaid(ledger.today(), "là hôm nay, vì phiếu không ghi ngày", missed)
+    origin = "là ngày của phiên họp" if day == session_day(ledger, form, body) else "như đã nhập"
     if taken is None or taken.day == day:
-        return DaySaid(day, f"theo «{taken.paper}»" if taken else "như đã nhập")
-    return DaySaid(day, f"như đã nhập; văn bản đề ngày {viet_day(taken.day)}")
+        return DaySaid(day, f"theo «{taken.paper}»" if taken else origin)
+    return DaySaid(day, f"{origin}; văn bản đề ngày {viet_day(taken.day)}")

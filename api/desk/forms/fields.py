@@ -286,7 +286,9 @@ class _Drawing:
         is_award = code is not None and code.kinds[0].endswith("award")
         chosen = (is_award or name == "entry" or bool(names_of(field.annotation))) and not many
         known = [code for group in groups for code in group.names]
-        if given["required"] and len(known) == 1:
+        # In a row or a record, a value says that the part applies: that is the author's choice.
+        is_open = "." not in name and name not in self._filled.typed
+        if given["required"] and len(known) == 1 and is_open:
             value = value or known[0]
         if chosen and not given["required"]:
             groups = (ChoiceGroup("", {"": "Không nêu", **groups[0].names}),)

@@ -8,12 +8,16 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
+from api.desk.disagreements.roll_form import HOLD, typed_rows, with_free_members
+from ledger.acts.act import ACTIONS
 from ledger.acts.organising.new_codes import NewCodes
+from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.season import Season
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
+from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled, FormField, FormRow
-from ledger.office.desk.forms import Typed
+from ledger.office.desk.forms import Form, Typed
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.directory import directory
 
@@ -115,3 +119,21 @@ def _season_code(ledger: Ledger, starts_on: str) -> str:
     )
     codes = (year, *(f"{year}-{n + 2}" for n in range(len(taken))))
     return next(code for code in codes if Season.stream_id(code) not in taken)
+
+
+def renumbered(ledger: Ledger, form: Form) -> Form:
+    """Return a form with free numbers in place of those that the desk gave it unseen."""
+    choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
+    if form.act == HOLD and any(typed_rows(Filled(form.typed))):
+        council = ledger.state(Season, form.place["season"]).council
+        place = {**form.place, "meeting": choices.new_code("meeting")}
+        return form._replace(place=place, typed=with_free_members(ledger, council, form.typed))
+    if form.act in {"cluster.hold-conference", "cluster.hold-preparatory"}:
+        taken = ledger.state(Meeting, form.place["season"], dict(form.typed).get("meeting"))
+        is_anothers = taken.past and taken.cluster != form.place["cluster"]
+        new = {"meeting": choices.new_code("meeting")} if is_anothers else {}
+    elif choices.numbers_itself and ACTIONS[form.act].offer.numbered:
+        new = {"code": choices.new_code(form.act)}
+    else:
+        return form
+    return form._replace(typed=[(name, new.get(name, value)) for name, value in form.typed])

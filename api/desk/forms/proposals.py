@@ -221,7 +221,8 @@ def _criteria(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str,
 
 def _ballots(name: str, choices: Choices, asked: Asked) -> Iterator[tuple[str, str]]:
     """Yield a row for each unit on whose nomination for the award the council has not voted."""
-    for n, unit in enumerate(choices.without_ballot(asked.get("level", ""))):
+    sole = next(iter(choices.rules.rank)) if len(choices.rules.rank) == 1 else ""
+    for n, unit in enumerate(choices.without_ballot(asked.get("level") or sole)):
         yield f"{name}.{n}.{GIVEN}", "unit"
         yield f"{name}.{n}.unit", unit
 

@@ -19,6 +19,7 @@ from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
 from api.desk.forms.cited_again import with_details
 from api.desk.forms.drafting import to_draft
 from api.desk.forms.forewarning import WHY, fault_of, reasons_given
+from api.desk.forms.made_codes import renumbered
 from api.desk.forms.on_page import ON_PAGE, page_of
 from api.desk.forms.places import concerned
 from api.desk.forms.rows import DROP, list_of, with_rows
@@ -181,7 +182,16 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         if "slip" not in request.query_params and (page := page_of(ledger, hat, form)):
             return RedirectResponse(page, 303)
         return slip(request, ledger, hat, form, Filled(form.typed, files=files))
-    found = tried(ledger, form, files)
+    found, overtaken = tried(ledger, form, files), []
+    if (
+        found.faults
+        and not is_correction(form.typed)
+        and (free := renumbered(ledger, form)) != form
+    ):
+        again = tried(ledger, free, files)
+        if again.faults != found.faults:  # another form was recorded under its number
+            form, found = _retyped(ledger, free, free.typed, form.opened), again
+            overtaken = ["Sổ vừa có thêm một việc cùng loại; hãy xem phiếu này có ghi trùng không"]
     if found.faults:
         if page := page_of(ledger, hat, form, faults=True):
             return RedirectResponse(page, 303)
@@ -207,6 +217,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         found=found,
         notices=[
             *(found.rehearsal.notices if found.rehearsal else ()),
+            *overtaken,
             *departing,
             *signed.notices,
             *_flaws(own),
@@ -318,7 +329,9 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     adopted = any(isinstance(event.facts, RegulationAdopted) for event in events)
     onward = after_act(ledger, hat, form.act, form.place, names)
     onward = onward or next_preparation(ledger, hat.actor.person)
-    following = [] if adopted or form.act in IN_SESSION else _next_steps(ledger, hat, form)
+    waiting = up_next(ledger, hat, form.place.get("season"), form.place.get("cluster"))
+    listed = [one.path for items in waiting.values() for one in items]
+    following = [] if adopted or form.act in IN_SESSION else _next_steps(ledger, hat, form, listed)
     return render(
         request,
         "desk/receipt.html",
@@ -332,7 +345,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         events=described(ledger, events, names),
         onward=onward,
         following=[step for step in following if step.says not in dict(onward)],
-        up_next=up_next(ledger, hat, form.place.get("season"), form.place.get("cluster")),
+        up_next=waiting,
         pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),
     )
 
@@ -449,7 +462,8 @@ def acts_after(act: str, scopes: Sequence[Scope]) -> Iterator[str]:
             yield from acts_after(name, scopes)
 
 
-def _next_steps(ledger: Ledger, hat: Hat, form: Form) -> list[_Next]:
+def _next_steps(ledger: Ledger, hat: Hat, form: Form, listed: Sequence[str]) -> list[_Next]:
+    """Return what follows an act; an address that is `listed` as work has more filled in."""
     found = []
     kind = Choices(ledger, hat.actor, action_of(form.act), form.place).cluster_kind
     for name in dict.fromkeys(acts_after(form.act, hat.scopes)):
@@ -460,7 +474,9 @@ def _next_steps(ledger: Ledger, hat: Hat, form: Form) -> list[_Next]:
         who = "; ".join(dict.fromkeys(right.viet for right in hat.rights(name)))
         who = leaders_called(who, kind)
         says = action.says if hat.may(name) or not mine else f"Ghi thay: {action.says}"
-        found.append(_Next(says, who, hat.link(f"/acts/{name}") + query if mine else None))
+        path = hat.link(f"/acts/{name}") + query
+        fuller = [one for one in listed if one.startswith(f"{path}&on_behalf_of=")]
+        found.append(_Next(says, who, (fuller[0] if len(fuller) == 1 else path) if mine else None))
     return found
 
 

@@ -9,7 +9,15 @@ from pydantic import BaseModel
 
 from api.bodies import PartlyReadError, strict_json
 from api.desk.correcting.wrong_entry import WrongEntry, is_correction, wrong_entry
-from api.desk.forms.days import DAY, DaySaid, batches_of, day_said, paper_day, with_paper_day
+from api.desk.forms.days import (
+    DAY,
+    DaySaid,
+    batches_of,
+    day_said,
+    paper_day,
+    session_day,
+    with_paper_day,
+)
 from api.desk.forms.fields import SEEN
 from api.desk.forms.filled import body_of, left_empty, name_of, names_of_faults
 from api.desk.forms.made_codes import with_code
@@ -97,13 +105,21 @@ def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
 def _at_the_day(
     ledger: Ledger, form: Form, typed: Typed, uploads: Sequence[Upload], found: _Attempt
 ) -> Sequence[Fault]:
-    """Return the faults of an attempt; those that only its paper's day causes are at the day."""
-    taken = paper_day(form.act, found.body) if found.body and found.faults else None
-    if taken is None or is_correction(typed) or Filled(typed).value(DAY).strip():
+    """Return the faults of an attempt; those that only a derived day causes are at the day."""
+    if (
+        not (found.body and found.faults)
+        or is_correction(typed)
+        or Filled(typed).value(DAY).strip()
+    ):
+        return found.faults
+    held, paper = session_day(ledger, form, found.body), paper_day(form.act, found.body)
+    if (taken := held or (paper.day if paper else None)) is None:
         return found.faults
     today = _attempt(ledger, form, [*typed, (DAY, viet_day(ledger.today()))], uploads)
     anyway = {fault.path for fault in today.faults}
-    says = f"không ghi được theo ngày của văn bản ({viet_day(taken.day)}): "
+    says = (
+        f"không ghi được theo ngày của {'phiên họp' if held else 'văn bản'} ({viet_day(taken)}): "
+    )
     return [
         fault if fault.path in anyway else Fault(says + fault.says, path=(DAY,))
         for fault in found.faults
@@ -132,6 +148,11 @@ def whole_body(ledger: Ledger, form: Form, typed: Typed, uploads: Sequence[Uploa
     """
     wrong = wrong_entry(ledger, typed)
     body = body_from(form, with_code(ledger, form.act, typed), uploads, wrong)
+    held = None if Filled(typed).value(DAY).strip() else session_day(ledger, form, body)
+    if held and (
+        not wrong or wrong.events[0].on == getattr(wrong.events[0].facts, "held_on", held)
+    ):
+        body = body.model_copy(update={DAY: held})
     lines = getattr(body, "lines", ())
     if not lines or not isinstance(lines[0], SelfScored):
         return body

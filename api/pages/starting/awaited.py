@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
+from functools import partial
 from typing import NamedTuple
 from urllib.parse import urlencode
 
@@ -26,7 +27,7 @@ from ledger.questions.scoring.awaited_scores import stages_in
 from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.questions.working_year.board import LEADS, boards
 from ledger.questions.working_year.calendar import clusters_of
-from ledger.questions.working_year.turns import turns
+from ledger.questions.working_year.turns import UPWARD, before_council, turns
 
 _OFFICES = (
     BodyKind.OFFICE, BodyKind.PARTY_COMMITTEE, BodyKind.PARTY_ORG_COMMITTEE, BodyKind.DISTRICT,
@@ -36,10 +37,15 @@ _UNSENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
 _OPEN, _COMPLETE = "cluster.open-reviews", "cluster.complete-reviews"
 _STEPS = frozenset({_OPEN, "scorecard.apply-reprimand", "scorecard.adjust", _COMPLETE})
 _RATE = "party-rating.record-units"
+_FEW_CLUSTERS = 6
+"""With more, the list would bury a receipt or the start page; the board has it in folds."""
 
 
 class Awaiting(NamedTuple):
-    """Something that waits for another body; `path` is the form on which its paper is entered."""
+    """Something that waits for another body; `path` is the form on which its paper is entered.
+
+    Papers that nobody owes have only `ways`.
+    """
 
     who: str
     """Empty for the standing body's own work."""
@@ -72,6 +78,47 @@ def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awai
         }
 
     return ledger.kept.until_any_event(("awaited", season, hat.actor, ledger.today()), ask)
+
+
+def keeps_small_office(ledger: Ledger, hat: Hat, season: str) -> bool:
+    """Tell whether a role is the clerk of an office whose work fits into one list."""
+    is_clerk = hat.actor.role is Role.STANDING_BODY and not hat.is_former
+    return (
+        is_clerk and started_by_page(ledger) and len(clusters_of(ledger, season)) <= _FEW_CLUSTERS
+    )
+
+
+def papers_to_enter(
+    ledger: Ledger, hat: Hat, season: str | None
+) -> dict[str | None, list[Awaiting]]:
+    """Return by cluster the papers that such a clerk awaits, then those that may come."""
+    if not season or not keeps_small_office(ledger, hat, season):
+        return {}
+    papers = {of: [*items] for of, items in awaited(ledger, hat, season).items()}
+    for one in _occasional(ledger, hat, season):
+        papers.setdefault(one.cluster, []).append(one)
+    return papers
+
+
+def _occasional(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
+    """Yield the disagreements, reprimands and ballots that nobody owes, while they can matter."""
+    names, rules, others = names_now(ledger), rules_at_hand(ledger, season), {}
+    for cluster in clusters_of(ledger, season):
+        stages = stages_in(ledger.reckoning(), season, cluster)
+        form = partial(hat.form_of, "dispute.raise", season=season, cluster=cluster, kind="SCORE")
+        units = (
+            u for u, stage in stages.items() if stage in {CardStage.REVIEWED, CardStage.AGREED}
+        )
+        if ways := tuple((names.get(u, u), form(unit=u, on_behalf_of=u)) for u in units):
+            yield Awaiting("", "Nếu đơn vị không đồng ý với điểm", "", cluster, ways=ways)
+        if {*stages.values()} & {*_UNSENT, CardStage.SUBMITTED, CardStage.REVIEW}:
+            others["văn bản phê bình, nhắc nhở"] = hat.form_of("reprimand.forward", season=season)
+    for award in before_council(ledger, season):
+        if not award.ballots and "BALLOT" not in award.steps:
+            ballot = hat.form_of("award.record-ballot", season=season, level=award.level)
+            others[f"biên bản bỏ phiếu của Hội đồng: {rules.award_name(award.level)}"] = ballot
+    if others:
+        yield Awaiting("", "Nếu có", "", ways=tuple(others.items()))
 
 
 def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
@@ -168,7 +215,8 @@ def _form(
     if act is None or (by.role is Role.COUNCIL and hat.may(act)):
         return None
     action = ACTIONS[act]
-    given = {n: v for n, v in asked.items() if n in {*action.parameters, *action.body.model_fields}}
+    taken = {*action.parameters, *action.body.model_fields, UPWARD}
+    given = {n: v for n, v in asked.items() if n in taken}
     place = {"season": season, **{name: str(value) for name, value in given.items() if value}}
     named: Sequence[str] = [*Choices(ledger, hat.actor, action, place).names("behalf")]
     stead = next((one for one in (by.body, f"{by.body}:{by.role.value}") if one in named), None)

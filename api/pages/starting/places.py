@@ -9,7 +9,7 @@ from api.pages.hat import Hat
 from api.pages.menu import CASES, NEXT_SEASON, READERS, MenuLink, board_of, desk
 from api.pages.offers import can_be_met
 from api.pages.rendering import address
-from api.pages.starting.awaited import awaited
+from api.pages.starting.awaited import Awaiting, awaited, papers_to_enter
 from api.pages.starting.guide import TITLE as GUIDE
 from api.pages.starting.guide import guide_for
 from api.pages.starting.tasks import FIRST, Task, of_duties, of_objections, of_turns
@@ -65,6 +65,8 @@ class RoleOverview(NamedTuple):
     """All that waits for the role."""
     awaited: int = 0
     """How much waits for others; counted only for a standing body that has no task of its own."""
+    to_enter: Mapping[str | None, Sequence[Awaiting]] = {}
+    """The papers of others that the clerk of a small office can enter, by cluster."""
 
 
 def places(
@@ -106,7 +108,8 @@ def places(
             tasks = _tasks(ledger, place, hat)
             others = awaited(ledger, hat, season) if season and not tasks else {}
             count = sum(map(len, others.values()))
-            place = place._replace(rooms=rooms, tasks=tasks, awaited=count)
+            papers = papers_to_enter(ledger, hat, season)
+            place = place._replace(rooms=rooms, tasks=tasks, awaited=count, to_enter=papers)
         found.append(place)
     return tuple(found)
 

@@ -7,8 +7,8 @@ from urllib.parse import urlencode
 
 from api.pages.menu import desk
 from api.pages.rendering import address
-from ledger.acts.steps import rights_among, scopes_of
-from ledger.kernel.actors import Actor, Role
+from ledger.aggregates.scorecard import Scorecard
+from ledger.kernel.actors import Role
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.operations.first_start.checklist import Checklist, Preparation, checklist
@@ -36,7 +36,7 @@ class ChecklistLine(NamedTuple):
     path: str | None
 
 
-def preparations(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[ChecklistLine]:
+def preparations(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[ChecklistLine]:  # noqa: ARG001 — a stable signature
     """Return the checklist for those who prepare an office's ledger; nothing once all is done."""
     own = {role.role: role for role in roles}
     admin, standing = own.get(Role.ADMIN), own.get(Role.STANDING_BODY)
@@ -50,7 +50,7 @@ def preparations(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> l
         paths = {"rules": _at(admin, "/regulations"), "people": _at(admin, "/people")}
         paths["backup"] = _at(admin, "/backup")
     if standing:
-        paths |= _of_standing_body(ledger, person, standing, answer)
+        paths |= _of_standing_body(ledger, standing, answer)
     for head in roles:
         if head.role is Role.HEAD and answer.season and head.cluster in answer.without_criteria:
             where = {"season": answer.season.season, "cluster": head.cluster}
@@ -63,16 +63,22 @@ def preparations(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> l
     return lines
 
 
+def is_under_way(ledger: Ledger, lines: Sequence[ChecklistLine]) -> bool:
+    """Tell whether scoring has begun, and the checklist lacks nothing that scores need."""
+    is_ready = bool(lines) and not any(line.missing for line in lines if line.code in _FIRST)
+    return is_ready and bool(ledger.journal.streams(Scorecard.stream_prefix()))
+
+
 def next_preparation(ledger: Ledger, person: str) -> list[tuple[str, str]]:
     """Return the way to what a new ledger needs next before any score, and to its checklist."""
     lines = preparations(ledger, person, at_work(ledger, person, ledger.today()).roles)
-    left = [line for line in lines if line.missing]
+    left = [] if is_under_way(ledger, lines) else [line for line in lines if line.missing]
     ways = [(line.name, line.path) for line in left[:1] if line.path and line.code in _FIRST]
     return [*ways, (f"Chuẩn bị sổ: còn {len(left)} việc", "/")] if left else []
 
 
 def _of_standing_body(
-    ledger: Ledger, person: str, role: PresentRole, answer: Checklist
+    ledger: Ledger, role: PresentRole, answer: Checklist
 ) -> dict[Preparation, str]:
     """Return the places of the preparations that the standing body can do now."""
     paths: dict[Preparation, str] = {
@@ -87,9 +93,7 @@ def _of_standing_body(
     adopting = {"season": season, "regulation": answer.regulation}
     paths["season"] = _at(role, "/acts/season.adopt-regulation", **adopting)
     paths["units"] = _at(role, "/unit-list", season=season)
-    scopes = scopes_of(ledger, Actor(person=person, body=role.body, role=role.role), [season])
-    issues = any(right.role is role.role for right in rights_among(scopes, "criteria.issue"))
-    if issues and answer.without_criteria:
+    if answer.without_criteria:
         cluster = answer.without_criteria[0]
         paths["criteria"] = _at(role, "/loads/criteria.issue", season=season, cluster=cluster)
     return paths
@@ -103,9 +107,7 @@ def _whose(code: Preparation, answer: Checklist, standing: PresentRole | None) -
         return "Việc của Thường trực Hội đồng: hãy mời một người giữ vai trò đó."
     if answer.season is None:
         return "Làm sau khi mở năm thi đua."
-    if answer.missing["units"]:
-        return "Làm sau khi có danh sách đơn vị."
-    return "Theo quy chế, người của đơn vị cụm trưởng, khối trưởng ban hành."
+    return "Làm sau khi có danh sách đơn vị."
 
 
 def _first_year(first: date) -> dict[str, str]:

@@ -18,7 +18,7 @@ from api.pages.mending import objecting_desks
 from api.pages.rendering import Page, address, render
 from api.pages.scrutiny.overview import signals_said, still_open
 from api.pages.starting.places import places
-from api.pages.starting.preparations import preparations
+from api.pages.starting.preparations import is_under_way, preparations
 from api.pages.starting.showcase import showcase
 from api.pages.starting.tasks import agenda, of_inquiries
 from api.pages.starting.tours import COOKIE, TOURS
@@ -115,6 +115,7 @@ def start(request: Request, ledger: Asked) -> Response:
     concluded = (
         concluded_signals(ledger, caller.person, inspected, signals) if caller and inspected else {}
     )
+    checklist = preparations(ledger, caller.person, at.roles) if caller else []
     presented = sum(form.presented is not None for form in waiting)
     return render(
         request,
@@ -129,7 +130,8 @@ def start(request: Request, ledger: Asked) -> Response:
         unknown=getattr(request.state, "unknown", ""),
         groups=seats,
         backup=last_backup(ledger) if any(r.role is Role.ADMIN for r in at.roles) else None,
-        preparations=preparations(ledger, caller.person, at.roles) if caller else (),
+        preparations=() if is_under_way(ledger, checklist) else checklist,
+        unhurried=[line for line in checklist if line.missing and line.path],
         unfounded=caller is None and is_awaited(ledger, identity.data),
         places=own,
         inspected=inspected,

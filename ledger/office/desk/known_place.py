@@ -48,6 +48,7 @@ from ledger.questions.organising.present_roles import at_work, bygone_seasons, s
 from ledger.questions.organising.season_names import season_names
 from ledger.questions.scoring.awaited_scores import AwaitedScore, awaited_scores, cards_in
 from ledger.questions.scoring.criteria_source import CriteriaSource, criteria_source
+from ledger.questions.working_year.turns import before_council
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import Summing
@@ -436,15 +437,18 @@ class KnownPlace:
         return awaited or ""
 
     def without_ballot(self, level: str) -> list[str]:
-        """Return the units nominated for an award on which the council has not voted yet."""
+        """Return the units that are up for an award on which the council has not voted yet."""
         awaited = awaited_awards(self._ledger, self.season)
-        return [
+        nominated = [
             unit
             for unit, award in self._awards.items()
             if award.is_nominated(level)
             and (unit in awaited or level in award.titles)
             and "COUNCIL" not in award.procedure.of(level).ballots
         ]
+        waiting = before_council(self._ledger, self.season) if level else ()
+        others = (a.unit for a in waiting if a.level == level and not a.ballots)
+        return [*dict.fromkeys((*nominated, *others))]
 
     @cached_property
     def _awards(self) -> Mapping[str, Award]:

@@ -15,6 +15,7 @@ from ledger.questions.awarding.award_register import (
     listed_result,
     listed_units,
 )
+from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.awarding.eligibility import Eligibility, VerdictView, eligibilities
 from ledger.questions.awarding.place_views import PlaceOfUnit
 from ledger.questions.organising.clauses import rules_at_hand
@@ -87,14 +88,12 @@ def candidates(
     found = []
     for code in [cluster] if cluster else clusters_of(ledger, season):
         rows = standings(ledger, season, code).rows
-        chosen = {a.level for row in rows for a in awards[row.unit] if a.status in _CHOSEN}
-        free = {award.code for award in rules.awards if "NOMINATED" not in award.before} - chosen
+        placed = placed_awards(ledger, season, code, register.awards)
         for place in rows:
             if place.left_on is not None:
                 continue
             award, basis = nominated.get(place.unit), judged.get(place.unit)
             verdict = _verdict(award, basis) if award else None
-            placed = place.place.awards if place.place else ()
             found.append(
                 AwardCandidate(
                     cluster=code,
@@ -107,11 +106,29 @@ def candidates(
                     verdict=verdict,
                     basis=basis,
                     place=place.place,
-                    by_place=tuple(level for level in placed if level in free),
+                    by_place=tuple(one.level for one in placed if one.unit == place.unit),
                     awaited=_awaited(award, verdict, rules) if award else None,
                 )
             )
     return found
+
+
+def placed_awards(
+    ledger: Ledger, season: str, cluster: str, awards: Iterable[AwardProgress]
+) -> list[AwardProgress]:
+    """Return what the rules give a cluster's units without a nomination, until some are chosen."""
+    rules = rules_at_hand(ledger, season)
+    known = {(one.unit, one.level): one for one in awards if one.cluster == cluster}
+    chosen = {one.level for one in known.values() if one.status in _CHOSEN}
+    return [
+        known.get((unit, rule.code))
+        or AwardProgress(unit=unit, cluster=cluster, level=rule.code, status="", steps=rule.before)
+        for rule in rules.awards
+        if not rules.is_shipped and "NOMINATED" not in rule.before and rule.code not in chosen
+        for unit in cluster_result(ledger.reckoning(), season, cluster, rules)
+        .placing.awards[rule.code]
+        .inside
+    ]
 
 
 def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:

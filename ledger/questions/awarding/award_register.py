@@ -167,6 +167,12 @@ class AwardProgress:
         return self.verdict_now.allowed if self.verdict_now else None
 
     @property
+    def goes_upward(self) -> bool:
+        """Whether it is proposed, granted from above, and not yet passed on by the office."""
+        is_above = self.granted_by not in {None, "DISTRICT"}
+        return is_above and self.status == "PROPOSED" and "DISTRICT" not in self.proposed_by
+
+    @property
     def points_moved(self) -> bool:
         """Whether the last step went by a total, and the unit has another or none today."""
         return self.points_then not in {None, self.points}

@@ -23,14 +23,20 @@ from ledger.aggregates.scorecard import (
     head_alone,
 )
 from ledger.aggregates.scorecard.stages import scores_as
+from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Event, standing
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger
-from ledger.questions.awarding.award_candidates import awaited_awards
+from ledger.questions.awarding.award_candidates import awaited_awards, placed_awards
 from ledger.questions.awarding.award_grounds import to_review
-from ledger.questions.awarding.award_register import AwardProgress, asks_for_files, award_register
+from ledger.questions.awarding.award_register import (
+    AwardProgress,
+    AwardRegister,
+    asks_for_files,
+    award_register,
+)
 from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.accounts import started_by_page
@@ -43,6 +49,8 @@ from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import ClusterMeeting, first_points, has_meeting
 
+UPWARD = "upward"
+"""Asks the sheet of proposals for the awards that the office passes on."""
 _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
 _SCORERS = frozenset(
     {
@@ -368,28 +376,53 @@ def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
             if units and rules.grantor(level) == authority:
                 says = f"Quyết định {rules.award_name(level)}"
                 yield Turn(says=says, units=units, act="award.decide-all")
+        units = tuple(dict.fromkeys(award.unit for award in proposed if award.goes_upward))
+        if units and by.role is Role.DISTRICT:
+            says = "Trình cấp trên khen thưởng"
+            yield Turn(says=says, units=units, act="award.propose-all", asked={UPWARD: 1})
     elif by.role in {Role.STANDING_BODY, Role.COUNCIL}:
         register = award_register(ledger, season)
-        nominated = _awaited(ledger, season, register.awards, rules)
+        nominated = before_council(ledger, season, register)
         if by.role is Role.STANDING_BODY:
             yield from _on_the_way(nominated, rules, files=asks_for_files(register, rules))
         if units := tuple(dict.fromkeys(a.unit for a in nominated if a.ballot_met is not False)):
-            yield Turn(says="Đề nghị khen thưởng", units=units, act="award.propose-all")
+            council = ledger.state(Season, season).council
+            asked = {} if by.role is Role.COUNCIL else {"on_behalf_of": council}
+            yield Turn(
+                says="Đề nghị khen thưởng", units=units, act="award.propose-all", asked=asked
+            )
 
 
 def council_ballots(ledger: Ledger, season: str) -> tuple[Turn, ...]:
     """Return the ballots that the council has still to hold, one for each award."""
-    rules, awards = rules_at_hand(ledger, season), award_register(ledger, season).awards
-    return tuple(_ballots(_awaited(ledger, season, awards, rules), rules))
+    return tuple(_ballots(before_council(ledger, season), rules_at_hand(ledger, season)))
 
 
-def _awaited(
-    ledger: Ledger, season: str, awards: Sequence[AwardProgress], rules: Regulation
+def before_council(
+    ledger: Ledger, season: str, register: AwardRegister | None = None
 ) -> list[AwardProgress]:
-    """Return the undecided nominations that can still lead to an award."""
+    """Return the awards that wait for the council's proposal.
+
+    They are the nominations that can still lead to an award, and the awards that need none, in
+    each cluster whose sent cards the council has verified.
+    """
+    rules, read = rules_at_hand(ledger, season), ledger.reckoning()
+    awards = (register or award_register(ledger, season)).awards
     nominated = _undecided(awards, rules)
     awaited = awaited_awards(ledger, season) if nominated else {}
-    return [award for award in nominated if award.beside or award.unit in awaited]
+    waiting = [award for award in nominated if award.beside or award.unit in awaited]
+    settled = {
+        a.unit for a in awards if not a.beside and (a.nominated or a.proposed_by or a.authority)
+    }
+    for cluster in () if rules.is_shipped else rosters(read, season, None):
+        if {*stages_in(read, season, cluster).values()} <= _TO_GRADE | _UNSENT:
+            waiting += (
+                award
+                for award in placed_awards(ledger, season, cluster, awards)
+                if not award.authority
+                and (award.level in rules.titles or award.unit not in settled)
+            )
+    return waiting
 
 
 def _undecided(awards: Sequence[AwardProgress], rules: Regulation) -> list[AwardProgress]:

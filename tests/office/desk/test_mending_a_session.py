@@ -133,13 +133,41 @@ def test_the_check_names_who_was_present_and_has_no_vote(heard, clerk):
     assert "Có mặt mà chưa ghi phiếu biểu quyết: Đỗ Thị Mẫu." in check.main.text
 
 
-def test_a_vote_entered_after_the_day_of_its_session_is_queried(heard, clerk):
+def test_a_vote_takes_the_day_of_its_session_and_a_later_one_is_queried(heard, clerk):
     confirm(clerk, call_roll(clerk, THREE))
     votes = on_sheet(clerk.read(SHEET)) | {"votes.0.opinion": "FOR", "votes.1.opinion": "FOR"}
     heard.stand.ledger.today = lambda: date(2024, 12, 27)
-    for day, late in (("", True), ("26/12/2024", False)):
+    for day, late in (("27/12/2024", True), ("26/12/2024", False), ("", False)):
         check = clerk.send(BALLOT, **votes | {"on": day})
         assert ("sau phiên họp ngày 26/12/2024" in check.main.text) is late
+    assert "26/12/2024, là ngày của phiên họp" in check.main.text
+
+
+def test_a_roll_bears_the_day_of_its_session_also_when_that_is_mended(heard, clerk):
+    confirm(clerk, call_roll(clerk, THREE | {"held_on": "24/12/2024"}))
+    journal = heard.stand.ledger.journal
+    assert journal.at(session(heard).position).on == date(2024, 12, 24)
+    (link,) = [one for one in clerk.read(SESSION).links if "/corrections/" in one]
+    confirm(clerk, resent(clerk, clerk.read(link), {"held_on": "25/12/2024"}))
+    assert journal.at(session(heard).position).on == date(2024, 12, 25)
+
+
+def test_a_drafted_roll_whose_numbers_were_taken_gets_free_ones(heard, clerk):
+    drafted = call_roll(clerk, THREE | {"seats.2.name": "Vũ Văn Khác"})
+    confirm(clerk, call_roll(clerk, THREE | {"held_on": "24/12/2024"}))
+    check = clerk.read(drafted.response.url.path)
+    assert "có ghi trùng không" in check.main.text
+    confirm(clerk, check)
+    rolls = roll_calls(heard.stand.ledger, "2024", SEER)
+    assert [roll.seats[2].name for roll in rolls] == ["Hà Văn Mẫu", "Vũ Văn Khác"]
+
+
+def test_two_drafted_disagreements_are_both_recorded(heard, at_desk):
+    unit, path = at_desk(member(A).person), f"/desk/{A}:MEMBER/acts/dispute.raise"
+    typed = {"o.season": "2024", "o.cluster": "C1", "code": "YK-02", "kind": "RANKING"}
+    for drafted in [unit.send(path, **typed, reason=reason) for reason in ("Sai hạng", "Sót")]:
+        confirm(unit, unit.read(drafted.response.url.path))
+    assert heard.stand.ledger.state(Dispute, "2024", "YK-03").matter
 
 
 def test_a_decision_dated_before_its_session_is_queried(voted, at_desk):

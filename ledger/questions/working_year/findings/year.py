@@ -479,19 +479,27 @@ def rotation(of: Dossier) -> Iterator[Finding]:
 def sessions(of: Dossier) -> Iterator[Finding]:
     """Fewer sessions in the year than the guidance asks for (A.II.3), each with its quorum (A.I.3).
 
-    Not asked for is one that was due when there was no cluster. Thematic conferences count where
-    the regulation asks for more sessions than it sets days for.
+    Not asked for is one that was due when there was no cluster, or before the ledger began and with
+    nothing recorded. Thematic conferences count where the regulation asks for more sessions than it
+    sets days for; they are due by the year's end.
     """
     rule = of.rules.sessions
     if rule is None:
         return
-    due = [of.due(conference) for conference in CONFERENCES if of.deadline(conference)]
-    asked = rule.per_year - sum(when is None or not of.cluster.stood(when.last) for when in due)
+    due = {kind: of.due(code) for code, kind in CONFERENCES.items() if of.deadline(code)}
+    kept_from, recorded = of.kept_from or of.starts_on, {s.kind for s in of.sittings if s.held}
+    asked = rule.per_year if kept_from <= of.ends_on else min(rule.per_year, len(due))
+    asked -= sum(
+        when is None
+        or not of.cluster.stood(when.last)
+        or (when.boundary < kept_from and kind not in recorded)
+        for kind, when in due.items()
+    )
     held = [s for s in of.sittings if s.kind in CONFERENCES.values() and s.valid]
     thematic = [s for s in of.sittings if s.kind is MeetingKind.THEMATIC and s.valid]
     thematic = thematic[: max(rule.per_year - len(due), 0)]
     count = len({s.kind for s in held}) + len(thematic)  # held again is not another one
-    last = max([of.ends_on, *(when.special or when.boundary for when in due if when)])
+    last = max([of.ends_on, *(when.special or when.boundary for when in due.values() if when)])
     if of.on > last and count < asked:
         yield Finding(
             code="FEW_SESSIONS", clause=rule.clause, rule="R-06",
