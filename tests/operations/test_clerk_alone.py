@@ -77,8 +77,11 @@ class Clerk(Official):
         return answer.json()
 
     def news(self) -> list[dict]:
-        events = self.ask(f"/v1/events?after={self.seen}&limit=200")["events"]
-        self.seen = events[-1]["position"]
+        events = []
+        while more := self.ask(f"/v1/events?after={self.seen}&limit=200")["events"]:
+            events += more
+            self.seen = more[-1]["position"]
+        assert events
         return events
 
     def was(self, day: str, role: str | None = None, *bodies: str) -> None:

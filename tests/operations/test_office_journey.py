@@ -103,13 +103,16 @@ class Official:
         field.select_option(field.locator("option", has_text=option).first.get_attribute("value"))
 
     def attach(self, name: str, content: bytes) -> None:
-        """Open the file chooser and pick a file: two clicks."""
+        self.pick([{"name": name, "mimeType": "", "buffer": content}])
+
+    def pick(self, files: list) -> None:
+        """Open the file chooser and pick a file, or all of a folder: two clicks."""
         self.clicks += 2
         field = self.page.locator("input[type=file]:visible")
         assert field.count(), f"no file is asked for in: {self.sees}"
         with self.page.expect_file_chooser() as opened:
             field.first.click()
-        opened.value.set_files({"name": name, "mimeType": "", "buffer": content})
+        opened.value.set_files(files)
 
     def type(self, label: str, *values: str) -> None:
         """Type into the first fields with a label."""

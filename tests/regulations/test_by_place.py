@@ -2,7 +2,7 @@
 
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import findings_of_cluster
-from tests.acts.conftest import COUNCIL, HEAD, PAPER, UNITS
+from tests.acts.conftest import COUNCIL, DISTRICT, HEAD, PAPER, STANDING, UNITS
 from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.office.desk.test_recording import confirm
 from tests.regulations.test_awards import BY_PLACE, CONFERENCE, nominate, proposal, scored
@@ -105,3 +105,38 @@ def test_the_standings_do_not_call_an_award_the_highest_beside_those_by_place(st
     ).submitted(A)
     page = at_desk(COUNCIL.person).read(f"/seasons/{SEASON}/clusters/C1/standings").main.text
     assert ("Mức không xét theo thứ hạng" in page, "Mức cao nhất" in page) == (True, False)
+
+
+ONE_AWARD = (
+    BY_PLACE.partition("[[awards]]")[0]
+    + """[[awards]]
+clause = "2"
+code = "BK"
+name = "Bằng khen của tỉnh"
+granted_by = "CITY"
+threshold = "900.00"
+"""
+)
+
+
+def test_a_sole_award_is_filled_in_only_for_those_who_earn_it_and_goes_upward(stand, at_desk):  # noqa: F811
+    ward, council = under(stand, ONE_AWARD), at_desk(COUNCIL.person)
+    for unit, points in ((A, "380"), (B, "370"), (C, "100")):
+        ward.submitted(unit, I_1=points)
+    sheet = council.read(PROPOSALS)
+    assert levels(sheet) == [(A, "BK"), (B, "BK")]
+    hidden = (field.attributes for field in sheet.main.all("input", type="hidden"))
+    typed = {field["name"]: field.get("value", "") for field in hidden}
+    typed |= dict(zip(chosen(sheet), ("BK", ""), strict=True))
+    saved = council.send("/desk/HD:COUNCIL/acts/award.propose-all", **typed, _do="save")
+    assert levels(saved) == [(A, "BK")]
+
+    ward.put("award.propose", COUNCIL, level="BK", document=PAPER, **ward.of(A))
+    clerk, board = (
+        at_desk(STANDING.person),
+        f"/desk/{STANDING.body}:STANDING_BODY/seasons/{SEASON}/work",
+    )
+    (upward,) = [link for link in clerk.read(board).links if "upward" in link]
+    assert levels(clerk.read(upward)) == [(A, "BK")]
+    ward.put("award.propose", DISTRICT, level="BK", document=PAPER, **ward.of(A))
+    assert upward not in clerk.read(board).links

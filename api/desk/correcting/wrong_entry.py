@@ -39,6 +39,11 @@ class WrongEntry(NamedTuple):
         unit = named_by_stream(first.stream).get("unit")
         return first.represented is Role.MEMBER and first.on_behalf_of == unit
 
+    @property
+    def has_own_day(self) -> bool:
+        """Tell whether its day is not simply that of the meeting which it records."""
+        return self.events[0].on != getattr(self.events[0].facts, "held_on", None)
+
     def completed(self, typed: Typed, place: Mapping[str, str]) -> Typed:
         """Return a form with the details of its papers; an unchanged line gains and loses none."""
         papers = _papers(tuple(self.events))

@@ -330,7 +330,8 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     onward = after_act(ledger, hat, form.act, form.place, names)
     onward = onward or next_preparation(ledger, hat.actor.person)
     waiting = up_next(ledger, hat, form.place.get("season"), form.place.get("cluster"))
-    listed = [one.path for items in waiting.values() for one in items]
+    work = (one for items in waiting.values() for one in items)
+    listed = [path for one in work for path in (one.path, *dict(one.ways).values())]
     following = [] if adopted or form.act in IN_SESSION else _next_steps(ledger, hat, form, listed)
     return render(
         request,

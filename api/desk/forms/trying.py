@@ -149,9 +149,7 @@ def whole_body(ledger: Ledger, form: Form, typed: Typed, uploads: Sequence[Uploa
     wrong = wrong_entry(ledger, typed)
     body = body_from(form, with_code(ledger, form.act, typed), uploads, wrong)
     held = None if Filled(typed).value(DAY).strip() else session_day(ledger, form, body)
-    if held and (
-        not wrong or wrong.events[0].on == getattr(wrong.events[0].facts, "held_on", held)
-    ):
+    if held and held != (dict(body)[DAY] or ledger.today()) and not (wrong and wrong.has_own_day):
         body = body.model_copy(update={DAY: held})
     lines = getattr(body, "lines", ())
     if not lines or not isinstance(lines[0], SelfScored):

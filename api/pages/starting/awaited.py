@@ -13,6 +13,7 @@ from ledger.acts.act import ACTIONS
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import CardStage
 from ledger.aggregates.season import Season
@@ -166,6 +167,15 @@ def _steps_of_review(
         yield one.says, hat.form_of(one.act or "", **place, unit=one.unit, **one.asked)
 
 
+def _steps_of_dispute(
+    ledger: Ledger, hat: Hat, by: Actor, season: str, dispute: str
+) -> tuple[tuple[str, str], ...]:
+    """Return the forms for the two papers with which a head can answer a disagreement."""
+    form = partial(hat.form_of, season=season, dispute=dispute, on_behalf_of=by.body)
+    ways = ("đã thống nhất", form("dispute.settle")), ("đã báo cáo", form("dispute.escalate"))
+    return ways if ledger.state(Dispute, season, dispute).is_with_cluster else ()
+
+
 def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the turns and the near duties of heads, deputies, offices and the council."""
     others = dict(_others(ledger, hat.actor.person, season))
@@ -179,6 +189,8 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
             if form := path if turn.dispute else _form(ledger, hat, by, season, turn.act, asked):
                 steps = _steps_of_review(ledger, hat, by, season, turn.cluster or "")
                 ways = tuple(steps) if is_review else ()
+                if turn.dispute and by.role is Role.HEAD:
+                    ways = _steps_of_dispute(ledger, hat, by, season, turn.dispute)
                 yield Awaiting(who, turn.says, form, turn.cluster, turn.units, ways=ways)
         for work in owed.own if by.role is not Role.DEPUTY else ():
             asked = {"cluster": work.cluster, "batch": work.batch}

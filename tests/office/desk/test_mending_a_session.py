@@ -140,7 +140,7 @@ def test_a_vote_takes_the_day_of_its_session_and_a_later_one_is_queried(heard, c
     for day, late in (("27/12/2024", True), ("26/12/2024", False), ("", False)):
         check = clerk.send(BALLOT, **votes | {"on": day})
         assert ("sau phiên họp ngày 26/12/2024" in check.main.text) is late
-    assert "26/12/2024, là ngày của phiên họp" in check.main.text
+    assert "26/12/2024 , là ngày của phiên họp" in check.main.text
 
 
 def test_a_roll_bears_the_day_of_its_session_also_when_that_is_mended(heard, clerk):
