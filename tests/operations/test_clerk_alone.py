@@ -140,7 +140,6 @@ def enter_reprimand(clerk: Clerk) -> None:
     clerk.click("Việc khác", "Chuyển văn bản phê bình")
     clerk.type(LINE, paper("Công văn số 45/UBND-VP", "12/05"))
     clerk.tick("phê bình")
-    clerk.tick(SCHOOLS)
     clerk.tick(REPRIMANDED)
     assert f"tháng 05/{YEAR}" in clerk.record()
     clerk.was("12/05")
