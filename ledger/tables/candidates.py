@@ -79,7 +79,7 @@ def confirmed_unit(
 
     The error is a question as long as nobody has judged the names that are alike.
     """
-    asks, candidates = _which_unit(name, units)
+    asks, candidates = which_unit(name, units)
     if candidates.keys() != {NO}:
         chosen = choose(reading, at._replace(accepts=suggestion(name, units)), asks, candidates)
         if chosen != NO:
@@ -90,12 +90,13 @@ def confirmed_unit(
 
 def unit_answered(answers: Answers, name: str, units: Mapping[str, str]) -> str | None:
     """Return what `confirmed_unit` would, without asking."""
-    asks, candidates = _which_unit(name, units)
+    asks, candidates = which_unit(name, units)
     chosen = dict(answers.chosen).get(_key(asks, candidates))
     return chosen if chosen in candidates and chosen != NO else None
 
 
-def _which_unit(name: str, units: Mapping[str, str]) -> tuple[str, dict[str, str]]:
+def which_unit(name: str, units: Mapping[str, str]) -> tuple[str, dict[str, str]]:
+    """Return the question about a name that is no unit's, with its candidates."""
     candidates = {**dict(near_names(name, units)), NO: "không phải đơn vị nào ở đây"}
     return f"«{' '.join(name.split())}» là đơn vị nào?", candidates
 

@@ -23,6 +23,7 @@ from ledger.tables.headings import Header, is_foot, plain
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure, on_line
 from ledger.tables.sheets import Sheet, SheetRow, letters
 from ledger.tables.table import TableReading, cell_at
+from ledger.tables.unit_columns import OWN, may_hold
 
 OUTSIDE = ("bonus", "penalty")
 """Types of criteria that may have a column of their own."""
@@ -213,6 +214,8 @@ class ScoreSheet:
                 fits = self._has_scores(at) and not self._is_maximum(at)
             else:
                 fits = False
+            if self.reading.answers.preview and may_hold(header.heading(at), OWN):
+                fits = fits or not self._is_maximum(at)
             given = ((self._figure(row, at), self._figure(row, taken)) for row, _ in self.lines)
             if fits and any(other not in {None, own} for other, own in given):
                 yield at

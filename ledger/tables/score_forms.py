@@ -24,6 +24,7 @@ from ledger.aggregates.criteria import Criterion
 from ledger.kernel.values import viet
 from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import (
+    NO,
     at_header,
     choose,
     column_of,
@@ -51,6 +52,7 @@ from ledger.tables.left_out import around_left_out, row_words, rows_left_out, sh
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.names import unit_in_head, unit_named
+from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN, figure, on_line
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.score_columns import (
@@ -64,6 +66,7 @@ from ledger.tables.score_columns import (
     total_in_words,
 )
 from ledger.tables.score_lines import read_lines
+from ledger.tables.score_rows import UnitRows, read_unit_rows, unit_rows
 from ledger.tables.self_scores import FORM, SELF_SCORES
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.summaries import SAYS, read_summary
@@ -76,7 +79,17 @@ from ledger.tables.table import (
     find_table,
     split_by_comma,
 )
-from ledger.tables.unit_columns import OWN, UnitColumns, scored_columns, unit_columns
+from ledger.tables.unit_columns import (
+    OWN,
+    REPEATED,
+    REVIEWED,
+    UnitColumns,
+    asked_unit,
+    layer_column,
+    layers_in,
+    scored_columns,
+    unit_columns,
+)
 
 MARKS = "thidua"
 """The name of the hidden sheet in our own form."""
@@ -103,7 +116,7 @@ class Issued(NamedTuple):
     years: Sequence[int] = ()
     summing: Callable[[str], Summing | None] = lambda _: None
     layer: str = OWN
-    """Which points are wanted. Only a summary has others than the units' own."""
+    """Which points are wanted. A table of lines has only the units' own."""
 
 
 def find_self_scores(
@@ -112,25 +125,29 @@ def find_self_scores(
     """Return the scores of a file: one table of lines, a summary, or printed forms."""
     known = {c.name: (c.name, *c.headings) for c in SELF_SCORES.columns}
     lines = ((sheet, header_of(sheet, known, _OF_LINES)) for sheet in sheets.visible)
-    if issued.layer == OWN and any(h and _has_lines(s, h, issued.units) for s, h in lines):
+    has_lines = any(h and _has_lines(s, h, issued.units) for s, h in lines)
+    if issued.layer == OWN and has_lines:
         layout = accepting_names(SELF_SCORES, {"unit": issued.units})
         read = partial(read_lines, issued.criteria, summing_of=issued.summing)
         return find_table(layout, sheets, answers, years=issued.years, read=read)
     reading = TableReading(SELF_SCORES, sheets.file, answers)
     wide = [
-        (s, found) for s in sheets.visible if (found := unit_columns(s, issued.units, issued.layer))
+        (s, found)
+        for s in sheets.visible
+        if (found := unit_rows(s, issued) or unit_columns(s, issued.units, issued.layer))
     ]
     forms = _forms(sheets, but={sheet.name for sheet, _ in wide}, guess=bool(answers.preview))
     has_forms = any("points" in h.places for _, h in forms)
-    if issued.layer != OWN or (wide and not has_forms):
+    is_own = issued.layer == OWN
+    if (wide and not has_forms) if is_own else (wide or has_lines or not forms):
         return _summaries(reading, sheets, wide, issued)
     if read_summary(sheets) is not None:
         return _no_scores(sheets, answers)
     forms = [
         (sheet, named)
         for sheet, header in forms
-        if "points" in header.places or not has_forms
-        for needed in [{"points", *_naming(sheet, header, issued)}]
+        if "points" in header.places or not has_forms or (not is_own and "name" in header.places)
+        for needed in [_naming(sheet, header, issued) | ({"points"} if is_own else set())]
         if needed <= (named := with_named_columns(reading, sheet, header, needed)).places.keys()
     ]
     if not forms:
@@ -145,9 +162,7 @@ def find_self_scores(
     kept = reading.meant(forms, issued.years)
     for sheet, header in kept:
         _Form(reading, sheet, header, issued, marks, alone=len(kept) == 1).read()
-    taken = {MARKS, *(sheet.name for sheet, _ in forms)}
-    reading.remarks += sheets_left_out(s.name for s in sheets.sheets if s.name not in taken)
-    return reading.table()
+    return _finished(reading, sheets, {MARKS, *(sheet.name for sheet, _ in forms)}, issued.layer)
 
 
 def _has_lines(sheet: Sheet, header: Header, units: Mapping[str, str]) -> bool:
@@ -192,14 +207,23 @@ def _naming(sheet: Sheet, header: Header, issued: Issued) -> set[str]:
 
 
 def _summaries(
-    reading: TableReading, sheets: Sheets, wide: Sequence[tuple[Sheet, UnitColumns]], issued: Issued
+    reading: TableReading,
+    sheets: Sheets,
+    wide: Sequence[tuple[Sheet, UnitColumns | UnitRows]],
+    issued: Issued,
 ) -> FileTable:
     """Return the scores in summaries. Each unit's column is read as a form of its own."""
     if not wide:
-        says, accepts = "không thấy cột của đơn vị nào", "mỗi tiêu chí một dòng, mỗi đơn vị một cột"
+        says, accepts = (
+            "không thấy cột của đơn vị nào",
+            "mỗi đơn vị một cột, một dòng hay một trang",
+        )
         reading.faults.append(FileFault(sheets.file, 0, "", says, accepts=accepts))
     reading.remarks.extend(sheets.remarks)
     for whole, found in wide:
+        if isinstance(found, UnitRows):
+            read_unit_rows(reading, whole, found, issued)
+            continue
         needed = _naming(whole, found.header, issued)
         header = with_named_columns(reading, whole, found.header, needed)
         reading.whole &= needed <= header.places.keys()
@@ -218,9 +242,14 @@ def _summaries(
             ).read()
         show_header(sheet, header)
         sheet.grid.meanings |= {at: issued.units[unit] for unit, at in columns.items()}
-    if not (reading.taken or reading.faults):
-        reading.faults.append(FileFault(sheets.file, 0, "", f"không có {issued.layer} của năm này"))
-    taken = {sheet.name for sheet, _ in wide}
+    return _finished(reading, sheets, {sheet.name for sheet, _ in wide}, issued.layer)
+
+
+def _finished(
+    reading: TableReading, sheets: Sheets, taken: Container[str], layer: str
+) -> FileTable:
+    if not (reading.taken or reading.faults or layer == REPEATED):
+        reading.faults.append(FileFault(sheets.file, 0, "", f"không có {layer} của năm này"))
     reading.remarks += sheets_left_out(s.name for s in sheets.sheets if s.name not in taken)
     reading.faults, reading.remarks = (
         [*dict.fromkeys(reading.faults)],
@@ -269,7 +298,7 @@ class _Form:
     alone: bool
     unit: str = ""
     is_column: bool = False
-    """It is one unit's column of a summary."""
+    """Its column of points is settled, as a unit's in a summary is."""
     criteria: Mapping[str, Criterion] = field(default_factory=dict)
     group: str = ""
     lines: dict[str, ScoreLine] = field(default_factory=dict)
@@ -297,7 +326,30 @@ class _Form:
                 f"phiếu lập theo bộ tiêu chí ban hành lần {made}, nay dùng lần {now}; "
                 f"{LOOK_AGAIN} từng dòng"
             )
-        self._read_rows(line)
+        if self.is_column or self.issued.layer == OWN or self._take_layer():
+            self._read_rows(line)
+
+    def _take_layer(self) -> bool:
+        """Make the column of the wanted layer that of the points, and tell whether there is one."""
+        sheet, header, layer = self.sheet, self.header, self.issued.layer
+        scores = {"points", *(OUTSIDE if layer == REVIEWED else ())}
+        places = {name: at for name, at in header.places.items() if name not in scores}
+        columns = {
+            at: header.heading(at)
+            if layers_in(header.heading(at))
+            else f"{header.blocks.get(at, '')} {header.heading(at)}"
+            for at in range(max(len(row.cells or ()) for row in sheet.rows))
+            if at not in places.values() and header.heading(at) != IGNORED
+            if any(map(is_figure, column_of(sheet, header, at)))
+        }
+        sheet.grid.offered[called := REVIEWED.capitalize()] = None
+        whose = self.issued.units.get(self.unit, self.unit)
+        at = layer_column(self.reading, sheet, header, columns, layer, whose, is_form=True)
+        if at is not None:
+            names = {**header.called, "points": called} if layer == REVIEWED else header.called
+            self.header = header._replace(places=places, called=names).with_place("points", at)
+            self.is_column = True
+        return self.is_column
 
     def _read_rows(self, line: int) -> None:
         """Sort the rows, judge the column of points, and then read the lines.
@@ -346,22 +398,25 @@ class _Form:
     def _unit(self) -> str:
         """Return the unit's code: as marked, answered, or named; nothing if that is not clear."""
         reading, sheet, units = self.reading, self.sheet, self.issued.units
-        head = [words(cell) for row in sheet.rows[: self.header.first] for cell in row.cells or ()]
+        head = paper_head(sheet, self.header)
         told = self.marks.values.get("unit") or (reading.answers.unit if self.alone else None)
-        named = (unit_in_head(head, sheet.name, units), unit_in_head((), sheet.name, units))
+        named = (unit_in_head(head.lines, sheet.name, units), unit_named(sheet.name, units))
         codes = [*dict.fromkeys(filter(None, (told, *named)))]
         says = "không rõ là phiếu tự chấm của đơn vị nào"
         fault = at_header(reading, sheet, self.header, self.header.places.get("number", 0), says)
         where = f"trang «{sheet.name}»" if sheet.name else "bảng tự chấm"
+        asks = f"Trong tệp {reading.file}, {where} là phiếu của đơn vị nào?"
         if len(codes) > 1:
             candidates = {code: units.get(code, code) for code in codes}
             fault = fault._replace(says=f"{says}: {' hay '.join(candidates.values())}")
-            asks = f"Trong tệp {reading.file}, {where} là phiếu của đơn vị nào?"
             return choose(reading, fault, asks, candidates) or ""
         if told:
             return told
         if named[0]:
             reading.remarks.append(f"{where} được đọc là phiếu của {units[named[0]]}")
+        elif reading.answers.preview and ((name := head.owner(units)) or not self.alone):
+            unit = asked_unit(reading, fault, name or sheet.name, asks, units, "không đọc bảng này")
+            return unit if unit and unit != NO else ""
         elif self.alone:
             reading.ask(self._part("number"), fault.line, "", says, "unit")
         else:  # one answer could not serve for several sheets

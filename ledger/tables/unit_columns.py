@@ -1,18 +1,29 @@
-"""Find the columns of the usual summary (bảng tổng hợp): criteria down, a column for each unit.
+"""Tell whose figures a column has: of which unit, and of which layer (tự chấm, thẩm định).
 
-A unit's name may also stand above several columns, such as «Tự chấm» and «Thẩm định», or below.
+The usual summary (bảng tổng hợp) has criteria down, and a column for each unit. A unit's name may
+also stand above several columns, such as «Tự chấm» and «Thẩm định», or below.
 """
 
 import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ledger.tables.candidates import NO, FileReading, at_header, choose, column_of, remark
+from ledger.tables.candidates import (
+    NO,
+    FileReading,
+    at_header,
+    choose,
+    column_of,
+    remark,
+    which_unit,
+)
 from ledger.tables.cells import words
+from ledger.tables.faults import FileFault
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import Header, header_of, is_figure, plain, with_numbers
-from ledger.tables.left_out import row_words
 from ledger.tables.names import unit_named
+from ledger.tables.paper_head import paper_head
+from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.self_scores import FORM
 from ledger.tables.sheets import Sheet, letters
 from ledger.tables.table import cell_at
@@ -20,10 +31,14 @@ from ledger.tables.table import cell_at
 _LAYERS = {
     "điểm tự chấm": re.compile(r"\btu (?:cham|danh gia)\b|\bdtc\b"),
     "điểm rà soát": re.compile(
-        r"\b(?:tham dinh|ra soat|(?:cum|khoi)(?: truong)? cham|td ?[12]?)\b"
+        r"\b(?:tham dinh|ra soat|(?:cum|khoi)(?: truong| thi dua)? (?:cham|danh gia)|td ?[12]?)\b"
     ),
 }
 OWN, REVIEWED = _LAYERS
+REPEATED = "điểm tự chấm ghi kèm"
+"""The self-scores that stand beside a review. A table need not have them."""
+_OF_OTHERS = re.compile(r"phuc tra|thong nhat|hoi dong|cap tren|tham muu|^diem danh gia$")
+_NO_SCORE = re.compile(r"chenh lech|t[iy] le$|ghi chu|xep (?:thu|hang)|(?:thu )?hang$|s?tt$|ly do")
 _ANY_POINTS = re.compile(r"(?:(?:so|diem|dat|duoc|cham|cua|cac|ten|don vi) ?)*")
 _NO_UNIT = re.compile(
     r"(?:diem )?(?:tong(?! cong ty| cuc| doi)|cong$|trung binh|binh quan|ghi chu)"
@@ -71,49 +86,98 @@ def scored_columns(
     reading: FileReading, sheet: Sheet, found: UnitColumns, units: Mapping[str, str], layer: str
 ) -> dict[str, int]:
     """Return the column of each unit that has points of a layer; ask where that is not clear."""
-    header, of_unit = found.header, dict[str, list[int]]()
+    header, of_unit = found.header, dict[str, dict[int, str]]()
     for at, named in found.units.items():
-        unit, filled = named, [cell for cell in column_of(sheet, header, at) if cell]
-        if not any(is_figure(cell) or (named and _is_bare(header, at)) for cell in filled):
+        parts = re.split(r": |\(", header.heading(at))
+        telling = [part for part in parts if not (_is_bare(part) or layers_in(part))]
+        name = next((part for part in parts if unit_named(part, units)), (*telling, "")[0])
+        unit, says = named, " ".join(part.strip(") ") for part in parts if part != name)
+        filled = filter(None, column_of(sheet, header, at))
+        if not any(is_figure(cell) or (named and _is_bare(says)) for cell in filled):
             continue
         if unit is None and not _NO_UNIT.match(plain(header.heading(at))):
             fault = at_header(reading, sheet, header, at, "không rõ là điểm của đơn vị nào")
             asks = f"Điểm ở {header.label(at)} là của đơn vị nào?"
-            unit = choose(reading, fault, asks, {**units, NO: "không đọc cột này"})
+            unit = asked_unit(reading, fault, name, asks, units, "không đọc cột này")
         if unit and unit in units:
-            of_unit.setdefault(unit, []).append(at)
-    taken = {}
-    for unit, places in of_unit.items():
-        fitting = _fitting(sheet, header, places, layer)
-        if len(fitting) != 1:
-            fault = at_header(reading, sheet, header, places[0], f"không rõ cột nào là {layer}")
-            candidates = {letters(at): header.label(at) for at in places} | {NO: "không cột nào"}
-            chosen = choose(reading, fault, f"Cột nào là {layer} của {units[unit]}?", candidates)
-            fitting = [at for at in places if letters(at) == chosen]
-        if fitting:
-            taken[unit] = fitting[0]
+            of_unit.setdefault(unit, {})[at] = says
+    taken = {
+        unit: place
+        for unit, columns in of_unit.items()
+        if (place := layer_column(reading, sheet, header, columns, layer, units[unit])) is not None
+    }
     if unread := [at for at in found.units if at not in taken.values() and header.heading(at)]:
         remark(reading, f"bỏ qua cột {', '.join(map(header.named, unread))}")
     return taken
 
 
-def _fitting(sheet: Sheet, header: Header, places: list[int], layer: str) -> list[int]:
-    """Return those of a unit's columns that may hold a layer. A ruling displaces none of them."""
-    bare = [at for at in places if _is_bare(header, at)]
-    called = [at for at in places if layer in _layers_in(header.heading(at))]
-    if ruled := sheet.grid.ruled_columns.keys() & places:
-        return [*ruled.union(called, bare)]
-    titled = _layers_in(" ".join(map(row_words, sheet.rows[: header.first])))
-    return called or (bare if layer in titled or not titled else [])
+def asked_unit(
+    reading: FileReading, at: FileFault, name: str, asks: str, units: Mapping[str, str], skip: str
+) -> str | None:
+    """Return whose figures a person said some are, or NO. A page first offers the near names."""
+    about_name, near = which_unit(name.upper(), units)  # one answer, also for a letterhead
+    chosen = (
+        choose(reading, at, about_name, near) if reading.answers.preview and len(near) > 1 else NO
+    )
+    return choose(reading, at, asks, {**units, NO: skip}) if chosen == NO else chosen
 
 
-def _layers_in(text: str) -> set[str]:
+def layer_column(
+    reading: FileReading,
+    sheet: Sheet,
+    header: Header,
+    columns: Mapping[int, str],
+    layer: str,
+    whose: str,
+    *,
+    is_form: bool = False,
+) -> int | None:
+    """Return which of some columns has a layer; `columns` has the words that tell them apart.
+
+    A page asks wherever another one could be meant, once for all columns with the same words.
+    In a form, a bare «Điểm» is no review unless the title says so.
+    """
+    wanted, is_page = OWN if layer == REPEATED else layer, bool(reading.answers.preview)
+    called = [at for at, says in columns.items() if wanted in layers_in(says)]
+    if not columns or (layer == REPEATED and not called):
+        return None
+    bare = [at for at, says in columns.items() if _is_bare(says)]
+    titled = set() if called else layers_in(" ".join(paper_head(sheet, header).lines))
+    fitting = called or (bare if wanted in titled or not (titled or is_form) else [])
+    if layer == REPEATED:
+        doubts = []
+    elif ruled := sheet.grid.ruled_columns.keys() & columns:
+        fitting, doubts = [*ruled.intersection(called)] or [*ruled.union(called, bare)], []
+    else:
+        doubts = [at for at in columns if may_hold(columns[at], wanted) and at not in fitting]
+        doubts += [at for at in fitting if len(layers_in(columns[at]) or titled) > 1]
+    if len(fitting) == 1 and not (doubts and is_page):
+        for at in doubts:
+            remark(reading, f"không rõ {header.label(at)} có phải {wanted}; {LOOK_AGAIN}")
+        return fitting[0]
+    keys, asks = {plain(says): at for at, says in columns.items()}, f"Cột nào là {wanted}?"
+    candidates = {key: f"cột «{' '.join(columns[at].split())}»" for key, at in keys.items()}
+    if not is_page or len(keys.keys() - {"", NO}) < len(columns):
+        keys, asks = {letters(at): at for at in columns}, f"Cột nào là {wanted} của {whose}?"
+        candidates = {key: header.label(at) for key, at in keys.items()}
+    fault = at_header(reading, sheet, header, min(columns), f"không rõ cột nào là {wanted}")
+    return keys.get(choose(reading, fault, asks, candidates | {NO: "không cột nào"}) or NO)
+
+
+def layers_in(text: str) -> set[str]:
+    """Return the layers that a heading or a title names."""
     said = plain(text.replace("(", " "))
     return {layer for layer, named in _LAYERS.items() if named.search(said)}
 
 
-def _is_bare(header: Header, at: int) -> bool:
-    """Tell whether a heading has a unit's name alone, or with words that only mean «points»."""
-    parts = re.split(r": |\(", header.heading(at))
-    telling = [part for part in parts if not _ANY_POINTS.fullmatch(plain(part))]
-    return len(telling) <= 1 and not _layers_in(header.heading(at))
+def may_hold(heading: str, layer: str) -> bool:
+    """Tell whether a heading leaves it possible that the figures under it are those of a layer."""
+    if named := layers_in(heading):
+        return layer in named
+    said = plain(heading)
+    return not (_NO_SCORE.match(said) or (layer == OWN and _OF_OTHERS.search(said)))
+
+
+def _is_bare(says: str) -> bool:
+    """Tell whether some words mean no more than «points»."""
+    return _ANY_POINTS.fullmatch(plain(says.replace("(", " "))) is not None

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
+from datetime import date
 from decimal import Decimal, InvalidOperation
 
 from ledger.kernel.values import viet, with_point
@@ -14,10 +15,13 @@ from ledger.rulebook.leaf import Leaf
 from ledger.tables import Column, FileRow, FileTable
 from ledger.tables.cells import a_text
 from ledger.tables.meant_points import meant
+from ledger.tables.table import TableReading
+from ledger.tables.paper_head import paper_head
+from ledger.tables.printed_sums import is_doubt
+from ledger.tables.score_columns import OUTSIDE
 from ledger.tables.score_forms import Issued, find_self_scores
 from ledger.tables.self_scores import FORM
-from ledger.tables.table import TableReading
-from ledger.tables.unit_columns import OWN
+from ledger.tables.unit_columns import OWN, REPEATED
 
 ONE, MANY = "scorecard.submit", "cluster.submit-scores"
 COLUMNS = tuple(
@@ -46,6 +50,8 @@ class ReadCard:
 
     leaves: Mapping[str, Leaf]
     lines: dict[str, ReadLine] = field(default_factory=dict)
+    day: date | None = None
+    """That of the dateline on its sheet."""
 
     @property
     def total(self) -> Decimal:
@@ -145,7 +151,10 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm
 def read_cards(
     table: TableReading, choices: Choices, unit: str, layer: str = OWN
 ) -> dict[str, ReadCard]:
-    """Return the scores in a file by unit; a form that names no unit is that of `unit`."""
+    """Return the scores in a file by unit; a form that names no unit is that of `unit`.
+
+    Ask for REPEATED after REVIEWED: it adds to what the preview says about the review.
+    """
     issued = Issued(
         choices.names_of_units,
         choices.criteria_of,
@@ -156,23 +165,31 @@ def read_cards(
         layer,
     )
     answers = table.answers._replace(previewed=True)
+    sheets = [*answers.preview.sheets.values()] if answers.preview else table.sheets.sheets
+    before = [(sheet.grid, sheet.grid.meanings, {**sheet.grid.roles}) for sheet in sheets]
     found = find_self_scores(table.sheets, issued, answers)
     if unit and any(question.key == "unit" for question in found.questions):
         found = find_self_scores(table.sheets, issued, answers._replace(unit=unit))
+    if layer == REPEATED:
+        for grid, meanings, roles in before:
+            grid.meanings, grid.roles = grid.meanings | meanings, grid.roles | roles
     table.remarks += [says for says in found.remarks if says not in table.remarks]
-    table.faults += found.faults
+    if layer == REPEATED and found.rows:  # each layer names the other's columns; the grid has both
+        table.remarks[:] = [s for s in table.remarks if is_doubt(s) or "bỏ qua cột" not in s]
+    table.faults += [fault for fault in found.faults if fault not in table.faults]
+    days = {sheet.name: paper_head(sheet).day for sheet in sheets}
     cards: dict[str, ReadCard] = {}
     first: dict[tuple[str, str], FileRow] = {}
     nobody_named = all(row["unit"] is None for row in found.rows) and not any(
         fault.column == "unit" and fault.found for fault in found.faults
     )
-    for row in (r for r in found.rows if layer == OWN or r["points"] is not None or r.broken):
+    for row in _rows_meant(found, choices, layer):
         if not (of := row["unit"] or (unit if nobody_named else "")):
             continue  # its cell has an error
         if of not in choices.names_of_units:
             table.faults.append(found.fault(row, "unit", "không phải đơn vị của cụm, khối", of))
             continue
-        card = cards.setdefault(of, ReadCard(choices.leaves_of(of)))
+        card = cards.setdefault(of, ReadCard(choices.leaves_of(of), day=days.get(row.part.sheet)))
         code = row["code"]
         if code and (other := first.setdefault((of, code), row)) is not row:
             sheet = f"trang «{other.part.sheet}», " if other.part.sheet != row.part.sheet else ""
@@ -186,6 +203,16 @@ def read_cards(
             says = "không phải là tiêu chí chấm điểm của đơn vị này"
             table.faults.append(found.fault(row, "code", says, code))
     return cards
+
+
+def _rows_meant(found: FileTable, choices: Choices, layer: str) -> Iterator[FileRow]:
+    """Yield the rows that say something. A blank one does so only in a whole self-score."""
+    for unit, rows in found.rows_by("unit").items():
+        filled = [row for row in rows if row["points"] is not None or row.broken]
+        is_whole = layer == REPEATED and {row["code"] for row in filled}.issuperset(
+            code for code, leaf in choices.leaves_of(unit).items() if leaf.type not in OUTSIDE
+        )
+        yield from rows if layer == OWN or is_whole else filled
 
 
 def _line(table: TableReading, found: FileTable, row: FileRow, leaf: Leaf) -> ReadLine:

@@ -1,0 +1,195 @@
+"""Read scores with units down and criteria across (mỗi đơn vị một dòng, mỗi tiêu chí một cột)."""
+
+from collections.abc import Iterator, Mapping
+from decimal import Decimal
+from itertools import takewhile
+from typing import TYPE_CHECKING, NamedTuple
+
+from ledger.aggregates.criteria import Criterion
+from ledger.tables.arithmetic import Equation, Summand, ask_about_sums
+from ledger.tables.candidates import NO, at_header, choose, column_of, with_named_columns
+from ledger.tables.cells import words
+from ledger.tables.grids import IGNORED
+from ledger.tables.headings import (
+    Header,
+    header_of,
+    is_figure,
+    is_total,
+    plain,
+    row_number,
+    with_numbers,
+)
+from ledger.tables.left_out import around_left_out, rows_left_out
+from ledger.tables.meant_rows import meant_rows
+from ledger.tables.names import unit_named
+from ledger.tables.printed_sums import differs, figure
+from ledger.tables.score_columns import OUTSIDE, groups_of, has_points
+from ledger.tables.self_scores import MAXIMUM, SELF_SCORES
+from ledger.tables.sheets import Sheet, SheetRow
+from ledger.tables.table import TablePart, TableReading, cell_at, fault_at, split_by_comma
+from ledger.tables.unit_columns import REVIEWED, asked_unit, layer_column, layers_in, may_hold
+
+if TYPE_CHECKING:
+    from ledger.tables.score_forms import Issued
+
+_KNOWN = {"unit": ("Đơn vị", "Tên đơn vị", "Tên tập thể", "Cơ quan, đơn vị", "Mã đơn vị")}
+_NO_UNITS = {*map(plain, MAXIMUM), "trung binh", "binh quan"}
+_TOTAL = "tổng cộng"
+
+
+class UnitRows(NamedTuple):
+    """A header, and for each column its criterion's code, if any, and its further words."""
+
+    header: Header
+    columns: Mapping[int, tuple[str, str]]
+    criteria: Mapping[str, Criterion]
+
+
+def unit_rows(sheet: Sheet, issued: "Issued") -> UnitRows | None:
+    """Return the columns of such a table; None unless several are single criteria."""
+    header = header_of(sheet, _KNOWN, frozenset(_KNOWN), guess=True)
+    if header is None:
+        return None
+    upper, *below = sheet.rows[header.first :]
+    cells = (words(c) for row in below for c in (row.cells or ())[:4] if not is_figure(c))
+    unit = next(filter(None, (unit_named(cell, issued.units) for cell in cells)), None)
+    if unit is None:
+        return None
+    criteria, first = {c.code: c for c in issued.criteria(unit)}, header.places.get("unit", 1)
+    rows = [upper, *takewhile(lambda r: not any((r.cells or ())[: first + 1]), below[:2])]
+    columns, headings, texts, group = {}, [], [""] * len(rows), ""
+    for at in range(max(len(row.cells or ()) for row in (upper, *below))):
+        own = [words(cell_at(row, at)) for row in rows]
+        merged = next((n for n, text in enumerate(own) if text), 0)
+        texts, code, rest = texts[:merged] + own[merged:], "", []
+        said = [ruled] if (ruled := sheet.grid.ruled_columns.get(at)) else [*filter(None, texts)]
+        for text in said:
+            if named := _criterion(text, group, criteria):
+                code, group = named.code, group if named.type else named.code
+                rest += layers_in(text) - layers_in(named.name)
+            elif is_total(text):
+                code, rest = code or _TOTAL, [*rest, *layers_in(text)]
+            elif not is_figure(text.strip("()")):
+                code, rest = "" if code == group and not layers_in(text) else code, [*rest, text]
+        columns[at] = code, " ".join(rest)
+        headings.append(": ".join(said))
+    ordinary = {code for code, c in criteria.items() if c.type not in {None, *OUTSIDE}}
+    if len(ordinary & {code for code, _ in columns.values()}) <= 1:
+        return None
+    sheet.grid.offered |= {f"{code}. {c.name}": None for code, c in criteria.items() if c.type}
+    header = header._replace(last=header.first + len(rows) - 1, headings=headings)
+    return UnitRows(with_numbers(header, sheet.rows), columns, criteria)
+
+
+def _criterion(text: str, group: str, criteria: Mapping[str, Criterion]) -> Criterion | None:
+    """Return the criterion that a heading names: by its words, or by a number that stands alone."""
+    number, _, name = row_number(text)
+    codes = (number, f"{group}.{number}")
+    alike = [c for c in criteria.values() if plain(c.name) in {plain(name), plain(text)}]
+    if not (alike or plain(name)):
+        alike = [criteria[code] for code in codes if code in criteria]
+    elif len(alike) > 1:
+        alike = [c for c in alike if c.code in codes or c.parent == group]
+    return alike[0] if len(alike) == 1 else None
+
+
+def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued: "Issued") -> None:
+    """Read each unit's row; columns of groups and of the total are only compared."""
+    header = with_named_columns(reading, whole, found.header, _KNOWN)
+    if not header.places or not (sheet := meant_rows(reading, whole, header, issued.years)):
+        return
+    places, others = _places(reading, sheet, found._replace(header=header), issued.layer), []
+    for row in sheet.rows[header.last + 1 :] if places else ():
+        name, part = (
+            words(cell_at(row, header.places["unit"])),
+            TablePart(sheet.name, header.places),
+        )
+        fault = fault_at(reading.file, part, row.number, "unit", "không rõ là đơn vị nào", name)
+        if says := row.fault or split_by_comma(sheet, header, row):
+            reading.faults.append(fault._replace(says=says))
+        is_other = is_total(name or cell_at(row, 0)) or plain(name) in _NO_UNITS
+        is_other |= any(
+            row.cells == own.cells for own in sheet.rows[header.first : header.last + 1]
+        )
+        is_line = sheet.grid.ruled_rows.get(row.number, "" if is_other else "line") == "line"
+        asks, unit = f"Điểm ở dòng {row.number} «{name}» là của đơn vị nào?", None
+        if is_line and any(has_points(words(cell_at(row, at))) for at in places.values()):
+            unit = unit_named(name, issued.units)
+            unit = unit or asked_unit(
+                reading, fault, name, asks, issued.units, "không đọc dòng này"
+            )
+        if not unit or unit == NO:
+            others.append(row)
+            continue
+        for code, criterion in found.criteria.items():
+            if criterion.type and (code in places or criterion.type in OUTSIDE):
+                part = TablePart(
+                    sheet.name, {**header.places, "points": places.get(code, len(header.headings))}
+                )
+                cells = zip(
+                    SELF_SCORES.columns, (unit, code, cell_at(row, places.get(code))), strict=False
+                )
+                reading.taken.append(reading.row(row.number, cells, part))
+        sums = [*_sums(reading, sheet, row, places, issued, unit)]
+        reading.remarks += [one.says for one in sums if one.excess]
+        ask_about_sums(reading, sums)
+    reading.remarks += around_left_out(sheet, header._replace(places={**header.places, **places}))
+    reading.remarks += rows_left_out(sheet, others, "không phải điểm của một đơn vị")
+
+
+def _places(reading: TableReading, sheet: Sheet, found: UnitRows, layer: str) -> dict[str, int]:
+    """Return the column of each criterion and sum in a layer; ask about any other with figures."""
+    header, by_code = found.header, dict[str, dict[int, str]]()
+    leaves = {code: f"{code}. {c.name}" for code, c in found.criteria.items() if c.type}
+    for at, (code, says) in found.columns.items():
+        cells = column_of(sheet, header, at)
+        if (at <= header.places["unit"] and not code) or says == IGNORED:
+            continue
+        if code:
+            by_code.setdefault(code, {})[at] = says
+        elif any(map(is_figure, cells)) and (layers_in(says) or may_hold(says, REVIEWED)):
+            fault = at_header(reading, sheet, header, at, "không khớp tiêu chí nào đã ban hành")
+            asks = f"Điểm ở {header.label(at)} là của tiêu chí nào?"
+            if (
+                chosen := choose(reading, fault, asks, leaves | {NO: "không đọc cột này"})
+            ) in leaves:
+                by_code.setdefault(chosen, {})[at] = " ".join(sorted(layers_in(says)))
+    return {
+        code: place
+        for code, columns in by_code.items()
+        if (place := layer_column(reading, sheet, header, columns, layer, code)) is not None
+    }
+
+
+def _sums(
+    reading: TableReading,
+    sheet: Sheet,
+    row: SheetRow,
+    places: Mapping[str, int],
+    issued: "Issued",
+    unit: str,
+) -> Iterator[Equation]:
+    """Yield a row's sums. One may leave out bonuses and penalties, or be as the card counts it."""
+    criteria, summing = {c.code: c for c in issued.criteria(unit)}, issued.summing(unit)
+    cells = {
+        code: Summand(sheet.name, row.number, at, abs(value))
+        for code, at in places.items()
+        if (value := figure(cell_at(row, at), reading.answers.decimal)) is not None
+    }
+    for code, printed in cells.items():
+        terms = {
+            c.code: cells[c.code]._replace(sign=-1 if c.type == "penalty" else 1)
+            for c in criteria.values()
+            if c.type and c.code in cells and code in {_TOTAL, *groups_of(c, criteria)}
+        }
+        points = {of: term.sign * term.value for of, term in terms.items()}
+        whole = sum(points.values(), Decimal(0))
+        right = {abs(whole), sum(n for of, n in points.items() if criteria[of].type not in OUTSIDE)}
+        right |= {summing.total(points), summing.uncut(points)} if summing else set()
+        sign, says = (
+            -1 if whole < 0 else 1,
+            differs(sheet.name, row.number, code, printed.value, whole),
+        )
+        if terms:
+            excess = Decimal(0) if printed.value in right else whole - sign * printed.value
+            yield Equation([*terms.values()], printed._replace(sign=sign), excess, says)
