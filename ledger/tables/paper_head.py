@@ -27,7 +27,7 @@ _SIDE_BY_SIDE = 2
 """A letterhead has two columns; so have the signatures."""
 
 
-class PaperHead(NamedTuple):
+class TableHead(NamedTuple):
     """The lines above a table, and what they say. What they do not say is empty, or None."""
 
     lines: Sequence[str]
@@ -47,11 +47,12 @@ class PaperHead(NamedTuple):
     def owner(self, names: Mapping[str, str]) -> str:
         """Return the words that seem to name its unit, to ask about where `named` finds none."""
         namesakes, lines = Namesakes(names), self.lines[::-1]
-        likely = (*filter(namesakes.of, lines), *filter(is_collective, lines), "")
+        bodies = (line for line in lines if is_collective(line) and line != self.issuer)
+        likely = (*filter(namesakes.of, lines), *bodies, "")
         return _first(_OWNER, lines) or likely[0]
 
 
-def paper_head(sheet: Sheet, header: Header | None = None) -> PaperHead:
+def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
     """Return what stands above a header; without one, above the first row that is a table's."""
     top, end = sheet.rows[:LOOKED_AT], sheet.rows[:-LOOKED_AT:-1]
     cells = _texts(top[: header.first] if header else takewhile(_is_prose, top))
@@ -60,7 +61,7 @@ def paper_head(sheet: Sheet, header: Header | None = None) -> PaperHead:
         line for text in cells + _texts(takewhile(_is_prose, end)) for line in text.split("\n")
     )
     title = _first(_TITLE, lines)
-    return PaperHead(
+    return TableHead(
         lines,
         title,
         next((span for line in (title, *lines) for span in years_in(line)), ()),

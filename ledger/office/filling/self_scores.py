@@ -15,12 +15,12 @@ from ledger.rulebook.leaf import Leaf
 from ledger.tables import Column, FileRow, FileTable
 from ledger.tables.cells import a_text
 from ledger.tables.meant_points import meant
-from ledger.tables.table import TableReading
 from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import is_doubt
 from ledger.tables.score_columns import OUTSIDE
 from ledger.tables.score_forms import Issued, find_self_scores
 from ledger.tables.self_scores import FORM
+from ledger.tables.table import TableReading
 from ledger.tables.unit_columns import OWN, REPEATED
 
 ONE, MANY = "scorecard.submit", "cluster.submit-scores"
@@ -155,28 +155,8 @@ def read_cards(
 
     Ask for REPEATED after REVIEWED: it adds to what the preview says about the review.
     """
-    issued = Issued(
-        choices.names_of_units,
-        choices.criteria_of,
-        choices.season,
-        choices.criteria_version,
-        table.years if table.missing else (),  # otherwise they were asked about
-        choices.summing_of,
-        layer,
-    )
-    answers = table.answers._replace(previewed=True)
-    sheets = [*answers.preview.sheets.values()] if answers.preview else table.sheets.sheets
-    before = [(sheet.grid, sheet.grid.meanings, {**sheet.grid.roles}) for sheet in sheets]
-    found = find_self_scores(table.sheets, issued, answers)
-    if unit and any(question.key == "unit" for question in found.questions):
-        found = find_self_scores(table.sheets, issued, answers._replace(unit=unit))
-    if layer == REPEATED:
-        for grid, meanings, roles in before:
-            grid.meanings, grid.roles = grid.meanings | meanings, grid.roles | roles
-    table.remarks += [says for says in found.remarks if says not in table.remarks]
-    if layer == REPEATED and found.rows:  # each layer names the other's columns; the grid has both
-        table.remarks[:] = [s for s in table.remarks if is_doubt(s) or "bỏ qua cột" not in s]
-    table.faults += [fault for fault in found.faults if fault not in table.faults]
+    found, preview = _scores(table, choices, unit, layer), table.answers.preview
+    sheets = preview.sheets.values() if preview else table.sheets.sheets  # with their foot
     days = {sheet.name: paper_head(sheet).day for sheet in sheets}
     cards: dict[str, ReadCard] = {}
     first: dict[tuple[str, str], FileRow] = {}
@@ -203,6 +183,34 @@ def read_cards(
             says = "không phải là tiêu chí chấm điểm của đơn vị này"
             table.faults.append(found.fault(row, "code", says, code))
     return cards
+
+
+def _scores(table: TableReading, choices: Choices, unit: str, layer: str) -> FileTable:
+    issued = Issued(
+        choices.names_of_units,
+        choices.criteria_of,
+        choices.season,
+        choices.criteria_version,
+        table.years if table.missing else (),  # otherwise they were asked about
+        choices.summing_of,
+        layer,
+    )
+    answers = table.answers._replace(previewed=True)
+    before = [
+        (sheet.grid, sheet.grid.meanings, {**sheet.grid.roles}) for sheet in table.sheets.sheets
+    ]
+    found = find_self_scores(table.sheets, issued, answers)
+    if unit and any(question.key == "unit" for question in found.questions):
+        found = find_self_scores(table.sheets, issued, answers._replace(unit=unit))
+    if layer == REPEATED:
+        for grid, meanings, roles in before:
+            grid.meanings, grid.roles = grid.meanings | meanings, grid.roles | roles
+        found.remarks[:] = filter(is_doubt, found.remarks)
+        if found.rows:  # the review has named their columns as left out
+            table.remarks[:] = [s for s in table.remarks if is_doubt(s) or "bỏ qua cột" not in s]
+    table.remarks += [says for says in found.remarks if says not in table.remarks]
+    table.faults += [fault for fault in found.faults if fault not in table.faults]
+    return found
 
 
 def _rows_meant(found: FileTable, choices: Choices, layer: str) -> Iterator[FileRow]:

@@ -296,7 +296,9 @@ def test_the_standing_body_loads_a_workbook_with_a_sheet_for_each_unit(office, a
     assert "không phải ghi lại" in as_written(clerk, page).main.text
     strange = workbook(*PRINTED, sheet="PX05", **{"Phường lạ": other})
     page = load(clerk, hat, act, strange, season="2024", cluster="C1")
-    assert "không rõ là phiếu tự chấm của đơn vị nào" in page.main.text
+    assert "trang «Phường lạ» là phiếu của đơn vị nào?" in page.main.text
+    skip = page.main.one("input", value="khong").attributes["name"]
+    page = clerk.send(page.response.url.path, **{skip: "khong"})
     assert as_written(clerk, page).main.all("button", value="fill")  # the other sheet can be used
 
 

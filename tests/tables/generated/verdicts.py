@@ -124,7 +124,8 @@ def _criteria(draft, table):
     return figures
 
 
-def _scores(draft, table):
+def season_of(units, items):
+    """Return what a page knows of a season in which nothing is recorded yet."""
     criteria = [
         Criterion(
             code=item.code,
@@ -134,17 +135,20 @@ def _scores(draft, table):
             type=item.type,
             scored_by=item.type and "SELF",
         )
-        for item in draft.items
+        for item in items
     ]
-    season = SimpleNamespace(
+    return SimpleNamespace(
         season=str(YEAR),
-        names_of_units=draft.units,
+        names_of_units=units,
         criteria_of=lambda _: criteria,
         criteria_version=lambda _: 1,
         summing_of=lambda _: None,
-        leaves_of=lambda _: {i.code: Leaf(i.type, i.max, "SELF", i.name) for i in draft.leaves},
+        leaves_of=lambda _: {i.code: Leaf(i.type, i.max, "SELF", i.name) for i in items if i.type},
     )
-    cards = self_scores.read_cards(table, season, "")
+
+
+def _scores(draft, table):
+    cards = self_scores.read_cards(table, season_of(draft.units, draft.items), "")
     return {
         (u, code): line.figure for u, card in cards.items() for code, line in card.lines.items()
     }

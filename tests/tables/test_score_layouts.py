@@ -1,0 +1,86 @@
+"""Scores and reviews with units across, units down, or one sheet a unit."""
+
+from datetime import date
+from decimal import Decimal
+
+import pytest
+
+from ledger.office.filling.self_scores import COLUMNS, read_cards
+from ledger.tables import Answers, Sheet, SheetRow, Sheets
+from ledger.tables.overruling import overruled
+from ledger.tables.printed_sums import is_doubt
+from ledger.tables.questions import Preview
+from ledger.tables.table import read_sheets
+from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED
+from tests.tables.generated.drafts import Item
+from tests.tables.generated.verdicts import season_of
+
+ITEMS = [Item((1, n), name, Decimal(60), "graded", None) for n, name in ((1, "Dạy"), (2, "Học"))]
+UNITS = {"A": "Trường Hoa Sen", "B": "Trường Kim Đồng"}
+LAYOUTS = {
+    "across": "TT;Nội dung;Trường Hoa Sen;;Trường Kim Đồng|;;{0};{1};{0};{1}"
+    "|I.1;Dạy;50;49;40;39|I.2;Học;30;29;20;19",
+    "down": "TT;Tên đơn vị;I.1. Dạy;;I.2. Học|;;{0};{1};{0};{1}"
+    "|1;Trường Hoa Sen;50;49;30;29|2;Trường Kim Đồng;40;39;20;19",
+    "sheets": "Đơn vị: Trường Hoa Sen|TT;Nội dung;{0};{1}|I.1;Dạy;50;49|I.2;Học;30;29"
+    "\fTRƯỜNG KIM ĐỒNG|TT;Nội dung;{0};{1}|I.1;Dạy;40;39|I.2;Học;20;19",
+}
+FIRST, SECOND = {"A": 80, "B": 60}, {"A": 78, "B": 58}
+each_layout = pytest.mark.parametrize("text", LAYOUTS.values(), ids=LAYOUTS)
+
+
+def opened(text, chosen=(), *, on_page=True):
+    sheets = (
+        Sheet(f"Trang {k}", [SheetRow(n, r.split(";")) for n, r in enumerate(page.split("|"), 1)])
+        for k, page in enumerate(text.split("\f"))
+    )
+    answers = Answers(chosen=chosen, preview=Preview() if on_page else None)
+    return read_sheets(overruled(Sheets("a.xlsx", (*sheets,)), answers), COLUMNS, answers, {})
+
+
+def totals(table, *layers, units=UNITS):
+    each = (read_cards(table, season_of(units, ITEMS), "", layer) for layer in layers)
+    return [{unit: card.total for unit, card in cards.items()} for cards in each]
+
+
+def answered(text, words, *layers, units=UNITS):
+    """The totals after the only question is answered."""
+    totals(table := opened(text), *layers, units=units)
+    (question,) = table.questions
+    (answer,) = (key for key, says in question.choices if words in says)
+    read = totals(table := opened(text, ((question.key, answer),)), *layers, units=units)
+    assert not table.faults
+    return read
+
+
+@each_layout
+def test_both_layers_are_read_without_a_question(text):
+    table = opened(text.format("Tự chấm", "Khối chấm"))
+    assert totals(table, OWN, REVIEWED, REPEATED) == [FIRST, SECOND, FIRST]
+    assert not table.faults
+
+
+@each_layout
+def test_a_column_that_could_be_meant_as_well_is_one_question(text):
+    review = text.format("Điểm chấm", "Điểm phúc tra")
+    assert answered(review, "phúc tra", REVIEWED, REPEATED) == [SECOND, {}]
+    assert answered(text.format("Trường chấm", "Điểm đạt"), "Trường chấm", OWN) == [FIRST]
+    assert answered(text.format("Tự chấm", "Sau điều chỉnh"), "Sau", OWN) == [SECOND]
+
+
+def test_a_command_takes_the_plain_column_with_a_warning():
+    table = opened(LAYOUTS["across"].format("Năm trước", "Điểm đạt"), on_page=False)
+    assert totals(table, OWN) == [SECOND]
+    assert any(is_doubt(says) and "Năm trước" in says for says in table.remarks)
+
+
+@each_layout
+def test_a_misspelt_name_is_one_question_for_both_layers(text):
+    text, units = text.format("Tự chấm", "Khối chấm"), UNITS | {"B": "Trường Kim Đông"}
+    assert answered(text, "Kim Đông", REVIEWED, REPEATED, units=units) == [SECOND, FIRST]
+
+
+def test_each_card_has_the_day_of_its_own_sheet():
+    text = "Mẫu, ngày 16 tháng 11 năm 2024|" + LAYOUTS["sheets"].format("Tự chấm", "Khối chấm")
+    cards = read_cards(opened(text), season_of(UNITS, ITEMS), "")
+    assert [card.day for card in cards.values()] == [date(2024, 11, 16), None]
