@@ -7,7 +7,7 @@ through `put`, as the API's requests do.
 
 from fastapi import FastAPI
 
-from api.desk import office_files
+from api.desk import inbox, office_files
 from api.desk.administering import (
     accounts,
     backup_page,
@@ -32,7 +32,7 @@ __all__ = ["join"]
 def join(app: FastAPI) -> None:
     """Add the desk's pages to an application."""
     for pages in (
-        season_files, office_files, unit_list, newcomers,
+        season_files, office_files, unit_list, inbox, newcomers,
         slips, board, recording, corrections, accounts, hearings, reviews, self_scores, meetings,
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
         own_cards, council_sessions, next_season_sheet, certificates,

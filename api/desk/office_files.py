@@ -3,77 +3,77 @@
 The file then fills the act's own form, which is checked and recorded like one that was typed.
 """
 
+import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from functools import cached_property
 from pathlib import PurePath
 from typing import Annotated, NamedTuple
-from urllib.parse import quote, urlencode
 
-from fastapi import Depends, Path
+from fastapi import Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.bodies import LimitedRequest
-from api.desk.forms.beside_tables import keep_papers
+from api.desk.file_flow import FORM, FileFlow, Id, asking_page, attached, upload_address
+from api.desk.forms.beside_tables import from_heads, is_dated
 from api.desk.forms.days import DAY, overdue, recorded_papers, with_day_explained
 from api.desk.forms.fields import drawn
 from api.desk.forms.on_page import ON_PAGE
 from api.desk.forms.places import chosen
 from api.desk.forms.proposals import proposed
-from api.desk.forms.sent import NAME_LENGTH, PLACE, ROWS, SentForm
+from api.desk.forms.sent import NAME_LENGTH, PLACE, Sent, SentForm
 from api.desk.forms.sheets import SHEETS, action_for
 from api.desk.forms.slips import action_of
 from api.desk.hats import Hat, Worn
-from api.desk.previews import ShownPreview, back_to, said_about
 from api.pages.rendering import ENVIRONMENT, Page, render
 from api.problems import NotServed
 from ledger.acts.act import Action
 from ledger.aggregates.season import Season
-from ledger.exports.workbooks.sheet import XLSX, workbook
+from ledger.exports.workbooks.sheet import workbook
+from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.choices import Choices
-from ledger.office.desk.form_fields import Filled, FormField
+from ledger.office.desk.form_fields import Filled, FormField, every
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.office_files import (
-    KEPT_DAYS,
-    OfficeFile,
+    TAKEN_BY,
     explain,
     keep_file,
-    office_file,
-    remove_file,
 )
 from ledger.office.filling import IGNORED, KINDS, FileKind, FilledForm, TableReading, read_sheets
-from ledger.office.filling.filled_form import DEFAULT
+from ledger.office.filling.inbox import GLANCE, as_one_file, sheets_or_fault
+from ledger.office.filling.recognising import FileGlance
 from ledger.office.filling.refilling import rows_changed, without_changes
 from ledger.questions.organising.directory import names_now
-from ledger.tables import UnreadableFile, open_sheets
 from ledger.tables.candidates import years_of
+from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
-from ledger.tables.noted import with_notes
 from ledger.tables.overruling import overruled, rulings_said
+from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import is_doubt
-from ledger.tables.questions import Preview, answered
+from ledger.tables.questions import Answers
+from ledger.tables.sheets import Sheets
 from ledger.tables.table import ask_for_missing
 
 ENVIRONMENT.globals["filled_from_files"] = KINDS
 
 router = page_router("/desk/{hat}")
 
-Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 _AROUND = MEGABYTE
 """What a browser sends with a file: its other fields, and the marks between them."""
 _TOO_LARGE = 413
-_MOST_ROWS = 2 * ROWS
-"""The lines that a form holds, and as many again for titles, groups and totals."""
-_FORM = "_form"
-"""Among what was said about a file, the form that it filled last."""
+_MOST_FILES = 100
+"""Each unit may send its self-score as a file of its own."""
 _CHANGED = "_changed"
-"""Likewise, the rows that it changed there."""
+"""Among what was said about a file, the rows that it changed in its form."""
+_NO_DAY = "Tệp không ghi ngày. Việc này làm ngày nào? Hãy ghi ở đây, hoặc trong tên văn bản"
+_IN_ROW = re.compile(r"\w+\.\d+\.")
 _SINGLE = frozenset({"line", "day", "radio", "select"})
 
 
@@ -84,29 +84,49 @@ class SentTable(NamedTuple):
     name: str = ""
     content: bytes = b""
     fault: str = ""
+    files: Sequence[tuple[str, bytes]] = ()
+    """Name and content of all files, if several came."""
+    document: str = ""
+
+    def kept(self, ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Response:
+        """Keep the file, and lead to its preview."""
+        id_ = keep_file(
+            ledger, by=hat.actor, act=act, place=place, name=self.name, content=self.content,
+            answers={"document": self.document} if self.document else {},
+        )  # fmt: skip
+        return RedirectResponse(upload_address(hat, act, f"/{id_}"), 303)
+
+    def unreadable(self) -> str:
+        """Return why nothing can be read; empty if it can."""
+        if self.files[1:]:
+            return "Trang này nhận mỗi lần một tệp."
+        sheets = self.fault or sheets_or_fault(self.name, self.content)
+        return sheets if isinstance(sheets, str) else ""
 
 
 async def _sent(request: Request) -> SentTable:
-    """Return the file; one that is too large is refused before all of it has come."""
+    """Return the files; too large ones are refused before all of them have come."""
     place = dict(request.query_params)
     request = LimitedRequest(request, MOST_BYTES + _AROUND)
     try:
-        async with request.form(max_files=1, max_fields=20) as form:
-            place |= {
-                name.removeprefix(PLACE): value
-                for name, value in form.multi_items()
-                if isinstance(value, str) and name.startswith(PLACE)
-            }
-            file = form.get("file")
-            if file is None or isinstance(file, str) or not file.filename:
-                return SentTable(place, fault="Anh/chị chưa chọn tệp nào.")
-            name = PurePath(file.filename).name[-NAME_LENGTH:]
-            content = await file.read()
+        async with request.form(max_files=_MOST_FILES, max_fields=20) as form:
+            texts = {name: v for name, v in form.multi_items() if isinstance(v, str)}
+            files = [
+                (PurePath(file.filename).name[-NAME_LENGTH:], await file.read())
+                for _, file in form.multi_items()
+                if not isinstance(file, str) and file.filename
+            ]
     except NotServed as refused:
         if refused.status_code != _TOO_LARGE:
             raise
         return SentTable(place, fault=f"Tệp lớn hơn {MOST_BYTES // MEGABYTE} MB, nên không đọc.")
-    return SentTable(place, name, content, "" if content else f"«{name}» là tệp rỗng.")
+    place |= {name.removeprefix(PLACE): v for name, v in texts.items() if name.startswith(PLACE)}
+    if not files:
+        return SentTable(place, fault="Anh/chị chưa chọn tệp nào.")
+    return SentTable(place, *files[0], "", files, texts.get("document", "").strip())
+
+
+Received = Annotated[SentTable, Depends(_sent)]
 
 
 @router.get("/loads/{act}")
@@ -116,33 +136,13 @@ def ask(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
 
 
 @router.post("/loads/{act}")
-def take(
-    request: Request,
-    ledger: Asked,
-    hat: Worn,
-    act: str,
-    sent: Annotated[SentTable, Depends(_sent)],
-) -> Response:
+def take(request: Request, ledger: Asked, hat: Worn, act: str, sent: Received) -> Response:
     """Keep a file and lead to the page that shows how it was understood."""
-    kind, fault = _kind(act), sent.fault
+    kind = _kind(act)
     place = {name: sent.place.get(name, "") for name in action_for(hat, act).parameters}
-    if not fault:
-        try:
-            open_sheets(sent.name, sent.content, most_rows=_MOST_ROWS)
-        except UnreadableFile as unreadable:
-            fault = _why(sent.name, unreadable)
-    if fault:
+    if fault := sent.unreadable():
         return _asking(request, ledger, hat, kind, sent.place, fault)
-    id_ = keep_file(
-        ledger, by=hat.actor, act=act, place=place, name=sent.name, content=sent.content
-    )
-    return RedirectResponse(hat.link(f"/loads/{act}/{id_}"), 303)
-
-
-def _why(name: str, unreadable: UnreadableFile) -> str:
-    line = f", dòng {unreadable.line}" if unreadable.line else ""
-    accepts = f". Cách làm: {unreadable.accepts}" if unreadable.accepts else ""
-    return f"«{name}»{line}: {unreadable.says}{accepts}."
+    return sent.kept(ledger, hat, act, place)
 
 
 def _asking(
@@ -159,141 +159,52 @@ def _asking(
     if "template" in asked and not (waits or fault):
         table = kind.to_fill(Choices(ledger, hat.actor, action, place.codes))
         return attached(f"Mẫu {kind.holds}.xlsx", workbook([table]))
-    return render(
-        request,
-        "desk/place.html" if waits else "desk/load.html",
-        Page(f"Nạp {kind.holds} từ bảng tính"),
-        status=422 if fault else 200,
-        hat=hat,
-        names=names_now(ledger),
-        action=action,
-        place=place,
-        besides={},
-        goes_to=hat.link(f"/loads/{kind.act}"),
-        kind=kind,
-        fault=fault,
-        most=MOST_BYTES // MEGABYTE,
-        kept_days=KEPT_DAYS,
-    )
+    title = f"Nạp {kind.holds} từ bảng tính"
+    if waits:
+        return render(
+            request, "desk/place.html", Page(title), status=422 if fault else 200, hat=hat,
+            names=names_now(ledger), action=action, place=place, besides={},
+            goes_to=upload_address(hat, kind.act),
+        )  # fmt: skip
+    return asking_page(request, ledger, hat, kind.act, title, fault, place=place, kind=kind)
 
 
 @router.get("/loads/{act}/{id}")
 def show(request: Request, ledger: Asked, hat: Worn, act: str, id: Id) -> Response:  # noqa: A002
     """Return how a file was understood: what is read, what is left out, and all errors."""
-    file = _file(ledger, hat, act, id)
-    return _shown(request, ledger, hat, file)
-
-
-def _shown(
-    request: Request,
-    ledger: Ledger,
-    hat: Hat,
-    file: OfficeFile,
-    *,
-    reason_missing: bool = False,
-    refused: Mapping[str, Sequence[str]] | None = None,
-) -> Response:
-    found = _Understood(ledger, hat, file)
-    return render(
-        request,
-        "desk/loaded.html",
-        Page(f"Đọc tệp {file.name}"),
-        status=422 if reason_missing or refused else 200,
-        hat=hat,
-        names=names_now(ledger),
-        action=found.action,
-        place=chosen(ledger, hat.actor, found.action, file.place, whole=True).named,
-        file=file,
-        kind=found.kind,
-        table=found.table,
-        form=found.form,
-        preview=ShownPreview(
-            found.preview, found.table.faults, file.answers, request.query_params.get("rows", "")
-        ),
-        missing=[
-            (*c.headings, c.name)[0] for c in found.kind.columns if c.name in found.table.missing
-        ],
-        asked=found.asked(ledger, refused),
-        refused=refused or {},
-        reason_missing=reason_missing,
-        units=found.choices.names_of_units,
-        kept_days=KEPT_DAYS,
-    )
+    return _Understood.of(ledger, hat, act, id).shown(request)
 
 
 @router.post("/loads/{act}/{id}")
-def go_on(
-    request: Request,
-    ledger: Asked,
-    hat: Worn,
-    act: str,
-    id: Id,  # noqa: A002 — the word that fits
-    sent: SentForm,
-) -> Response:
+def go_on(request: Request, ledger: Asked, hat: Worn, act: str, id: Id, sent: SentForm) -> Response:  # noqa: A002
     """Store what the author says about the file; then show it again, or fill the form with it."""
-    file, do = _file(ledger, hat, act, id), sent.own.get("_do", "read")
-    if do == "drop":
-        remove_file(ledger, file)
-        return RedirectResponse(_address(hat, act, file.place), 303)
-    typed, answers = dict(sent.typed), said_about(file.answers, sent)
-    changed = any(not key.startswith(DEFAULT) for key, _ in answers.items() ^ file.answers.items())
-    found = _Understood(ledger, hat, replace(file, answers=answers))
-    asked = found.asked(ledger)
-    papers = {one.name for one in asked if one.kind == "upload"}
-    said = {one.name: typed[one.name] for one in asked if one.name in typed.keys() - papers}
-    answers |= said | {"reason": typed.get("reason", "")}
-    explain(ledger, file, answers, file.meanings)
-    if (unwanted := sent.own.get("_remove", "")) in papers and (
-        begun := shared.opened_by(ledger, hat.actor, answers.get(_FORM, ""))
-    ):
-        uploads.remove(ledger, begun, unwanted)
-    if refused := keep_papers(ledger, file.holder(act), sent, papers):
-        return _shown(request, ledger, hat, replace(file, answers=answers), refused=refused)
-    if do != "fill" or changed:  # what was not seen yet is shown first
-        return RedirectResponse(hat.link(f"/loads/{act}/{id}") + back_to(sent), 303)
-    file = replace(file, answers=answers)
-    reason = typed.get("reason", "").strip()
-    if found.form is None or found.table.questions:
-        return RedirectResponse(hat.link(f"/loads/{act}/{id}"), 303)
-    if found.form.reason_in and not reason:
-        return _shown(request, ledger, hat, file, reason_missing=True)
-    ticked = [(name, "1") for name in found.form.offers if typed.get(name)]
-    said |= {} if act in SHEETS else {ON_PAGE: id}
-    kept = [(name, value) for name, value in found.form.typed if name not in said]
-    found.form.typed = [*kept, *said.items(), *ticked]
-    form = _filled(ledger, hat, found, reason)
-    uploads.copy_all(ledger, file.holder(act), form)
-    said[_CHANGED] = rows_changed(found.before.typed, form.typed) if form.owner else "{}"
-    explain(ledger, file, {**answers, **said, _FORM: form.id}, found.meanings())
-    return RedirectResponse(hat.link(f"/forms/{form.id}"), 303)
+    return _Understood.of(ledger, hat, act, id).answer(request, sent)
 
 
 @router.get("/loads/{act}/{id}/marked")
-def marked(ledger: Asked, hat: Worn, act: str, id: Id) -> Response:  # noqa: A002
+@router.get("/loads/{act}/{id}/marked/{name}")
+def marked(ledger: Asked, hat: Worn, act: str, id: Id, name: str = "") -> Response:  # noqa: A002
     """Return the file as a workbook with a note at each cell that has an error."""
-    file = _file(ledger, hat, act, id)
-    found = _Understood(ledger, hat, file)
-    return attached(*with_notes(file.name, file.content, found.table.faults))
+    return _Understood.of(ledger, hat, act, id).marked(name)
 
 
-def attached(name: str, content: bytes, media_type: str = XLSX) -> Response:
-    """Return a file that the browser saves under a name."""
-    there = f"attachment; filename*=UTF-8''{quote(name)}"
-    return Response(content, media_type=media_type, headers={"Content-Disposition": there})
-
-
-class _Understood:
+class _Understood(FileFlow):
     """A file with the form that it fills; without a table in it there is no form."""
 
-    def __init__(self, ledger: Ledger, hat: Hat, file: OfficeFile) -> None:
-        self.file = file
+    template, goes_on = "desk/loaded.html", "fill"
+
+    @cached_property
+    def sheets(self) -> Sheets:
+        return as_one_file(self.files)
+
+    def read(self, answers: Answers) -> None:
+        ledger, hat, file = self.ledger, self.hat, self.file
         self.kind = _kind(file.act)
         self.action: Action = action_for(hat, file.act)
-        self.preview = Preview()
-        answers = answered(file.answers, self.preview)
-        sheets = overruled(open_sheets(file.name, file.content, most_rows=_MOST_ROWS), answers)
+        sheets = overruled(self.sheets, answers)
+        self.heads = [paper_head(sheet) for sheet in sheets.visible]
         self.before = _begun(ledger, hat, self.action, file.place)
-        if self.before.id == file.answers.get(_FORM):
+        if self.before.id == file.answers.get(FORM):
             earlier = without_changes(self.before.typed, file.answers.get(_CHANGED, "{}"))
             self.before = self.before._replace(typed=earlier)
         self.choices = Choices(ledger, hat.actor, self.action, file.place)
@@ -312,6 +223,64 @@ class _Understood:
             differing = [says for says in self.table.remarks if is_doubt(says)]
             self.form.doubts = [*differing, *self.form.doubts]
             self.table.remarks = [r for r in self.table.remarks if r not in differing]
+        form, self.faults = self.form or FilledForm(()), self.table.faults
+        self.state = sorted((name, v) for name, v in form.typed if v and _IN_ROW.match(name))
+        self.lines = [*form.read, *form.doubts] + [
+            f"{one.what}: {where} nay có {one.before}; tệp ghi {one.after}"
+            for where, differences in (("sổ", form.sent), ("bản nháp", form.drafted))
+            for one in differences
+        ]
+
+    def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
+        if not self.files[1:]:
+            return super().faulty()
+        return {
+            file.name: (file.content, [f._replace(sheet=f.sheet.removesuffix(end)) for f in own])
+            for file in self.files
+            for end in [f" ({file.name})"]
+            if (own := [f for f in self.faults if f.sheet.endswith(end) or not f.sheet])
+        }
+
+    def drawn(self, _request: Request) -> Mapping[str, object]:
+        file, columns = self.file, self.kind.columns
+        glance = FileGlance.of(file.answers[GLANCE]) if GLANCE in file.answers else None
+        named = glance and (glance.chosen or glance.head.named(self.choices.names("cluster")))
+        return {
+            "place": chosen(self.ledger, file.by, self.action, file.place, whole=True).named,
+            "form": self.form,
+            "units": self.choices.names_of_units,
+            "missing": [(*c.headings, c.name)[0] for c in columns if c.name in self.table.missing],
+            "ticked": ["all_clusters"] if glance and not named else [],
+        }
+
+    def follow(self, request: Request, sent: Sent) -> Response:
+        """Fill the act's form, and lead to its check."""
+        ledger, file, filled, asked = self.ledger, self.file, self.form, self.asked()
+        if filled is None or self.table.questions:
+            return RedirectResponse(self.address, 303)
+        said = {one.name: one.value for one in asked if one.kind != "upload"}
+        reason, refused = said.pop("reason", ""), {}
+        if filled.reason_in and not reason:
+            refused["reason"] = ["Hãy ghi lý do thay các số đã gửi"]
+        if "_mark" in sent.own and any(f.name == DAY and f.required for f in asked):
+            refused[DAY] = [_NO_DAY]
+        if refused:
+            return self.shown(request, refused)
+        said = {name: value for name, value in said.items() if value or name in file.answers}
+        said |= {name: "1" for name, value in sent.typed if value and name in filled.offers}
+        said |= {} if file.act in SHEETS else {ON_PAGE: file.id}
+        filled.typed = [*((n, v) for n, v in filled.typed if n not in said), *said.items()]
+        form = _filled(ledger, self, _with_reason(filled, reason))
+        uploads.copy_all(ledger, self.holder, form)
+        changed = rows_changed(self.before.typed, form.typed) if form.owner else "{}"
+        left = self.faulty() if self.faults or filled.links else ()  # these go on waiting
+        for one in (
+            replace(file, answers={**file.answers, FORM: form.id, _CHANGED: changed}),
+            *self.files[1:],
+        ):
+            taken = {**one.answers, TAKEN_BY: "" if one.name in left else form.id}
+            explain(ledger, one, taken, self.meanings() if one.id == file.id else {})
+        return RedirectResponse(self.hat.link(f"/forms/{form.id}"), 303)
 
     def meanings(self) -> dict[str, str]:
         """Return what the office's headings mean, with those that its author has just explained."""
@@ -328,25 +297,38 @@ class _Understood:
                     meanings[heading] = means
         return meanings
 
-    def asked(
-        self, ledger: Ledger, faults: Mapping[str, Sequence[str]] | None = None
-    ) -> list[FormField]:
+    def asked(self) -> list[FormField]:
         """Return the fields for what no table has: its paper, its day, and what else is needed."""
-        act = self.action.name
-        files = uploads.listed(ledger, self.file.holder(act))
-        filled = Filled([*self.before.typed, *self.file.answers.items()], faults, files)
-        found = []
-        for one in drawn(self.action.body, filled, choices=self.choices):
-            if one.name in recorded_papers(act):
-                line = next(part for part in one.parts if part.name.endswith(".printed"))
+        ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
+        files = uploads.listed(ledger, self.holder)
+        read = from_heads(self.heads, act, self.choices, names_now(ledger))
+        typed = dict([*self.before.typed, *read.items(), *self.file.answers.items()])
+        reason = FormField("reason", "area", "Lý do thay đổi", required=True)
+        found = (
+            [replace(reason, value=self.file.answers.get("reason", ""))] if form.reason_in else []
+        )
+        for one in drawn(
+            self.action.body, Filled([*typed.items()], None, files), choices=self.choices
+        ):
+            parts = {part.name: replace(part, seldom=False) for part in every(one.parts)}
+            if one.name in recorded_papers(act) or f"{one.name}.printed" in read:
                 label = f"{one.label}: loại, số và ngày"
-                found.append(replace(line, label=label, required=one.required))
-                found += [
-                    replace(part, seldom=False) for part in one.parts if part.kind == "upload"
-                ]
+                found.append(
+                    replace(parts.pop(f"{one.name}.printed"), label=label, required=one.required)
+                )
+                found += [p for name, p in parts.items() if p.kind == "upload" or name in read]
             elif one.name == DAY or (one.required and one.kind in _SINGLE):
                 found.append(one)
-        return with_day_explained(found, act, overdue(ledger, self.before))
+        # Others record their own acts, mostly on the day; the clerk has papers of any day.
+        asks = self.file.by.role is Role.STANDING_BODY and not is_dated(act, found, form.typed)
+        return [
+            replace(one, hint=f"{_NO_DAY}.", required=True)
+            if one.name == DAY and asks
+            else replace(one, hint="Theo phần đầu của tệp.")
+            if one.value and read.get(one.name) == one.value
+            else one
+            for one in with_day_explained(found, act, overdue(ledger, self.before))
+        ]
 
 
 def _begun(ledger: Ledger, hat: Hat, action: Action, place: Mapping[str, str]) -> Form:
@@ -361,15 +343,13 @@ def _begun(ledger: Ledger, hat: Hat, action: Action, place: Mapping[str, str]) -
     )
 
 
-def _filled(ledger: Ledger, hat: Hat, found: _Understood, reason: str) -> Form:
+def _filled(ledger: Ledger, found: _Understood, filled: Typed) -> Form:
     """Store the form with the content of the file; a shared draft keeps its other fields."""
-    filled, before = found.form, found.before
-    if filled is None:
-        raise Unknown("tệp không có bảng nào để đưa vào phiếu")
-    typed = [field for field in _with_reason(filled, reason) if field[0] != forms.OVERRULED]
+    hat, before = found.hat, found.before
+    typed = [field for field in filled if field[0] != forms.OVERRULED]
     # Figures of another file may stay in a shared draft, and so do its rulings.
     others = [] if found.kind.replaces_draft else before.rulings
-    others = [says for says in others if not says.startswith(f"{found.file.name},")]
+    others = [says for says in others if not says.startswith(f"{found.sheets.file},")]
     rulings = [*others, *rulings_said(found.preview)] or ([""] if before.rulings else [])
     typed += [(forms.OVERRULED, says) for says in rulings]
     file = found.file
@@ -380,7 +360,7 @@ def _filled(ledger: Ledger, hat: Hat, found: _Understood, reason: str) -> Form:
             act=file.act,
             place=file.place,
             typed=typed,
-            id=file.answers.get(_FORM),
+            id=file.answers.get(FORM),
             opened=before.opened,
         )
     seen = shared.saves(ledger, before) if before.id else 0
@@ -407,22 +387,9 @@ def _with_reason(filled: FilledForm, reason: str) -> Typed:
     return [*((n, v) for n, v in filled.typed if n not in added), *added.items()]
 
 
-def _file(ledger: Ledger, hat: Hat, act: str, id: str) -> OfficeFile:  # noqa: A002
-    file = office_file(ledger, id, hat.actor)
-    if file is None or file.act != act:
-        raise Unknown(
-            f"không có tệp này: có thể là tệp của người khác, hoặc đã quá {KEPT_DAYS} ngày"
-        )
-    return file
-
-
 def _kind(act: str) -> FileKind:
     """Return the kind of file that fills an act's form. Unknown: no file does."""
     if act not in KINDS:
         says = action_of(act).says
         raise Unknown(f"việc «{says}» không nạp từ bảng tính được; hãy điền phiếu")
     return KINDS[act]
-
-
-def _address(hat: Hat, act: str, place: Mapping[str, str]) -> str:
-    return hat.link(f"/loads/{act}") + (f"?{urlencode(dict(place))}" if place else "")

@@ -8,9 +8,11 @@ from urllib.parse import urlencode
 
 from api.desk.forms.sent import Sent
 from ledger.kernel.values import position_written
+from ledger.office.filling.filled_form import DEFAULT
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.grids import IGNORED, ROW_ROLES
+from ledger.tables.headings import plain
 from ledger.tables.overruling import EMPTIED, not_followed, rulings_said
 from ledger.tables.questions import RULING, FileQuestion, Preview, answers_in
 from ledger.tables.sheets import Sheet, SheetRow, letters
@@ -31,7 +33,8 @@ def said_about(before: Mapping[str, str], sent: Sent) -> dict[str, str]:
     if sent.own.get("_do") == "reset":
         return {key: value for key, value in before.items() if not answers_in({key: value})}
     typed = {key: value.replace("\r\n", "\n").replace("\0", "") for key, value in sent.typed}
-    said = {**before, **answers_in(typed)}
+    said = {k: v for k, v in before.items() if not (k in typed and k.startswith(DEFAULT))}
+    said |= answers_in(typed)
     for key, value in typed.items():
         if key.startswith(RULING):
             said[key] = value.strip() or EMPTIED
@@ -56,6 +59,17 @@ class ShownQuestion(NamedTuple):
     question: FileQuestion
     at: FileFault
     answer: str = ""
+
+    def respelt(self, name: str) -> str:
+        """Return a unit's name as the file spells it, if they differ only in their marks."""
+        asked = re.fullmatch("«(.+)» là đơn vị nào.", self.question.asks)
+        theirs = asked[1].split()[-len(name.split()) :] if asked else []
+        if [*map(plain, theirs)] != [*map(plain, name.split())]:
+            return ""
+        return " ".join(
+            new.upper() if old.isupper() else new.title() if old.istitle() else new.lower()
+            for old, new in zip(name.split(), theirs, strict=True)
+        )
 
 
 class GridCell(NamedTuple):
@@ -199,7 +213,8 @@ def _by_row(placed: Iterable[tuple[FileFault, T]]) -> dict[tuple[str, str, int],
     return rows
 
 
-def back_to(sent: Sent) -> str:
+def back_to(sent: Sent, *, edited: bool = False) -> str:
     """Return the query that shows the rows which a preview asked for, or else showed."""
     window = sent.own.get("_rows") or sent.own.get("_window")
-    return f"?{urlencode({'rows': window})}" if window else ""
+    query = ({"rows": window} if window else {}) | ({"edited": "1"} if edited else {})
+    return f"?{urlencode(query)}" if query else ""

@@ -51,7 +51,7 @@ from ledger.aggregates.reprimand import batch_named
 from ledger.audit.signals.overriding import EFFECT_KINDS
 from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.exports.documents.period_facts import why_no_report
-from ledger.kernel.actors import Role
+from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import (
@@ -66,6 +66,7 @@ from ledger.kernel.values import (
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import inspecting_as
 from ledger.office.desk.corrected import corrections_said, replacement
+from ledger.office.filling.inbox import DroppedFile, waiting_files
 from ledger.proofs.paper_signatures.verdicts import FAULTY, PAPER_VERDICTS
 from ledger.questions.answer import CutView, EventView
 from ledger.questions.cuts import IsoDay, WrittenMoment
@@ -238,6 +239,13 @@ def render(
 
 
 _EVENT_LINK = re.compile(r'(<a (?:class="[^"]*" )?href="/events/(\d+)[?#"].*?)</a>', re.DOTALL)
+
+
+def _waiting_files(body: str) -> list[list[DroppedFile]]:
+    """Return the files that the reader has dropped as the clerk of a body."""
+    drawing = _DRAWN.get()
+    by = drawing.caller and Actor(person=drawing.caller.person, body=body, role=Role.STANDING_BODY)
+    return waiting_files(drawing.ledger, by) if by else []
 
 
 def _with_objections(drawing: "_Drawing", body: str) -> str:
@@ -758,6 +766,7 @@ def _environment() -> Environment:
         PAPER_VERDICTS=PAPER_VERDICTS,
         facts=rows,
         page=_DrawnPage(),
+        waiting_files=_waiting_files,
         given_to_page=lambda: _DRAWN.get().given,
         reader_inspects=reader_inspects,
         rules_of=rules_of,

@@ -27,6 +27,7 @@ HEAVY = {
     "desk.working_year.papers": {"folder", "draft", "go_on"},
     "desk.organising.season_files": {"take", "show", "marked", "record"},
     "desk.organising.unit_list": {"take", "template", "show", "record"},
+    "desk.inbox": {"take"},
     "desk.office_files": {"take", "show", "go_on", "marked"},
 }
 

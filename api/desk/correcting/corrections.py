@@ -127,7 +127,8 @@ def show(
         return slip(request, ledger, hat, form, Filled(form.typed))
     is_part = ("whole" in asked or named.causation) and not named.corrects
     likely: Along = "ACT" if is_part or isinstance(named.facts, EnteredInError) else "DEPENDENT"
-    return _page(request, ledger, hat, named, along or likely, Filled())
+    filled = Filled([("name", request.query_params.get("name", ""))])
+    return _page(request, ledger, hat, named, along or likely, filled)
 
 
 def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form | None:

@@ -1,11 +1,64 @@
-"""The signed paper that is sent beside an uploaded table."""
+"""The paper of an uploaded table: as its head names it, and its signed copy."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping, Sequence
 
+from api.desk.forms.days import DAY, DONE_NOW, recorded_papers
 from api.desk.forms.sent import Sent
+from ledger.kernel.values import printed_day, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, uploads
-from ledger.office.desk.forms import Form
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import FormField
+from ledger.office.desk.forms import Form, Typed
+from ledger.office.desk.paper_lines import details_in
+from ledger.tables.paper_head import TableHead
+
+
+def from_heads(
+    heads: Sequence[TableHead], act: str, choices: Choices, names: Mapping[str, str]
+) -> dict[str, str]:
+    """Return by field what stands above a file's tables, unless they differ in it."""
+    title, document, issuer, dated = (
+        said.pop() if len(said := {*part} - {""}) == 1 else ""
+        for part in zip(
+            [""] * 4,
+            *((h.title, h.document, h.issuer, viet_day(h.day) if h.day else "") for h in heads),
+            strict=True,
+        )
+    )
+    issuer = next((n for n in names.values() if n.casefold() == issuer.casefold()), issuer)
+    paper = choices.paper_needed or (*recorded_papers(act), "document")[0]
+    paper = "document" if paper in choices.needless else paper
+    signed = printed_day(document)
+    if dated and signed and viet_day(signed) != dated:
+        document = ""  # that issued the blank form, which was filled in on another day
+    own = f"{title} ngày {dated}" if title and dated else title if choices.paper_needed else ""
+    fields = {
+        f"{paper}.printed": document or own,
+        f"{paper}.issuer": document and issuer,
+        DAY: "" if act in DONE_NOW else dated,
+        "as_of": dated or (viet_day(signed) if signed else ""),
+        "rated_by": issuer,
+        "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",
+        "on_behalf_of": next((code for code, n in choices.entered.items() if n == issuer), ""),
+    }
+    return {name: value for name, value in fields.items() if value}
+
+
+def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:
+    """Tell whether an act has its day from the fields beside its table, or from all its rows."""
+    lines = [one.value for one in fields if one.name.endswith(".printed")]
+    lines += [one.values[1] for one in fields if one.kind == "upload"]
+    if act in DONE_NOW or any(one.name == DAY and one.value for one in fields):
+        return True
+    parts = [(name.split(".", 2), value) for name, value in rows if value and name.count(".") > 1]
+    dated = {
+        row
+        for (_, row, part), value in parts
+        if part in {DAY, "document.date"} or (part == "document.printed" and printed_day(value))
+    }
+    in_rows = bool(dated) and all(row in dated for (_, row, _), _ in parts)
+    return in_rows or any("date" in details_in(line) for line in lines)
 
 
 def keep_papers(

@@ -27,7 +27,7 @@ from ledger.questions.working_year.board import boards
 DAY = "on"
 _PAPERS = ("source", "replacement", "letter", "recall", "minutes", "document", "certificate")
 """Fields for the paper that an act records, the strongest first. Lists of papers are evidence."""
-_DONE_NOW = frozenset(
+DONE_NOW = frozenset(
     {"app-key.replace", "criteria.clone", "erasure.order", "person.erase", "report-sharing.agree",
      "report-sharing.withdraw", "results.cancel", "results.record", "role.grant", "season.close",
      "season.open-next"}
@@ -57,7 +57,7 @@ def recorded_papers(act: str) -> tuple[str, ...]:
     False
     """
     fields = ACTIONS[act].body.model_fields
-    cites = act in _DONE_NOW or "received_on" in fields or act.startswith("paper.")
+    cites = act in DONE_NOW or "received_on" in fields or act.startswith("paper.")
     papers = {name for name, field in fields.items() if plain(field.annotation) is DocumentRef}
     return tuple(name for name in _PAPERS if name in papers and not (cites and name == "document"))
 

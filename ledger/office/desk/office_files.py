@@ -15,17 +15,30 @@ from ledger.office.desk.forms import BESIDE_TABLE, CLEAR, Form, new_id
 
 KEPT_DAYS = 7
 """So long after it was sent a file is removed."""
+TAKEN_BY = "_taken_by"
+"""Among what was said about a file, the form with which all of it is recorded."""
 
 _COLUMNS = "id, person, body, role, act, place, name, content, answers, meanings, sent"
 _CLEAR = (
     f"delete from desk.office_files where sent < clock_timestamp() - interval '{KEPT_DAYS} days'"  # noqa: S608 — constants
 )
 _KEEP = (
-    "insert into desk.office_files (id, person, body, role, act, place, name, content, meanings)"
-    " values (%s, %s, %s, %s, %s, %s::jsonb, %s, %s, %s::jsonb)"
+    "insert into desk.office_files (id, person, body, role, act, place, name, content, meanings,"
+    " answers) values (%s, %s, %s, %s, %s, %s::jsonb, %s, %s, %s::jsonb, %s::jsonb)"
 )
 _FOUND = f"select {_COLUMNS} from desk.office_files where id = %s and person = %s"  # noqa: S608
 _EXPLAINED = "update desk.office_files set answers = %s::jsonb, meanings = %s::jsonb where id = %s"
+_UNRECORDED = (
+    "select id, name, answers ->> %(key)s from desk.office_files"  # noqa: S608 — constants
+    " where (person, body, role) = (%(person)s, %(body)s, %(role)s) and answers ? %(key)s"
+    f" and sent > clock_timestamp() - interval '{KEPT_DAYS} days' and not exists (select from"
+    f" desk.forms f where f.id = answers ->> '{TAKEN_BY}' and f.recorded is not null) order by sent"
+)
+_TAKEN = (
+    "update desk.office_files f set act = %(act)s, place = %(place)s::jsonb, meanings = (select"
+    " coalesce(jsonb_object_agg(heading, means), '{}') from desk.column_meanings m"
+    " where m.body = f.body and m.act = %(act)s) where id = %(id)s"
+)
 _KNOWN = "select heading, means from desk.column_meanings where body = %s and act = %s"
 _REMEMBER = (
     "insert into desk.column_meanings (body, act, heading, means, person)"
@@ -55,14 +68,28 @@ class OfficeFile:
 
 
 def keep_file(
-    ledger: Ledger, *, by: Actor, act: str, place: Mapping[str, str], name: str, content: bytes
+    ledger: Ledger,
+    *,
+    by: Actor,
+    act: str,
+    place: Mapping[str, str],
+    name: str,
+    content: bytes,
+    answers: Mapping[str, str] = {},
 ) -> str:
     """Store a file, with what its office said about such columns before; return its id."""
     id_ = new_id()
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
         known = dict(connection.execute(_KNOWN, (by.body, act)).fetchall())
-        given = (act, json.dumps(dict(place)), name, content, json.dumps(known))
+        given = (
+            act,
+            json.dumps(dict(place)),
+            name,
+            content,
+            json.dumps(known),
+            json.dumps(dict(answers)),
+        )
         connection.execute(_KEEP, (id_, by.person, by.body, by.role.value, *given))
     return id_
 
@@ -82,6 +109,18 @@ def office_file(ledger: Ledger, id: str, by: Actor) -> OfficeFile | None:  # noq
         id=id_, by=sender, act=act, place=place, name=name, content=bytes(content),
         answers=answers, meanings=meanings, sent=sent,
     )  # fmt: skip
+
+
+def unrecorded_files(ledger: Ledger, by: Actor, key: str) -> list[tuple[str, str, str]]:
+    """Return id, name and an answer of somebody's files that have it, and are not recorded yet."""
+    with ledger.glancing() as connection:
+        return connection.execute(_UNRECORDED, by.model_dump(mode="json") | {"key": key}).fetchall()
+
+
+def take_file_as(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -> None:
+    """Give a file its act and place, with what its office said about such columns before."""
+    with ledger.glancing() as connection:
+        connection.execute(_TAKEN, {"id": id_, "act": act, "place": json.dumps(dict(place))})
 
 
 def explain(

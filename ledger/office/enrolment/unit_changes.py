@@ -170,7 +170,8 @@ class UnitChanges:
     @property
     def mark(self) -> str:
         """Return what identifies the changes as they are shown."""
-        shown = (self.terms, self.new_clusters, self.units, self.warnings, self._rulings)
+        terms = self.terms._replace(document="", signed_on=None)  # typed on the same page
+        shown = (terms, self.new_clusters, self.units, self.warnings, self._rulings)
         return sha256(repr(shown).encode()).hexdigest()
 
     def record(self, inviting: Inviting | None, beside: Sequence[Write] = ()) -> list[Enrolled]:

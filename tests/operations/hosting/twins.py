@@ -15,6 +15,7 @@ from ledger.ledger import Ledger
 from ledger.office.case_files.cases import open_case
 from ledger.office.desk import forms, letters, local_accounts, sessions
 from ledger.office.desk.office_files import keep_file
+from ledger.office.filling.inbox import drop_files, waiting_files
 from ledger.office.reading_passes.secret import issue
 from ledger.operations.bootstrap import addresses, keyring, open_log
 from ledger.operations.bootstrap.opening import configured, today
@@ -95,10 +96,15 @@ class Twin(Federation):
             "cases/{case}": case,
             "forms/{id}": draft("unit.register", [("name", name)]),
             "regulations/{id}": draft("regulation.issue", Draft.of(self._text, {}).typed),
+            "inbox/{id}": self._dropped(ledger, f"{name}.csv"),
             "unit-list/{id}": sent("unit-list", table, season="2026"),
             "season-files/{id}": sent(season_files.ACT, packed.getvalue()),
             "{act}/{id}": sent("reprimand.forward", table, season="2026", batch="2026-12"),
         }
+
+    def _dropped(self, ledger, name: str) -> str:
+        drop_files(ledger, CLERK, [(name, b"a;b")])
+        return waiting_files(ledger, CLERK)[0][0].id
 
     def as_owner(self):
         return configured(self.settings, write=True, as_owner=True)

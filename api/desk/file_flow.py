@@ -1,0 +1,191 @@
+"""The way of every uploaded table: asked for, kept, previewed, answered, then taken or dropped.
+
+A kind of upload supplies its reading, the middle of its preview, and what follows the preview.
+"""
+
+from abc import ABC, abstractmethod
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from hashlib import sha256
+from typing import Annotated, ClassVar, Self
+from urllib.parse import quote, urlencode
+
+from fastapi import Path
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.desk.forms.beside_tables import keep_papers
+from api.desk.forms.sent import Sent
+from api.desk.hats import Hat
+from api.desk.previews import ShownPreview, back_to, said_about
+from api.pages.rendering import Page, render
+from ledger.exports.workbooks.sheet import XLSX
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import Conflict, NotAllowed, Unknown
+from ledger.ledger import Ledger
+from ledger.office.desk import shared, uploads
+from ledger.office.desk.form_fields import FormField
+from ledger.office.desk.office_files import KEPT_DAYS, OfficeFile, explain, office_file, remove_file
+from ledger.office.filling.filled_form import DEFAULT
+from ledger.office.filling.inbox import GLANCE, read_with
+from ledger.questions.organising.directory import names_now
+from ledger.tables.faults import FileFault
+from ledger.tables.limits import MEGABYTE, MOST_BYTES
+from ledger.tables.noted import with_notes
+from ledger.tables.questions import Answers, Preview, answered
+
+Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
+FORM = "_form"
+"""Among what was said about a file, the form that it filled last."""
+_PATHS = {"unit-list": "/unit-list", "season.load": "/season-files"}
+
+
+def upload_address(hat: Hat, act: str, then: str = "") -> str:
+    """Return the address of the page that takes files of a kind, or of one below it."""
+    return hat.link(_PATHS.get(act, f"/loads/{act}")) + then
+
+
+def expect_clerk(hat: Hat, work: str) -> None:
+    """Raise NotAllowed unless the role is the standing body."""
+    if hat.actor.role is not Role.STANDING_BODY:
+        raise NotAllowed(f"việc {work} là của {Role.STANDING_BODY.viet}")
+
+
+def attached(name: str, content: bytes, media_type: str = XLSX) -> Response:
+    """Return a file that the browser saves under a name."""
+    there = f"attachment; filename*=UTF-8''{quote(name)}"
+    return Response(content, media_type=media_type, headers={"Content-Disposition": there})
+
+
+def asking_page(
+    request: Request, ledger: Ledger, hat: Hat, act: str, title: str, fault: str, **given: object
+) -> Response:
+    """Return the page that takes files, with the reason why the last ones were not taken."""
+    return render(
+        request, "desk/load.html", Page(title), status=422 if fault else 200, hat=hat,
+        names=names_now(ledger), goes_to=upload_address(hat, act), fault=fault,
+        most=MOST_BYTES // MEGABYTE, kept_days=KEPT_DAYS, **given,
+    )  # fmt: skip
+
+
+class FileFlow(ABC):
+    """A kept file as it is read now, with what its author has said about it."""
+
+    template: ClassVar[str]
+    """Extends `desk/previewed.html`."""
+    goes_on: ClassVar[str] = "record"
+    """The value of the button that takes the file: `record`, or `fill` if a check page follows."""
+    cited_by: ClassVar[str] = ""
+    """The act in whose form the signed paper waits; by default the file's own."""
+    faults: Sequence[FileFault]
+    state: object
+    """What would be recorded."""
+    lines: Sequence[str] = ()
+    """The same in Vietnamese, to say what has changed since the preview."""
+
+    def __init__(self, ledger: Ledger, hat: Hat, file: OfficeFile) -> None:
+        """Read the file, and those that were dropped with it and share its preview."""
+        self.ledger, self.hat, self.files = ledger, hat, read_with(ledger, file)
+        self.holder = file.holder(self.cited_by or file.act)
+        self.address = upload_address(hat, file.act, f"/{file.id}")
+        self._read(file)
+
+    @classmethod
+    def of(cls, ledger: Ledger, hat: Hat, act: str, id_: str) -> Self:
+        """Return a file of this role. Unknown: it has none such."""
+        file = office_file(ledger, id_, hat.actor)
+        if file is None or file.act != act:
+            why = f"đã ghi vào sổ, là tệp của người khác, hoặc đã quá {KEPT_DAYS} ngày"
+            raise Unknown(f"không có tệp này: có thể {why}")
+        return cls(ledger, hat.about(file.place.get("season")), file)
+
+    def _read(self, file: OfficeFile) -> None:
+        self.file, self.preview = file, Preview()
+        self.read(answered(file.answers, self.preview))
+
+    @abstractmethod
+    def read(self, answers: Answers) -> None:
+        """Set `faults`, `state` and `lines`."""
+
+    @abstractmethod
+    def asked(self) -> Sequence[FormField]:
+        """Return the fields beside the table, whose values are kept with the file."""
+
+    @abstractmethod
+    def drawn(self, request: Request) -> Mapping[str, object]:
+        """Return what the template needs besides this object."""
+
+    @abstractmethod
+    def follow(self, request: Request, sent: Sent) -> Response:
+        """Take the file as it was shown. Conflict: the ledger has changed meanwhile."""
+
+    def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
+        """Return content and errors of each file that has some, by its name."""
+        return {self.file.name: (self.file.content, self.faults)}
+
+    @property
+    def mark(self) -> str:
+        """Return what identifies all that the preview shows, and each of its lines."""
+        return " ".join(map(_digest, (self.state, *self.lines)))
+
+    def marked(self, name: str = "") -> Response:
+        """Return a file as a workbook with a note at each cell that has an error."""
+        name, faulty = name or self.file.name, self.faulty()
+        if name not in faulty:
+            raise Unknown(f"trong các tệp này không có tệp {name[:80]} có lỗi")
+        return attached(*with_notes(name, *faulty[name]))
+
+    def shown(
+        self, request: Request, refused: Mapping[str, Sequence[str]] = {}, seen: str | None = None
+    ) -> Response:
+        """Return the preview; `refused` is by field, and `seen` the mark of an outdated one."""
+        window, known = request.query_params.get("rows", ""), {*(seen or "").split()}
+        return render(
+            request, self.template, Page(f"Đọc tệp {self.file.name}"),
+            status=422 if refused else 200, hat=self.hat, names=names_now(self.ledger), flow=self,
+            file=self.file, refused=refused, dropped=GLANCE in self.file.answers,
+            preview=ShownPreview(self.preview, self.faults, self.file.answers, window),
+            asked=[replace(one, faults=tuple(refused.get(one.name, ()))) for one in self.asked()],
+            moved=None if seen is None else [s for s in self.lines if _digest(s) not in known],
+            edited="edited" in request.query_params, **self.drawn(request),
+        )  # fmt: skip
+
+    def answer(self, request: Request, sent: Sent) -> Response:
+        """Store what the author says; then show the file again, or take it as it was shown."""
+        ledger, file, do = self.ledger, self.file, sent.own.get("_do")
+        if do == "drop":
+            for one in self.files:
+                remove_file(ledger, one)
+            again = upload_address(self.hat, file.act, f"?{urlencode(dict(file.place))}")
+            return RedirectResponse("/" if GLANCE in file.answers else again.rstrip("?"), 303)
+        answers, asked, mark = said_about(file.answers, sent), self.asked(), self.mark
+        edited = any(not k.startswith(DEFAULT) for k, _ in answers.items() ^ file.answers.items())
+        papers = {one.name for one in asked if one.kind == "upload"}
+        kept = {one.name for one in asked} - papers
+        answers |= {name: value.strip() for name, value in sent.typed if name in kept}
+        explain(ledger, file, answers, file.meanings)
+        if (unwanted := sent.own.get("_remove", "")) in papers and (
+            begun := shared.opened_by(ledger, file.by, answers.get(FORM, ""))
+        ):
+            uploads.remove(ledger, begun, unwanted)
+        refused, records = keep_papers(ledger, self.holder, sent, papers), self.goes_on == "record"
+        if not refused and (do != self.goes_on or edited or (records and sent.files)):
+            return RedirectResponse(self.address + back_to(sent, edited=do == self.goes_on), 303)
+        if answers != file.answers:
+            self._read(replace(file, answers=answers))
+        if refused:
+            return self.shown(
+                request, {n: [f"Chưa nhận bản đã ký. {w[0]}"] for n, w in refused.items()}
+            )
+        # Where a check page follows, that shows what was typed here, and programs need no mark.
+        seen = sent.own.get("_mark", "" if records else mark)
+        try:
+            if seen == (self.mark if records else mark):
+                return self.follow(request, sent)
+        except Conflict:
+            self._read(self.file)
+        return self.shown(request, seen=seen)
+
+
+def _digest(shown: object) -> str:
+    return sha256(repr(shown).encode()).hexdigest()[:16]

@@ -1,0 +1,71 @@
+"""The clerk's one place for files: dropping them, opening one, and saying what it is."""
+
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, page_router
+from api.desk.file_flow import Id, expect_clerk, upload_address
+from api.desk.forms.places import chosen
+from api.desk.forms.sent import SentForm
+from api.desk.hats import Worn
+from api.desk.office_files import Received
+from api.pages.rendering import Page, render
+from ledger.acts.act import ACTIONS
+from ledger.kernel.refusals import Invalid
+from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
+from ledger.office.filling import proposals
+from ledger.office.filling.inbox import GLANCE, drop_files, waiting_files
+from ledger.office.filling.recognising import HOLDS, UNITS, FileGlance
+from ledger.questions.organising.directory import names_now
+
+router = page_router("/desk/{hat}")
+
+_LIST = "/#inbox"
+
+
+@router.post("/inbox")
+def take(ledger: Asked, hat: Worn, sent: Received) -> Response:
+    """Keep the files, and lead to their list."""
+    expect_clerk(hat, "nhận tệp của các nơi")
+    if sent.fault:
+        raise Invalid(sent.fault)
+    drop_files(ledger, hat.actor, sent.files)
+    return RedirectResponse(_LIST, 303)
+
+
+@router.get("/inbox/{id}")
+def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
+    """Lead to a file's preview; ask what it is if that is unclear, or with `choose`."""
+    waiting = waiting_files(ledger, hat.actor)
+    file, bundle = next(((f, of) for of in waiting for f in of if f.id == id), (None, []))
+    if file is None or file.glance.fault:
+        return RedirectResponse(_LIST, 303)
+    kinds = {
+        act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)
+    }
+    act = file.glance.kind
+    again = "choose" in request.query_params or act not in kinds
+    action = ACTIONS.get(act) or ACTIONS[proposals.ACT]  # a list of units has only a season, too
+    given = {name: code for one in (*bundle, file) for name, code in one.place.items() if code}
+    place = chosen(
+        ledger, hat.actor, action, file.place if again else given, again=again, whole=True
+    )
+    if not (again or place.asked or place.lacking):
+        take_file_as(ledger, id, act, place.codes)
+        return RedirectResponse(upload_address(hat, act, f"/{id}"), 303)
+    return render(
+        request, "desk/taken_for.html", Page(f"Tệp {file.name}"), hat=hat, names=names_now(ledger),
+        file=file, place=place, kinds=kinds,
+    )  # fmt: skip
+
+
+@router.post("/inbox/{id}")
+def overrule(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
+    """Store what the clerk says that a file is, or remove it."""
+    file, place = office_file(ledger, id, hat.actor), dict(sent.typed)
+    if file and sent.own.get("_do") == "drop":
+        remove_file(ledger, file)
+    elif file and GLANCE in file.answers and (kind := sent.own.get("_kind", "")) in HOLDS:
+        glance = FileGlance.of(file.answers[GLANCE])._replace(kind=kind, bundle="", chosen=place)
+        explain(ledger, file, {GLANCE: glance.written}, {})
+    return RedirectResponse(hat.link(f"/inbox/{id}"), 303)

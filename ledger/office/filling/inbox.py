@@ -1,0 +1,152 @@
+"""The clerk's files that wait to be recorded (tệp chờ ghi): what each is, for whom, and what first.
+
+A file is opened once, when it is dropped. Whose it is follows from the names that the ledger has
+when the list is shown.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import cache, partial
+from typing import NamedTuple
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.scoring.criteria import without_criteria
+from ledger.aggregates.season import Season
+from ledger.kernel.actors import Actor
+from ledger.ledger import Ledger
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import new_id
+from ledger.office.desk.office_files import OfficeFile, keep_file, office_file, unrecorded_files
+from ledger.office.filling import criteria, reviews
+from ledger.office.filling.recognising import HOLDS, ORDER, UNITS, FileGlance, glance_at
+from ledger.office.filling.self_scores import MANY, ONE
+from ledger.questions.organising.directory import names_now, units_in_season
+from ledger.questions.organising.season_names import season_names
+from ledger.tables.names import unit_named
+from ledger.tables.opening import open_sheets
+from ledger.tables.score_forms import MARKS
+from ledger.tables.sheets import Sheet, Sheets, UnreadableFile
+
+GLANCE = "_glance"
+"""Among what was said about a file, its `FileGlance`; only dropped files have one."""
+MOST_ROWS = 20_000
+"""The lines that a form holds, and as many again for titles, groups and totals."""
+
+
+class DroppedFile(NamedTuple):
+    """A waiting file: its place as far as it is known, that in words, and what must come first."""
+
+    id: str
+    name: str
+    glance: FileGlance
+    place: Mapping[str, str] = {}
+    whose: str = ""
+    waits: str = ""
+
+    @property
+    def holds(self) -> str:
+        """Return in Vietnamese what it is taken for; empty if for nothing."""
+        return HOLDS.get(self.glance.kind, "")
+
+
+def sheets_or_fault(name: str, content: bytes) -> Sheets | str:
+    """Return the sheets of an uploaded file, or in Vietnamese why it cannot be read."""
+    try:
+        return (
+            open_sheets(name, content, most_rows=MOST_ROWS) if content else f"«{name}» là tệp rỗng."
+        )
+    except UnreadableFile as unreadable:
+        line = f", dòng {unreadable.line}" if unreadable.line else ""
+        accepts = f". Cách làm: {unreadable.accepts}" if unreadable.accepts else ""
+        return f"«{name}»{line}: {unreadable.says}{accepts}."
+
+
+def drop_files(ledger: Ledger, by: Actor, files: Iterable[tuple[str, bytes]]) -> None:
+    """Keep files, each with what it seems to be. They get their act when they are opened."""
+    drops: dict[object, str] = {}
+    namesakes = Counter[str]()
+    for name, content in files:
+        namesakes[name] += 1
+        if isinstance(sheets := sheets_or_fault(name, content), str):
+            glance = FileGlance(fault=sheets)
+        else:  # a bundle has distinct names, and one issue of our own form
+            alike = namesakes[name], repr([sheet.rows for sheet in _marks(sheets)])
+            glance = glance_at(sheets, drops.setdefault(alike, new_id()))
+        kept, said = b"" if glance.fault else content, {GLANCE: glance.written}
+        keep_file(ledger, by=by, act="", place={}, name=name, content=kept, answers=said)
+
+
+def _dropped(ledger: Ledger, by: Actor) -> list[DroppedFile]:
+    rows = unrecorded_files(ledger, by, GLANCE)
+    return [DroppedFile(id_, name, FileGlance.of(written)) for id_, name, written in rows]
+
+
+def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
+    """Return the files of each recording that is to come, in the order in which they can be."""
+    if not (files := _dropped(ledger, by)):
+        return []
+    choices, known = Choices(ledger, by, ACTIONS[MANY], {}), cache(partial(_Known, ledger))
+    seasons = {code: ledger.state(Season, code) for code in choices.names("season")}
+    years = {c: {day.year for day in (s.starts_on, s.ends_on) if day} for c, s in seasons.items()}
+    bundles: dict[str, list[DroppedFile]] = {}
+    for file in sorted(files, key=lambda file: (*ORDER, "").index(file.glance.kind)):
+        named = (code for code in years if years[code] == {*file.glance.head.years})
+        season = (file.glance.chosen or {}).get("season") or next(named, choices.season)
+        placed = known(season).placed(file) if season else file._replace(waits="năm thi đua")
+        bundles.setdefault(file.glance.bundle or file.id, []).append(placed)
+    return [*bundles.values()]
+
+
+class _Known:
+    """The names of a season, and its clusters that have no criteria."""
+
+    def __init__(self, ledger: Ledger, season: str) -> None:
+        members, names = units_in_season(ledger, season), names_now(ledger)
+        self.season, self.lacking = season, without_criteria(ledger, season, but="")
+        self.cluster_of = {unit: cluster for cluster, units in members.items() for unit in units}
+        self.units = season_names(ledger, season, self.cluster_of)
+        self.clusters = {cluster: names.get(cluster, cluster) for cluster in members}
+
+    def placed(self, file: DroppedFile) -> DroppedFile:
+        """Return a file with whom it names, unless the clerk has said otherwise."""
+        glance, place = file.glance, {"season": self.season}
+        if not self.units or glance.kind not in {criteria.ACT, MANY, ONE, reviews.ACT}:
+            waits = "" if self.units or glance.kind == UNITS else HOLDS[UNITS]
+            return file._replace(place=place | (glance.chosen or {}), waits=waits)
+        unit = glance.head.named(self.units) if glance.bundle or glance.kind == ONE else None
+        cluster = self.cluster_of.get(unit or "") or glance.head.named(self.clusters)
+        if not cluster and glance.kind != criteria.ACT:
+            named = (unit_named(label, self.units) for label in glance.labels)
+            cluster = next((self.cluster_of[code] for code in named if code), None)
+        place |= {"unit": unit or "", "cluster": cluster or ""} | (glance.chosen or {})
+        whose = self.units.get(place["unit"]) or self.clusters.get(place["cluster"])
+        if glance.kind == criteria.ACT and not whose and self.lacking:
+            place["cluster"], whose = self.lacking[0], "các cụm, khối chưa có bộ tiêu chí"
+        lacks = glance.kind != criteria.ACT and place["cluster"] in self.lacking
+        waits = HOLDS[criteria.ACT] if lacks else ""
+        return file._replace(place=place, whose=whose or "chưa rõ của nơi nào", waits=waits)
+
+
+def read_with(ledger: Ledger, file: OfficeFile) -> list[OfficeFile]:
+    """Return a file, and the waiting ones of its bundle."""
+    bundle = GLANCE in file.answers and FileGlance.of(file.answers[GLANCE]).bundle
+    waiting = _dropped(ledger, file.by) if bundle else ()
+    others = (one.id for one in waiting if one.glance.bundle == bundle and one.id != file.id)
+    return [file, *filter(None, (office_file(ledger, id_, file.by) for id_ in others))]
+
+
+def as_one_file(files: Sequence[OfficeFile]) -> Sheets:
+    """Return the sheets of some files; of several, each sheet has its file's name in brackets."""
+    opened = [open_sheets(file.name, file.content, most_rows=MOST_ROWS) for file in files]
+    if len(opened) == 1:
+        return opened[0]
+    sheets = (replace(s, name=f"{s.name} ({one.file})") for one in opened for s in one.visible)
+    remarks = (f"{one.file}: {says}" for one in opened for says in one.remarks)
+    return Sheets("Các bảng tự chấm", (*sheets, *_marks(opened[0])), tuple(remarks))
+
+
+def _marks(sheets: Sheets) -> list[Sheet]:
+    """Return the hidden sheet of our own form, without the row that names its unit."""
+    own = (sheet for sheet in sheets.sheets if sheet.name == MARKS)
+    return [replace(s, rows=[r for r in s.rows if "unit" not in (r.cells or ())[:1]]) for s in own]

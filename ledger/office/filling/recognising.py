@@ -1,0 +1,115 @@
+"""Tell what a file is (nhận dạng tệp) from its headings and title, without asking the ledger."""
+
+import json
+import re
+from collections.abc import Sequence
+from datetime import date
+from typing import NamedTuple, Self
+
+from ledger.kernel.values import printed_day
+from ledger.office.enrolment.unit_list import UNIT_LIST
+from ledger.office.filling import criteria, proposals, ratings, reprimands, results, reviews
+from ledger.office.filling.filled_form import KINDS
+from ledger.office.filling.self_scores import MANY, ONE
+from ledger.rulebook.regulation import PARTY_LEVELS
+from ledger.tables.cells import words
+from ledger.tables.headings import Header, find_header, is_figure, plain
+from ledger.tables.paper_head import TableHead, paper_head
+from ledger.tables.sheets import Sheet, Sheets
+from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
+
+UNITS = "unit-list"
+ORDER = (
+    UNITS, criteria.ACT, results.ACT, MANY, ONE, reprimands.ACT, reviews.ACT, ratings.OF_UNITS,
+    ratings.ACT, proposals.ACT,
+)  # fmt: skip
+"""The kinds of files, in the order in which they can be recorded."""
+HOLDS = {act: KINDS[act].holds if act in KINDS else "danh sách đơn vị" for act in ORDER}
+HOLDS |= {MANY: "điểm tự chấm", ONE: "điểm tự chấm của riêng một đơn vị"}
+HOLDS[ratings.ACT] += ", theo tên tổ chức đảng trong sổ"
+_TEXTS, _LETTERS = 60, 300
+"""How much of a file is kept to find names in."""
+
+
+class FileGlance(NamedTuple):
+    """What is kept of a file, so that a list can say what it is without opening it."""
+
+    kind: str = ""
+    head: TableHead = TableHead((), "", (), None, "", "")
+    labels: Sequence[str] = ()
+    """Titles of sheets and texts of the first rows, which may name units."""
+    bundle: str = ""
+    """The same in all files that are read together; empty if it is read alone."""
+    fault: str = ""
+    chosen: dict[str, str] | None = None
+    """Its place, once the clerk has said what it is."""
+
+    @property
+    def day(self) -> date | None:
+        """Return its own day, or else that of the paper to which it is attached."""
+        return self.head.day or printed_day(self.head.document)
+
+    @property
+    def written(self) -> str:
+        """Return it as JSON."""
+        return json.dumps(self._asdict() | {"head": self.head._asdict()}, default=str)
+
+    @classmethod
+    def of(cls, written: str) -> Self:
+        """Return it from JSON."""
+        fields = json.loads(written)
+        head = fields.pop("head")
+        head["day"] = head["day"] and date.fromisoformat(head["day"])
+        return cls(head=TableHead(**head), **fields)
+
+
+def glance_at(sheets: Sheets, drop: str) -> FileGlance:
+    """Return what a file seems to be; the self-score forms of one `drop` get the same bundle."""
+    for sheet in sheets.visible:
+        head = paper_head(sheet)
+        if kind := _kind(sheet, plain(" ".join(head.lines))):
+            cells = (words(c) for row in sheet.rows[:_TEXTS] for c in row.cells or ())
+            labels = [s.name for s in sheets.visible] + [c for c in cells if not is_figure(c)]
+            return FileGlance(
+                MANY if kind == ONE else kind,
+                head._replace(lines=[line[:_LETTERS] for line in head.lines[:_TEXTS]]),
+                [*dict.fromkeys(label[:_LETTERS] for label in labels if label)][:_TEXTS],
+                drop if kind == ONE else "",
+            )
+    return FileGlance()
+
+
+def _kind(sheet: Sheet, above: str) -> str:
+    """Return the kind of a sheet's table; empty if it is of none."""
+    listed, scored, issued = (_header(sheet, act) for act in (UNITS, ONE, criteria.ACT))
+    if table := issued or scored:
+        headings = sheet.rows[table.first : table.last + 2]
+        filled = {
+            at for row in sheet.rows[table.last + 1 :]
+            for at, cell in enumerate(row.cells or ()) if is_figure(cell)
+        } - {at for name, at in table.places.items() if issued or name == "number"}  # fmt: skip
+        own = (c for row in headings for at, c in enumerate(row.cells or ()) if at in filled)
+        layers = layers_in(" ".join(map(words, own))) or layers_in(above)
+        if not filled or (not layers and len(filled) == 1 and "tieu chi" in above):
+            return criteria.ACT
+        is_form = scored and not listed and "points" not in scored.rivals
+        return reviews.ACT if REVIEWED in layers else ONE if is_form else MANY
+    rated = _header(sheet, ratings.ACT)
+    fits = {
+        results.ACT: _header(sheet, results.ACT) or re.search("cao thanh tich|nam truoc", above),
+        proposals.ACT: _header(sheet, proposals.ACT),
+        reprimands.ACT: _header(sheet, reprimands.ACT),
+        ratings.OF_UNITS: rated and rated.places.keys() & {"level", *PARTY_LEVELS},
+        reviews.ACT: REVIEWED in layers_in(above),
+        MANY: OWN in layers_in(above),
+        UNITS: listed and "diem" not in above.split(),
+    }
+    return next((kind for kind, does in fits.items() if does), "")
+
+
+def _header(sheet: Sheet, kind: str) -> Header | None:
+    """Return a sheet's header if it has all the columns that a kind needs."""
+    columns = UNIT_LIST.columns if kind == UNITS else KINDS[kind].columns
+    needed = frozenset(column.name for column in columns if not column.optional)
+    header = find_header(sheet.rows, {c.name: (c.name, *c.headings) for c in columns}, needed)
+    return header if header and needed <= header.places.keys() else None

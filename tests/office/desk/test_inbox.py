@@ -1,0 +1,110 @@
+"""The clerk drops any files in one place; each is recorded as it was shown, on its paper's day."""
+
+from datetime import date
+
+import pytest
+
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import Layer
+from ledger.office.filling.recognising import FileGlance, glance_at
+from ledger.tables import open_sheets
+from tests.acts.conftest import HEAD, STANDING
+from tests.office.desk.test_office_files import A, load, workbook
+from tests.office.desk.test_preview import PLACE, SOUND, Previewing
+
+CRITERIA = "TT;Nội dung;Điểm chuẩn"
+RATED = "TT;Tên chi bộ;Xếp loại\n1;Chi bộ Phường PX01;Hoàn thành tốt nhiệm vụ"
+
+
+def dropped(browser, **files):
+    sent = [("files", (name, content)) for name, content in files.items()]
+    return Previewing(browser, browser.send("/desk/PNV:STANDING_BODY/inbox", files=sent))
+
+
+def waiting(clerk):
+    return [one.text for one in clerk.page.main.one("section", id="inbox").all("li")]
+
+
+def form_of(unit, day):
+    rows = [(unit,), (f"Mẫu, ngày {day} tháng 11 năm 2024",), *SOUND[1:]]
+    return workbook(*rows)
+
+
+@pytest.mark.parametrize(
+    ("text", "kind"),
+    [
+        ("STT;Tên đơn vị;Ghi chú\n1;Trường Sen;", "unit-list"),
+        (f"{CRITERIA};Điểm tự chấm\n1;Thu;30;", "criteria.issue"),
+        (f"{CRITERIA};Điểm tự chấm\n1;Thu;30;28", "cluster.submit-scores"),
+        (f"{CRITERIA};Sen;\n;;;Tự chấm;Khối chấm\n1;Thu;30;28;27", "cluster.adjust"),
+        (RATED, "party-rating.record-units"),
+        ("Tên tập thể;Hình thức khen thưởng\nSen;Giấy khen", "award.propose-all"),
+        ("Đơn vị;Năm;Hình thức khen thưởng\nSen;2022;Giấy khen", "results.record"),
+        ("Số, ký hiệu;Ngày;Đơn vị\n45/VP;21/05/2024;Sen", "reprimand.forward"),
+        ("Món;Giá\nPhở;40", ""),
+    ],
+)
+def test_a_file_is_recognised_by_its_headings(text, kind):
+    glance = glance_at(open_sheets("a.csv", text.encode()), "1")
+    assert FileGlance.of(glance.written).kind == kind
+
+
+def test_files_wait_in_order_and_self_scores_are_recorded_together(office, at_desk):
+    browser = at_desk(STANDING.person)
+    clerk = dropped(
+        browser, scan=b"%PDF-1.7", dang=RATED.encode(),
+        a=form_of("Phường PX01", 16), b=form_of("Phường PX04", 16),
+    )  # fmt: skip
+    scores, ratings, scan = waiting(clerk)
+    assert "b · Phường PX04 · năm 2024 · ngày 16/11/2024" in scores
+    assert "là tệp PDF" in scan
+    since = browser.recorded
+    clerk.click("Điểm tự chấm: 2 tệp")
+    clerk.press("Đưa vào phiếu")
+    clerk.press("Ghi vào sổ")
+    assert [browser.ledger.journal.at(since + n).on.day for n in (1, 2)] == [16, 16]
+    assert waiting(clerk) == [ratings, scan]
+    clerk.press("Bỏ tệp này")
+    clerk.click("Xếp loại tổ chức đảng: dang")
+    with pytest.raises(AssertionError, match="Tệp không ghi ngày"):
+        clerk.press("Đưa vào phiếu")
+    clerk.click("Là bảng khác")
+    assert "thành tích các năm trước" in clerk.press("Tiếp tục", {"_kind": "results.record"})
+
+
+def test_a_name_is_recognised_once_the_list_is_recorded_and_its_spelling_mended(office, at_desk):
+    listed = "Đơn vị;Khối\nTrường Kim Đông;Khối Trường".encode()
+    clerk = dropped(at_desk(STANDING.person), tc=form_of("TRƯỜNG KIM ĐỒNG", 16), ds=listed,
+        dang=RATED.replace("Phường PX01", "Trường Kim Đồng").encode())  # fmt: skip
+    clerk.click("Danh sách đơn vị: ds")
+    clerk.press("Ghi vào sổ")
+    assert "chưa rõ của nơi nào" in waiting(clerk)[0]
+    clerk.click("Xếp loại tổ chức đảng: dang", "Sửa tên viết sai")
+    clerk.press("Sửa tên")
+    assert "chờ có bộ tiêu chí tc · Trường Kim Đồng" in waiting(clerk)[0]
+
+
+def test_the_paper_above_a_table_fills_the_acts_fields(office, at_desk):
+    paper, browser = "Quyết định số 88-QĐ/ĐU ngày 08/11/2024", at_desk(STANDING.person)
+    clerk = dropped(browser, dang=f"Đảng ủy Mẫu;;\n(Kèm theo {paper});;\n{RATED}".encode())
+    clerk.click("Xếp loại tổ chức đảng: dang")
+    clerk.press("Đưa vào phiếu", {"on_behalf_of": "QU"})
+    clerk.press("Ghi vào sổ")
+    rated = browser.ledger.journal.at(browser.recorded)
+    assert (rated.on, rated.facts.rated_by) == (date(2024, 11, 8), "Đảng ủy Mẫu")
+    assert (rated.facts.document.printed, rated.facts.status) == (paper, "OFFICIAL")
+
+
+def test_a_figure_that_changed_since_the_preview_is_shown_and_not_set_back(office, at_desk):
+    office.reviewing(A)
+    head = at_desk(HEAD.person)
+    was = head.ledger.state(Scorecard, "2024", A).figures(Layer.COUNCIL)["I.3"]
+    text = f"TT;Nội dung;Phường {A}\nI.1;Tiêu chí I.1;301\nI.3;Tiêu chí I.3;{was:.0f}".encode()
+    seen = Previewing(head, load(head, f"{HEAD.body}:HEAD", "cluster.adjust", text, **PLACE))
+    office.put(
+        "cluster.adjust", HEAD, **PLACE, reason="Theo quyết toán", documents=[{"printed": "BB 3"}],
+        lines=[{"unit": A, "criterion": "I.3", "points": "50", "seen": was}],
+    )  # fmt: skip
+    again = seen.press("Đưa vào phiếu", {"reason": "Theo biên bản"})
+    assert "I.3: sổ nay có 50,00" in again
+    assert "I.1: sổ nay có" not in again
