@@ -18,12 +18,17 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from ledger.acts.act import Desk
+from pydantic import ValidationError
+
+from ledger.acts.act import ACTIONS, ENVELOPE, Desk, carry_out, scope_named
 from ledger.acts.judging import would_record
+from ledger.acts.policy import TABLE
+from ledger.acts.standing_in import authorised
+from ledger.acts.steps import holders
 from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
 from ledger.journal.statements import Write
 from ledger.kernel.events import AnyRecorded, Event, State
-from ledger.kernel.refusals import Conflict, Faults, Moved, Refused, Stale
+from ledger.kernel.refusals import Conflict, Faults, Moved, Path, Refused, Stale
 
 Kept = list[Sequence[Decided]]
 
@@ -126,6 +131,24 @@ class Combined:
                 desk.faults.add(answer)
                 desk.faults.refuse()
 
+    def put(self, name: str, at: Path, under: Mandate | None = None, /, **given: object) -> None:
+        """Add an act of the same season and cluster as a part. NotAllowed: its author may not."""
+        action, scope, mandate = ACTIONS[name], self._desk.scope, under or self._desk.mandate
+        given = {"season": scope.season, "cluster": scope.cluster, **given}
+        if clerk := mandate.clerk:
+            body, role = mandate.by.body, mandate.by.role
+            mandate = replace(mandate, by=clerk, clerk=None, on_behalf_of=body, represented=role)
+        with self.part(*at) as part:
+            try:
+                sent = action.body(**{n: given[n] for n in given.keys() & action.body.model_fields})
+            except ValidationError:
+                raise Refused(f"quá nhiều dòng cho việc «{action.says}»") from None
+            where, fields = action.located(given), {n: v for n, v in sent if n not in ENVELOPE}
+            scope = replace(scope_named(action, part.ledger, where, fields, mandate), act=name)
+            may = holders(scope, name)
+            mandate = authorised(part.ledger, TABLE[name], may, mandate, scope, fields)
+            carry_out(action, replace(part, mandate=mandate, scope=scope), where, fields)
+
     @contextmanager
     def supposed(self) -> Iterator[Desk]:
         """Return the context of a part that stands in for a refused one: its errors do not count.
@@ -134,6 +157,11 @@ class Combined:
         """
         with suppress(Refused, Conflict):
             yield replace(self._desk, ledger=self._ledger, versions={}, faults=Faults())
+
+    @property
+    def is_empty(self) -> bool:
+        """Tell whether no part has decided anything."""
+        return not self._journal.acts
 
     def record(self) -> Receipt:
         """Record what all parts decided, or refuse the whole act with the errors of all parts."""

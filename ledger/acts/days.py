@@ -14,9 +14,10 @@ from typing import Annotated, Any, NamedTuple, TypeVar, Union, get_args, get_ori
 from pydantic import BaseModel
 
 from ledger.journal.journal import Decided
-from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.events import AnyRecorded, Event, State, standing
 from ledger.kernel.refusals import Path, Refused
 from ledger.kernel.values import DayMark, viet_day
+from ledger.ledger import Ledger
 
 S = TypeVar("S", bound=State)
 
@@ -132,6 +133,23 @@ def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
             under=earlier.clause,
             field=field,
         )
+
+
+def out_of_order(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+    """Return the entries that rehearsed events go on from, though these bear an earlier day.
+
+    No act is refused for them: their day was filled in, or they only set a figure. Pages ask.
+    """
+    histories, later = ledger.journal.histories([*{r.stream for r in events}]), {}
+    for new in (r for r in events if r.facts.follows and not r.corrects):
+        past, line = standing(histories[new.stream]), getattr(new.facts, "criterion", None)
+        figures = (r for r in past if hasattr(r.facts, "after") and hasattr(r.facts, "criterion"))
+        used = (r for r in figures if new.facts.goes_by_total or r.facts.criterion == line)
+        for earlier in (*_followed(new.facts, past), *used):
+            day, before = (_day(r.facts, r.on, dated=True) or r.on for r in (new, earlier))
+            if day < before and not earlier.facts.planned:
+                later[earlier.position] = earlier
+    return [*later.values()]
 
 
 def _followed(event: Event, past: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:

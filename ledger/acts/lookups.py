@@ -135,7 +135,7 @@ def cards_here(desk: Desk) -> tuple[str, ...]:
     return tuple(u for u in roster(desk) if cluster_of(desk.ledger, u, on, season) == here)
 
 
-def with_cards_here(desk: Desk, units: Iterable[str], field: str) -> frozenset[str | None]:
+def with_cards_here(desk: Desk, units: Iterable[str | None], field: str) -> frozenset[str | None]:
     """Refuse units whose cards the act's cluster does not handle on the act's date.
 
     Returns the others: no further errors are reported for the cards of the refused ones.

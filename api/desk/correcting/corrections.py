@@ -1,6 +1,6 @@
 """The page «Sửa sai»: the way to an entry's form, and taking back what never happened."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from hashlib import sha256
 from http import HTTPStatus
 from typing import Annotated, NamedTuple, get_args
@@ -12,7 +12,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, By, page_router
 from api.desk.correcting.refilling import act_that_records, refilled
-from api.desk.correcting.wrong_entry import POSITION, WHOLE
+from api.desk.correcting.wrong_entry import POSITION, REASON, WHOLE
 from api.desk.forms.filled import read_as
 from api.desk.forms.recording import described, net_described
 from api.desk.forms.sent import SentForm
@@ -48,7 +48,7 @@ from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import replacement
 from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form, new_id
+from ledger.office.desk.forms import Form, Typed, new_id
 from ledger.questions.answer import event_view, voiders
 from ledger.questions.organising.directory import NamesView, names_now, names_over_time
 from ledger.questions.plain_words import for_officials
@@ -124,11 +124,23 @@ def show(
         return RedirectResponse(to + ("?whole=1" if right and "whole" in asked else ""), 303)
     wants_form = not along and ("form" in asked or not name_given(ledger, named))
     if wants_form and (form := _form(ledger, hat, named, whole="whole" in asked)):
+        form = form._replace(typed=_as_offered(form.typed, asked))
         return slip(request, ledger, hat, form, Filled(form.typed))
     is_part = ("whole" in asked or named.causation) and not named.corrects
     likely: Along = "ACT" if is_part or isinstance(named.facts, EnteredInError) else "DEPENDENT"
     filled = Filled([("name", request.query_params.get("name", ""))])
     return _page(request, ledger, hat, named, along or likely, filled)
+
+
+def _as_offered(typed: Typed, asked: Mapping[str, str]) -> Typed:
+    """Return a form with the reason and the points, by criterion, that its address offers."""
+    rows = (
+        (name.removesuffix("criterion"), code)
+        for name, code in typed
+        if name.endswith(".criterion")
+    )
+    offered = {f"{row}points": asked.get(f"points.{code}") for row, code in rows}
+    return [*((n, offered.get(n) or v) for n, v in typed), (REASON, asked.get("reason", ""))]
 
 
 def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form | None:

@@ -14,6 +14,7 @@ from ledger.acts.correcting.falling import DERIVED
 from ledger.acts.correcting.requests import (
     Known,
     acts_that_record,
+    leading,
     request_of,
     row_model,
     typed_into,
@@ -41,7 +42,7 @@ def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
     """Return the act by which a role records such events; None if it has none, as for an upload."""
     own = [r for r in events if not isinstance(r.facts, DERIVED)]
     acts = acts_that_record(own) if own else []
-    role = own[0].represented if own and own[0].source else None
+    role = leading(own).represented if own and leading(own).source else None
     theirs = [a for a in acts if hat.enters(a.name) and any(r.role is role for r in a.may)]
     acts = theirs or [a for a in acts if hat.may(a.name)]
     if own[1:] and own[0].facts.begins and own[0].stream != own[-1].stream:
@@ -51,8 +52,8 @@ def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
 
 def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecorded]) -> Refilled:
     """Return an act's form with what its events say."""
-    own, first = [r for r in events if not isinstance(r.facts, DERIVED)], events[0]
-    whole = request_of(ledger, action, own)
+    own = [r for r in events if not isinstance(r.facts, DERIVED)]
+    whole, first = request_of(ledger, action, own), leading(own)
     is_asked = any(r.behalf for r in hat.rights(action.name) if r.role is hat.actor.role)
     whole["on_behalf_of"] = first.on_behalf_of if is_asked or first.source else None
     is_own_paper = first.source in [

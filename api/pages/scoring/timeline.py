@@ -138,10 +138,12 @@ def rows_of(
     corrected, and perhaps carried along since.
     """
     rows: list[TimelineRow] = []
+    first = date.min  # a change that is dated before the first score counts from that one's day
     if card and (way := way or card.way):
         of_card, total = events_of(card, events), way[0].total
         rows.append(TimelineRow(of_card[way[0].position], Milestone("pen", begun), total))
-        for move in sorted(moves_of(card, way, events), key=lambda move: move.event.on):
+        first = rows[0].event.on
+        for move in sorted(moves_of(card, way, events), key=lambda move: max(first, move.event.on)):
             total += move.total.delta
             mark = _CHANGES.get(_kind(move.event), _ANY_CHANGE)
             rows.append(TimelineRow(move.event, mark, total, move))
@@ -156,7 +158,11 @@ def rows_of(
             rows.append(TimelineRow(event, (_mark(event) or _CORRECTED)._replace(listed=True)))
         elif marked := _mark(event):
             rows.append(TimelineRow(event, marked))
-    return sorted(rows, key=lambda row: (row.event.on, row.event.order))
+    return sorted(rows, key=lambda row: (_counts_from(row, first), row.event.order))
+
+
+def _counts_from(row: TimelineRow, first: date) -> date:
+    return max(first, row.event.on) if row.move else row.event.on
 
 
 def months_of(
@@ -240,7 +246,7 @@ def days_of(
             moved = abs(row.move.total.delta) if row.move else Decimal("Infinity")
             moved = Decimal(0) if position in slips else moved
         void_until = max(void_until, row.voided.on) if row.voided else void_until
-        if (on := row.event.on) >= begun and row.mark != _CORRECTED:
+        if (on := _counts_from(row, begun)) >= begun and row.mark != _CORRECTED:
             day = TimelineDay(on, row.mark, total, position=position, void=on < void_until)
             note(day, moved, row.event)
     for event in later:

@@ -38,7 +38,7 @@ from ledger.acts.correcting.replaying import (
     reproduced,
     valid_from,
 )
-from ledger.acts.correcting.requests import acts_that_record
+from ledger.acts.correcting.requests import acts_that_record, leading
 from ledger.acts.policy import holds_role, require
 from ledger.acts.rights import RECORDER
 from ledger.acts.scope import named_by_stream, scope_of
@@ -140,7 +140,7 @@ def correct(
     # Rights are those of the first typist: the corrector may have had no role then.
     typist = first.by.model_copy(update={"person": _first_entry(ledger, first).by.person})
     then = replace(desk.mandate, by=typist, command=None)
-    then = then if then.dated else replace(then, on=first.on, dated=first.dated)
+    then = then if then.dated else replace(then, on=leading(wrong).on, dated=leading(wrong).dated)
     with faults.at():
         after, right, writes = _decided(
             ledger, wrong, later, lambda there: decide(Desk(there, then, scope)), present

@@ -4,6 +4,7 @@ Requests are not kept, since what was typed may have to be erased. Each event sa
 `asked`, and its stream names the rest.
 """
 
+from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from itertools import zip_longest
 from typing import Any, get_args, get_origin
@@ -16,6 +17,7 @@ from ledger.aggregates.cluster import MemberLeft
 from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute
 from ledger.aggregates.organisation import Dissolved, Divided
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
+from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.aggregates.unit import Unit
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.fields import plain
@@ -23,6 +25,19 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.directory import directory
 
 Known = dict[str, Any]
+_TABLE = "cluster.adjust"
+_IN_TABLE = {
+    "scorecard.self-score-submitted": "first",
+    "scorecard.review-opened": "opened",
+    "scorecard.criterion-scored": "scores",
+    "scorecard.criterion-adjusted": "lines",
+    "scorecard.reprimand-applied": "reprimands",
+    "scorecard.review-completed": "completed",
+    "meeting.held": "present",
+    "scorecard.scores-agreed": "agreed",
+    "award.nominated": "nominated",
+}
+"""The steps of a cluster's table, by topic."""
 
 
 def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
@@ -35,12 +50,18 @@ def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
         shared = len({*act.records} & {*topics})
         return shared, -len(act.records), is_its_kind, is_on_many == bool(events[1:])
 
-    return sorted((a for a in ACTIONS.values() if topics[0] in a.records), key=fit, reverse=True)
+    acts = sorted((a for a in ACTIONS.values() if topics[0] in a.records), key=fit, reverse=True)
+    return [ACTIONS[_TABLE], *acts] if _is_table(events) else acts
+
+
+def leading(events: Sequence[AnyRecorded]) -> AnyRecorded:
+    """Return an event with the author, day and paper of its act: self-scores have their own."""
+    return next((r for r in events if not isinstance(r.facts, SelfScoreSubmitted)), events[0])
 
 
 def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) -> Known:
     """Return what an act's path and body had, among other values; rows are dictionaries too."""
-    first, known = events[0], [_known(recorded) for recorded in events]
+    first, known = leading(events), [_known(recorded) for recorded in events]
     of_topic = {r.topic: one for r, one in reversed([*zip(events, known, strict=True)])}
     whole: Known = {"cluster": scope_of(ledger, first, first.on).cluster}
     by_weight = sorted(of_topic, key=lambda t: t.rpartition(".")[0] not in action.records)
@@ -70,7 +91,9 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
                 {other: row[own] for own, other in first.facts.asked_as if own in row} | row
                 for row in (listed if has_list else _rows(item, known))
             ]
-    return whole
+    if action.name == _TABLE:
+        return whole | (_of_table(events) if _is_table(events) else {"table": []})
+    return whole | (_of_papers(events) if action.name == "cluster.submit-scores" else {})
 
 
 def typed_into(model: type[BaseModel], known: Known) -> Known:
@@ -113,6 +136,60 @@ def _has_derived_outcome(ledger: Ledger, recorded: AnyRecorded) -> bool:
     if not isinstance(e, CouncilDecisionIssued) or not e.effects:
         return False
     return ledger.state(Dispute, *recorded.stream.split("/")[1:]).outcome_of(e.effects) == e.outcome
+
+
+def _is_table(events: Sequence[AnyRecorded]) -> bool:
+    """Tell whether events are steps of a cluster's table that no simpler act records together."""
+    steps = [_IN_TABLE.get(r.topic.rpartition(".")[0]) for r in events]
+    is_entry = steps == ["first", "opened"] and events[0].facts.entered_by
+    are_many = len({*steps}) > 1 or (
+        steps[1:] and steps[0] in {"reprimands", "nominated", "present"}
+    )
+    return bool(are_many) and None not in steps and not is_entry
+
+
+def _of_table(events: Sequence[AnyRecorded]) -> Known:
+    """Return the adjustments of a cluster's table, its other steps by unit, and its paper."""
+    rows: dict[str, Known] = defaultdict(lambda: defaultdict(tuple))
+    lead, lines, papers, entered = leading(events), [], [], set()
+    for recorded in events:
+        said, step = _known(recorded), _IN_TABLE[recorded.topic.rpartition(".")[0]]
+        unit = said.get("unit", "")
+        papers += [said.get("minutes"), None if step == "reprimands" else said.get("document")]
+        if step == "present":
+            for unit in said[step]:
+                rows[unit]["at_conference" if said["kind"] == "YEAREND" else "at_preparatory"] = (
+                    True
+                )
+        elif step == "first":
+            day = None if recorded.on == lead.on else recorded.on
+            rows[unit] |= {step: said["lines"], "sent_on": day}
+            entered |= {unit} if said["entered_by"] else set()  # that opened its review too
+        elif step == "lines":
+            lines.append(said)
+        elif step in {"scores", "reprimands", "nominated"}:
+            rows[unit][step] += (said.get("level", said),)
+        elif step != "opened" or unit not in entered:
+            rows[unit] |= {step: True, "unsettled": said.get("unsettled")}
+    cited = (getattr(r.facts, "documents", ()) for r in events)
+    documents = next(filter(None, cited), ()) or tuple(filter(None, papers))[:1]
+    return {
+        "table": [{"unit": unit, **row} for unit, row in rows.items()],
+        "lines": [
+            one | {"documents": ()} if one["documents"] == documents else one for one in lines
+        ],
+        "documents": () if documents == (lead.source,) else documents,
+        "meeting": lines[0]["meeting"] if lines else None,
+    }
+
+
+def _of_papers(events: Sequence[AnyRecorded]) -> Known:
+    """Return the paper and day of each self-score, unless all share these and their cluster."""
+    sent = [r for r in events if isinstance(r.facts, SelfScoreSubmitted)]
+    if len({(r.on, r.facts.document, r.facts.criteria.split("/")[2]) for r in sent}) <= 1:
+        return {"papers": []}
+    papers = [_known(r) | {"sent_on": r.on if r.dated else None} for r in sent]
+    return {"papers": papers, "document": None, "on": None}
 
 
 def _of_batches(events: Sequence[AnyRecorded]) -> Known:

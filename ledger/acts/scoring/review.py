@@ -1,7 +1,8 @@
 """Acts of the review (rà soát) by the Head, the Deputy and the scoring bodies."""
 
-from collections.abc import Callable, Mapping, Sequence
-from typing import Annotated
+from collections.abc import Callable, Collection, Mapping, Sequence
+from functools import partial
+from typing import Annotated, Any
 
 from pydantic import Field
 
@@ -25,6 +26,7 @@ from ledger.acts.rights import (
 from ledger.acts.scoring.adjustments import Adjusted, adjustments
 from ledger.acts.scoring.recomputing import others_measured
 from ledger.acts.scoring.reprimand_papers import paper_for, with_citations, withdrawal_of
+from ledger.acts.scoring.review_table import ReviewedUnits, record_table
 from ledger.acts.scoring.scorecards import CARD, OF_UNIT
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import (
@@ -49,7 +51,7 @@ from ledger.aggregates.scorecard.terms import (
 from ledger.journal.journal import Act, Decided, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called
-from ledger.kernel.refusals import NotAllowed
+from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.terms import (
     ClusterCode,
     ComputablePoints,
@@ -215,7 +217,7 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
     then=("cluster.complete-reviews",),
     offer=Offering(until_agreed=True, meetings=AT_PREPARATORY, shared=True),
 )
-def adjust_all(
+def adjust_all(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
     season: SeasonCode,
     cluster: ClusterCode,
@@ -223,18 +225,34 @@ def adjust_all(
     lines: Annotated[
         tuple[Adjusted, ...],
         Called("Từng tiêu chí", "Từng tiêu chí của từng đơn vị được điều chỉnh."),
-        Field(min_length=1, max_length=5_000),
-    ],
+        Field(max_length=5_000),
+        NeededWhen("khi không ghi bước nào khác theo bảng"),
+    ] = (),
     reason: Annotated[ReasonText | None, NeededWhen("khi có dòng không nêu lý do riêng")] = None,
     documents: Annotated[Documents, NeededWhen("khi không dẫn cuộc họp hay căn cứ riêng")] = (),
     meeting: MeetingCode | None = None,
     with_deputy: WithDeputy = False,
+    table: ReviewedUnits = (),
 ) -> Receipt:
     """Adjust lines of several units in one act: all of them or none.
 
-    The act's reason and documents apply to every line that has none of its own.
+    The act's reason and documents apply to every line that has none of its own. `table` has the
+    other steps that the same paper shows, from self-scores to nominations; each needs the right to
+    its own act. That paper is `source`, or else the first of `documents`.
     """
-    del cluster  # it is the scope
+    if table:
+        documents = documents or tuple(filter(None, [desk.mandate.source]))
+        grounds: dict[str, Any] = {
+            "reason": reason,
+            "documents": documents,
+            "with_deputy": with_deputy,
+        }
+        alone = partial(
+            adjust_all, season=season, cluster=cluster, lines=lines, meeting=meeting, **grounds
+        )
+        return record_table(desk, table, alone if lines else None, **grounds)
+    if not lines:
+        raise Refused("chưa điền dòng nào trong bảng «Từng tiêu chí»", field="lines")
     at, relies_on = _at_meeting(desk, season, meeting)
 
     def adjusting(card: Scorecard) -> Sequence[Decided]:
@@ -271,9 +289,10 @@ def acts_on_lines(
     decision: Callable[[Scorecard], Decided | Sequence[Decided]],
     *,
     in_their_stead: bool = False,
+    also: Collection[str] = (),
 ) -> list[Act[Scorecard]]:
-    """Return the acts of `on_lines`; they can be recorded on behalf of each unit."""
-    ours = with_cards_here(desk, units, "lines")
+    """Return the acts of `on_lines`, perhaps on behalf of each unit, and `also` of outsiders."""
+    ours = {*also, *with_cards_here(desk, [None if u in also else u for u in units], "lines")}
     return [
         Act(
             Scorecard,

@@ -28,6 +28,7 @@ from ledger.acts.rights import (
 from ledger.acts.scope import resolve
 from ledger.acts.scoring.recomputing import others_together
 from ledger.acts.scoring.review import OF_CLUSTER, acts_on_lines, on_lines, scorer
+from ledger.acts.scoring.review_table import SelfScoredOn
 from ledger.acts.scoring.scorecards import CARD
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import (
@@ -249,6 +250,14 @@ class SentLine(SelfScored):
         return SelfScored(**{name: value for name, value in given.items() if value is not None})
 
 
+class SentPaper(Value):
+    """The paper on which one unit sent its self-score, and its day."""
+
+    unit: UnitCode
+    document: Document | None = None
+    sent_on: SelfScoredOn = None
+
+
 @act(
     "cluster.submit-scores",
     OF_CLUSTER + "/submissions",
@@ -259,7 +268,7 @@ class SentLine(SelfScored):
     ends_with_season=True,
     stages=OPEN_FOR_UNIT,
     then=("cluster.open-reviews",),
-    offer=Offering(needs=(SELF_SCORING,), latest_criteria=True),
+    offer=Offering(needs=(SELF_SCORING,), latest_criteria=True, outsiders=True),
 )
 def submit_scores(
     desk: Desk,
@@ -272,20 +281,37 @@ def submit_scores(
         Field(min_length=1, max_length=5_000),
     ],
     document: Document | None = None,
+    papers: Annotated[
+        tuple[SentPaper, ...],
+        Called("Văn bản riêng", "Đơn vị có văn bản, ngày riêng, hoặc ở cụm, khối khác."),
+        Field(max_length=1_000),
+    ] = (),
 ) -> Receipt:
     """Record the self-scores of several units, each on the unit's behalf: all of them or none.
 
     Units that are scored against the cluster's leader are compared with what this act records, too.
+    A unit in `papers` has its own document and day, and may be of any cluster of the season.
     """
     del cluster  # it is the scope
     units = [line.unit for line in lines]
-    sets = {unit: criteria_for(desk, season, unit)[0].stream for unit in dict.fromkeys(units)}
+    desk.faults.once((paper.unit for paper in papers), field="papers")
+    desks, documents = dict.fromkeys(units, desk), {p.unit: p.document for p in papers}
+    for paper in (paper for paper in papers if paper.unit in desks):
+        on = paper.sent_on or desk.mandate.on
+        scope = resolve(desk.ledger, {"season": season, "unit": paper.unit}, on, strict=False)
+        mandate = replace(
+            desk.mandate, on=on, dated=True if paper.sent_on else desk.mandate.dated,
+            regulation=scope.regulation, rules=scope.rules,
+        )  # fmt: skip
+        desks[paper.unit] = replace(desk, scope=scope, mandate=mandate)
+    sets = {unit: criteria_for(there, season, unit)[0].stream for unit, there in desks.items()}
+    placed = {unit for unit, there in desks.items() if there is not desk}
 
     def sending(others: Callable[[str], Mapping[str, Others]]) -> list[Act[Scorecard]]:
         def decision(card: Scorecard) -> Event:
             unit = card.code(2)
             own = [line for line in lines if line.unit == unit]
-            criteria, leaves = criteria_for(desk, season, unit)
+            criteria, leaves = criteria_for(desks[unit], season, unit)
             with _naming(unit):
                 return card.submit(
                     [line.scored for line in own],
@@ -296,10 +322,16 @@ def submit_scores(
                     scale=criteria.scale(),
                     others=others(unit),
                     notes=[LineNote(criterion=n.criterion, note=n.note) for n in own if n.note],
-                    document=document,
+                    document=documents.get(unit) or document,
                 )
 
-        return acts_on_lines(desk, season, units, decision, in_their_stead=True)
+        return [
+            replace(act, mandate=act.under(desks[unit].mandate)) if unit in placed else act
+            for act in acts_on_lines(
+                desk, season, units, decision, in_their_stead=True, also=placed
+            )
+            for unit in [act.on_behalf_of or ""]
+        ]
 
     acts = sending(lambda _: {})
     comparing = {s.stream for s in desk.states(CriteriaSet, sorted({*sets.values()})) if s.compares}

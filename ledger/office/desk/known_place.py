@@ -41,6 +41,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk.meetings import offered
 from ledger.office.desk.represented import last_source, represented
 from ledger.questions.awarding.award_candidates import awaited_awards, award_by_place
+from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.council_size import council_size
 from ledger.questions.organising.directory import standing_bodies
@@ -48,6 +49,8 @@ from ledger.questions.organising.present_roles import at_work, bygone_seasons, s
 from ledger.questions.organising.season_names import season_names
 from ledger.questions.scoring.awaited_scores import AwaitedScore, awaited_scores, cards_in
 from ledger.questions.scoring.criteria_source import CriteriaSource, criteria_source
+from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.turns import before_council
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
@@ -556,10 +559,10 @@ class KnownPlace:
         """Return the sets that cover a unit, or else the place, as some of the events have them."""
         _, units = self._members
         cluster = self._place.get("cluster")
-        if cluster is None and unit in units:
+        if unit in units and cluster not in units[unit].clusters:
             clusters = units[unit].clusters
             joined = (c for c in clusters if counts is _all or self._has_had(c, unit, counts))
-            cluster = next(joined, None)
+            cluster = next(joined, cluster)
         prefix = (
             CriteriaSet.stream_prefix(self.season, cluster)
             if cluster
@@ -654,6 +657,20 @@ class KnownPlace:
         here = self._place.get("cluster") or next(iter(unit.clusters if unit else ()), None)
         return self.named_in_season(*(unit for unit, one in units.items() if here in one.clusters))
 
+    @property
+    def open_matters(self) -> tuple[list[ReprimandView], list[DisputeRow]]:
+        """Return the cluster's reprimands that are not applied, and its unresolved disagreements."""
+        season, cluster = self.season, self._place["cluster"]
+        papers = reprimands(self._ledger, season, cluster=cluster).papers
+        rows = disputes(self._ledger, season, cluster=cluster).disputes
+        due = [p for p in papers if p.state == "UNAPPLIED" and (p.belongs_to or p.season) == season]
+        return due, [row for row in rows if row.is_unresolved]
+
+    @property
+    def role(self) -> Role:
+        """Return the role that submits the act."""
+        return self._by.role
+
     def named_in_season(self, *units: str) -> Names:
         """Return units by the names that they had in the season, which its files use."""
         return season_names(self._ledger, self.season, units)
@@ -663,19 +680,18 @@ class KnownPlace:
         leaves = self.leaves_of(unit)
         return [
             row
-            for one in self._sets
-            if one.covers(unit)
+            for one in self._sets_of(unit)
             for row in one.sets[one.latest].criteria
             if row.type is None or row.code in leaves
         ]
 
     def summing_of(self, unit: str) -> Summing | None:
         """Return how the lines of a unit become its total; None if it has no criteria."""
-        return next((one.summing(unit) for one in self._sets if one.covers(unit)), None)
+        return next((one.summing(unit) for one in self._sets_of(unit)), None)
 
     def criteria_version(self, unit: str) -> int | None:
         """Return which issue of its criteria set a unit is scored by now."""
-        return next((one.latest for one in self._sets if one.covers(unit)), None)
+        return next((one.latest for one in self._sets_of(unit)), None)
 
     def leaves_of(self, unit: str) -> dict[str, Leaf]:
         """Return what a unit is scored on."""

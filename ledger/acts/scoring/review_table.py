@@ -1,0 +1,159 @@
+"""A cluster's table (bảng chấm điểm của cụm, khối): the steps that it shows beside adjustments.
+
+Each step is put as the act that exists for it, under that act's rights and rules (ADR 41).
+"""
+
+from collections.abc import Callable, Sequence
+from itertools import count
+from typing import Annotated, Any
+
+from pydantic import Field
+
+from ledger.acts.act import Desk
+from ledger.acts.combined import Combined
+from ledger.acts.lookups import with_cards_here
+from ledger.acts.needed import Seen
+from ledger.acts.scoring.agreement import Cited
+from ledger.aggregates.award.terms import NominatedLevel
+from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScored
+from ledger.aggregates.scorecard.terms import Unsettled
+from ledger.journal.journal import Mandate, Receipt
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import CriterionCode, CriterionPoints, UnitCode
+from ledger.kernel.values import DocumentRef, PastDay, Value
+
+SelfScoredOn = Annotated[
+    PastDay | None, Called("Ngày tự chấm", "Bỏ trống là ngày của việc.", "2024-11-20")
+]
+
+
+class HeadsLine(Value):
+    """The head's points on a criterion."""
+
+    criterion: CriterionCode
+    points: CriterionPoints
+
+
+class ReprimandedLine(Cited, HeadsLine):
+    """The points that a reprimand leaves on a criterion."""
+
+    seen: Seen = None
+
+
+class ReviewedUnit(Value):
+    """What a cluster's table shows of one unit, in the order in which it is recorded."""
+
+    unit: UnitCode
+    first: Annotated[
+        tuple[SelfScored, ...], Called("Điểm ban đầu", "Điểm tự chấm hoặc lần đầu mà sổ chưa có.")
+    ] = ()
+    sent_on: SelfScoredOn = None
+    opened: Annotated[bool, Called("Mở rà soát", "Khi phiếu chưa mở rà soát.")] = False
+    scores: Annotated[
+        tuple[HeadsLine, ...], Called("Điểm chấm thêm", "Tiêu chí do cụm, khối trưởng chấm.")
+    ] = ()
+    reprimands: Annotated[
+        tuple[ReprimandedLine, ...], Called("Văn bản phê bình", "Điểm bị trừ theo văn bản.")
+    ] = ()
+    completed: Annotated[bool, Called("Hoàn thành rà soát", "Khi bảng có đủ điểm.")] = False
+    at_preparatory: Annotated[bool, Called("Dự họp trừ bị", "Theo biên bản.")] = False
+    agreed: Annotated[bool, Called("Thống nhất điểm", "Sau đó phiếu bị khóa.")] = False
+    unsettled: Unsettled = ()
+    at_conference: Annotated[bool, Called("Dự hội nghị tổng kết", "Theo biên bản.")] = False
+    nominated: Annotated[tuple[NominatedLevel, ...], Called("Suy tôn", "Theo biên bản.")] = ()
+
+
+ReviewedUnits = Annotated[
+    tuple[ReviewedUnit, ...],
+    Called("Ghi cùng theo bảng", "Các bước khác của từng đơn vị mà cùng văn bản cho thấy."),
+    Field(max_length=1_000),
+]
+
+
+def record_table(
+    desk: Desk,
+    table: Sequence[ReviewedUnit],
+    adjust: Callable[[Desk], Receipt] | None,
+    *,
+    documents: Sequence[DocumentRef],
+    reason: str | None,
+    with_deputy: bool,
+) -> Receipt:
+    """Record a table's steps, all or none; a stage is tried only if those before it are sound."""
+    units, faults, whole = [row.unit for row in table], desk.faults, Combined(desk)
+    faults.once(units, field="table")
+    with_cards_here(desk, units, "table")
+    faults.refuse()
+    paper = desk.mandate.source or next(iter(documents), None)
+    rows = [(("table", n), row) for n, row in enumerate(table)]
+
+    _first_points(whole, desk, table, paper)
+    if opened := [row.unit for row in table if row.opened]:
+        whole.put("cluster.open-reviews", ("table",), units=opened)
+    faults.refuse()
+
+    if scores := [{"unit": row.unit, **dict(line)} for row in table for line in row.scores]:
+        whole.put("cluster.score", ("table",), lines=scores, documents=documents)
+    if adjust:
+        with whole.part() as part:
+            adjust(part)
+    for at, row in rows:
+        for n, line in enumerate(row.reprimands):
+            cut = dict(line, unit=row.unit, reason=reason, with_deputy=with_deputy)
+            whole.put("scorecard.apply-reprimand", (*at, "reprimands", n), **cut)
+    if completed := [row.unit for row in table if row.completed]:
+        whole.put("cluster.complete-reviews", ("table",), units=completed, with_deputy=with_deputy)
+
+    came = [row.unit for row in table if row.at_preparatory]
+    met = _meeting(whole, desk, MeetingKind.PREPARATORY, came, paper)
+    if cards := [{"unit": row.unit, "unsettled": row.unsettled} for row in table if row.agreed]:
+        whole.put("cluster.agree-scores", ("table",), cards=cards, **met)
+    came = [row.unit for row in table if row.at_conference]
+    met = _meeting(whole, desk, MeetingKind.YEAREND, came, paper)
+    for at, row in rows:
+        for level in row.nominated:
+            whole.put("award.nominate", at, unit=row.unit, level=level, **met)
+    faults.check(faults or not whole.is_empty, "bảng không có việc nào để ghi", field="lines")
+    return whole.record()
+
+
+def _first_points(
+    whole: Combined, desk: Desk, table: Sequence[ReviewedUnit], paper: DocumentRef | None
+) -> None:
+    """Add the first points. A self-score stays the unit's, so only the standing body enters it."""
+    mandate, lines, papers = desk.mandate, list[object](), []
+    for n, row in ((n, row) for n, row in enumerate(table) if row.first):
+        if not desk.scope.rules.scoring.self:
+            at = ("table", n)
+            whole.put("scorecard.enter", at, unit=row.unit, lines=row.first, document=paper)
+            continue
+        stage = desk.ledger.state(Scorecard, desk.scope.season, row.unit).stage
+        says = f"sổ đã có điểm tự chấm của {row.unit}; hãy đọc lại bảng"
+        desk.faults.check(stage is not CardStage.SUBMITTED, says, path=("table", n, "first"))
+        in_order = (row.sent_on or mandate.on) <= mandate.on
+        desk.faults.check(in_order, "ngày tự chấm ở sau ngày rà soát", path=("table", n, "sent_on"))
+        lines += [{"unit": row.unit, **line.model_dump(exclude_none=True)} for line in row.first]
+        papers.append({"unit": row.unit, "document": paper, "sent_on": row.sent_on})
+    if lines:
+        own = Mandate(by=mandate.clerk or mandate.by, on=mandate.on, dated=mandate.dated)
+        whole.put("cluster.submit-scores", ("table",), own, lines=lines, papers=papers)
+    desk.faults.refuse()
+
+
+def _meeting(
+    whole: Combined, desk: Desk, kind: MeetingKind, came: Sequence[str], paper: DocumentRef | None
+) -> dict[str, Any]:
+    """Add a meeting that somebody came to, unless the ledger has it; return how acts cite it."""
+    cluster, on = desk.scope.cluster, desk.mandate.on
+    meetings = desk.states_below(Meeting, Meeting.stream_prefix(desk.scope.season))
+    ours = {m.held_on: m.code(2) for m in meetings if (m.kind, m.cluster) == (kind, cluster)}
+    if came and on not in ours:
+        taken = {m.code(2) for m in meetings if m.kind}
+        letters = "TK" if kind is MeetingKind.YEAREND else "TB"
+        free = (code for n in count(1) if (code := f"{letters}{n}-{cluster}"[:64]) not in taken)
+        ours[on] = ours.get(None) or next(free)
+        held: dict[str, Any] = {"kind": kind, "chair": desk.mandate.by.body, "present": came}
+        whole.put("meeting.hold", ("table",), meeting=ours[on], minutes=paper, **held)
+    desk.faults.refuse()
+    return {"meeting": ours.get(on), "document": paper}
