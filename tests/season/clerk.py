@@ -28,12 +28,13 @@ from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Form
 from ledger.questions.organising.directory import people
 from ledger.questions.organising.present_roles import at_work
+from ledger.rulebook.steps import has_meeting
 from tests.season.not_played import NOT_REACHED
 from tests.season.oracle import Put
 from tests.season.starts import REGULATIONS
 
 THE_YEAR = (
-    "results.record", "results.cancel",
+    "results.record", "results.cancel", "cluster.adjust",
     *["scorecard.submit", "scorecard.enter"] * 4, "cluster.submit-scores", "reprimand.forward",
     "cluster.open-reviews", "party-rating.record-units", "cluster.score", "scorecard.adjust",
     "cluster.adjust", "scorecard.apply-reprimand", "cluster.confirm-changes",
@@ -72,6 +73,8 @@ class Clerk:
         never = {*left_out, *NOT_REACHED, *walks_own}
         self.acts = [name for name in ACTIONS if name not in never]
         self.year = [name for name in THE_YEAR if name in self.acts]
+        self.tables = False
+        """Whether a review that has not begun is entered from its cluster's table."""
         self.near: Sequence[str] = ()
         self.days_off: Sequence[int] = (0, 0, 1, 9, 40)
         """By how many days a typed day lies from today."""
@@ -141,6 +144,8 @@ class Clerk:
         where = {name: place.codes[name] for name in action.parameters}
         choices = Choices(self.ledger, by, action, place.codes)
         typed, faults = proposed(action, choices, place.codes), {}
+        if action.name == "cluster.adjust" and (table := self._a_table(by, where, choices)):
+            return table
         head = self.ledger.journal.head()[0]
         for _ in range(TRIES):
             fields = drawn(action.body, Filled(typed, faults), choices=choices)
@@ -156,6 +161,34 @@ class Clerk:
                 who = by.person, by.body, by.role.value
                 return Put(action.name, path, body, who, body.pop("on", None))
         return None
+
+    def _a_table(self, head: Actor, where: dict[str, str], choices: Choices) -> Put | None:
+        """Return the table of a unit whose review has not begun, as the standing body enters it."""
+        stages = {unit: choices.card_of(unit).stage for unit in choices.names_of_units}
+        units = [unit for unit, stage in stages.items() if stage in {"EMPTY", "SUBMITTED"}]
+        clerks = [by for by in roles_today(self.ledger) if by.role == "STANDING_BODY"]
+        if not (self.tables and units and clerks):
+            return None
+        unit, by, rules = self.rng.choice(units), clerks[0], choices.rules
+        leaves, now = choices.leaves_of(unit), choices.figures_of(unit)
+        row = {"unit": unit, "opened": rules.scoring.self, "completed": True}
+        if stages[unit] == "EMPTY":
+            now = {code: leaf.span()[1] for code, leaf in leaves.items()}
+            row["first"] = [{"criterion": code, "points": most} for code, most in now.items()]
+        row["agreed"] = head.role == "HEAD" and rules.scoring.agreed and self.rng.random() < 0.5
+        meets = row["agreed"] and has_meeting(rules, "PREPARATORY")
+        came = {one: {"unit": one, "at_preparatory": True} for one in stages if meets}
+        cut = [code for code in now if now[code] >= 1 and leaves[code].scored_by == "SELF"][:1]
+        lines = [{"unit": unit, "criterion": c, "seen": now[c], "points": now[c] - 1} for c in cut]
+        paper = {"printed": f"Biên bản số {self.ledger.journal.head()[0]}/BB"}
+        body = {
+            "table": [came.pop(unit, {}) | row, *came.values()],
+            "lines": lines,
+            "reason": "Thiếu",
+        }
+        is_own = head.role == "STANDING_BODY"
+        body |= {"documents": [paper]} if is_own else {"on_behalf_of": head.body, "source": paper}
+        return Put("cluster.adjust", where, body, (by.person, by.body, by.role.value), None)
 
     def _one_of(self, field: FormField) -> str:
         known = [code for code in field.choices if code]

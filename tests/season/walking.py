@@ -111,6 +111,7 @@ class Walk:
         self.left_out = frozenset(self.rng.sample(drawn, self.rng.choice((0, 15, 40, 80))))
         self.season = Season(self.rng, self.history, self.left_out) if self.history else None
         self.clerk = Clerk(self.rng, self.ledger, self.left_out)
+        self.clerk.tables = True
         season, cluster = self.rng.choice(clusters_of(self.ledger))
         filters = ("", "", f"season={season}", f"cluster={cluster}")
         self.feeds = [f"{name}?{self.rng.choice(filters)}" for name in FEEDS]

@@ -65,6 +65,7 @@ def recorded_papers(act: str) -> tuple[str, ...]:
 def paper_day(act: str, body: BaseModel) -> PaperDay | None:
     """Return the day of the paper that an act records; a batch has that of its last reprimand."""
     papers: list[DocumentRef | None] = [getattr(body, name) for name in recorded_papers(act)]
+    papers += dict(body)["documents"][:1] if getattr(body, "table", None) else ()
     if act == _BATCH:
         batch: list[DocumentRef] = [one.document for one in dict(body)["documents"]]
         batch.sort(key=lambda paper: paper.date or date.min, reverse=True)

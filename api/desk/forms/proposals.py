@@ -144,7 +144,9 @@ def without_what_stands(
     if not choices.records_session:
         needless |= {"secretary", "appointment"}
     # Names are typed on the page of the session, which makes their codes.
-    needless |= {field.name for field in fields if field.name == "persons" and not field.filled}
+    # Files fill the other two.
+    elsewhere = {"persons", "papers", "table"}
+    needless |= {field.name for field in fields if field.name in elsewhere and not field.filled}
     return tuple(
         replace(field, kind="hidden") if field.name in besides and not field.faults else field
         for field in fields

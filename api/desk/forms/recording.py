@@ -33,6 +33,7 @@ from api.pages.rendering import Page, called, render, sentence_about
 from api.pages.scrutiny.same_matters import not_among
 from api.pages.starting.preparations import next_preparation
 from api.pages.starting.up_next import up_next
+from ledger.acts.days import out_of_order
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import record_as_seen
 from ledger.acts.scope import Scope
@@ -247,6 +248,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         outdated=outdated_among(ledger, [v for n, v in found.typed if n.endswith(".file") and v]),
         drafted_on=None if departing else changed_since(ledger, form, found.body, events),
         questions=_questions(ledger, form, found.moved, names),
+        dated_later=described(ledger, out_of_order(ledger, events), names),
         to_confirm=_to_confirm(ledger, form, events),
         unsure="unsure" in request.query_params,
         has_page=bool(dict(form.typed).get(ON_PAGE)),
@@ -281,6 +283,7 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
     seen = tried(ledger, form, files).rehearsal if form.act in _FOUNDING or form.rulings else None
     noted = noting_rulings(form.by, form.rulings) if seen and seen.events else []
     unsure = not sent.own.get("_sure") and _to_confirm(ledger, form, seen.events if seen else ())
+    unsure = unsure or ("_days_asked" in sent.own and not sent.own.get("_days"))
     if unsure or fault_of(why):
         return _back(ledger, hat, form, why, "?unsure" if unsure else "")
     try:

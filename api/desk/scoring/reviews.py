@@ -87,6 +87,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         line=lines,
         opens=OPEN,
         changes=changes,
+        with_table=filled.is_filled("table."),
         wrong=wrong,
         ungrounded=any(
             name.startswith("lines.") and not name.endswith((".points", ".reason"))

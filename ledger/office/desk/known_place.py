@@ -659,7 +659,7 @@ class KnownPlace:
 
     @property
     def open_matters(self) -> tuple[list[ReprimandView], list[DisputeRow]]:
-        """Return the cluster's reprimands that are not applied, and its unresolved disagreements."""
+        """Return the cluster's unapplied reprimands, and its unresolved disagreements."""
         season, cluster = self.season, self._place["cluster"]
         papers = reprimands(self._ledger, season, cluster=cluster).papers
         rows = disputes(self._ledger, season, cluster=cluster).disputes

@@ -1,53 +1,260 @@
-"""Fill in a cluster's review (rà soát điểm) from its summary: the figures that differ."""
+"""Fill in a cluster's review (rà soát điểm) from its table: every step that the table shows."""
 
-from ledger.aggregates.scorecard import OPEN_FOR_HEAD
+from collections.abc import Mapping
+from decimal import Decimal
+from urllib.parse import urlencode
+
+from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, SelfScoreSubmitted
+from ledger.aggregates.scorecard.stages import TAKES
 from ledger.exports.workbooks.sheet import Tab, TabColumn
+from ledger.kernel.actors import Role
 from ledger.kernel.values import viet
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.form_fields import GIVEN, Filled
+from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
-from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from ledger.office.filling.self_scores import COLUMNS, read_cards
+from ledger.office.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling.self_scores import COLUMNS, ReadCard, ReadLine, line_values, read_cards
+from ledger.rulebook.steps import has_meeting
 from ledger.tables.faults import FileFault
 from ledger.tables.table import TableReading
-from ledger.tables.unit_columns import REVIEWED
+from ledger.tables.unit_columns import REPEATED, REVIEWED
 
 ACT = "cluster.adjust"
+_NO, _YES = "khong", "co"
+_PAPERS = {
+    "ra-soat": "Kết quả rà soát",
+    "nhap": "Bản đang rà soát, chưa xong",
+    "thong-nhat": "Biên bản họp thống nhất điểm (ghi xong thì phiếu khóa)",
+    "tong-ket": "Biên bản hội nghị tổng kết",
+}
+_RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE = _PAPERS
 
 
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the shared sheet with the file's figures; a blank cell leaves its line as it is."""
-    draft, form, fields = Filled(typed), FilledForm(typed), dict[str, str]()
-    rows = (f"lines.{n}." for n in draft.rows("lines"))
-    drafted = {(draft.value(f"{row}unit"), draft.value(f"{row}criterion")): row for row in rows}
-    names, replaced = LineNames(drafted, [*choices.leaves]), []
-    for unit, card in read_cards(table, choices, "", REVIEWED).items():
-        name, now = choices.names_of_units[unit], choices.figures_of(unit)
-        form.read.append(f"{name}: {next(card.says())}")
-        differs = any(line.figure != now.get(code) for code, line in card.lines.items())
-        if differs and choices.card_of(unit).stage not in OPEN_FOR_HEAD:
-            says = f"không đưa điểm của {name} vào phiếu, vì chưa mở rà soát hoặc đã thống nhất"
-            accepts = "mở rà soát ở trang «Rà soát điểm» rồi đọc lại, hoặc không đọc cột đó"
-            table.faults.append(FileFault(table.file, 0, "", says, accepts=accepts))
-            continue
-        for code, line in card.lines.items():
-            row, what = names(unit, code), f"{name}, {code}"
-            if (before := draft.value(f"{row}points")) and before != line.points:
-                form.drafted.append(FileDifference(what, before, line.points))
-            if line.figure == now.get(code):
-                replaced.append(row)
-                continue
-            form.sent.append(FileDifference(what, viet(now.get(code)), viet(line.figure)))
-            given = {GIVEN: "unit criterion seen", "unit": unit, "criterion": code}
-            given |= {"seen": str(now.get(code, "")), "points": line.points}
-            fields |= {row + part: value for part, value in given.items()}
-    kept = ((n, v) for n, v in typed if n not in fields and not n.startswith(tuple(replaced)))
+    cards, repeated = (read_cards(table, choices, "", layer) for layer in (REVIEWED, REPEATED))
+    review = _Review(table, choices, typed)
+    form, paper = review.form, review.kind_of_paper() if cards else _RESULT
+    for unit, name in choices.names_of_units.items():
+        if unit in cards:
+            form.read.append(f"{name}: {next(cards[unit].says())}")
+            review.take(unit, cards[unit], repeated.get(unit), paper)
+    absent = [
+        n
+        for u, n in choices.names_of_units.items()
+        if u not in cards and choices.card_of(u).stage in TAKES
+    ]
+    form.read += [f"bảng không có điểm của {', '.join(absent)}"] if cards and absent else []
+    if cards:
+        review.minutes(paper)
+    fields = review.fields
+    if (
+        fields
+        and not choices.only_enters
+        and (line := review.ask("van-ban", "Văn bản: loại, số và ngày", kind="line"))
+    ):
+        fields["documents.0.printed"] = line
+    kept = ((n, v) for n, v in typed if n not in fields and not n.startswith(review.replaced))
     form.typed = [*kept, *fields.items()]
-    form.reason_in = ["reason"] if form.sent and not draft.value("reason") else []
-    form.is_empty = not (form.sent or form.drafted)
-    form.is_known = bool(form.read) and form.is_empty and not table.faults
+    form.reason_in = ["reason"] if form.sent and not review.draft.value("reason") else []
+    form.is_empty = not (fields or form.drafted)
+    form.is_known = bool(cards) and form.is_empty and not (table.faults or form.doubts)
     return form
+
+
+class _Review:
+    """Collects the fields that a table fills, and the rows of the draft that it replaces."""
+
+    def __init__(self, table: TableReading, choices: Choices, typed: Typed) -> None:
+        self._table, self._choices = table, choices
+        self._reprimands, self._disputes = choices.open_matters
+        self.draft, self.form, self.fields = Filled(typed), FilledForm(typed), dict[str, str]()
+        self.replaced: tuple[str, ...] = ()
+        rows, value = (f"lines.{n}." for n in self.draft.rows("lines")), self.draft.value
+        drafted = {(value(f"{row}unit"), value(f"{row}criterion")): row for row in rows}
+        self._line = LineNames(drafted, [*choices.leaves])
+        self._rows = {unit: f"table.{n}." for n, unit in enumerate(choices.names_of_units)}
+
+    def ask(
+        self, key: str, label: str, options: Mapping[str, str] = {}, kind: str = "radio"
+    ) -> str:
+        """Ask what no table says; until it is answered, the first option stands."""
+        answer = dict(self._table.answers.chosen).get(DEFAULT + key, "")
+        answer = answer if answer in options else next(iter(options), answer)
+        groups = (ChoiceGroup("", options),) if options else ()
+        self.form.defaults.append(
+            FormField(DEFAULT + key, kind, label, sometimes=True, value=answer, groups=groups)
+        )
+        return answer
+
+    def kind_of_paper(self) -> str:
+        """Ask what the table is, among what the regulation has."""
+        rules, options = self._choices.rules, dict(_PAPERS)
+        if not rules.scoring.agreed:
+            del options[_AGREEMENT]
+        elif not has_meeting(rules, "PREPARATORY"):
+            options[_CONFERENCE] += ", có thống nhất điểm (ghi xong thì phiếu khóa)"
+        if not has_meeting(rules, "YEAREND"):
+            del options[_CONFERENCE]
+        return self.ask("bang", "Bảng này là", options)
+
+    def take(self, unit: str, card: ReadCard, own: ReadCard | None, paper: str) -> None:
+        """Add the steps that the table shows for a unit, and say what it leaves."""
+        choices, rules = self._choices, self._choices.rules
+        name, stage = choices.names_of_units[unit], choices.card_of(unit).stage
+        self.replaced += (self._rows[unit],)
+        now: Mapping[str, Decimal | None] | None = choices.figures_of(unit)
+        if is_new := stage in OPEN_FOR_UNIT - TAKES:
+            now = self._first_points(unit, own if rules.scoring.self else card)
+        elif own and not self._is_as_sent(unit, own):
+            now = None
+        if now is None:
+            self.replaced += tuple(self._line(unit, code) for code in card.lines)
+            return
+        if not is_new and stage not in TAKES:
+            if any(line.figure != now.get(code) for code, line in card.lines.items()):
+                says = f"không đưa điểm của {name} vào phiếu, vì đã thống nhất hoặc đã đóng phiếu"
+                accepts = "sửa sai ở phiếu điểm của đơn vị, hoặc không đọc cột đó"
+                self._table.faults.append(FileFault(self._table.file, 0, "", says, accepts=accepts))
+            return
+        if stage is CardStage.SUBMITTED or (is_new and rules.scoring.self):
+            self._put(unit, opened="1")
+        if lacking := self._figures(unit, card, now):
+            self.form.doubts.append(f"{name}: chưa rà soát xong, còn tiêu chí {', '.join(lacking)}")
+            return
+        if paper != _UNFINISHED and stage is not CardStage.REVIEWED:
+            self._put(unit, completed="1")
+        at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
+        if paper == _AGREEMENT or (paper == _CONFERENCE and at_conference):
+            disputed = {d.criterion for d in self._disputes if d.unit == unit and d.criterion}
+            self._put(unit, agreed="1", unsettled="\n".join(sorted(disputed)))
+
+    def minutes(self, paper: str) -> None:
+        """Ask who came to a meeting that the regulation has, and whom the minutes nominate."""
+        choices, defaults, first = self._choices, self.form.defaults, len(self.form.defaults)
+        prepares, confers = (
+            has_meeting(choices.rules, "PREPARATORY"),
+            has_meeting(choices.rules, "YEAREND"),
+        )
+        awards = (
+            choices.names("requestable-award") if confers or choices.rules.scoring.agreed else {}
+        )
+        options = {_YES: "Dự họp", _NO: "Vắng"} if prepares or confers else {_YES: "Không suy tôn"}
+        options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
+        for unit, name in choices.names_of_units.items() if len(options) > 1 else ():
+            answer = self.ask(f"hop-{unit}", name, options, "select")
+            if answer != _NO and paper == _CONFERENCE:
+                self._put(unit, at_conference="1")
+            elif answer != _NO and paper == _AGREEMENT and prepares:
+                self._put(unit, at_preparatory="1")
+            if answer[0] == "+":
+                self._put(unit, nominated=answer[1:])
+        if parts := tuple(defaults[first:]):
+            label = "Biên bản ghi ai được suy tôn"
+            label += ", ai vắng (không chọn là dự đủ)" if _NO in options else ""
+            defaults[first:] = [FormField("minutes", "fold", label, parts=parts)]
+
+    def _put(self, unit: str, within: str = "", **values: str) -> None:
+        row = self._rows[unit]
+        self.fields |= {row + GIVEN: "unit", f"{row}unit": unit}
+        self.fields |= {row + within + part: value for part, value in values.items()}
+
+    def _first_points(self, unit: str, own: ReadCard | None) -> dict[str, Decimal | None] | None:
+        """Add the first points that the ledger lacks, and return those that count, if it can."""
+        choices, name = self._choices, self._choices.names_of_units[unit]
+        leaves, lines, is_own = (
+            choices.leaves_of(unit),
+            own.lines if own else {},
+            choices.rules.scoring.self,
+        )
+        values = {c: line_values(lines.get(c, ReadLine()), leaf) for c, leaf in leaves.items()}
+        is_whole = all(leaf.may_be_blank or any(values[c].values()) for c, leaf in leaves.items())
+        if not (lines and is_whole) or (is_own and choices.role is not Role.STANDING_BODY):
+            why = (
+                "sổ chưa có điểm tự chấm; có rồi thì đọc lại bảng"
+                if is_own
+                else "bảng chưa đủ điểm"
+            )
+            self.form.doubts.append(f"chưa ghi {name}: {why}")
+            return None
+        for n, code in enumerate(leaves):
+            self._put(unit, f"first.{n}.", criterion=code, **values[code])
+        if is_own:
+            self.form.read.append(f"{name}: ghi cả điểm tự chấm theo bảng")
+            label = f"Ngày {name} tự chấm, nếu trước ngày của bảng"
+            self._put(unit, sent_on=self.ask(f"ngay-{unit}", label, kind="day"))
+        counting = (code for code, leaf in leaves.items() if leaf.scored_by == "SELF")
+        return {code: lines[code].figure if code in lines else Decimal(0) for code in counting}
+
+    def _is_as_sent(self, unit: str, own: ReadCard) -> bool:
+        """Compare the self-score that the table repeats; tell whether the ledger's is to stand."""
+        card, name = self._choices.card_of(unit), self._choices.names_of_units[unit]
+        other = {
+            c: n
+            for c, n in own.lines.items()
+            if c in card.own and n.figure not in {None, card.own[c]}
+        }
+        if not other:
+            return True
+        both = (f"{c} sổ ghi {viet(card.own[c])}, bảng ghi {viet(other[c].figure)}" for c in other)
+        self.form.doubts.append(f"điểm tự chấm của {name} khác với sổ: {'; '.join(both)}")
+        sent = next(r for r in reversed(card.past) if isinstance(r.facts, SelfScoreSubmitted))
+        if sent.by.role is self._choices.role:
+            offered = {f"points.{code}": line.points for code, line in other.items()}
+            query = urlencode({**offered, "reason": "Nhập nhầm điểm tự chấm"})
+            self.form.links[f"Sửa điểm tự chấm của {name}"] = (
+                f"/events/{sent.position}/correction?{query}"
+            )
+        options = {
+            _NO: "Chưa ghi đơn vị này, chờ sửa điểm tự chấm",
+            _YES: "Sổ đúng; ghi chỗ chênh là điều chỉnh",
+        }
+        return self.ask(f"tu-cham-{unit}", f"Điểm tự chấm của {name}", options) == _YES
+
+    def _figures(self, unit: str, card: ReadCard, now: Mapping[str, Decimal | None]) -> list[str]:
+        """Add the figures that differ; return the criteria that the table does not settle."""
+        name, form = self._choices.names_of_units[unit], self.form
+        cuts = {
+            c: f"{c}: từ {viet(was)} còn {viet(n.figure)}"
+            for c, n in card.lines.items()
+            if (was := now.get(c)) is not None and n.figure is not None and n.figure < was
+        }
+        papers = {}
+        for paper in (p for p in self._reprimands if p.unit == unit and cuts):
+            key, label = (
+                f"tru-{unit}-{paper.batch}-{paper.code}",
+                f"{name} bị trừ theo «{paper.document.printed}» ở",
+            )
+            papers[self.ask(key, label, {_NO: "Bảng chưa trừ", **cuts})] = paper
+        lacking = [
+            c
+            for c, leaf in card.leaves.items()
+            if c not in card.lines and not (leaf.may_be_blank and now.get(c) == 0)
+        ]
+        for n, (code, line) in enumerate(card.lines.items()):
+            row, what = self._line(unit, code), f"{name}, {code}"
+            if (before := self.draft.value(f"{row}points")) and before != line.points:
+                form.drafted.append(FileDifference(what, before, line.points))
+            given = {"criterion": code, "seen": str(now.get(code, "")), "points": line.points}
+            if code not in now and card.leaves[code].scored_by == "HEAD":
+                self._put(unit, f"scores.{n}.", **given)
+            elif code not in now:
+                lacking.append(code)
+            elif line.figure != now[code]:
+                form.sent.append(FileDifference(what, viet(now[code]), viet(line.figure)))
+                if (cited := papers.get(code)) is None:
+                    given |= {GIVEN: "unit criterion seen", "unit": unit}
+                    self.fields |= {row + part: value for part, value in given.items()}
+                    continue
+                given |= {
+                    "batch": cited.batch,
+                    "document": cited.code,
+                    "batch_season": cited.season,
+                }
+                self._put(unit, f"reprimands.{n}.", **given)
+            self.replaced += (row,)
+        return lacking
 
 
 def _to_review(choices: Choices) -> Tab:

@@ -5,11 +5,11 @@ from dataclasses import dataclass, field
 from datetime import date
 from decimal import Decimal, InvalidOperation
 
-from ledger.kernel.values import viet, with_point
+from ledger.kernel.values import viet, viet_day, with_point
 from ledger.office.desk.choices import Choices
-from ledger.office.desk.form_fields import GIVEN, Filled
+from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Typed
-from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
 from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leaf import Leaf
 from ledger.tables import Column, FileRow, FileTable
@@ -107,10 +107,15 @@ def fill_one(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
 def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of a cluster's self-scores with the lines of a file.
 
-    Units whose self-score is the same in the ledger are left out.
+    Units whose self-score is the same in the ledger are left out. Several sheets are several
+    papers, each with its own day, and may be of any cluster.
     """
-    filled = [(name, value) for name, value in typed if not name.startswith("lines.")]
+    filled = [(name, value) for name, value in typed if not name.startswith(("lines.", "papers."))]
     form, n, totals = FilledForm(()), 0, []
+    if are_many := sum(bool(s.rows) and not s.hidden for s in table.sheets.sheets) > 1:
+        choices.names_of_units = choices.named_in_season(
+            *choices.names_of_units, *choices.names("unit")
+        )
     for unit, card in read_cards(table, choices, "").items():
         name = choices.names_of_units[unit]
         sent = choices.sent_by(unit)
@@ -124,6 +129,13 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm
         total, *more = (f"{name}: {says}" for says in card.says())
         totals.append(total)
         form.read += more
+        if are_many:
+            key = f"{DEFAULT}ngay-{unit}"
+            day = dict(table.answers.chosen).get(key) or (viet_day(card.day) if card.day else "")
+            form.defaults.append(FormField(key, "day", f"Ngày {name} tự chấm", value=day))
+            printed = day and f"Bảng tự chấm điểm của {name} ngày {day}"
+            paper = {"unit": unit, "sent_on": day, "document.printed": printed}
+            filled += [(f"papers.{n}.{part}", value) for part, value in paper.items()]
         form.sent += [
             FileDifference(f"{name}, {code}", viet(sent[code]), viet(card.lines[code].figure))
             for code in changed
@@ -131,7 +143,7 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm
         ]
         for code, line in card.lines.items():
             row = f"lines.{n}"
-            given = {"unit": unit, "criterion": code, **_values(line, card.leaves[code])}
+            given = {"unit": unit, "criterion": code, **line_values(line, card.leaves[code])}
             filled += [(f"{row}.{GIVEN}", "unit criterion")]
             filled += [(f"{row}.{part}", value) for part, value in given.items() if value]
             for k, printed in enumerate(line.evidence):
@@ -270,7 +282,7 @@ def _entered(text: str, leaf: Leaf) -> str:
     return text if isinstance(leaf.rule, Lookup) else text.replace(".", ",")
 
 
-def _values(line: ReadLine, leaf: Leaf) -> dict[str, str]:
+def line_values(line: ReadLine, leaf: Leaf) -> dict[str, str]:
     """Return the fields of a line; where a rule computes the points, only what was achieved."""
     if leaf.rule is None:
         return {"points": line.points}
@@ -325,7 +337,7 @@ class _Fields:
 
 
 def _put(fields: _Fields, code: str, line: ReadLine, leaf: Leaf) -> None:
-    for part, value in _values(line, leaf).items():
+    for part, value in line_values(line, leaf).items():
         fields.put("lines", code, part, value)
     for printed in line.evidence:
         fields.add_paper(code, printed)
@@ -342,9 +354,7 @@ def _figure(typed: str) -> Decimal | None:
 def _to_score(choices: Choices) -> Iterator[tuple[str, str, str, Decimal]]:
     """Yield unit, code, name and maximum of each line that can still be sent."""
     units = choices.names_of_units
-    for unit in (
-        [choices.one_unit] if choices.one_unit else filter(choices.takes, choices.names("unit"))
-    ):
+    for unit in [choices.one_unit] if choices.one_unit else filter(choices.takes, units):
         for code, leaf in choices.leaves_of(unit).items():
             yield units[unit], code, leaf.name, leaf.max
 

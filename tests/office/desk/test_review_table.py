@@ -1,0 +1,200 @@
+"""A cluster's table is one recording, of the steps that it shows and no others."""
+
+from datetime import date
+from io import BytesIO
+
+import pytest
+from openpyxl import Workbook
+
+from api.pages.rendering import PageCut
+from api.pages.scoring.unit_course import course_of
+from ledger.aggregates.scorecard import Scorecard
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.questions.scoring.card_page import card_page
+from tests.acts.conftest import (
+    DEPUTY,
+    DISTRICT,
+    HEAD,
+    HEAD_UNIT,
+    OFFICE,
+    PAPER,
+    STANDING,
+    UNITS,
+    member,
+)
+from tests.office.desk.test_office_files import load, workbook
+from tests.office.desk.test_preview import Previewing
+from tests.regulations.test_small_seasons import C1, HUNDRED, points
+from tests.regulations.ward import SEASON, under
+
+RULES = """
+id = "xa"
+title = "Quy chế thi đua xã Mẫu"
+valid_from = 2026-01-01
+paper = { example = true, issuer = "UBND xã Mẫu", symbol = "QĐ-UBND", year = 2026, subject = "Quy chế" }
+scale = { clause = "1", total = "100.00" }
+clauses = [{ id = "1", cited = "Điều 1", about = ["award", "meeting.yearend"] }]
+awards = [{ clause = "1", code = "NHAT", name = "Giải Nhất", by_place = true, places = 1 }]
+"""
+A, B, C = UNITS[2:5]
+MINUTES = {"source.printed": "Biên bản số 3/BB ngày 03/12/2026", "on": "03/12/2026"}
+WHY = {"reason": "Thiếu minh chứng"}
+EARLY = date(2026, 11, 16)
+
+
+@pytest.fixture
+def ward(stand, office):
+    return under(stand, RULES, HUNDRED)
+
+
+def shown(at_desk, by=STANDING, **units):
+    """Send a table with «Tự chấm» and «Khối chấm» of two criteria for each unit."""
+    book = workbook(
+        ("TT", "Nội dung", *(cell for unit in units for cell in (f"Phường {unit}", None))),
+        (None, None, *("Tự chấm", "Khối chấm") * len(units)),
+        (1, "Tiêu chí 1", *(n for figures in units.values() for n in figures[:2])),
+        (2, "Tiêu chí 2", *(n for figures in units.values() for n in figures[2:])),
+    )
+    browser = at_desk(by.person)
+    return Previewing(
+        browser, load(browser, f"{by.body}:{by.role.value}", "cluster.adjust", book, **C1)
+    )
+
+
+def record(seen, typed, **answers):
+    said = {seen.named(key.replace("_", "-"))[0]: answer for key, answer in answers.items()}
+    checked = seen.press("Đưa vào phiếu", typed | said)
+    assert checked.startswith("Kiểm tra trước khi ghi"), checked
+    return seen.press("Ghi vào sổ")
+
+
+def past(ward, unit):
+    return ward.stand.ledger.state(Scorecard, SEASON, unit).past
+
+
+def steps(ward, unit):
+    return " ".join(r.topic.split(".")[1].rpartition("-")[2] for r in past(ward, unit))
+
+
+def typed_in(ward, on, *units):
+    lines = [{"unit": unit, **line} for unit in units for line in points("50", "20")]
+    ward.put("cluster.submit-scores", STANDING, on, lines=lines, **C1)
+
+
+def test_minutes_are_recorded_corrected_objected_to_and_voided_as_one(ward, at_desk):
+    paper = {"code": "V1", "document": {"printed": "Công văn số 4/VP", "date": "2026-08-03"}}
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=[paper | {"kind": "NHAC_NHO", "units": [A]}],
+    )  # fmt: skip
+    seen = shown(at_desk, **{A: (60, 59, 40, 38), B: (50, 50, 30, 30), C: (50, 49, 30, None)})
+    assert f"{C}: chưa rà soát xong, còn tiêu chí 2" in seen.page.main.text
+    said = {f"hop_{A}": "Được suy tôn", f"hop_{C}": "Vắng", f"ngay_{A}": "16/11/2026"}
+    record(seen, MINUTES | WHY, bang="tong-ket", V1="2", **said)
+    expected = {
+        A: "submitted opened adjusted applied completed agreed",
+        B: "submitted opened completed agreed",
+        C: "submitted opened adjusted",
+        HEAD_UNIT: "",
+    }
+    assert {unit: steps(ward, unit) for unit in expected} == expected
+    sent, opened, *_ = past(ward, A)
+    assert [(r.author.body, r.on.day) for r in (sent, opened)] == [(A, 16), (HEAD_UNIT, 3)]
+    *_, held, nominated = ward.stand.journal.with_its_act(sent)
+    assert ({*UNITS} - {*held.facts.present}, nominated.facts.level) == ({C}, "NHAT")
+
+    ward.put("event.object", member(B), entry=past(ward, B)[0].position, reason="Chưa gửi")
+    assert "Chưa gửi" in seen.open(f"/events/{past(ward, B)[0].position}")
+    assert "Chưa gửi" not in seen.open(f"/events/{held.position}")
+
+    seen.open(f"/events/{opened.position}/correction?whole=1")
+    assert "không khác gì" in seen.press("Kiểm tra", {"corrects.reason": "Nhầm ngày"})
+    assert "Không còn tính" not in seen.record({"on": "04/12/2026"})
+    assert {unit: steps(ward, unit) for unit in expected} == expected
+    assert [r.on.day for r in past(ward, A)] == [16, 4, 4, 4, 4, 4]
+    for position in (past(ward, A)[1].act_from, sent.position):
+        ward.put("event.declare-error", STANDING, position=position, along="ACT", **WHY)
+    assert not any(steps(ward, unit) for unit in UNITS)
+
+
+def test_a_self_score_that_the_table_has_otherwise_is_corrected_and_no_rise(ward, at_desk):
+    typed_in(ward, EARLY, B, A)
+    seen = shown(at_desk, **{A: (50, 50, 30, 30)})
+    assert "2 sổ ghi 20,00, bảng ghi 30,00" in seen.page.main.text
+    assert not seen.page.main.all("button", value="fill")
+    preview = seen.page.response.url.path
+    seen.open(next(link for link in seen.page.links if "/correction?" in link))
+    seen.record()
+    assert preview in seen.page.links
+    seen.open(preview)
+    record(seen, MINUTES)
+    assert (steps(ward, A), past(ward, A)[-1].facts.total) == ("submitted opened completed", 80)
+    assert (steps(ward, B), past(ward, A)[0].on) == ("submitted", EARLY)
+    assert "không phải ghi lại" in shown(at_desk, **{A: (50, 50, 30, 30)}).page.main.text
+
+
+def test_each_step_needs_its_own_right(stand, at_desk):
+    ward = under(stand, RULES.replace("meeting.yearend", "score.agree"), HUNDRED)
+    typed_in(ward, EARLY, A)
+    first = {"unit": B, "first": points("1", "1")}
+    ward.refused(NotAllowed, "cluster.adjust", HEAD, table=[first], **C1)
+    agreed = {"unit": A, "opened": True, "completed": True, "agreed": True}
+    ward.refused(NotAllowed, "cluster.adjust", DEPUTY, table=[agreed], **C1)
+    entered = {"on_behalf_of": HEAD_UNIT, "source": PAPER, **C1}
+    for row in (first | {"unit": A}, {"unit": A}, agreed):  # sent already; no step; no meeting
+        ward.refused(Refused, "cluster.adjust", STANDING, table=[row], **entered)
+    claim = {"kind": "SCORE", "unit": A, "criterion": "1", "claimed": "60"}
+    ward.put("dispute.raise", member(A), code="YK1", **claim, **WHY, **C1)
+    seen = shown(at_desk, HEAD, **{A: (50, 49, 20, 20), B: (50, 50, 30, 30)})
+    assert f"{B}: sổ chưa có điểm tự chấm" in seen.page.main.text
+    record(seen, WHY, bang="thong-nhat", van_ban="Biên bản số 3/BB")
+    last = past(ward, A)[-1]
+    assert (last.by, last.facts.unsettled, steps(ward, B)) == (HEAD, ("1",), "")
+    assert last.facts.meeting
+
+
+def test_a_review_before_its_self_score_is_asked_about_and_the_chart_ends_right(ward, at_desk):
+    typed_in(ward, None, A)
+    seen = shown(at_desk, **{A: (50, 45, 20, 20)})
+    assert "sớm hơn việc phải có trước" in record(seen, MINUTES | WHY)
+    assert steps(ward, A) == "submitted"
+    seen.press("Ghi vào sổ", {"_days": "1"})
+    ledger = ward.stand.ledger
+    days = course_of(ledger, card_page(ledger, SEASON, A), PageCut(None, None)).days
+    assert [(day.total, day.delta) for day in days] == [(65, -5)]
+
+
+def test_self_scores_of_several_clusters_keep_their_own_papers_and_days(ward, at_desk):
+    first = date(2026, 1, 1)
+    own = {"from_day": first, "document": PAPER}
+    ward.put(
+        "cluster.establish",
+        STANDING,
+        first,
+        code="C2",
+        name="Cụm 2",
+        kind="CUM",
+        council="HD",
+        **own,
+    )
+    ward.put("unit.register", STANDING, first, code="X9", name="Phường X9", from_day=first)
+    ward.put("cluster.admit", STANDING, first, cluster="C2", unit="X9", **own)
+    issued = {"season": SEASON, "cluster": "C2", "group": "CHUNG", "document": PAPER}
+    ward.put("criteria.issue", DISTRICT, first, criteria=HUNDRED, bonus_inside=True, **issued)
+    book, content = Workbook(), BytesIO()
+    for unit, day in ((A, 16), ("X9", 18)):
+        sheet = book.create_sheet(f"Trang {day}")
+        for row in (
+            [f"Phường {unit}"], [f"Mẫu, ngày {day} tháng 11 năm 2026"],
+            ["TT", "Nội dung", "Điểm tự chấm"], [1, "Tiêu chí 1", 50], [2, "Tiêu chí 2", day],
+        ):  # fmt: skip
+            sheet.append(row)
+    book.save(content)
+    clerk = at_desk(STANDING.person)
+    page = load(clerk, "PNV:STANDING_BODY", "cluster.submit-scores", content.getvalue(), **C1)
+    record(seen := Previewing(clerk, page), {})
+    seen.open(f"/events/{past(ward, A)[0].position}/correction?whole=1")
+    seen.record({"corrects.reason": "Nhầm", "lines.0.points": "51"})
+    sent = [*past(ward, A), *past(ward, "X9")]
+    assert [(r.on.day, r.dated, r.facts.total) for r in sent] == [(16, True, 67), (18, True, 68)]
+    assert all(r.on_behalf_of in r.facts.document.printed for r in sent)
