@@ -22,6 +22,7 @@ from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import CriterionCode, CriterionPoints, UnitCode
 from ledger.kernel.values import DocumentRef, PastDay, Value
+from ledger.rulebook.steps import has_meeting
 
 SelfScoredOn = Annotated[
     PastDay | None, Called("Ngày tự chấm", "Bỏ trống là ngày của việc.", "2024-11-20")
@@ -105,12 +106,10 @@ def record_table(
     if completed := [row.unit for row in table if row.completed]:
         whole.put("cluster.complete-reviews", ("table",), units=completed, with_deputy=with_deputy)
 
-    came = [row.unit for row in table if row.at_preparatory]
-    met = _meeting(whole, desk, MeetingKind.PREPARATORY, came, paper)
+    met = _meeting(whole, desk, MeetingKind.PREPARATORY, table, paper)
     if cards := [{"unit": row.unit, "unsettled": row.unsettled} for row in table if row.agreed]:
         whole.put("cluster.agree-scores", ("table",), cards=cards, **met)
-    came = [row.unit for row in table if row.at_conference]
-    met = _meeting(whole, desk, MeetingKind.YEAREND, came, paper)
+    met = _meeting(whole, desk, MeetingKind.YEAREND, table, paper)
     for at, row in rows:
         for level in row.nominated:
             whole.put("award.nominate", at, unit=row.unit, level=level, **met)
@@ -142,18 +141,27 @@ def _first_points(
 
 
 def _meeting(
-    whole: Combined, desk: Desk, kind: MeetingKind, came: Sequence[str], paper: DocumentRef | None
+    whole: Combined,
+    desk: Desk,
+    kind: MeetingKind,
+    table: Sequence[ReviewedUnit],
+    paper: DocumentRef | None,
 ) -> dict[str, Any]:
     """Add a meeting that somebody came to, unless the ledger has it; return how acts cite it."""
-    cluster, on = desk.scope.cluster, desk.mandate.on
+    cluster, on, is_last = desk.scope.cluster, desk.mandate.on, kind is MeetingKind.YEAREND
+    came = [row.unit for row in table if (row.at_conference if is_last else row.at_preparatory)]
     meetings = desk.states_below(Meeting, Meeting.stream_prefix(desk.scope.season))
     ours = {m.held_on: m.code(2) for m in meetings if (m.kind, m.cluster) == (kind, cluster)}
     if came and on not in ours:
         taken = {m.code(2) for m in meetings if m.kind}
-        letters = "TK" if kind is MeetingKind.YEAREND else "TB"
+        letters = "TK" if is_last else "TB"
         free = (code for n in count(1) if (code := f"{letters}{n}-{cluster}"[:64]) not in taken)
         ours[on] = ours.get(None) or next(free)
         held: dict[str, Any] = {"kind": kind, "chair": desk.mandate.by.body, "present": came}
         whole.put("meeting.hold", ("table",), meeting=ours[on], minutes=paper, **held)
+    decides = any(row.nominated if is_last else row.agreed for row in table)
+    if decides and has_meeting(desk.scope.rules, "YEAREND" if is_last else "PREPARATORY"):
+        says = f"bảng không phải biên bản {kind.viet}, nên chưa ghi được kết quả của cuộc họp đó"
+        desk.faults.check(on in ours, says, under=kind.clause, field="table")
     desk.faults.refuse()
     return {"meeting": ours.get(on), "document": paper}

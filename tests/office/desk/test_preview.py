@@ -132,10 +132,8 @@ def test_a_summary_of_the_review_changes_only_the_figures_that_differ(office, at
     template = head.client.get(
         f"/desk/{hat}/loads/cluster.adjust", params={"template": "", **PLACE}
     )
-    assert (
-        "không phải ghi lại"
-        in load(head, hat, "cluster.adjust", template.content, **PLACE).main.text
-    )
+    same = Previewing(head, load(head, hat, "cluster.adjust", template.content, **PLACE))
+    assert "không phải ghi lại" in same.press("Đọc lại", {same.named("-bang")[0]: "nhap"})
     book = workbook(
         ("TT", "Nội dung", f"Phường {A}"),
         (None, None, "Tự chấm", "Thẩm định"),

@@ -109,7 +109,8 @@ def test_minutes_are_recorded_corrected_objected_to_and_voided_as_one(ward, at_d
 
     seen.open(f"/events/{opened.position}/correction?whole=1")
     assert "không khác gì" in seen.press("Kiểm tra", {"corrects.reason": "Nhầm ngày"})
-    assert "Không còn tính" not in seen.record({"on": "04/12/2026"})
+    assert "Không còn tính" not in seen.press("Kiểm tra", {"on": "04/12/2026"})
+    assert "Đã sửa sai" in seen.press("Ghi vào sổ")
     assert {unit: steps(ward, unit) for unit in expected} == expected
     assert [r.on.day for r in past(ward, A)] == [16, 4, 4, 4, 4, 4]
     for position in (past(ward, A)[1].act_from, sent.position):
@@ -139,7 +140,9 @@ def test_each_step_needs_its_own_right(stand, at_desk):
     first = {"unit": B, "first": points("1", "1")}
     ward.refused(NotAllowed, "cluster.adjust", HEAD, table=[first], **C1)
     agreed = {"unit": A, "opened": True, "completed": True, "agreed": True}
-    ward.refused(NotAllowed, "cluster.adjust", DEPUTY, table=[agreed], **C1)
+    ward.refused(
+        NotAllowed, "cluster.adjust", DEPUTY, table=[agreed | {"at_preparatory": True}], **C1
+    )
     entered = {"on_behalf_of": HEAD_UNIT, "source": PAPER, **C1}
     for row in (first | {"unit": A}, {"unit": A}, agreed):  # sent already; no step; no meeting
         ward.refused(Refused, "cluster.adjust", STANDING, table=[row], **entered)
