@@ -133,7 +133,7 @@ def start(request: Request, ledger: Asked) -> Response:
         preparations=() if is_under_way(ledger, checklist) else checklist,
         unhurried=[line for line in checklist if line.missing and line.path],
         unfounded=caller is None and is_awaited(ledger, identity.data),
-        places=own,
+        places=sorted(own, key=lambda place: place.role.role is Role.ADMIN),
         inspected=inspected,
         signals=signals,
         open_signals=[s for s in still_open(signals, concluded) if not s.changes_nothing],

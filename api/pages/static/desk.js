@@ -149,9 +149,9 @@ for (const field of document.querySelectorAll("[data-filter]")) {
         here += !item.hidden;
       }
       section.hidden = !here;
-      for (const fold of section.querySelectorAll("[data-folded]")) fold.open = Boolean(field.value.trim());
       found += here;
     }
+    for (const fold of list.querySelectorAll("[data-folded]")) fold.open = Boolean(field.value.trim());
     document.getElementById("found").textContent = field.value.trim() ? `Có ${found} việc.` : "";
   });
 }

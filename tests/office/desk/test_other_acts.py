@@ -36,10 +36,12 @@ def test_the_standing_body_sees_the_usual_acts_of_others_and_finds_their_rare_on
 
 
 def test_a_long_list_shows_the_usual_acts_and_folds_the_others(at_desk):
-    folds = at_desk(STANDING.person).read(DESK).main.one("div", id="acts").all("details")
-    assert [fold.one("h2").text for fold in folds if "open" in fold.attributes] == [
+    acts = at_desk(STANDING.person).read(DESK).main.one("div", id="acts")
+    (fold,) = [one for one in acts.all("details") if "open" not in one.attributes]
+    assert {h.text for h in acts.all("h2")} - {h.text for h in fold.all("h2")} == {
         "Việc thường làm"
-    ]
+    }
+    assert len(acts.all("li")) - len(fold.all("li")) < 20
 
 
 def test_a_search_puts_an_act_before_those_that_only_share_its_heading(at_desk):
