@@ -35,6 +35,8 @@ def unread_columns(sheet: Sheet, header: Header) -> list[int]:
             continue
         cells, heading = column_of(sheet, header, at), plain(header.heading(at))
         is_beside = _BESIDE.search(heading) or not (heading or at)
+        # The ledger has the scores behind an award itself.
+        is_beside = is_beside or ("diem" in heading.split() and "award" in header.called)
         telling = [
             (is_figure(cell) and not is_beside) or bool(_RESULT.match(plain(cell)))
             for cell in {*cells} - {"", "-", "0"}

@@ -5,7 +5,7 @@ one is open its rows are read, so that their other errors are found too.
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 
 from ledger.tables.candidates import NO, YES, FileReading, at_header, choose, column_of, remark
@@ -15,24 +15,32 @@ from ledger.tables.headings import YEARLY, Header, plain
 from ledger.tables.left_out import row_words, rows_left_out
 from ledger.tables.paper_head import other_year, years_in
 from ledger.tables.printed_sums import LOOK_AGAIN, on_line
-from ledger.tables.sheets import Sheet, SheetRow, letters
+from ledger.tables.sheets import Cell, Sheet, SheetRow, letters
+from ledger.tables.shorthand import is_ditto
 
 NONE_OF_SEASON = "không có bảng nào của năm thi đua này"
+AS_WRITTEN = ("note", "number", "measured")
+"""Columns in which nothing means «as above»."""
 
-_SHARED = ("unit", "units", "cluster", "level", "award", "year")
+_SHARED = ("unit", "units", "cluster", "level", "award", "title", "year", "document")
 """Columns in which a merged cell speaks for each of its rows. Merged points are not repeated."""
 _A_YEAR = re.compile(r"(?:\w{1,3} )?nam(?: hoc)? 20\d\d(?: 20\d\d)?")
 _TITLE_CELLS, _TITLE_ROWS, _NAMED = 2, 3, 12
 
 
 def meant_rows(
-    reading: FileReading, sheet: Sheet, header: Header, years: Sequence[int]
+    reading: FileReading,
+    sheet: Sheet,
+    header: Header,
+    years: Sequence[int],
+    coded: Container[str] = (),
 ) -> Sheet | None:
     """Return a sheet without the rows that a person ruled out; None if the whole table is.
 
-    `years` are those of the season, if they are known.
+    `years` are those of the season, if they are known. In `coded` columns, «NT» is a code.
     """
     head, rows = sheet.rows[: header.last + 1], _with_merged(sheet, header)
+    rows = [*_with_dittos(reading, sheet, header, rows, coded)]
     if ruled := sheet.grid.ruled_rows:
         for row in (row for row in rows if ruled.get(row.number, "line") != "line"):
             sheet.grid.took(row.number, ruled[row.number])
@@ -76,6 +84,29 @@ def _with_merged(sheet: Sheet, header: Header) -> Sequence[SheetRow]:
                     own += [""] * (at + 1 - len(own))
                     own[at : at + 1] = name
     return [SheetRow(number, own) for number, own in cells.items()]
+
+
+def _with_dittos(
+    reading: FileReading,
+    sheet: Sheet,
+    header: Header,
+    rows: Sequence[SheetRow],
+    coded: Container[str],
+) -> Iterator[SheetRow]:
+    """Yield the rows with the last filled cell of its column in the place of each «-nt-»."""
+    names = {at: c for c, best in header.places.items() for at in header.rivals.get(c, (best,))}
+    above: dict[int, Cell] = {}
+    for row in rows:
+        cells = [*(row.cells or ())]
+        for at, cell in enumerate(cells):
+            name, text = names.get(at), words(cell)
+            if not is_ditto(cell) or (text.rstrip(".").isalpha() and (not name or name in coded)):
+                above |= {at: cell} if text not in {"", header.heading(at)} else {}
+            elif at in above and name not in AS_WRITTEN:
+                cells[at] = above[at]
+                sheet.grid.records(row.number, at, words(above[at]))
+                remark(reading, f"«{text}» được đọc như ô ở trên")
+        yield row if cells == [*(row.cells or ())] else row._replace(cells=cells)
 
 
 def _tables(

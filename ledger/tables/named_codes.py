@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import replace
+from functools import wraps
 
 from ledger.tables.cells import BadCell, NearName, Reader, a_code, words
 from ledger.tables.names import suggestion, unit_named
@@ -14,6 +15,7 @@ def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) ->
     """Return a layout in which some columns also take a name that only one code has."""
 
     def reader(names: Mapping[str, str]) -> Reader:
+        @wraps(a_code)
         def code_or_name(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> str:
             try:
                 return a_code(cell, answers)

@@ -5,22 +5,27 @@ Every other row is a heading, an error, or named as passed over.
 """
 
 import re
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from ledger.rulebook.regulation import AWARDS
-from ledger.tables.candidates import confirmed_unit
-from ledger.tables.cells import words
-from ledger.tables.damage import no_value
+from ledger.tables.candidates import NO, choose, confirmed_unit
+from ledger.tables.cells import a_text, words
 from ledger.tables.faults import FileFault, shown
-from ledger.tables.headings import Header, find_header, header_of, plain
-from ledger.tables.left_out import rows_left_out
+from ledger.tables.headings import find_header, plain
 from ledger.tables.names import is_collective, suggestion
 from ledger.tables.names import unit_named as unit_named  # noqa: PLC0414 — programs import it here
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
-from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
-from ledger.tables.table import TablePart, fault_at, split_by_comma
+from ledger.tables.sheets import Sheets
+from ledger.tables.shorthand import AWARD_BEGINS, is_none, several
+from ledger.tables.table import (
+    Column,
+    RowReading,
+    SheetLayout,
+    TableReading,
+    read_sheets,
+)
 
 HEADINGS: Mapping[str, Sequence[str]] = {
     "name": (
@@ -44,6 +49,10 @@ _KIND = re.compile(
 )
 """What kind of body it is, or whose party organisation: offices write it or leave it out."""
 _NEEDED = frozenset(("name", "award"))
+COLUMNS = tuple(
+    Column(name, a_text, name not in _NEEDED, headings=tuple(headings), asked=name == "award")
+    for name, headings in HEADINGS.items()
+)
 _NAME_HEADINGS = frozenset(map(plain, HEADINGS["name"]))
 _SECTION = re.compile(
     r"(?:\w{1,3} )?(?:(?:doi voi|khen thuong|danh sach|ve|cac) )*(tap the|ca nhan)\b"
@@ -52,6 +61,12 @@ _AN_AWARD = re.compile(r"\b(?:co thi dua|(?:bang|giay) khen|danh hieu|chien si|h
 _DENIED = re.compile(r"\b(?:khong|chua) (?:duoc |de nghi|xet|tang|dat|du )")
 _GIVER = re.compile(r"\b(?:khen|thi dua) cua\b")
 _COUNTED = re.compile(r"tong (?:cong |so )?([0-9]{1,4}) tap the")
+_COMMITTEE = re.compile(r"\b(?:ubnd|uy ban nhan dan)\b.*")
+_AROUND = re.compile(
+    r"^(?:[ivx]+|[a-e]) |\b(?:de nghi|danh (?:hieu|sach)|hinh thuc|khen thuong|tap the|ca nhan"
+    r"|don vi|doi voi|cac|cap|cho|xet|nam(?: hoc)?|\d+)\b"
+)
+"""Words around the name of an award that do not make it another one."""
 _SMALL = frozenset({"cua", "ubnd", "chu", "tich", "tang", "uy", "ban", "nhan", "dan"})
 
 
@@ -80,106 +95,94 @@ def read_proposals(
     units: Mapping[str, str],
     answers: Answers = NOTHING_ANSWERED,
     awards: Mapping[str, str] = AWARDS,
-    headers: Mapping[str, Header] = {},
 ) -> ProposalList | None:
     """Return the proposals in a list; None if the file is none.
 
-    `units` and `awards` have their names by code. `headers` are those settled already, by sheet.
+    `units` and `awards` have their names by code.
     """
-    found = [
-        (sheet, headers.get(sheet.name) or header_of(sheet, HEADINGS, _NEEDED))
-        for sheet in sheets.visible
-    ]
-    lists = [(sheet, h) for sheet, h in found if h and h.places.keys() >= _NEEDED]
-    if not lists:
-        return None
-    result = ProposalList()
-    for sheet, header in lists:
-        reading = _List(sheets.file, sheet, units, result, header, answers, awards)
-        for row in sheet.rows[header.last + 1 :]:
-            reading.read(row)
-        result.remarks += rows_left_out(sheet, reading.passed_over, "không phải là một đề nghị")
+    table = read_sheets(sheets, COLUMNS, answers, {})
+    return None if table.missing else proposals_in(table, units, awards)
+
+
+def proposals_in(
+    table: TableReading, units: Mapping[str, str], awards: Mapping[str, str]
+) -> ProposalList:
+    """Return the proposals in the tables that were found."""
+    result = ProposalList(faults=table.faults, remarks=table.remarks)
+    for whole in table.parts:
+        collectives: set[str] = set()
+        for part in _tables(whole):
+            listing = _List(table, units, result, awards, collectives)
+            for row in table.walk(part, sums=True):
+                listing.read(row)
+    table.name_left_out()
     return result
+
+
+def _tables(part: SheetLayout) -> Iterator[SheetLayout]:
+    """Yield the tables on a sheet; that of the persons often has other columns."""
+    sheet = part.sheet
+    for n, row in enumerate(sheet.rows[part.last + 1 :], part.last + 1):
+        is_named = _NAME_HEADINGS.intersection(map(plain, row.cells or ()))
+        header = find_header([row], HEADINGS, _NEEDED) if is_named else None
+        if header and header.places.keys() >= _NEEDED and row.number not in sheet.grid.ruled_rows:
+            yield replace(part, sheet=replace(sheet, rows=sheet.rows[:n]))
+            is_same = header.headings == part.header.headings
+            part = SheetLayout.of(
+                sheet, (part.header if is_same else header)._replace(first=n, last=n)
+            )
+            sheet.grid.took(row.number, "heading")
+    yield part
 
 
 @dataclass(slots=True)
 class _List:
-    """One sheet with a list; headings between its rows name the award, or begin the persons."""
+    """One table of a list; headings between its rows name the award, or begin the persons."""
 
-    file: str
-    sheet: Sheet
+    table: TableReading
     units: Mapping[str, str]
     result: ProposalList
-    header: Header
-    answers: Answers
     awards: Mapping[str, str]
+    collectives: set[str]
     section: str = ""
     """«tap the» or «ca nhan», if a heading has said so."""
     award_above: str = ""
-    passed_over: list[SheetRow] = field(default_factory=list)
-    collectives: set[str] = field(default_factory=set)
 
-    @property
-    def faults(self) -> list[FileFault]:
-        """Return the errors and open questions of the whole list."""
-        return self.result.faults
-
-    @property
-    def remarks(self) -> list[str]:
-        """Return the remarks on the whole list."""
-        return self.result.remarks
-
-    def read(self, row: SheetRow) -> None:
+    def read(self, row: RowReading) -> None:
         """Read a row as a heading, a person or a collective, or say that it is none of these."""
-        texts = [text for cell in row.cells or () if (text := words(cell))]
-        name, award = self._text(row, "name"), self._text(row, "award")
-        ruled = self.sheet.grid.ruled_rows.get(row.number)
-        self.sheet.grid.took(row.number, ruled or "line")
-        if row.cells is None:
-            self._fault(row, "", row.fault)
-        elif ruled == "line":
+        texts = [text for cell in row.cells if (text := words(cell))]
+        name, award = row.text("name"), row.text("award")
+        if not row.is_usable():
+            is_line = (name and award) or texts[0].isdigit()
+            self.award_above = self.award_above if is_line else ""
+        elif row.ruled == "line":
             self._listed(row, name, award)
-        elif ruled:
-            self.award_above = " ".join(texts) if ruled == "group" else self.award_above
-        elif _NAME_HEADINGS.intersection(map(plain, texts)) and (header := self._header(row)):
-            self.header, self.section, self.award_above = header, "", ""
-            self.sheet.grid.took(row.number, "heading")
-        elif says := split_by_comma(self.sheet, self.header, row):
-            self._fault(row, "", says)
-        elif errors := [
-            (c, why) for c in ("name", "award") if (why := no_value(self._text(row, c)))
-        ]:
-            for column, why in errors:
-                self._fault(row, column, *why)
+        elif row.ruled:
+            self.award_above = " ".join(texts) if row.ruled == "group" else self.award_above
         elif not name and award_named(award, self.award_above, self.awards):
-            self._fault(row, "name", "để trống")
+            self.table.fault(row, "name", "để trống")
         elif name and (award or self._is_listed(row, name)):
             self._listed(row, name, award)
         else:
             self._heading(row, name or " ".join(texts))
 
-    def _header(self, row: SheetRow) -> Header | None:
-        """Return the header of a further table, such as that of the persons."""
-        header = find_header([row], HEADINGS, _NEEDED)
-        return header if header and header.places.keys() >= _NEEDED else None
-
-    def _is_listed(self, row: SheetRow, name: str) -> bool:
+    def _is_listed(self, row: RowReading, name: str) -> bool:
         """Tell whether a row without an award is somebody's, and no heading."""
         if unit_named(name, self.units):
             return True
         if _SECTION.match(plain(name)) or self._names_award(name):
             return False
         first = words((row.cells or [""])[0])
-        return bool(first.isdigit() or is_collective(name) or self._text(row, "position"))
+        return bool(first.isdigit() or is_collective(name) or row.text("position"))
 
     def _names_award(self, text: str) -> bool:
         own = (plain(name) in plain(text) for name in self.awards.values())
         return bool(_AN_AWARD.search(plain(text))) or any(own)
 
-    def _heading(self, row: SheetRow, text: str) -> None:
+    def _heading(self, row: RowReading, text: str) -> None:
         section, is_award = _SECTION.match(plain(text)), self._names_award(text)
         self.award_above = text
-        self.sheet.grid.took(row.number, "total" if _COUNTED.match(plain(text)) else "group")
+        row.took("total" if _COUNTED.match(plain(text)) else "group")
         if section:
             self.section = section[1]
         elif counted := _COUNTED.match(plain(text)):
@@ -187,41 +190,60 @@ class _List:
                 says = f"ghi {counted[1]} tập thể, đọc được {len(self.collectives)}"
                 self.result.remarks.append(f"{self._line(row)} {says}")
         elif not is_award:
-            self.passed_over.append(row)
+            self.table.leave_out(row, "không phải là một đề nghị")
 
-    def _listed(self, row: SheetRow, name: str, award: str) -> None:
+    def _listed(self, row: RowReading, name: str, award: str) -> None:
         """Read the row of a person or of a collective; a collective may have a workplace too."""
-        unit, stated = unit_named(name, self.units), plain(self._text(row, "kind"))
-        by_header = plain(self.header.headings[self.header.places["name"]]).startswith("ho")
+        unit, stated = unit_named(name, self.units), plain(row.text("kind"))
+        by_header = plain(row.part.header.heading(row.part.places["name"])).startswith("ho")
         kind = next((kind for kind in ("ca nhan", "tap the") if kind in stated), None)
         if kind is None and (is_collective(name) or name == self.units.get(unit or "")):
             kind = "tap the"
         kind = kind or self.section or ("ca nhan" if by_header else None)
-        grid = self.sheet.grid
-        kind = "tap the" if row.number in grid.ruled_rows else kind
-        in_doubt = kind is None and self._text(row, "position")
+        kind = "tap the" if row.ruled else kind
+        in_doubt = kind is None and row.text("position")
         if kind == "ca nhan" or (in_doubt and unit is None):
             self.result.left_out.append(name)
-            grid.took(row.number, "out", "cá nhân")
+            row.took("out", "cá nhân")
+            return
+        if award and is_none(award):
+            self.table.leave_out(row, "không đề nghị khen thưởng")
             return
         self.collectives.add(unit or name)
-        level = award_named(award or self.award_above, self.award_above, self.awards)
         if unit is None:
-            fault = self._at(row, "name", "không rõ là đơn vị nào trong sổ cái")
-            unit = confirmed_unit(self, fault, name, self.units)
+            fault = row.at("name", "không rõ là đơn vị nào trong sổ cái")
+            unit = confirmed_unit(self.table, fault, name, self.units)
         elif in_doubt:  # wards and schools are named after persons
             says = "không rõ là tập thể hay cá nhân"
-            self._fault(row, "name", says, suggestion(name, self.units))
-        grid.records(row.number, self.header.places["name"], self.units.get(unit or ""))
-        grid.records(row.number, self.header.places["award"], self.awards.get(level or ""))
+            self.table.fault(row, "name", says, suggestion(name, self.units))
+        each = [award] if _DENIED.search(plain(award)) else several(award, AWARD_BEGINS)
+        levels = [level for one in each or [self.award_above] if (level := self._level(row, one))]
+        row.records("name", self.units.get(unit or ""))
+        row.records("award", "; ".join(self.awards[level] for level in levels) or None)
+        if unit and levels and not in_doubt:
+            votes = self._votes(row)
+            self.result.proposals += (Proposal(unit, level, *votes, row.number) for level in levels)
+
+    def _level(self, row: RowReading, award: str) -> str | None:
+        """Return the award that some words mean; if they say more than its name, a person does."""
+        level = award_named(award, self.award_above, self.awards)
         if level is None:
             says = "không rõ là hình thức khen thưởng nào"
-            self._fault(row, "award", says, ", ".join(self.awards.values()))
-        if unit and level and not in_doubt:
-            self.result.proposals.append(Proposal(unit, level, *self._votes(row), row.number))
+            self.table.fault(row, "award", says, ", ".join(self.awards.values()))
+            return None
+        name, is_headed = self.awards[level], _telling(award) <= _telling(self.award_above)
+        written = [award, self.award_above] if is_headed else [award]
+        if not (more := [text for text in written if _says_more(text, name)]):
+            return level
+        at = row.at("award", f"chỉ giống một phần với «{name}»")
+        candidates = {level: "đúng", NO: "không, là khen thưởng khác; không ghi"}
+        chosen = choose(self.table, at, f"«{more[0]}» có phải là «{name}» không?", candidates)
+        if chosen == NO:
+            self.table.leave_out(row, f"«{shown(more[0])}» không thuộc quy định này")
+        return level if chosen == level else None
 
-    def _votes(self, row: SheetRow) -> tuple[int | None, int | None]:
-        text = self._text(row, "votes")
+    def _votes(self, row: RowReading) -> tuple[int | None, int | None]:
+        text = row.text("votes")
         if votes := _VOTES.fullmatch(text):
             return int(votes[1]), int(votes[2]) if votes[2] else None
         if text:
@@ -230,27 +252,9 @@ class _List:
             )
         return None, None
 
-    def _text(self, row: SheetRow, column: str) -> str:
-        return _cell(row.cells or (), self.header.places, column)
-
-    def _line(self, row: SheetRow) -> str:
-        return f"dòng {row.number}" + (f" của trang «{self.sheet.name}»" if self.sheet.name else "")
-
-    def _fault(self, row: SheetRow, column: str, says: str, accepts: str | None = None) -> None:
-        self.faults.append(self._at(row, column, says)._replace(accepts=accepts))
-
-    def _at(self, row: SheetRow, column: str, says: str) -> FileFault:
-        places = self.header.places
-        part = TablePart(
-            self.sheet.name, places, {c: self.header.headings[n] for c, n in places.items()}
-        )
-        found = self._text(row, column) or None
-        return fault_at(self.file, part, row.number, column, says, found)
-
-
-def _cell(cells: Sequence[Cell], places: Mapping[str, int], column: str) -> str:
-    at = places.get(column)
-    return words(cells[at]) if at is not None and at < len(cells) else ""
+    def _line(self, row: RowReading) -> str:
+        sheet = row.part.sheet.name
+        return f"dòng {row.number}" + (f" của trang «{sheet}»" if sheet else "")
 
 
 def bare_name(unit: str) -> str:
@@ -287,6 +291,18 @@ def award_named(award: str, above: str = "", awards: Mapping[str, str] = AWARDS)
     whole = [code for code in whole if not any(named[code] < named[other] for other in whole)]
     likely = whole or [code for code, telling in named.items() if own and own <= telling]
     return likely[0] if len(likely) == 1 else None
+
+
+def _says_more(written: str, name: str) -> bool:
+    """Tell whether words may name another body's award. A committee's own place is no such word.
+
+    >>> [_says_more(f"Giấy khen của {by}", "Giấy khen") for by in ("Quận ủy", "UBND quận Mẫu")]
+    [True, False]
+    """
+    text, own = (plain(one.replace("(", " ")) for one in (written, name))
+    if _COMMITTEE.search(own) or " cua " not in own:
+        text = _COMMITTEE.sub("", text)
+    return bool({*_AROUND.sub(" ", text).split()} - {*own.split(), "cua", "chu", "tich", "tang"})
 
 
 def _telling(text: str) -> set[str]:

@@ -12,6 +12,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from inspect import unwrap
 from itertools import pairwise
 from typing import Any, NamedTuple
 
@@ -28,6 +29,7 @@ from ledger.tables.cells import (
     Reader,
     Unclear,
     a_code,
+    a_criterion,
     a_day,
     a_text,
     points,
@@ -55,12 +57,13 @@ from ledger.tables.left_out import (
     sheets_left_out,
     with_unread_asked,
 )
-from ledger.tables.meant_rows import NONE_OF_SEASON, meant_rows
+from ledger.tables.meant_rows import AS_WRITTEN, NONE_OF_SEASON, meant_rows
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import LOOK_AGAIN, figure
 from ledger.tables.questions import NOTHING_ANSWERED, QUESTIONS, Answers, FileQuestion, Key
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile, letters
+from ledger.tables.shorthand import is_ditto, is_none
 
 _DECIMALS = 2
 _NO_HEADER = Header(0, 0, {}, ())
@@ -234,6 +237,8 @@ class SheetLayout:
     last: int
     """The last row of the header among those that are not blank."""
     header: Header = _NO_HEADER
+    stated: Mapping[str, str] = field(default_factory=dict)
+    """What the paper's head says for every row, in columns that the table lacks."""
 
     @classmethod
     def of(cls, sheet: Sheet, header: Header, written: Sheet | None = None) -> "SheetLayout":
@@ -293,19 +298,24 @@ class RowReading(NamedTuple):
 
     def text(self, column: str) -> str:
         """Return a cell as people see it; empty if the file has no such column."""
-        return words(cell_at(self, self.part.places.get(column)))
+        return words(cell_at(self, self.part.places.get(column))) or self.part.stated.get(
+            column, ""
+        )
+
+    def said(self, column: str) -> str:
+        """Return a cell as `text` does; empty also if it says «none»."""
+        return "" if is_none(text := self.text(column)) else text
 
     def value(self, column: str) -> Any:  # noqa: ANN401 — each column has its own type
         """Return the value of a cell; None if it is empty, or cannot be read, which is an error."""
-        if not self.text(column):
+        if not words(cell := cell_at(self, self.part.places.get(column))):
             return None
-        cell = self.cells[self.part.places[column]]
         given = ((c, cell) for c in self.table.columns if c.name == column)
         return self.table.row(self.number, given, self.part.placed)[column]
 
     def is_usable(self) -> bool:
         """Tell whether the ledger could keep the text of each known cell; if not, add the error."""
-        cells = ((Column(name, a_text, blank=True), self.text(name)) for name in self.part.places)
+        cells = ((Column(c, a_text), text) for c in self.part.places if (text := self.text(c)))
         return self.table.row(self.number, cells, self.part.placed).sound
 
     def at(self, column: str, says: str, accepts: str | None = None) -> FileFault:
@@ -455,9 +465,10 @@ class TableReading:
         self.whole = True
         """False if rows were not read because a question is open."""
         self._asked: Counter[str] = Counter()
-        self._values: dict[tuple[Reader, bool, type, Cell], Any] = {}
+        self._values: dict[tuple[Reader, str, type, Cell], Any] = {}
         self._added: set[FileFault] = set()
         self._left_out: dict[tuple[str, str], dict[int, SheetRow]] = {}
+        self._coded = {c.name for c in layout.columns if unwrap(c.reader) in {a_code, a_criterion}}
         self._every = frozenset(column.name for column in layout.columns)
         self._filled = [c.name for c in layout.columns if not (c.optional or c.blank)]
 
@@ -527,7 +538,11 @@ class TableReading:
         self, tables: Sequence[tuple[Sheet, Header]], years: Sequence[int]
     ) -> list[tuple[Sheet, Header]]:
         """Return the tables without the sheets and rows that a person said are not meant."""
-        kept = [(rows, h) for sheet, h in tables if (rows := meant_rows(self, sheet, h, years))]
+        kept = [
+            (rows, h)
+            for sheet, h in tables
+            if (rows := meant_rows(self, sheet, h, years, self._coded))
+        ]
         if not kept:
             self.whole = False
             way_out = "nếu một cột khác là của năm này, hãy chọn lại ở đầu cột đó"
@@ -634,10 +649,10 @@ class TableReading:
         values: dict[str, Any] = {}
         broken: list[str] = []
         for column, cell in given:
-            key = (column.reader, column.blank, type(cell), cell)
+            key = (column.reader, column.name, type(cell), cell)
             try:
                 if key not in self._values:
-                    self._values[key] = _value(column, cell, self.answers)
+                    self._values[key] = self._value(column, cell)
                 values[column.name] = self._values[key]
             except NearName as near:
                 fault = fault_at(self.file, part, line, column.name, near.says, words(cell))
@@ -653,6 +668,17 @@ class TableReading:
             for name, value in values.items():
                 grid.records(line, part.places.get(name), None if isinstance(value, str) else value)
         return FileRow(line, values, frozenset(broken) if broken else _NONE, part)
+
+    def _value(self, column: Column, cell: Cell) -> object:
+        given = cell.strip() if isinstance(cell, str) else cell
+        if is_ditto(given) and column.name not in {*AS_WRITTEN, *self._coded}:
+            raise BadCell("không rõ là như ô nào ở trên", "ghi đủ nội dung của ô")
+        is_no_day = column.reader is a_day and column.blank and is_none(words(given))
+        if given != "" and not is_no_day:
+            return column.reader(given, self.answers)
+        if column.blank:
+            return None
+        raise BadCell("để trống")
 
     # Errors, questions and remarks
 
@@ -815,12 +841,3 @@ def _has_a_split_cell(cells: Sequence[str]) -> bool:
         or (after[:1] == " " and after.strip())
         for before, after in pairwise(cells)
     )
-
-
-def _value(column: Column, cell: Cell, answers: Answers) -> object:
-    given = cell.strip() if isinstance(cell, str) else cell
-    if given != "":
-        return column.reader(given, answers)
-    if column.blank:
-        return None
-    raise BadCell("để trống")

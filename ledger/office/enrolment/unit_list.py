@@ -30,7 +30,6 @@ from ledger.tables.candidates import (
     at_header,
     choose,
     column_of,
-    with_chosen_columns,
     with_named_column,
 )
 from ledger.tables.cells import BadCell, a_text, words
@@ -49,6 +48,7 @@ from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.questions import Answers
 from ledger.tables.sheets import Cell, Sheet, SheetRow, UnreadableFile
+from ledger.tables.shorthand import is_none
 from ledger.tables.table import (
     Column,
     FileTable,
@@ -70,7 +70,7 @@ _NAMED_LEAD = re.compile(
 )
 _LEAD_CODES = {"truong": "HEAD", "pho": "DEPUTY"}
 _OWN_COLUMNS = {"head": "truong", "deputy": "pho"}
-_TICKS, _NOTHING = {"x", "v", "1", "có", "✓", "✔", "√"}, {"", "-", "–", "0", "không", "không có"}
+_TICKS = {"x", "v", "1", "có", "✓", "✔", "√"}
 _A_TITLE = re.compile(
     r"(?:[IVX]+[.)/] |(?i:nhóm|các|khu vực|ghi chú|lưu ý|danh sách)\b)[^:]*|.*:|\(.*\)"
 )
@@ -164,7 +164,8 @@ def read_unit_list(file: str, raw: bytes, answers: Answers) -> FileTable:
         sheets = overruled(open_sheets(file, raw, most_rows=_MOST_ROWS + _OTHER_ROWS), answers)
     except UnreadableFile as unreadable:
         return unreadable_table(UNIT_LIST, file, unreadable)
-    table = find_table(UNIT_LIST, sheets, answers, read=_read)
+    columns = (c._replace(asked=c.name not in {"number", "note"}) for c in UNIT_LIST.columns)
+    table = find_table(Layout(UNIT_LIST.file, tuple(columns)), sheets, answers, read=_read)
     if not table.readable and not table.questions:
         says, accepts = "không thấy bảng đơn vị", "bảng có hai cột «Tên đơn vị» và «Cụm, khối»"
         table.faults[-1] = table.faults[-1]._replace(says=says, accepts=accepts)
@@ -176,13 +177,7 @@ def read_unit_list(file: str, raw: bytes, answers: Answers) -> FileTable:
     return table
 
 
-def _read(reading: TableReading, sheet: Sheet, found: Header) -> None:
-    header = with_chosen_columns(
-        reading, sheet, found, [*(column.name for column in _READ), *_OWN_COLUMNS]
-    )
-    if header is None:
-        reading.whole = False
-        return
+def _read(reading: TableReading, sheet: Sheet, header: Header) -> None:
     headings = {column.name: column.headings[0] for column in _READ}
     if "cluster" not in header.places and not _has_group_rows(sheet, header):
         before = len(reading.faults)
@@ -306,7 +301,7 @@ class _Listing:
         titles = [title for column, title in _OWN_COLUMNS.items() if _is_tick(cells[column])]
         for column in ("lead", "note"):
             said = _NAMED_LEAD.sub("", cells[column])
-            if said.lower() not in _NOTHING and (column == "lead" or any(map(str.isalpha, said))):
+            if not is_none(said) and (column == "lead" or any(map(str.isalpha, said))):
                 titles.append(asked_title(said, self._ask(row, column)))
         if OUT in titles:
             self.reading.remarks += rows_left_out(self.sheet, [row], "đã chọn không ghi")
@@ -328,7 +323,7 @@ class _Listing:
         return [
             (column, name, title)
             for column, title in _OWN_COLUMNS.items()
-            if not _is_tick(cells[column]) and cells[column].lower() not in _NOTHING
+            if not _is_tick(cells[column]) and not is_none(cells[column])
             for name, _ in self._units(row, column)
         ] + [
             (column, name, title_in(title) or "")
@@ -394,7 +389,8 @@ class _Listing:
 
 
 def _cells(row: SheetRow, header: Header) -> dict[str, str]:
-    return {c.name: _one_line(cell_at(row, header.places.get(c.name))) for c in UNIT_LIST.columns}
+    cells = {c.name: _one_line(cell_at(row, header.places.get(c.name))) for c in UNIT_LIST.columns}
+    return cells | {name: "" for name in _CONTACT if is_none(cells[name])}
 
 
 def _has_group_rows(sheet: Sheet, header: Header) -> bool:

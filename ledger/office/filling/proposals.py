@@ -4,22 +4,10 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from ledger.tables import Column
-from ledger.tables.cells import a_text
-from ledger.tables.proposals import HEADINGS, read_proposals
+from ledger.tables.proposals import COLUMNS, proposals_in
 from ledger.tables.table import TableReading
 
 ACT = "award.propose-all"
-COLUMNS = tuple(
-    Column(
-        name,
-        a_text,
-        optional=name not in {"name", "award"},
-        headings=tuple(headings),
-        asked=name == "award",
-    )
-    for name, headings in HEADINGS.items()
-)
 
 
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
@@ -28,12 +16,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     names, proposed = choices.named_in_season(*choices.names("unit")), choices.proposed_levels
     form = FilledForm(typed)
     awards = choices.names("award")
-    headers = {part.sheet.name: part.header for part in table.parts}
-    read = read_proposals(table.sheets, names, table.answers, awards, headers)
-    if read is None:
-        return form
-    table.faults += read.faults
-    table.remarks += read.remarks
+    read = proposals_in(table, names, awards)
     listed = list({(one.unit, one.level): one for one in read.proposals}.values())
     if twice := [str(one.line) for one in read.proposals if one not in listed]:
         table.remarks.append(f"bỏ qua dòng {', '.join(twice)}: đề nghị này được ghi lại ở dưới")

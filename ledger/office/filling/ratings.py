@@ -57,7 +57,7 @@ _BY_WORDS: dict[str, PartyLevel] = _SHORT | {
     for says in (name, name.removesuffix(" nhiệm vụ"), level)
 }
 _MARK = re.compile(r"[^2-9]|có|true|x+")
-_NO_MARKS = frozenset({"", "0", "-", "–", "—", "không", "☐", "false"})
+_NO_MARKS = frozenset({"", "☐", "false"})
 _OWN = re.compile(r"\btu (?:xep|danh gia|nhan|cham)\b|\bde nghi\b")
 _OF_UNIT = re.compile(r"^(?:đảng bộ|chi bộ|đảng ủy|tổ chức đảng)(?: cơ sở)?\s+", re.IGNORECASE)
 
@@ -177,7 +177,7 @@ def _read(table: TableReading, choices: Choices, by: str) -> dict[str, PartyLeve
             if by == "unit" and not code:
                 covered, name = _covered(name, choices), _OF_UNIT.sub("", name)
                 code, others = covered[0] if covered else unit_named(name, names), covered[1:]
-            filled = [c for c in ("level", *PARTY_LEVELS) if row.text(c).lower() not in _NO_MARKS]
+            filled = [c for c in ("level", *PARTY_LEVELS) if row.said(c).lower() not in _NO_MARKS]
             if not (code or row.ruled) and any(map(is_total, row.cells)):
                 row.took("total")
                 totals.append(row)

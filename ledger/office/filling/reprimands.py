@@ -32,7 +32,7 @@ COLUMNS = (
             "Cơ quan, đơn vị", "Tên đơn vị",
         ),
     ),
-    Column("date", a_day, optional=True, asked=True,
+    Column("date", a_day, optional=True, blank=True, asked=True,
         headings=("Ngày ban hành", "Ngày văn bản", "Ngày", "Ngày tháng"),
     ),
     Column("kind", a_text, optional=True, headings=("Loại", "Hình thức", "Phê bình hay nhắc nhở")),
@@ -91,12 +91,12 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
             if not row.is_usable():
                 printed = ""
                 continue
-            own, units = row.text("printed"), list(_units(row.text("units"), names))
+            own, units = row.text("printed"), list(_units(row.said("units"), names))
             if not (row.ruled or _is_a_paper(row, units)):
                 table.leave_out(row, "không ghi số văn bản và đơn vị")
                 printed = ""
                 continue
-            printed = own or printed
+            printed = row.said("printed") if own else printed
             paper = papers.setdefault(printed, _Paper(row)) if printed else None
             other = [
                 column
@@ -190,10 +190,10 @@ def _fields(begins: str, printed: str, paper: _Paper, code: str) -> Iterator[tup
     row = paper.row
     if day := row.value("date"):
         yield f"{begins}document.date", viet_day(day)
-    elif row.text("date"):
+    elif row.said("date"):
         yield f"{begins}document.date", row.text("date")
     for part in ("subject", "issuer"):
-        if text := row.text(part):
+        if text := row.said(part):
             yield f"{begins}document.{part}", text
     kinds = _kinds(row.text("kind")) or _kinds(f"{row.text('subject')} {printed}")
     if len(kinds) == 1:

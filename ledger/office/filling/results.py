@@ -6,7 +6,9 @@ their numbers only (ADR 14).
 
 import re
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from datetime import date
+from itertools import cycle
 
 from pydantic import ValidationError
 
@@ -20,38 +22,60 @@ from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling.filled_form import KINDS, FileKind, FilledForm
 from ledger.questions.cuts import day_written
 from ledger.tables import Column
-from ledger.tables.candidates import confirmed_unit
+from ledger.tables.candidates import (
+    NO,
+    at_header,
+    choose,
+    column_of,
+    confirmed_unit,
+    with_named_column,
+)
 from ledger.tables.cells import a_day, a_text
 from ledger.tables.headings import plain
-from ledger.tables.names import unit_named
-from ledger.tables.table import RowReading, TableReading
+from ledger.tables.names import is_collective, unit_in_head, unit_named
+from ledger.tables.paper_head import paper_head
+from ledger.tables.shorthand import AWARD_BEGINS, several
+from ledger.tables.table import RowReading, SheetLayout, TableReading
 
 ACT = "results.record"
 COLUMNS = (
-    Column("unit", a_text, headings=(
+    Column("unit", a_text, above=True, headings=(
         "Đơn vị", "Tên đơn vị", "Tập thể", "Tên tập thể", "Cơ quan, đơn vị", "Tập thể, cá nhân",
         "Tên tập thể, cá nhân",
     )),
-    Column("year", a_text, headings=("Năm", "Năm học", "Năm thành tích", "Năm thi đua")),
-    Column("award", a_text, optional=True, headings=(
-        "Khen thưởng", "Danh hiệu", "Danh hiệu thi đua", "Hình thức khen thưởng",
-        "Danh hiệu, hình thức khen thưởng", "Kết quả", "Thành tích",
+    Column("year", a_text, above=True, headings=(
+        "Năm", "Năm học", "Năm thành tích", "Năm thi đua",
     )),
+    Column("award", a_text, optional=True, headings=(
+        "Khen thưởng", "Hình thức khen thưởng", "Danh hiệu, hình thức khen thưởng", "Kết quả",
+        "Thành tích",
+    )),
+    Column("title", a_text, optional=True, headings=("Danh hiệu thi đua", "Danh hiệu")),
     Column("grade", a_text, optional=True, headings=("Xếp loại đơn vị", "Xếp loại")),
     Column("party", a_text, optional=True, headings=(
         "Xếp loại tổ chức đảng", "Xếp loại đảng", "Xếp loại chi bộ", "Xếp loại đảng bộ",
     )),
     Column("document", a_text, optional=True, headings=(
         "Quyết định", "Số quyết định", "Số, ngày quyết định", "Văn bản", "Số, ký hiệu",
+        *(
+            f"Số, ngày, tháng, năm của quyết định{of}; cơ quan ban hành{what}"
+            for of in ("", " khen thưởng", " công nhận danh hiệu thi đua")
+            for what in ("", " quyết định")
+        ),
     )),
-    Column("date", a_day, optional=True, headings=(
+    Column("date", a_day, optional=True, blank=True, headings=(
         "Ngày ban hành", "Ngày quyết định", "Ngày ký", "Ngày",
     )),
     Column("issuer", a_text, optional=True, headings=("Cơ quan ban hành", "Nơi ban hành")),
     Column("person", a_text, optional=True, headings=("Họ và tên", "Họ tên", "Cá nhân")),
 )  # fmt: skip
-_KIND_IN: Mapping[str, ResultKind] = {"award": "AWARD", "grade": "GRADE", "party": "PARTY_RATING"}
-_NONE = frozenset({"khong", "khong co", "khong duoc khen thuong"})
+_KIND_IN: Mapping[str, ResultKind] = {
+    "title": "AWARD",
+    "award": "AWARD",
+    "grade": "GRADE",
+    "party": "PARTY_RATING",
+}
+_A_YEAR = re.compile(r"(?i)(?:năm (?:học )?)?20\d\d(?:\W+20\d\d)?")
 _A_GRADE = re.compile(r"(?:khong )?hoan thanh|xep loai|k?ht\w*nv$")
 _OF_PERSONS = re.compile(r"chien s[iy] thi dua|cstd|lao dong tien tien|ky niem chuong")
 _A_PERSON = re.compile(
@@ -64,15 +88,16 @@ _A_PERSON = re.compile(
 
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form with the results of a file, without those that are known or refused."""
+    table.parts = tuple(_with_heads(table, choices.names("unit")))
     table.name_ignored()
     listed, lines, again = choices.result_list(), list[dict[str, str]](), list[str]()
     form = FilledForm([(name, value) for name, value in typed if not name.startswith("lines.")])
     for row, unit in _rows_of_units(table, choices.names("unit")):
-        for column, kind, name in _results(row):
-            line = {"unit": unit, "year": row.text("year"), "kind": kind, "name": name}
-            line |= {f"document.{part}": value for part, value in _paper(row).items()}
+        for column, kind, name, year, printed in _lines(row):
+            line = {"unit": unit, "year": year, "kind": kind, "name": name}
+            line |= {f"document.{part}": value for part, value in _paper(row, printed).items()}
             try:
-                if not unit or listed.take(unit, line["year"], kind, name or None, _document(row)):
+                if not unit or listed.take(unit, year, kind, name or None, _document(row, printed)):
                     lines.append(line)
                 else:
                     again.append(str(row.number))
@@ -93,6 +118,35 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     return form
 
 
+def _with_heads(table: TableReading, names: Mapping[str, str]) -> Iterator[SheetLayout]:
+    """Yield the tables with the unit, year and decision above them, where they lack that column."""
+    unit, is_one_paper = None, table.file.lower().endswith(".docx")
+    for part in table.parts:
+        sheet, header, before = part.sheet, part.header, len(table.faults)
+        head = paper_head(sheet, header)
+        stated = {"year": "-".join(map(str, head.years)), "document": head.document, "unit": ""}
+        others = {*range(len(header.headings))} - {*part.places.values()}
+        cells = {cell for n in others for cell in column_of(sheet, header, n)}
+        for name, is_in_cells in (
+            ("unit", (unit_named(cell, names) or is_collective(cell) for cell in cells)),
+            ("year", (not head.years, *map(_A_YEAR.fullmatch, cells))),
+        ):
+            if name not in part.places and any(is_in_cells):
+                header = with_named_column(table, sheet, header, name, header.called[name])
+        if "unit" not in header.places and len(table.faults) == before:
+            goes_on = is_one_paper and not head.owner(names)
+            unit = unit_in_head(head.lines, sheet.name, names) or (unit if goes_on else None)
+            at = at_header(table, sheet, header, 0, "không rõ là của đơn vị nào")
+            asks = f"«{sheet.name or table.file}» ghi thành tích của đơn vị nào?"
+            unit = unit or choose(table, at, asks, {**names, NO: "không ghi bảng này"})
+            stated["unit"] = names.get(unit or "", "")
+        stated = {name: says for name, says in stated.items() if says and name not in header.places}
+        for name, says in stated.items():
+            table.remark(f"{header.called[name].lower()} của cả bảng: {says}")
+        if "unit" in {*header.places, *stated}:
+            yield replace(part.with_header(header), stated=stated)
+
+
 def _rows_of_units(
     table: TableReading, names: Mapping[str, str]
 ) -> Iterator[tuple[RowReading, str]]:
@@ -101,11 +155,13 @@ def _rows_of_units(
     for row in (row for part in table.parts for row in table.rows(part)):
         name = row.text("unit")
         unit = unit_named(name, names)
-        is_personal = row.text("person") or _OF_PERSONS.match(plain(row.text("award")))
+        is_personal = row.said("person") or any(
+            _OF_PERSONS.match(plain(row.text(c))) for c in _KIND_IN
+        )
         if not row.ruled and (is_personal or (not unit and _A_PERSON.match(name))):
             row.took("out", "cá nhân")
             persons.append(str(row.number))
-        elif not any(plain(row.text(column)) for column in _KIND_IN):
+        elif not (any(map(row.said, _KIND_IN)) or any(_results(row))):
             table.leave_out(row, "không ghi kết quả")
         elif not name:
             table.fault(row, "unit", "để trống")
@@ -119,31 +175,61 @@ def _rows_of_units(
         table.remarks.append(f"bỏ qua dòng {', '.join(persons)}: sổ không ghi khen thưởng cá nhân")
 
 
+def _lines(row: RowReading) -> Iterator[tuple[str, ResultKind, str, str, str]]:
+    """Yield each result with its year and decision; several decisions go with them in order."""
+    years = re.split(r"(?<=\d)\s*(?:[,;\n]|và)\s*(?=\w)", row.text("year"))
+    results = [*_results(row)]
+    papers = several(row.text("document"), r"quyết định|qđ (?:số|\d)|(?<!/)\d+/qđ", always="$") or [
+        ""
+    ]
+    lines = [(*result, year) for year in years for result in results]
+    if len(years) > 1 and len(results) > 1:
+        row.table.fault(row, "year", "không rõ kết quả nào của năm nào", "mỗi năm một dòng")
+    elif len(papers) not in {1, len(lines)}:
+        row.table.fault(
+            row, "document", "không rõ văn bản nào của kết quả nào", "mỗi văn bản một dòng"
+        )
+    else:
+        if len(papers) > 1:
+            row.records(
+                "document",
+                "; ".join(f"{one[2]} {one[3]}: {p}" for one, p in zip(lines, papers, strict=True)),
+            )
+        yield from ((*line, paper) for line, paper in zip(lines, cycle(papers)))
+
+
 def _results(row: RowReading) -> Iterator[tuple[str, ResultKind, str]]:
-    """Yield the column, kind and name of each result in a row."""
-    for column, kind in _KIND_IN.items():
-        name = " ".join(row.text(column).split())
-        if plain(name) in _NONE:
-            if kind == "AWARD":
-                yield column, "NOTHING", ""
-        elif kind == "AWARD" and _A_GRADE.match(plain(name)):
-            says = "là mức xếp loại; hãy ghi ở cột «Xếp loại đơn vị» hoặc «Xếp loại tổ chức đảng»"
-            row.table.fault(row, column, says)
-        else:
-            each = name.split(";") if kind == "AWARD" else [name]
-            yield from ((column, kind, one.strip()) for one in each if plain(one))
+    """Yield the column, kind and name of each result in a row, from left to right."""
+    places = row.part.places
+    denied = [c for c in ("award", "title") if plain(row.text(c)).startswith("k")]
+    if denied and not (row.said("award") or row.said("title")):
+        yield denied[0], "NOTHING", ""
+    for column in sorted(filter(row.said, _KIND_IN), key=places.__getitem__):
+        kind, text = _KIND_IN[column], row.text(column)
+        each = several(text, AWARD_BEGINS) if kind == "AWARD" else [" ".join(text.split())]
+        row.records(column, "; ".join(each))
+        for name in each:
+            if kind == "AWARD" and _A_GRADE.match(plain(name)):
+                says = (
+                    "là mức xếp loại; hãy ghi ở cột «Xếp loại đơn vị» hoặc «Xếp loại tổ chức đảng»"
+                )
+                row.table.fault(row, column, says)
+            elif kind == "AWARD" and sum(map(str.isalpha, name)) <= 1:
+                row.table.fault(row, column, "không phải tên một danh hiệu, hình thức khen thưởng")
+            else:
+                yield column, kind, name
 
 
-def _paper(row: RowReading) -> dict[str, str]:
+def _paper(row: RowReading, printed: str) -> dict[str, str]:
     """Return the fields of a row's decision, as somebody would type them."""
     day: date | None = row.value("date")
-    parts = {"date": viet_day(day) if day else row.text("date"), "issuer": row.text("issuer")}
-    return {"printed": row.text("document"), **parts} if row.text("document") else {}
+    parts = {"date": viet_day(day) if day else row.said("date"), "issuer": row.said("issuer")}
+    return {"printed": printed, **parts} if printed else {}
 
 
-def _document(row: RowReading) -> DocumentRef | None:
+def _document(row: RowReading, printed: str) -> DocumentRef | None:
     """Return a row's decision with its day; what else is wrong with it, the form says."""
-    if not (printed := row.text("document")):
+    if not printed:
         return None
     day = row.value("date") or day_written(details_in(printed).get("date", ""))
     try:
@@ -163,5 +249,5 @@ def _units(choices: Choices) -> list[tuple[str]]:
     return [(name,) for name in choices.names("unit").values()]
 
 
-_HEADINGS = [column.headings[0] for column in COLUMNS if column.name != "person"]
+_HEADINGS = [column.headings[0] for column in COLUMNS if column.name not in {"title", "person"}]
 KINDS[ACT] = FileKind(ACT, "thành tích các năm trước", COLUMNS, fill, _HEADINGS, _units)

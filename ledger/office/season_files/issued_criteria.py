@@ -8,6 +8,7 @@ The maxima of groups and the printed total check the rows below them.
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from decimal import Decimal
+from functools import wraps
 from typing import Any, NamedTuple
 
 from ledger.aggregates.criteria import LeafType, RewardedFact
@@ -46,6 +47,7 @@ from ledger.tables.sheets import Cell
 from ledger.tables.table import Column, RowReading, SheetLayout, TableReading
 
 
+@wraps(a_code, assigned=())
 def a_scorer(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
     """Return a scorer's code; the roles may be written by name, or in any case."""
     for role, name in SCORERS.items():

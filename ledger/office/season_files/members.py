@@ -35,29 +35,23 @@ from ledger.office.season_files.check import (
 )
 from ledger.rulebook.binding import Binding, Names
 from ledger.tables.candidates import NO, choose
-from ledger.tables.faults import FileFault
-from ledger.tables.names import Namesakes
-from ledger.tables.questions import Answers
-from ledger.tables.table import FileRow, FileTable
+from ledger.tables.headings import plain
+from ledger.tables.names import Namesakes, spelling
+from ledger.tables.printed_sums import LOOK_AGAIN
+from ledger.tables.table import FileRow, FileTable, TableReading
 
 ONE_DAY = timedelta(days=1)
 ELSEWHERE = "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm"
 _MEMBERS = clause_about("cluster.members")
 
 
-class _Asking(NamedTuple):
-    """What `choose` needs of a table that was read already."""
-
-    file: str
-    answers: Answers
-    faults: list[FileFault]
-    remarks: list[str]
-
-
 def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
-    """Ask about each new unit or cluster that may be one of the ledger or of an earlier row."""
+    """Warn of each new unit or cluster that may be one of the ledger or of an earlier row.
+
+    A page asks, unless the names differ only in marks: with own codes, Thạnh is not Thành.
+    """
     known = Namesakes(check.known.names.get(kind, {}))
-    asking = _Asking(table.file, check.files.answers, check.faults, [])
+    asking = TableReading(table.layout, table.file, check.files.answers)
     for code, (row, *_) in table.rows_by(kind).items():
         name = row["name"]
         if not code or not name or standing(check.plan.histories.get(f"{kind}/{code}", ())):
@@ -67,11 +61,21 @@ def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
             candidates = {other: f"là «{called}» (mã {other})" for other, called in alike.items()}
             candidates[NO] = f"không, là {CODED[kind]} khác"
             answer = choose(asking, at, f"«{name}» (mã {code}) có ghi trùng không?", candidates)
+            is_settled = all(
+                plain(c) == plain(name) and spelling(c) != spelling(name) for c in alike.values()
+            )
             if answer in alike:
                 says = (
                     f"ghi trùng với «{alike[answer]}»; hãy dùng mã {answer} và tên đó trong các tệp"
                 )
                 check.fault(At(table, row, kind), says)
+            elif not answer and asking.answers.preview and not is_settled:
+                check.faults.append(asking.faults[-1])
+            elif not answer:
+                others = ", ".join(f"«{called}» (mã {other})" for other, called in alike.items())
+                asking.remark(
+                    f"«{name}» (mã {code}) được ghi riêng, dù giống {others}; {LOOK_AGAIN}"
+                )
         known.add(code, name)
     for says in asking.remarks:
         check.remark(table.file, says)

@@ -9,10 +9,10 @@ import pytest
 from ledger.acts.judging import rehearsing
 from ledger.office.season_files import FaultyFiles, season_load
 from ledger.office.season_files.files import read_files
-from ledger.tables.questions import Answers
+from ledger.tables.questions import Answers, Preview
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.office.desk.test_season_files_page import clerk, load  # noqa: F401 — a fixture
-from tests.office.season_files.office import CLUSTERS, CRITERIA, OFFICER, UNITS, refused
+from tests.office.season_files.office import CLUSTERS, CRITERIA, OFFICER, UNITS
 from tests.office.season_files.test_kept_files import SUMS, folder, sums
 from tests.tables.test_misleading import MOST, OWN, form, workbook
 
@@ -71,7 +71,7 @@ def test_a_unit_under_a_second_code_and_another_way_to_write_it_is_asked_about(
 ):
     ledger = request.getfixturevalue(stand_of).ledger
     files = directory(units=f"{UNITS}MN09,Trường MN Mẫu 1,K2,2024-01-01,,MN\n")
-    (fault,) = refused(ledger, files).faults
+    (fault,) = asked_on_a_page(ledger, files)
     assert dict(fault.asked.choices)["MN01"] == "là «Trường Mầm non Mẫu 01» (mã MN01)"
 
     def loading(answer):
@@ -85,5 +85,23 @@ def test_a_unit_under_a_second_code_and_another_way_to_write_it_is_asked_about(
 
 def test_a_cluster_written_in_another_way_is_asked_about(loaded, directory):
     files = directory(clusters=f"{CLUSTERS}K9,KHOI,Khối các trường Mẫu,Quyết định số 9/QĐ-UBND\n")
-    (fault,) = refused(loaded.ledger, files).faults
+    (fault,) = asked_on_a_page(loaded.ledger, files)
     assert [code for code, _ in fault.asked.choices] == ["K2", "khong"]
+
+
+def asked_on_a_page(ledger, files):
+    with pytest.raises(FaultyFiles) as caught:
+        season_load(rehearsing(ledger), files, by=OFFICER, answers=Answers(preview=Preview()))
+    return caught.value.faults
+
+
+@pytest.mark.parametrize(
+    ("other", "preview"),
+    [("Mẫu Thành", None), ("Mẫu Thành", Preview()), ("Trường Mẫu Thạnh", None)],
+)
+def test_like_names_with_own_codes_are_two_units_with_a_warning(loaded, directory, other, preview):
+    more = f"MN08,Mẫu Thạnh,K2,2024-01-01,,MN\nMN09,{other},K2,2024-01-01,,MN\n"
+    files, answers = directory(units=UNITS + more), Answers(preview=preview)
+    done = season_load(rehearsing(loaded.ledger), files, by=OFFICER, answers=answers)
+    assert {"unit/MN08", "unit/MN09"} <= {event.stream for event in done.events}
+    assert any("dù giống «Mẫu Thạnh»" in says for says in done.remarks)

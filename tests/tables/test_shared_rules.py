@@ -1,0 +1,125 @@
+"""What holds for every kind of table: unread columns, shorthand, unusable cells, partial names."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from ledger.office.enrolment.unit_list import read_unit_list
+from ledger.office.filling import results
+from ledger.office.season_files.files import UNITS
+from ledger.tables import Answers, Sheet, SheetRow, Sheets, read_table
+from ledger.tables.overruling import overruled
+from ledger.tables.printed_sums import is_doubt
+from ledger.tables.proposals import read_proposals
+from ledger.tables.questions import Preview
+from ledger.tables.table import ask_for_missing, read_sheets
+
+NAMES = {"A": "UBND phường Mẫu A", "B": "UBND phường Mẫu B"}
+TITLE, MERIT = "Tập thể lao động xuất sắc", "Bằng khen của Bộ Văn hóa, Thể thao và Du lịch"
+FIRST, SECOND = (f"Quyết định số {n}/QĐ-UBND ngày 10/01/2023" for n in (12, 77))
+HEAD = ("Tên tập thể", "Năm", "Danh hiệu thi đua", "Quyết định")
+
+
+def sheets(*tables):
+    rows = ([SheetRow(*row) for row in enumerate(table, 1)] for table in tables)
+    return Sheets("tep.docx", tuple(Sheet(f"Bảng {n}", own) for n, own in enumerate(rows, 1)))
+
+
+def earlier(*tables, chosen=()):
+    """Return unit, year, name and decision of each result that goes into the form, and the errors."""
+    answers = Answers(chosen=chosen, preview=Preview())
+    table = read_sheets(overruled(sheets(*tables), answers), results.COLUMNS, answers, {})
+    ask_for_missing(table)
+    new = SimpleNamespace(take=lambda *_: True)
+    choices = SimpleNamespace(names=lambda _: NAMES, result_list=lambda: new)
+    typed = dict(results.fill(table, choices, []).typed)
+    rows = [name.removesuffix("kind") for name in typed if name.endswith("kind")]
+    parts = ("unit", "year", "name", "document.printed")
+    return [tuple(typed.get(row + part) for part in parts) for row in rows], table.faults
+
+
+@pytest.mark.parametrize("ditto", ["-nt-", "nt", "NT.", "Như trên", '"', "-//-"])
+def test_as_above_means_the_cell_above_and_is_an_error_without_one(ditto):
+    first, second = ("A", "2022", TITLE, FIRST), ("B", ditto, ditto, ditto)
+    assert earlier([HEAD, first, second]) == ([first, ("B", *first[1:])], [])
+    lines, faults = earlier([HEAD, second, first])
+    assert (lines, [fault.cell for fault in faults]) == ([first], ["B2", "C2", "D2"])
+
+
+def test_shorthand_is_read_in_season_files_and_lists_of_units_but_a_code_stays_a_code():
+    text = "unit;name;cluster;from;to\nA;Một;C;2024-01-01;-\nNT;Hai;-nt-;nt;không\n"
+    table = read_table(UNITS, text.encode())
+    assert not table.faults
+    assert table.rows[1].cells == {**table.rows[0].cells, "unit": "NT", "name": "Hai"}
+    text = "Đơn vị;Khối;Chi bộ\nXã Một;Khối xã;Không có\nXã Hai;nt;-\n"
+    rows = read_unit_list("ds.csv", text.encode(), Answers()).rows
+    assert [(row["cluster"], row["party"]) for row in rows] == [("Khối xã", None)] * 2
+
+
+@pytest.mark.parametrize("none", ["-", "0", "Chưa có", "Không có.", "Ko", "N/A", "…"])
+def test_none_is_no_award(none):
+    lines, faults = earlier([HEAD, ("A", 2022, none, none)])
+    assert lines in ([], [("A", "2022", None, None)])
+    assert not faults
+
+
+@pytest.mark.parametrize("between", ["; ", ", ", "\n", " và ", ";\n- "])
+def test_several_results_in_a_cell_go_with_their_decisions(between):
+    row = ("A", 2022, TITLE + between + MERIT, FIRST + between + SECOND)
+    assert earlier([HEAD, row]) == ([("A", "2022", TITLE, FIRST), ("A", "2022", MERIT, SECOND)], [])
+
+
+def test_titles_and_awards_are_both_read_and_a_column_of_other_results_is_asked_about():
+    rows = [("A", 2022, TITLE, FIRST, "Không"), ("A", 2022, "", SECOND, MERIT)]
+    both = [("A", "2022", TITLE, FIRST), ("A", "2022", MERIT, SECOND)], []
+    assert earlier([(*HEAD, "Hình thức khen thưởng"), *rows]) == both
+    unknown = [(*HEAD, "Được tặng"), *rows]
+    (fault,) = earlier(unknown)[1]
+    assert earlier(unknown, chosen=((fault.question, "award"),)) == both
+
+
+def test_unread_figures_are_a_question_on_a_page_and_a_warning_in_a_command():
+    raw = "STT;unit;name;cluster;from;to;Điện thoại;Đợt\n1;A;Một;C;2024-01-01;;0912;2\n".encode()
+    (question,) = read_table(UNITS, raw, answers=Answers(preview=Preview())).questions
+    assert "«Đợt»" in question.asks
+    table = read_table(UNITS, raw)
+    assert (table.faults, sum(map(is_doubt, table.remarks))) == ([], 1)
+
+
+@pytest.mark.parametrize("cell", ["#N/A", "Giấy\u202c khen", "a" * 4001], ids=len)
+@pytest.mark.parametrize("at", range(4))
+def test_a_cell_that_cannot_be_used_stops_its_row(cell, at):
+    row = ("A", "2022", TITLE, FIRST)
+    lines, (fault,) = earlier([HEAD, (*row[:at], cell, *row[at + 1 :]), row])
+    assert (lines, fault.cell) == ([row], f"{'ABCD'[at]}2")
+
+
+def test_unit_year_and_decision_are_read_above_a_table():
+    paper = "Số, ngày, tháng, năm của quyết định; cơ quan ban hành"
+    titles = [("Năm", "Danh hiệu thi đua", paper), (2022, TITLE, FIRST)]
+    awards = [("2. Khen thưởng",), ("Năm", "Hình thức khen thưởng", paper), (2022, MERIT, SECOND)]
+    both = [("A", "2022", TITLE, FIRST), ("A", "2022", MERIT, SECOND)]
+    assert earlier([(f"Tên tập thể: {NAMES['A']}",), *titles], awards) == (both, [])
+    stranger = [("Tên tập thể: Phường Lạ",), *awards]
+    lines, (fault,) = earlier([(NAMES["A"],), *titles], stranger)
+    assert (lines, bool(fault.question)) == (both[:1], True)
+    head = [("DANH SÁCH KHEN THƯỞNG NĂM 2022",), (f"(Kèm theo {FIRST})",)]
+    assert earlier([*head, ("Đơn vị", "Danh hiệu"), ("A", TITLE)]) == (both[:1], [])
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [
+        [("A", "Bằng khen của Liên đoàn Lao động Thành phố")],
+        [("A", "Cờ thi đua của Công an Thành phố")],
+        [("A", "Giấy khen của Quận ủy")],
+        [("A", "Giấy khen (Công an quận)")],
+        [("I. Giấy khen Hội Nông dân",), ("A", "Giấy khen")],
+    ],
+)
+def test_an_award_that_matches_only_in_part_is_a_question(rows):
+    file = sheets([("Tên tập thể", "Hình thức khen thưởng"), *rows])
+    (fault,) = read_proposals(file, NAMES).faults
+    for (answer, _), taken in zip(fault.asked.choices, (1, 0), strict=True):
+        read = read_proposals(file, NAMES, Answers(chosen=((fault.question, answer),)))
+        assert (len(read.proposals), read.faults) == (taken, [])
