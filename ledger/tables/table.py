@@ -16,6 +16,7 @@ from inspect import unwrap
 from itertools import pairwise
 from typing import Any, NamedTuple
 
+from ledger.kernel.values import TEXT_LENGTH
 from ledger.tables.candidates import (
     column_of,
     confirmed_unit,
@@ -37,7 +38,7 @@ from ledger.tables.cells import (
     words,
     written_day_first,
 )
-from ledger.tables.damage import damage, no_value
+from ledger.tables.damage import damage, damage_typed, no_value
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
@@ -314,9 +315,13 @@ class RowReading(NamedTuple):
         return self.table.row(self.number, given, self.part.placed)[column]
 
     def is_usable(self) -> bool:
-        """Tell whether the ledger could keep the text of each known cell; if not, add the error."""
+        """Tell whether the ledger could keep the text of each known cell; if not, add the error.
+
+        Lost letters are an error too, but their row goes on: every form has them typed again.
+        """
         cells = ((Column(c, a_text), text) for c in self.part.places if (text := self.text(c)))
-        return self.table.row(self.number, cells, self.part.placed).sound
+        wrong = map(self.text, self.table.row(self.number, cells, self.part.placed).broken)
+        return all(damage_typed(t) and t.isprintable() and len(t) <= TEXT_LENGTH for t in wrong)
 
     def at(self, column: str, says: str, accepts: str | None = None) -> FileFault:
         """Return an error in a cell, or in the whole row, to add or to ask at."""

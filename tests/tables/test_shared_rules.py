@@ -4,8 +4,10 @@ from types import SimpleNamespace
 
 import pytest
 
+from ledger.acts.act import ACTIONS
 from ledger.office.enrolment.unit_list import read_unit_list
-from ledger.office.filling import results
+from ledger.office.filling import FilledForm, results
+from ledger.office.filling.row_limits import check_row_limits
 from ledger.office.season_files.files import UNITS
 from ledger.tables import Answers, Sheet, SheetRow, Sheets, read_table
 from ledger.tables.overruling import overruled
@@ -123,3 +125,11 @@ def test_an_award_that_matches_only_in_part_is_a_question(rows):
     for (answer, _), taken in zip(fault.asked.choices, (1, 0), strict=True):
         read = read_proposals(file, NAMES, Answers(chosen=((fault.question, answer),)))
         assert (len(read.proposals), read.faults) == (taken, [])
+
+
+@pytest.mark.parametrize(("rows", "is_refused"), [(2000, False), (2001, True)])
+def test_more_rows_than_an_act_takes_are_told_before_the_form(rows, is_refused):
+    table = read_sheets(sheets([HEAD]), results.COLUMNS, Answers(), {})
+    form = FilledForm([(f"lines.{n}.unit", "A") for n in range(rows)])
+    check_row_limits(table, form, ACTIONS[results.ACT])
+    assert form.is_empty is bool(table.faults) is is_refused

@@ -12,6 +12,7 @@ from ledger.office.filling.filled_form import KINDS, FileKind, FilledForm
 from ledger.tables import Column
 from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import a_day, a_text
+from ledger.tables.damage import damage
 from ledger.tables.headings import is_foot, is_total, plain
 from ledger.tables.names import unit_named
 from ledger.tables.table import RowReading, TableReading
@@ -142,7 +143,7 @@ def _codes(
     for name, code in units:
         if code:
             yield code
-        else:
+        elif not damage(name):  # the table has named that already
             which = "" if name == row.text("units") else f"«{name}» "
             at = row.at("units", f"không rõ {which}là đơn vị nào")
             if near := confirmed_unit(row.table, at, name, names):
