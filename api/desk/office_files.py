@@ -40,11 +40,7 @@ from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled, FormField, every
 from ledger.office.desk.forms import Form, Typed
-from ledger.office.desk.office_files import (
-    TAKEN_BY,
-    explain,
-    keep_file,
-)
+from ledger.office.desk.office_files import TAKEN_BY, explain, keep_file
 from ledger.office.filling import IGNORED, KINDS, FileKind, FilledForm, TableReading, read_sheets
 from ledger.office.filling.inbox import GLANCE, as_one_file, sheets_or_fault
 from ledger.office.filling.recognising import FileGlance
@@ -202,7 +198,7 @@ class _Understood(FileFlow):
         self.kind = _kind(file.act)
         self.action: Action = action_for(hat, file.act)
         sheets = overruled(self.sheets, answers)
-        self.heads = [paper_head(sheet) for sheet in sheets.visible]
+        self.heads = [paper_head(sheet) for sheet in sheets.visible if not self.files[1:]]
         self.before = _begun(ledger, hat, self.action, file.place)
         if self.before.id == file.answers.get(FORM):
             earlier = without_changes(self.before.typed, file.answers.get(_CHANGED, "{}"))
@@ -243,14 +239,11 @@ class _Understood(FileFlow):
 
     def drawn(self, _request: Request) -> Mapping[str, object]:
         file, columns = self.file, self.kind.columns
-        glance = FileGlance.of(file.answers[GLANCE]) if GLANCE in file.answers else None
-        named = glance and (glance.chosen or glance.head.named(self.choices.names("cluster")))
         return {
             "place": chosen(self.ledger, file.by, self.action, file.place, whole=True).named,
             "form": self.form,
             "units": self.choices.names_of_units,
             "missing": [(*c.headings, c.name)[0] for c in columns if c.name in self.table.missing],
-            "ticked": ["all_clusters"] if glance and not named else [],
         }
 
     def follow(self, request: Request, sent: Sent) -> Response:
@@ -267,7 +260,6 @@ class _Understood(FileFlow):
         if refused:
             return self.shown(request, refused)
         said = {name: value for name, value in said.items() if value or name in file.answers}
-        said |= {name: "1" for name, value in sent.typed if value and name in filled.offers}
         said |= {} if file.act in SHEETS else {ON_PAGE: file.id}
         filled.typed = [*((n, v) for n, v in filled.typed if n not in said), *said.items()]
         form = _filled(ledger, self, _with_reason(filled, reason))
@@ -319,6 +311,12 @@ class _Understood(FileFlow):
                 found += [p for name, p in parts.items() if p.kind == "upload" or name in read]
             elif one.name == DAY or (one.required and one.kind in _SINGLE):
                 found.append(one)
+        # What the clerk dropped is for all clusters, unless it names one.
+        glance = FileGlance.of(typed[GLANCE]) if GLANCE in typed else None
+        for_all = glance and not (glance.chosen or glance.head.named(self.choices.names("cluster")))
+        for name, says in form.offers.items():
+            ticked = self.file.answers.get(name, "1" if for_all and name == "all_clusters" else "")
+            found.append(FormField(name, "offer", says, value=ticked))
         # Others record their own acts, mostly on the day; the clerk has papers of any day.
         asks = self.file.by.role is Role.STANDING_BODY and not is_dated(act, found, form.typed)
         return [

@@ -51,13 +51,11 @@ def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:
     lines += [one.values[1] for one in fields if one.kind == "upload"]
     if act in DONE_NOW or any(one.name == DAY and one.value for one in fields):
         return True
-    parts = [(name.split(".", 2), value) for name, value in rows if value and name.count(".") > 1]
-    dated = {
-        row
-        for (_, row, part), value in parts
-        if part in {DAY, "document.date"} or (part == "document.printed" and printed_day(value))
-    }
-    in_rows = bool(dated) and all(row in dated for (_, row, _), _ in parts)
+    row = dict(rows)
+    papers = [name.removesuffix("printed") for name in row if name.endswith(".document.printed")]
+    in_rows = bool(papers) and all(
+        row.get(f"{p}date") or printed_day(row[f"{p}printed"]) for p in papers
+    )
     return in_rows or any("date" in details_in(line) for line in lines)
 
 

@@ -17,9 +17,7 @@ from ledger.kernel.refusals import Conflict
 from ledger.kernel.values import viet_day
 from ledger.office.desk import forms, uploads
 from ledger.office.desk.form_fields import FormField
-from ledger.office.desk.office_files import (
-    remove_file,
-)
+from ledger.office.desk.office_files import remove_file
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges, units_listed
 from ledger.office.enrolment.unit_list import UNIT_LIST, read_unit_list, unit_list_template
@@ -104,9 +102,10 @@ class _UnitList(FileFlow):
         self.signed = signed = next(iter(uploads.listed(ledger, self.holder)), None)
         heads = [paper_head(sheet) for sheet in self.preview.sheets.values() if not sheet.hidden]
         lines = (
-            h.document or (h.day and f"{h.title or _TITLE} ngày {viet_day(h.day)}") for h in heads
+            h.document or (f"{h.title or _TITLE} ngày {viet_day(h.day)}" if h.day else "")
+            for h in heads
         )
-        document = document or (signed and signed.line) or next(filter(None, lines), "")
+        document = document or (signed.line if signed else "") or max(lines, key=bool, default="")
         signed_on = typed_day(details_in(document).get("date", ""))
         terms = ListTerms(day, document, certificate, signed_on, signed.sha256 if signed else None)
         self.changes = changes = UnitChanges(

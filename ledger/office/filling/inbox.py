@@ -92,7 +92,8 @@ def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
     bundles: dict[str, list[DroppedFile]] = {}
     for file in sorted(files, key=lambda file: (*ORDER, "").index(file.glance.kind)):
         named = (code for code in years if years[code] == {*file.glance.head.years})
-        season = (file.glance.chosen or {}).get("season") or next(named, choices.season)
+        season = (file.glance.chosen or {}).get("season", "")
+        season = season if season in seasons else next(named, choices.season)
         placed = known(season).placed(file) if season else file._replace(waits="năm thi đua")
         bundles.setdefault(file.glance.bundle or file.id, []).append(placed)
     return [*bundles.values()]
@@ -113,13 +114,13 @@ class _Known:
         glance, place = file.glance, {"season": self.season}
         if not self.units or glance.kind not in {criteria.ACT, MANY, ONE, reviews.ACT}:
             waits = "" if self.units or glance.kind == UNITS else HOLDS[UNITS]
-            return file._replace(place=place | (glance.chosen or {}), waits=waits)
+            return file._replace(place=(glance.chosen or {}) | place, waits=waits)
         unit = glance.head.named(self.units) if glance.bundle or glance.kind == ONE else None
         cluster = self.cluster_of.get(unit or "") or glance.head.named(self.clusters)
         if not cluster and glance.kind != criteria.ACT:
             named = (unit_named(label, self.units) for label in glance.labels)
             cluster = next((self.cluster_of[code] for code in named if code), None)
-        place |= {"unit": unit or "", "cluster": cluster or ""} | (glance.chosen or {})
+        place = {"unit": unit or "", "cluster": cluster or ""} | (glance.chosen or {}) | place
         whose = self.units.get(place["unit"]) or self.clusters.get(place["cluster"])
         if glance.kind == criteria.ACT and not whose and self.lacking:
             place["cluster"], whose = self.lacking[0], "các cụm, khối chưa có bộ tiêu chí"

@@ -67,7 +67,7 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
     """Return what a file seems to be; the self-score forms of one `drop` get the same bundle."""
     for sheet in sheets.visible:
         head = paper_head(sheet)
-        if kind := _kind(sheet, plain(" ".join(head.lines))):
+        if kind := _kind(sheet, plain(" ".join([*head.lines, sheet.name, sheets.file]))):
             cells = (words(c) for row in sheet.rows[:_TEXTS] for c in row.cells or ())
             labels = [s.name for s in sheets.visible] + [c for c in cells if not is_figure(c)]
             return FileGlance(
@@ -82,7 +82,8 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
 def _kind(sheet: Sheet, above: str) -> str:
     """Return the kind of a sheet's table; empty if it is of none."""
     listed, scored, issued = (_header(sheet, act) for act in (UNITS, ONE, criteria.ACT))
-    if table := issued or scored:
+    proposed = _header(sheet, proposals.ACT)
+    if table := issued or (not proposed and scored):
         headings = sheet.rows[table.first : table.last + 2]
         filled = {
             at for row in sheet.rows[table.last + 1 :]
@@ -93,16 +94,17 @@ def _kind(sheet: Sheet, above: str) -> str:
         if not filled or (not layers and len(filled) == 1 and "tieu chi" in above):
             return criteria.ACT
         is_form = scored and not listed and "points" not in scored.rivals
-        return reviews.ACT if REVIEWED in layers else ONE if is_form else MANY
+        own_kind = ONE if is_form else MANY if layers or listed else ""  # else whose are they?
+        return reviews.ACT if REVIEWED in layers else own_kind
     rated = _header(sheet, ratings.ACT)
     fits = {
         results.ACT: _header(sheet, results.ACT) or re.search("cao thanh tich|nam truoc", above),
-        proposals.ACT: _header(sheet, proposals.ACT),
+        proposals.ACT: proposed,
         reprimands.ACT: _header(sheet, reprimands.ACT),
         ratings.OF_UNITS: rated and rated.places.keys() & {"level", *PARTY_LEVELS},
         reviews.ACT: REVIEWED in layers_in(above),
         MANY: OWN in layers_in(above),
-        UNITS: listed and "diem" not in above.split(),
+        UNITS: listed and not re.search("diem|cham", plain(" ".join(listed.headings))),
     }
     return next((kind for kind, does in fits.items() if does), "")
 

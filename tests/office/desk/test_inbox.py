@@ -37,8 +37,9 @@ def form_of(unit, day):
         (f"{CRITERIA};Điểm tự chấm\n1;Thu;30;", "criteria.issue"),
         (f"{CRITERIA};Điểm tự chấm\n1;Thu;30;28", "cluster.submit-scores"),
         (f"{CRITERIA};Sen;\n;;;Tự chấm;Khối chấm\n1;Thu;30;28;27", "cluster.adjust"),
+        (f"{CRITERIA};Sen;Mai\n1;Thu;30;28;27", ""),
         (RATED, "party-rating.record-units"),
-        ("Tên tập thể;Hình thức khen thưởng\nSen;Giấy khen", "award.propose-all"),
+        ("Tên tập thể;Hình thức khen thưởng;TT;Số điểm\nSen;Giấy khen;1;95", "award.propose-all"),
         ("Đơn vị;Năm;Hình thức khen thưởng\nSen;2022;Giấy khen", "results.record"),
         ("Số, ký hiệu;Ngày;Đơn vị\n45/VP;21/05/2024;Sen", "reprimand.forward"),
         ("Món;Giá\nPhở;40", ""),
@@ -53,16 +54,16 @@ def test_files_wait_in_order_and_self_scores_are_recorded_together(office, at_de
     browser = at_desk(STANDING.person)
     clerk = dropped(
         browser, scan=b"%PDF-1.7", dang=RATED.encode(),
-        a=form_of("Phường PX01", 16), b=form_of("Phường PX04", 16),
+        a=form_of("Phường PX01", 16), b=form_of("Phường PX04", 17),
     )  # fmt: skip
     scores, ratings, scan = waiting(clerk)
-    assert "b · Phường PX04 · năm 2024 · ngày 16/11/2024" in scores
+    assert "b · Phường PX04 · năm 2024 · ngày 17/11/2024" in scores
     assert "là tệp PDF" in scan
     since = browser.recorded
     clerk.click("Điểm tự chấm: 2 tệp")
-    clerk.press("Đưa vào phiếu")
+    assert "là hôm nay" not in clerk.press("Đưa vào phiếu")
     clerk.press("Ghi vào sổ")
-    assert [browser.ledger.journal.at(since + n).on.day for n in (1, 2)] == [16, 16]
+    assert [browser.ledger.journal.at(since + n).on.day for n in (1, 2)] == [16, 17]
     assert waiting(clerk) == [ratings, scan]
     clerk.press("Bỏ tệp này")
     clerk.click("Xếp loại tổ chức đảng: dang")
