@@ -45,6 +45,7 @@ from ledger.office.filling import IGNORED, KINDS, FileKind, FilledForm, TableRea
 from ledger.office.filling.inbox import GLANCE, as_one_file, sheets_or_fault
 from ledger.office.filling.recognising import FileGlance
 from ledger.office.filling.refilling import rows_changed, without_changes
+from ledger.office.filling.row_limits import check_row_limits
 from ledger.questions.organising.directory import names_now
 from ledger.tables.candidates import years_of
 from ledger.tables.faults import FileFault
@@ -215,6 +216,7 @@ class _Understood(FileFlow):
             ask_for_missing(self.table)
         if self.table.parts and (self.kind.has_layouts or not self.table.missing):
             self.form = self.kind.fill(self.table, self.choices, self.before.typed)
+            check_row_limits(self.table, self.form, self.action)
             self.table.name_left_out()
             differing = [says for says in self.table.remarks if is_doubt(says)]
             self.form.doubts = [*differing, *self.form.doubts]

@@ -47,7 +47,7 @@ def ward(stand, office):
     return under(stand, RULES, HUNDRED)
 
 
-def shown(at_desk, by=STANDING, **units):
+def shown(at_desk, by=STANDING, *, dropped=False, **units):
     """Send a table with «Tự chấm» and «Khối chấm» of two criteria for each unit."""
     book = workbook(
         ("TT", "Nội dung", *(cell for unit in units for cell in (f"Phường {unit}", None))),
@@ -56,6 +56,10 @@ def shown(at_desk, by=STANDING, **units):
         (2, "Tiêu chí 2", *(n for figures in units.values() for n in figures[2:])),
     )
     browser = at_desk(by.person)
+    if dropped:
+        listed = browser.send("/desk/PNV:STANDING_BODY/inbox", files={"files": ("a.xlsx", book)})
+        (seen := Previewing(browser, listed)).click("Điểm rà soát: a.xlsx")
+        return seen
     return Previewing(
         browser, load(browser, f"{by.body}:{by.role.value}", "cluster.adjust", book, **C1)
     )
@@ -120,14 +124,14 @@ def test_minutes_are_recorded_corrected_objected_to_and_voided_as_one(ward, at_d
 
 def test_a_self_score_that_the_table_has_otherwise_is_corrected_and_no_rise(ward, at_desk):
     typed_in(ward, EARLY, B, A)
-    seen = shown(at_desk, **{A: (50, 50, 30, 30)})
+    seen = shown(at_desk, dropped=True, **{A: (50, 50, 30, 30)})
     assert "2 sổ ghi 20,00, bảng ghi 30,00" in seen.page.main.text
     assert not seen.page.main.all("button", value="fill")
     preview = seen.page.response.url.path
     seen.open(next(link for link in seen.page.links if "/correction?" in link))
     seen.record()
-    assert preview in seen.page.links
-    seen.open(preview)
+    seen.click("Điểm rà soát: a.xlsx")
+    assert seen.page.response.url.path == preview
     record(seen, MINUTES)
     assert (steps(ward, A), past(ward, A)[-1].facts.total) == ("submitted opened completed", 80)
     assert (steps(ward, B), past(ward, A)[0].on) == ("submitted", EARLY)
