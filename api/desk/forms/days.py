@@ -63,11 +63,11 @@ def recorded_papers(act: str) -> tuple[str, ...]:
 
 
 def paper_day(act: str, body: BaseModel) -> PaperDay | None:
-    """Return the day of the paper that an act records; a batch has that of its last reprimand."""
+    """Return the day of the paper that an act records; of a batch of papers, the last one's."""
     papers: list[DocumentRef | None] = [getattr(body, name) for name in recorded_papers(act)]
     papers += dict(body)["documents"][:1] if getattr(body, "table", None) else ()
-    if act == _BATCH:
-        batch: list[DocumentRef] = [one.document for one in dict(body)["documents"]]
+    rows = dict(body).get("documents" if act == _BATCH else "papers", ())
+    if all(batch := [one.document for one in rows]):
         batch.sort(key=lambda paper: paper.date or date.min, reverse=True)
         papers += batch
     return next((PaperDay(p.date, p.printed) for p in papers if p and p.date), None)

@@ -40,20 +40,13 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         if unit in cards:
             form.read.append(f"{name}: {next(cards[unit].says())}")
             review.take(unit, cards[unit], repeated.get(unit), paper)
-    absent = [
-        n
-        for u, n in choices.names_of_units.items()
-        if u not in cards and choices.card_of(u).stage in TAKES
-    ]
-    form.read += [f"bảng không có điểm của {', '.join(absent)}"] if cards and absent else []
     if cards:
+        absent = [name for unit, name in choices.names_of_units.items() if unit not in cards]
+        form.read += [f"bảng không có điểm của {', '.join(absent)}"] if absent else []
         review.minutes(paper)
     fields = review.fields
-    if (
-        fields
-        and not choices.only_enters
-        and (line := review.ask("van-ban", "Văn bản: loại, số và ngày", kind="line"))
-    ):
+    is_own = fields and not choices.only_enters  # an entry has its paper in `source`
+    if is_own and (line := review.ask("van-ban", "Văn bản: loại, số và ngày", kind="line")):
         fields["documents.0.printed"] = line
     kept = ((n, v) for n, v in typed if n not in fields and not n.startswith(review.replaced))
     form.typed = [*kept, *fields.items()]

@@ -218,13 +218,14 @@ def test_a_column_in_words_is_read_and_is_not_displaced_by_a_ruling(office, at_d
     assert "Cột nào là điểm rà soát" in seen.rule(D=f"Phường {A}")
 
 
-def test_a_review_waits_in_its_preview_until_the_card_is_opened(office, at_desk):
+def test_a_review_opens_the_card_unless_that_is_open(office, at_desk):
     office.submitted(A)
     seen = review(at_desk, ("TT", "Nội dung", f"Phường {A}"), ("I.1", "Tiêu chí I.1", 301))
-    assert "chưa mở rà soát" in seen.page.main.text
-    assert not seen.page.main.all("button", value="fill")
+    preview, paper = seen.page.response.url.path, {seen.named("van-ban")[0]: "Biên bản số 3/BB"}
+    assert "2 sự kiện sau" in seen.press("Đưa vào phiếu", {"reason": "Theo quyết toán", **paper})
     office.put("scorecard.open-review", HEAD, **office.of(A))
-    assert "1 mục khác với sổ" in seen.press("Đọc lại")
+    assert "1 mục khác với sổ" in seen.open(preview)
+    assert "1 sự kiện sau" in seen.press("Đưa vào phiếu")
 
 
 def test_a_dash_in_a_review_changes_no_figure(office, at_desk):
