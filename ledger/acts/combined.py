@@ -147,6 +147,7 @@ class Combined:
             scope = replace(scope_named(action, part.ledger, where, fields, mandate), act=name)
             may = holders(scope, name)
             mandate = authorised(part.ledger, TABLE[name], may, mandate, scope, fields)
+            mandate = replace(mandate, source=self._desk.mandate.source)  # one paper for all parts
             carry_out(action, replace(part, mandate=mandate, scope=scope), where, fields)
 
     @contextmanager

@@ -11,7 +11,7 @@ from ledger.kernel.values import Code
 
 TYPED = {
     "criteria.code", "criteria.parent",  # the table's own numbering, as on paper
-    "lines.key", "criteria.rule.table.key",  # levels of one criterion
+    "lines.key", "table.first.key", "criteria.rule.table.key",  # levels of one criterion
 }  # fmt: skip
 """Codes that people write themselves."""
 _CODE = Code.__metadata__[0]

@@ -26,7 +26,7 @@ from ledger.acts.rights import (
 from ledger.acts.scoring.adjustments import Adjusted, adjustments
 from ledger.acts.scoring.recomputing import others_measured
 from ledger.acts.scoring.reprimand_papers import paper_for, with_citations, withdrawal_of
-from ledger.acts.scoring.review_table import ReviewedUnits, record_table
+from ledger.acts.scoring.review_table import TableSteps, record_table
 from ledger.acts.scoring.scorecards import CARD, OF_UNIT
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import (
@@ -232,7 +232,7 @@ def adjust_all(  # noqa: PLR0913 — each is a field of the body
     documents: Annotated[Documents, NeededWhen("khi không dẫn cuộc họp hay căn cứ riêng")] = (),
     meeting: MeetingCode | None = None,
     with_deputy: WithDeputy = False,
-    table: ReviewedUnits = (),
+    table: TableSteps = (),
 ) -> Receipt:
     """Adjust lines of several units in one act: all of them or none.
 

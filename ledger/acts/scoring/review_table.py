@@ -42,7 +42,7 @@ class ReprimandedLine(Cited, HeadsLine):
     seen: Seen = None
 
 
-class ReviewedUnit(Value):
+class UnitSteps(Value):
     """What a cluster's table shows of one unit, in the order in which it is recorded."""
 
     unit: UnitCode
@@ -65,8 +65,8 @@ class ReviewedUnit(Value):
     nominated: Annotated[tuple[NominatedLevel, ...], Called("Suy tôn", "Theo biên bản.")] = ()
 
 
-ReviewedUnits = Annotated[
-    tuple[ReviewedUnit, ...],
+TableSteps = Annotated[
+    tuple[UnitSteps, ...],
     Called("Ghi cùng theo bảng", "Các bước khác của từng đơn vị mà cùng văn bản cho thấy."),
     Field(max_length=1_000),
 ]
@@ -74,7 +74,7 @@ ReviewedUnits = Annotated[
 
 def record_table(
     desk: Desk,
-    table: Sequence[ReviewedUnit],
+    table: Sequence[UnitSteps],
     adjust: Callable[[Desk], Receipt] | None,
     *,
     documents: Sequence[DocumentRef],
@@ -118,7 +118,7 @@ def record_table(
 
 
 def _first_points(
-    whole: Combined, desk: Desk, table: Sequence[ReviewedUnit], paper: DocumentRef | None
+    whole: Combined, desk: Desk, table: Sequence[UnitSteps], paper: DocumentRef | None
 ) -> None:
     """Add the first points. A self-score stays the unit's, so only the standing body enters it."""
     mandate, lines, papers = desk.mandate, list[object](), []
@@ -144,7 +144,7 @@ def _meeting(
     whole: Combined,
     desk: Desk,
     kind: MeetingKind,
-    table: Sequence[ReviewedUnit],
+    table: Sequence[UnitSteps],
     paper: DocumentRef | None,
 ) -> dict[str, Any]:
     """Add a meeting that somebody came to, unless the ledger has it; return how acts cite it."""

@@ -104,6 +104,7 @@ def test_minutes_are_recorded_corrected_objected_to_and_voided_as_one(ward, at_d
     assert {unit: steps(ward, unit) for unit in expected} == expected
     sent, opened, *_ = past(ward, A)
     assert [(r.author.body, r.on.day) for r in (sent, opened)] == [(A, 16), (HEAD_UNIT, 3)]
+    assert sent.source == opened.source
     *_, held, nominated = ward.stand.journal.with_its_act(sent)
     assert ({*UNITS} - {*held.facts.present}, nominated.facts.level) == ({C}, "NHAT")
 
@@ -117,7 +118,11 @@ def test_minutes_are_recorded_corrected_objected_to_and_voided_as_one(ward, at_d
     assert "Đã sửa sai" in seen.press("Ghi vào sổ")
     assert {unit: steps(ward, unit) for unit in expected} == expected
     assert [r.on.day for r in past(ward, A)] == [16, 4, 4, 4, 4, 4]
-    for position in (past(ward, A)[1].act_from, sent.position):
+    redated = past(ward, A)[1].act_from
+    seen.open(f"/events/{sent.position}/correction?points.1=58&reason=Nhầm")
+    seen.record()
+    assert (past(ward, A)[0].facts.total, past(ward, A)[-1].facts.total) == (98, 97)
+    for position in (past(ward, A)[0].act_from, redated, sent.position):
         ward.put("event.declare-error", STANDING, position=position, along="ACT", **WHY)
     assert not any(steps(ward, unit) for unit in UNITS)
 
