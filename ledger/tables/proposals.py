@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from ledger.rulebook.regulation import AWARDS
-from ledger.tables.candidates import NO, choose, confirmed_unit
+from ledger.tables.candidates import NO, choose, confirmed_unit, with_chosen_columns
 from ledger.tables.cells import a_text, words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.headings import find_header, plain
@@ -50,7 +50,7 @@ _KIND = re.compile(
 """What kind of body it is, or whose party organisation: offices write it or leave it out."""
 _NEEDED = frozenset(("name", "award"))
 COLUMNS = tuple(
-    Column(name, a_text, name not in _NEEDED, headings=tuple(headings), asked=name == "award")
+    Column(name, a_text, name not in _NEEDED, headings=tuple(headings))
     for name, headings in HEADINGS.items()
 )
 _NAME_HEADINGS = frozenset(map(plain, HEADINGS["name"]))
@@ -101,7 +101,22 @@ def read_proposals(
     `units` and `awards` have their names by code.
     """
     table = read_sheets(sheets, COLUMNS, answers, {})
+    settle_awards(table)
     return None if table.missing else proposals_in(table, units, awards)
+
+
+def settle_awards(table: TableReading) -> None:
+    """Keep «Danh hiệu» beside «Hình thức khen thưởng»; among other columns of awards, ask."""
+    parts = []
+    for part in table.parts:
+        header, rivals = part.header, part.header.rivals.get("award", ())
+        headings = [plain(header.heading(at)).removesuffix(" thi dua") for at in rivals]
+        if sorted(headings) == ["danh hieu", "hinh thuc khen thuong"]:
+            header = header.with_place("title", rivals[headings.index("danh hieu")])
+            header = header._replace(rivals={}, called={**header.called, "title": "Danh hiệu"})
+        if chosen := with_chosen_columns(table, part.sheet, header, ["award"]):
+            parts.append(part.with_header(chosen))
+    table.parts = tuple(parts)
 
 
 def proposals_in(
@@ -151,7 +166,8 @@ class _List:
     def read(self, row: RowReading) -> None:
         """Read a row as a heading, a person or a collective, or say that it is none of these."""
         texts = [text for cell in row.cells if (text := words(cell))]
-        name, award = row.text("name"), row.text("award")
+        name, both = row.text("name"), filter(None, map(row.said, ("title", "award")))
+        award = "; ".join(both) or row.text("award") or row.text("title")
         if not row.is_usable():
             is_line = (name and award) or texts[0].isdigit()
             self.award_above = self.award_above if is_line else ""

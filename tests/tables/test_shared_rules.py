@@ -133,3 +133,13 @@ def test_more_rows_than_an_act_takes_are_told_before_the_form(rows, is_refused):
     form = FilledForm([(f"lines.{n}.unit", "A") for n in range(rows)])
     check_row_limits(table, form, ACTIONS[results.ACT])
     assert form.is_empty is bool(table.faults) is is_refused
+
+
+def test_titles_and_awards_are_both_proposed():
+    head = ("Tên tập thể", "Danh hiệu thi đua", "Hình thức khen thưởng")
+    rows = [("A", "Cờ thi đua Thành phố", "Không"), ("B", "", "Giấy khen"), ("B", "-", "Không")]
+    read = read_proposals(sheets([head, *rows]), NAMES)
+    assert ([one.level for one in read.proposals], read.faults) == (
+        ["CITY_FLAG", "LOCAL_MERIT"],
+        [],
+    )

@@ -4,7 +4,7 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from ledger.tables.proposals import COLUMNS, proposals_in
+from ledger.tables.proposals import COLUMNS, proposals_in, settle_awards
 from ledger.tables.table import TableReading
 
 ACT = "award.propose-all"
@@ -12,6 +12,7 @@ ACT = "award.propose-all"
 
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of many proposals with the units in a file, without those known already."""
+    settle_awards(table)
     table.name_ignored()
     names, proposed = choices.named_in_season(*choices.names("unit")), choices.proposed_levels
     form = FilledForm(typed)
