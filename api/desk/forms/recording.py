@@ -283,7 +283,7 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
     seen = tried(ledger, form, files).rehearsal if form.act in _FOUNDING or form.rulings else None
     noted = noting_rulings(form.by, form.rulings) if seen and seen.events else []
     unsure = not sent.own.get("_sure") and _to_confirm(ledger, form, seen.events if seen else ())
-    unsure = unsure or ("_days_asked" in sent.own and not sent.own.get("_days"))
+    unsure = unsure or (not sent.own.get("_days") and sent.own.get("_days_asked"))
     if unsure or fault_of(why):
         return _back(ledger, hat, form, why, "?unsure" if unsure else "")
     try:

@@ -136,7 +136,10 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
         r for r in events if r.position not in void or since.get(r.position, 0) > min(restored)
     ]
     replaced = successors(r for r in events if r.position not in void)
-    counted = [r for r in counted if r.position not in replaced]
+    # Nor on a later correction's copy, once that is undone and the original counts again.
+    later = (r for r in counted if r.position > max(restored) and r.position in void)
+    undone = {r.position for r in later if r.corrects and {*r.corrects.replaced} - void}
+    counted = [r for r in counted if r.position not in replaced and r.position not in undone]
     blocked = {
         position: cause._replace(why=f"{cause.why}, mà sự kiện đó đang là ghi nhầm")
         for position, cause in _fallen(counted, void, _joined(events))[0].items()
