@@ -11,7 +11,7 @@ from api.desk.hats import Worn
 from api.desk.office_files import Received
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
-from ledger.kernel.refusals import Invalid
+from ledger.kernel.refusals import Invalid, Unknown
 from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
 from ledger.office.filling import proposals
 from ledger.office.filling.inbox import GLANCE, drop_files, waiting_files
@@ -20,7 +20,7 @@ from ledger.questions.organising.directory import names_now
 
 router = page_router("/desk/{hat}")
 
-_LIST = "/#inbox"
+_LIST, _GONE = "/#inbox", "tệp này không còn chờ ghi: đã ghi vào sổ, đã bỏ, hoặc gửi đã lâu"
 
 
 @router.post("/inbox")
@@ -39,7 +39,7 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     waiting = waiting_files(ledger, hat.actor)
     file, bundle = next(((f, of) for of in waiting for f in of if f.id == id), (None, []))
     if file is None or file.glance.fault:
-        return RedirectResponse(_LIST, 303)
+        raise Unknown(_GONE)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)
     }
@@ -63,9 +63,12 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
 def overrule(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
     """Store what the clerk says that a file is, or remove it."""
     file, place = office_file(ledger, id, hat.actor), dict(sent.typed)
-    if file and sent.own.get("_do") == "drop":
+    if file is None or GLANCE not in file.answers:
+        raise Unknown(_GONE)
+    if sent.own.get("_do") == "drop":
         remove_file(ledger, file)
-    elif file and GLANCE in file.answers and (kind := sent.own.get("_kind", "")) in HOLDS:
+        return RedirectResponse(_LIST, 303)
+    if (kind := sent.own.get("_kind", "")) in HOLDS:
         glance = FileGlance.of(file.answers[GLANCE])._replace(kind=kind, bundle="", chosen=place)
         explain(ledger, file, {GLANCE: glance.written}, {})
     return RedirectResponse(hat.link(f"/inbox/{id}"), 303)

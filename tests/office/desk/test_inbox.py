@@ -1,14 +1,16 @@
 """The clerk drops any files in one place; each is recorded as it was shown, on its paper's day."""
 
 from datetime import date
+from io import BytesIO
 
+import openpyxl
 import pytest
 
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.office.filling.recognising import FileGlance, glance_at
 from ledger.tables import open_sheets
-from tests.acts.conftest import HEAD, STANDING
+from tests.acts.conftest import HEAD, STANDING, member
 from tests.office.desk.test_office_files import A, load, workbook
 from tests.office.desk.test_preview import PLACE, SOUND, Previewing
 
@@ -71,6 +73,26 @@ def test_files_wait_in_order_and_self_scores_are_recorded_together(office, at_de
         clerk.press("Đưa vào phiếu")
     clerk.click("Là bảng khác")
     assert "thành tích các năm trước" in clerk.press("Tiếp tục", {"_kind": "results.record"})
+
+
+def test_our_own_forms_are_read_together_and_a_faulty_one_comes_back_alone(office, at_desk):
+    files = {}
+    for name, unit, first in (("a.xlsx", A, 7), ("b.xlsx", "PX04", "bảy")):
+        path = f"/desk/{unit}:MEMBER/seasons/2024/units/{unit}/self-score.xlsx"
+        book = openpyxl.load_workbook(
+            BytesIO(at_desk(member(unit).person).client.get(path).content)
+        )
+        for n, cell in enumerate(
+            c for (c,) in book["Tự chấm"]["E7:E40"] if not c.protection.locked
+        ):
+            cell.value = 0 if n else first
+        book.save(saved := BytesIO())
+        files[name] = saved.getvalue()
+    clerk = dropped(at_desk(STANDING.person), **files)
+    assert "PX01: 8 trên 8 tiêu chí, cộng lại 7,00" in clerk.click("Điểm tự chấm: 2 tệp")
+    (link,) = (link for link in clerk.page.links if "/marked/" in link)
+    sheet = openpyxl.load_workbook(BytesIO(clerk.client.get(link).content))["Tự chấm"]
+    assert "bảy" in [cell.value for row in sheet for cell in row if cell.comment]
 
 
 def test_a_name_is_recognised_once_the_list_is_recorded_and_its_spelling_mended(office, at_desk):
