@@ -1,6 +1,6 @@
 """Overrides (ghi đè): acts that go over what another body did, or over what was settled (ADR 57).
 
-An override is a relation between events, so no kind of act is named here. What it changed is asked
+An override is a relation between events, whichever act recorded them. What it changed is asked
 in `ledger.audit.signals.overriding`.
 """
 
