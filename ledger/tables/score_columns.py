@@ -105,6 +105,8 @@ class ScoreSheet:
     """Another row has points. That error explains failing sums, so they are not asked about."""
     strays: list[SheetRow] = field(default_factory=list)
     """Rows that begin like a total, but whose points are no sum."""
+    across: Mapping[str, int] = field(default_factory=dict)
+    """The column of each criterion, where they stand side by side."""
 
     def judged(self) -> Header | None:
         """Return the header with the column of scores, and remark on sums that differ from it.
@@ -129,7 +131,7 @@ class ScoreSheet:
                 self.reading.remarks += [*differing, *self._unchecked(printed, at)]
                 self.sheet.grid.took(printed.row.number, "group" if printed.group else "total")
         if self.reading.answers.preview and not self.has_unmatched:
-            ask_about_sums(self.reading, [*self._equations(at)])
+            ask_about_sums(self.reading, [*self.equations(at)])
         return self.header.with_place("points", at)
 
     # Which column
@@ -215,7 +217,7 @@ class ScoreSheet:
             else:
                 fits = False
             if self.reading.answers.preview and may_hold(header.heading(at), OWN):
-                fits = fits or not self._is_maximum(at)
+                fits = fits or self.places.get("max", at) != at or not self._is_maximum(at)
             given = ((self._figure(row, at), self._figure(row, taken)) for row, _ in self.lines)
             if fits and any(other not in {None, own} for other, own in given):
                 yield at
@@ -250,7 +252,7 @@ class ScoreSheet:
 
     def _place(self, line: ScoreLine, at: int) -> int:
         """Return the column of a line's points: that of its kind, if it is filled."""
-        kind = line.criterion.type
+        kind, at = line.criterion.type, self.across.get(line.criterion.code, at)
         own = self.places.get(kind, at) if kind in OUTSIDE else at
         return own if own == at or words(cell_at(line.row, own)) not in _BLANK else at
 
@@ -275,7 +277,7 @@ class ScoreSheet:
             parts[kind if kind in OUTSIDE else "points"] += points
         return parts
 
-    def _equations(self, at: int) -> Iterator[Equation]:
+    def equations(self, at: int) -> Iterator[Equation]:
         """Yield the sums of groups, and then the totals.
 
         A total leaves out bonuses and penalties if it then holds, or is off as much as a group.

@@ -1,16 +1,16 @@
 """Read scores with units down and criteria across (mỗi đơn vị một dòng, mỗi tiêu chí một cột)."""
 
-from collections.abc import Iterator, Mapping
-from decimal import Decimal
+from collections.abc import Mapping
 from itertools import takewhile
 from typing import TYPE_CHECKING, NamedTuple
 
 from ledger.aggregates.criteria import Criterion
-from ledger.tables.arithmetic import Equation, Summand, ask_about_sums
+from ledger.tables.arithmetic import Equation, ask_about_sums
 from ledger.tables.candidates import NO, at_header, choose, column_of, with_named_columns
 from ledger.tables.cells import words
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
+    LOOKED_AT,
     Header,
     header_of,
     is_figure,
@@ -22,9 +22,8 @@ from ledger.tables.headings import (
 from ledger.tables.left_out import around_left_out, rows_left_out
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.names import unit_named
-from ledger.tables.printed_sums import differs, figure
-from ledger.tables.score_columns import OUTSIDE, groups_of, has_points
-from ledger.tables.self_scores import MAXIMUM, SELF_SCORES
+from ledger.tables.score_columns import OUTSIDE, ScoreLine, ScoreSheet, SumRow, below, has_points
+from ledger.tables.self_scores import FORM, MAXIMUM, SELF_SCORES
 from ledger.tables.sheets import Sheet, SheetRow
 from ledger.tables.table import TablePart, TableReading, cell_at, fault_at, split_by_comma
 from ledger.tables.unit_columns import REVIEWED, asked_unit, layer_column, layers_in, may_hold
@@ -34,6 +33,7 @@ if TYPE_CHECKING:
 
 _KNOWN = {"unit": ("Đơn vị", "Tên đơn vị", "Tên tập thể", "Cơ quan, đơn vị", "Mã đơn vị")}
 _NO_UNITS = {*map(plain, MAXIMUM), "trung binh", "binh quan"}
+_OF_FORMS = {*map(plain, FORM["name"])}
 _TOTAL = "tổng cộng"
 
 
@@ -48,17 +48,21 @@ class UnitRows(NamedTuple):
 def unit_rows(sheet: Sheet, issued: "Issued") -> UnitRows | None:
     """Return the columns of such a table; None unless several are single criteria."""
     header = header_of(sheet, _KNOWN, frozenset(_KNOWN), guess=True)
-    if header is None:
+    if header is None or (
+        not header.places and _OF_FORMS.intersection(map(plain, header.headings))
+    ):
         return None
-    upper, *below = sheet.rows[header.first :]
-    cells = (words(c) for row in below for c in (row.cells or ())[:4] if not is_figure(c))
+    upper, *lower = sheet.rows[header.first :]
+    cells = (
+        words(c) for row in lower[:LOOKED_AT] for c in (row.cells or ())[:4] if not is_figure(c)
+    )
     unit = next(filter(None, (unit_named(cell, issued.units) for cell in cells)), None)
     if unit is None:
         return None
     criteria, first = {c.code: c for c in issued.criteria(unit)}, header.places.get("unit", 1)
-    rows = [upper, *takewhile(lambda r: not any((r.cells or ())[: first + 1]), below[:2])]
+    rows = [upper, *takewhile(lambda r: not any((r.cells or ())[: first + 1]), lower[:2])]
     columns, headings, texts, group = {}, [], [""] * len(rows), ""
-    for at in range(max(len(row.cells or ()) for row in (upper, *below))):
+    for at in range(max(len(row.cells or ()) for row in (upper, *lower))):
         own = [words(cell_at(row, at)) for row in rows]
         merged = next((n for n, text in enumerate(own) if text), 0)
         texts, code, rest = texts[:merged] + own[merged:], "", []
@@ -99,41 +103,30 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
     if not header.places or not (sheet := meant_rows(reading, whole, header, issued.years)):
         return
     places, others = _places(reading, sheet, found._replace(header=header), issued.layer), []
+    header = header._replace(places={**header.places, **places})
+    part = TablePart(sheet.name, header.places, header.called)
+    again = [row.cells for row in sheet.rows[header.first : header.last + 1]]
+    named = {(code, c.name) for code, c in found.criteria.items() if code in places}
     for row in sheet.rows[header.last + 1 :] if places else ():
-        name, part = (
-            words(cell_at(row, header.places["unit"])),
-            TablePart(sheet.name, header.places),
-        )
+        name = words(cell_at(row, header.places["unit"]))
         fault = fault_at(reading.file, part, row.number, "unit", "không rõ là đơn vị nào", name)
+        is_other = (
+            is_total(name or cell_at(row, 0)) or plain(name) in _NO_UNITS or row.cells in again
+        )
+        role = sheet.grid.ruled_rows.get(row.number, "out" if is_other else "line")
+        asks, unit = f"Điểm ở dòng {row.number} «{name}» là của đơn vị nào?", None
         if says := row.fault or split_by_comma(sheet, header, row):
             reading.faults.append(fault._replace(says=says))
-        is_other = is_total(name or cell_at(row, 0)) or plain(name) in _NO_UNITS
-        is_other |= any(
-            row.cells == own.cells for own in sheet.rows[header.first : header.last + 1]
-        )
-        is_line = sheet.grid.ruled_rows.get(row.number, "" if is_other else "line") == "line"
-        asks, unit = f"Điểm ở dòng {row.number} «{name}» là của đơn vị nào?", None
-        if is_line and any(has_points(words(cell_at(row, at))) for at in places.values()):
+        elif role == "line" and any(has_points(words(cell_at(row, at))) for at in places.values()):
             unit = unit_named(name, issued.units)
-            unit = unit or asked_unit(
-                reading, fault, name, asks, issued.units, "không đọc dòng này"
-            )
+            unit = unit or asked_unit(reading, fault, name, asks, issued.units, "bỏ qua dòng này")
         if not unit or unit == NO:
             others.append(row)
-            continue
-        for code, criterion in found.criteria.items():
-            if criterion.type and (code in places or criterion.type in OUTSIDE):
-                part = TablePart(
-                    sheet.name, {**header.places, "points": places.get(code, len(header.headings))}
-                )
-                cells = zip(
-                    SELF_SCORES.columns, (unit, code, cell_at(row, places.get(code))), strict=False
-                )
-                reading.taken.append(reading.row(row.number, cells, part))
-        sums = [*_sums(reading, sheet, row, places, issued, unit)]
-        reading.remarks += [one.says for one in sums if one.excess]
-        ask_about_sums(reading, sums)
-    reading.remarks += around_left_out(sheet, header._replace(places={**header.places, **places}))
+        elif named <= {(c.code, c.name) for c in issued.criteria(unit)}:
+            _read_row(reading, sheet, header, row, issued, unit)
+        else:
+            reading.faults.append(fault._replace(says="chấm theo bộ tiêu chí khác với bảng này"))
+    reading.remarks += around_left_out(sheet, header)
     reading.remarks += rows_left_out(sheet, others, "không phải điểm của một đơn vị")
 
 
@@ -161,35 +154,24 @@ def _places(reading: TableReading, sheet: Sheet, found: UnitRows, layer: str) ->
     }
 
 
-def _sums(
-    reading: TableReading,
-    sheet: Sheet,
-    row: SheetRow,
-    places: Mapping[str, int],
-    issued: "Issued",
-    unit: str,
-) -> Iterator[Equation]:
-    """Yield a row's sums. One may leave out bonuses and penalties, or be as the card counts it."""
-    criteria, summing = {c.code: c for c in issued.criteria(unit)}, issued.summing(unit)
-    cells = {
-        code: Summand(sheet.name, row.number, at, abs(value))
-        for code, at in places.items()
-        if (value := figure(cell_at(row, at), reading.answers.decimal)) is not None
-    }
-    for code, printed in cells.items():
-        terms = {
-            c.code: cells[c.code]._replace(sign=-1 if c.type == "penalty" else 1)
-            for c in criteria.values()
-            if c.type and c.code in cells and code in {_TOTAL, *groups_of(c, criteria)}
-        }
-        points = {of: term.sign * term.value for of, term in terms.items()}
-        whole = sum(points.values(), Decimal(0))
-        right = {abs(whole), sum(n for of, n in points.items() if criteria[of].type not in OUTSIDE)}
-        right |= {summing.total(points), summing.uncut(points)} if summing else set()
-        sign, says = (
-            -1 if whole < 0 else 1,
-            differs(sheet.name, row.number, code, printed.value, whole),
-        )
-        if terms:
-            excess = Decimal(0) if printed.value in right else whole - sign * printed.value
-            yield Equation([*terms.values()], printed._replace(sign=sign), excess, says)
+def _read_row(
+    reading: TableReading, sheet: Sheet, header: Header, row: SheetRow, issued: "Issued", unit: str
+) -> None:
+    """Take a unit's points, and compare its sums. The header has their places by code."""
+    criteria, lines = {c.code: c for c in issued.criteria(unit)}, []
+    blank = {code: len(header.headings) for code, c in criteria.items() if c.type in OUTSIDE}
+    places = {**blank, **header.places}
+    for code, criterion in criteria.items():
+        if criterion.type and (at := places.get(code)) is not None:
+            lines.append(ScoreLine(row, criterion))
+            part = TablePart(sheet.name, {"points": at}, {"points": code})
+            cells = zip(SELF_SCORES.columns, (unit, code, cell_at(row, at)), strict=False)
+            reading.taken.append(reading.row(row.number, cells, part))
+    sums: list[Equation] = []
+    for code, at in places.items():
+        if scope := lines if code == _TOTAL else below(code, lines, criteria):
+            printed = SumRow(row, code.removeprefix(_TOTAL), [scope], summing=issued.summing(unit))
+            scores = ScoreSheet(reading, sheet, header, {}, lines, [printed], across=places)
+            sums += scores.equations(at)
+    reading.remarks += [one.says for one in sums if one.says]
+    ask_about_sums(reading, sums)

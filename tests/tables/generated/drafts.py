@@ -2,12 +2,15 @@
 
 from dataclasses import dataclass, field
 from decimal import Decimal
+from itertools import pairwise
 from typing import NamedTuple
 
-from tests.tables.generated.papers import Box, Habits, Page, saved, typed
+from tests.tables.generated.papers import Box, Habits, Page, typed
 
 YEAR = 2024
 MISTYPED, UNKNOWN = "mistyped cell", "unknown heading"
+RIVAL, MISSPELT = "the figures that count stand in a further column", "misspelt in the ledger"
+UNUSABLE = {"error value": "#N/A", "unseen sign": "{}\u202c", "too long": "{} " + "a" * 4001}
 _BASE_ONLY = "total without bonus and penalty"
 _ROMAN = ("I", "II", "III", "IV", "V", "VI", "VII")
 _UNITS = (
@@ -45,6 +48,8 @@ _HEADINGS = {
     "DEPUTY": ("Cụm phó",),
     "role": ("Vai trò", "Ghi chú"),
     "phone": ("Số điện thoại",),
+    "agreed": ("Điểm thống nhất",),
+    "rank": ("Xếp thứ", "Xếp hạng"),
     "mean": ("Trung bình", "Bình quân"),
 }
 _STRANGE = {
@@ -90,6 +95,12 @@ class Draft:
     fault: str = ""
     planted: Planted | None = None
     raw: bytes = b""
+    answer: str = ""
+    """Words of the answer that its author gives, if asked."""
+
+    @property
+    def is_review(self):
+        return self.kind.startswith("review")
 
     @property
     def file(self):
@@ -100,29 +111,19 @@ class Draft:
         return [item for item in self.items if item.type]
 
 
-def drafted(seed, *, sound=False):
+def begun(seed, kind, faults, *, sound):
+    """Return a draft with its units and, three times in ten, one of the faults of its kind."""
     habits = Habits(seed)
-    kind = [*KINDS][seed % len(KINDS)]
     units = {f"DV{n}": name for n, name in enumerate(habits.sample(_UNITS, habits.randint(2, 5)))}
     draft = Draft(habits, kind, Decimal(habits.pick("scale", 100, 100, 1000, 1000, 189)), units)
     if not sound and habits.has("spoilt", 0.3):
-        faults = [UNKNOWN, "error value"]
+        faults = [UNKNOWN, "error value", *faults]
         faults += {"xlsx": ["struck row", "hidden row"], "docx": ["struck row"]}.get(
             habits.format, []
         )
-        if kind != "units":
-            faults += [MISTYPED] * 4 + [
-                "blank cell",
-                "letter for a digit",
-                "row twice",
-                "last year",
-            ]
-        if kind not in {"units", "criteria"}:
-            faults += ["another unit"]
         draft.fault = habits.pick("fault", *faults)
-    if kind != "units":
+    if MISTYPED in faults:
         _invent_criteria(draft)
-    draft.raw = saved(KINDS[kind](draft), habits)
     return draft
 
 
@@ -153,7 +154,7 @@ def _invent_criteria(draft):
                 draft.items += [Item((top, n), cases[n - 1], 5 * step, kind, part) for n in (1, 2)]
 
 
-def _scores(draft, unit=None):
+def _scores(draft, unit=None, layer="points"):
     """Return the points by item, and their total under None. Those of a unit are the truth."""
     habits, points = draft.habits, {}
     for leaf in draft.leaves:
@@ -162,10 +163,35 @@ def _scores(draft, unit=None):
     if unit:
         if habits.has("bonus within a criterion", 0.02):
             points[draft.leaves[0]] = draft.leaves[0].max + 2
-        draft.truth |= {(unit, leaf.code): figure for leaf, figure in points.items()}
+        draft.truth |= {
+            (layer, unit, leaf.code): figure
+            for leaf, figure in points.items()
+            if layer == "points" or _score(draft, points, leaf) not in {"", "-"}
+        }  # a blank cell of a review leaves its line as it is
     for item in reversed(draft.items):
         points[item.parent] = points.get(item.parent, 0) + points[item]
     return points
+
+
+def _layer(draft, unit, layer):
+    """Return a unit's points in a layer. A review also tells the self-scores that it repeats."""
+    wanted = "review" if draft.is_review else "points"
+    if layer == ("rival" if draft.fault == RIVAL else wanted):
+        return _scores(draft, unit, wanted)
+    return _scores(draft, unit if draft.is_review and layer == "points" else None)
+
+
+def _layers(draft, *, several):
+    """Return the headings of the layers that a table has."""
+    habits, wanted = draft.habits, "review" if draft.is_review else "points"
+    names = habits.pick("layers", ("Tự chấm", "Thẩm định"), ("Điểm tự chấm", "Khối chấm"), ("ĐTC", "TĐ1", "TĐ2"))  # fmt: skip
+    layers = dict(zip(("points", "review", "agreed")[: 3 - draft.is_review], names, strict=False))
+    layers = layers if several else {wanted: layers[wanted]}
+    if draft.fault == RIVAL:
+        rival = "Điểm phúc tra" if draft.is_review else "Trường chấm"
+        layers["rival"] = draft.answer = habits.pick("rival", rival, "Sau điều chỉnh")
+        layers[wanted] = habits.pick("beside the rival", layers[wanted], "Điểm đạt", "Điểm chấm")
+    return layers
 
 
 def _score(draft, points, item):
@@ -242,7 +268,7 @@ def _criteria_down(draft, scores):
     return ["name", "max"] if is_joined else ["number", "name", "max"], rows
 
 
-def _some(habits, *columns):
+def some_of(habits, *columns):
     return [column for column in columns if habits.has(f"column {column}", 0.35)]
 
 
@@ -250,15 +276,19 @@ def _printed(draft, scores):
     """Return columns, rows and merged headings of the table that is issued and then filled in."""
     habits, blocks = draft.habits, {}
     columns, rows = _criteria_down(draft, scores)
-    if habits.has("columns of bonus and penalty"):
+    if not draft.is_review and habits.has("columns of bonus and penalty"):
         columns += ["bonus", "penalty"]
         if habits.has("two header rows", 0.7):
             blocks = dict.fromkeys(columns[-3:], "ĐIỂM")
-        for row in rows if scores and habits.has("points stand in them", 0.5) else ():
+        for row in (
+            rows
+            if scores and "rival" not in scores and habits.has("points stand in them", 0.5)
+            else ()
+        ):
             if "item" in row and row["item"].type in {"bonus", "penalty"}:
                 row[row["item"].type] = row.pop("points")
-    columns += _some(habits, "counted") + (["points"] if scores else _some(habits, "points"))
-    return columns + _some(habits, "review", "note"), rows, blocks
+    columns += some_of(habits, "counted") + ([*scores] or some_of(habits, "points", "review"))
+    return columns + some_of(habits, "note"), rows, blocks
 
 
 def _criteria(draft):
@@ -278,13 +308,16 @@ def _criteria(draft):
         draft.truth[both] = draft.truth.pop("điểm trừ")
         for case in (item for item in draft.items if item.parent is parts[0]):
             draft.truth[case.name.casefold()] = case.max, case.type, both
-    return [_page(draft, "BẢNG TIÊU CHÍ THI ĐUA", columns, rows, blocks, read=["max"])]
+    return [page_of(draft, "BẢNG TIÊU CHÍ THI ĐUA", columns, rows, blocks, read=["max"])]
 
 
-def _unit(draft, code):
+def unit_written(draft, code):
     name = draft.units[code]
     if draft.fault == "another unit" and code == "DV0":
         return draft.habits.pick("stranger", "UBND phường Mẫu Thạnh", "Tổng công ty Mẫu Lạ")
+    if draft.fault == MISSPELT and code == "DV0":
+        draft.units[code] = draft.answer = "Trường Tiểu học Kim Đông"
+        name = "Trường Tiểu học Kim Đồng"
     way = draft.habits.pick("units", "whole", "whole", "in capitals", "short")
     return {"whole": name, "in capitals": name.upper(), "short": name.removeprefix("UBND ")}[way]
 
@@ -293,12 +326,15 @@ def _forms(draft):
     habits, pages = draft.habits, []
     many = habits.format != "csv" and habits.has("a page for each unit")
     for n, unit in enumerate([*draft.units][: None if many else 1], 1):
-        table = _printed(draft, {"points": _scores(draft, unit), "review": _scores(draft)})
-        misleading = habits.has("maximum is called «Điểm đạt»", 0.03)
-        called = {"max": "Điểm đạt", "points": "Phường tự chấm"} if misleading else {}
-        page = _page(draft, "BẢNG TỰ CHẤM ĐIỂM", *table, read=["points"], called=called)
+        layers = _layers(draft, several=habits.has("both layers", 0.5))
+        table = _printed(draft, {layer: _layer(draft, unit, layer) for layer in layers})
+        called = layers if draft.is_review or "rival" in layers else {}
+        if not called and habits.has("maximum is called «Điểm đạt»", 0.03):
+            called = {"max": "Điểm đạt", "points": "Phường tự chấm"}
+        read = ["review" if draft.is_review else "points"]
+        page = page_of(draft, "BẢNG TỰ CHẤM ĐIỂM", *table, read=read, called=called)
         before = habits.pick("before the unit", "", "Đơn vị: ", "Đơn vị báo cáo: ")
-        page.head.insert(habits.pick("unit in row", 0, 9), [before + _unit(draft, unit)])
+        page.head.insert(habits.pick("unit in row", 0, 9), [before + unit_written(draft, unit)])
         page.name = f"Sheet{n}"
         pages.append(page)
     return pages
@@ -306,43 +342,82 @@ def _forms(draft):
 
 def _lines(draft):
     habits, rows = draft.habits, []
+    layers = _layers(draft, several=habits.has("both layers", 0.35))
     by_code = draft.fault != "another unit" and habits.has("codes of units", 0.4)
     for unit in draft.units:
-        points, review, own = _scores(draft, unit), _scores(draft), []
+        scores, own = {layer: _layer(draft, unit, layer) for layer in layers}, []
         for item in _with_total(draft):
             if item and not item.type and not habits.has("sums of groups", 0.7):
                 continue
             code = item.code + "." * habits.has("dot after numbers") if item else "Tổng cộng"
-            row = {"unit": unit if by_code else _unit(draft, unit), "code": code, "label": code}
-            row |= {"points": _score(draft, points, item), "review": _score(draft, review, item)}
+            row = {
+                "unit": unit if by_code else unit_written(draft, unit),
+                "code": code,
+                "label": code,
+            }
+            row |= {layer: _score(draft, points, item) for layer, points in scores.items()}
             row |= {"item": item, "name": item.name, "max": item.max} if item else {}
             own.append(row | {"count": str(len(rows) + len(own) + 1)})
         if habits.format != "csv" and "row" not in draft.fault and habits.has("merged down"):
             _merge_down(own, "unit")
+        else:
+            as_above(draft, own, "unit")
         rows += own
-    columns = [*_some(habits, "count"), "unit", "code", *_some(habits, "name", "max"), "points"]
-    columns += _some(habits, "review", "note")
+    columns = [*some_of(habits, "count"), "unit", "code", *some_of(habits, "name", "max"), *layers]
+    columns += some_of(habits, "note")
     called = {"unit": "Mã đơn vị"} if by_code else {}
-    return [_page(draft, "ĐIỂM TỰ CHẤM", columns, rows, {}, read=["points"], called=called)]
+    called |= layers if "rival" in layers else {}
+    return [page_of(draft, "ĐIỂM TỰ CHẤM", columns, rows, {}, read=["points"], called=called)]
 
 
-def _summary(draft):
-    habits, scores, called, blocks = draft.habits, {}, {}, {}
-    shape = habits.pick("header", "units", "units", "layer over units", "layers over units", "units over layers")  # fmt: skip
-    layers = habits.pick("layers", ("Tự chấm", "Thẩm định"), ("Điểm tự chấm", "Cụm chấm"), ("ĐTC", "TĐ1", "TĐ2"))  # fmt: skip
-    pairs = [(u, n) for n in range(len(layers) if "layers" in shape else 1) for u in draft.units]
-    for unit, n in sorted(pairs) if shape == "units over layers" else pairs:
-        column = f"{unit} {n}" if n else unit
-        scores[column], called[column] = _scores(draft, None if n else unit), _unit(draft, unit)
-        if shape == "units over layers":
-            blocks[column], called[column] = called[column], layers[n]
-        elif shape != "units":
-            blocks[column] = layers[n]
-    scores |= {column: _scores(draft) for column in _some(habits, "mean")}
+def _crossed(draft, names):
+    """Return the headings, and those above them, of a column for each name in each layer."""
+    shapes = ["layers over names", "names over layers"]
+    shapes += ["names", "names", "layer over names"] * (draft.fault != RIVAL)
+    shape = draft.habits.pick("header", *shapes)
+    layers = _layers(draft, several="layers" in shape)
+    if shape == "names over layers":
+        called = {(key, layer): layers[layer] for key in names for layer in layers}
+        return called, {column: names[column[0]] for column in called}
+    called = {(key, layer): names[key] for layer in layers for key in names}
+    return called, {column: layers[column[1]] for column in called if shape != "names"}
+
+
+def _summary_title(draft):
+    layer = " THẨM ĐỊNH" if draft.is_review else " TỰ CHẤM"
+    return "BẢNG TỔNG HỢP ĐIỂM" + layer * draft.habits.has("layer in the title", 0.5)
+
+
+def _wanted(draft, columns):
+    return [c for c in columns if c[1] == ("review" if draft.is_review else "points")]
+
+
+def _units_down(draft):
+    habits, rows = draft.habits, []
+    way = habits.pick("criteria", "{0.code}. {0.name}", "{0.code}", "{0.name}", "{0.name}\n({0.max} điểm)")  # fmt: skip
+    items = [i for i in _with_total(draft) if not i or i.type or habits.has("sums of groups", 0.7)]
+    called, blocks = _crossed(draft, {i: way.format(i) if i else "Tổng điểm" for i in items})
+    if not blocks and habits.has("row of maxima"):
+        rows.append({"unit": "Điểm chuẩn"} | {c: c[0].max for c in called if c[0]})
+    for n, unit in enumerate(draft.units, 1):
+        scores = {layer: _layer(draft, unit, layer) for layer in sorted({c[1] for c in called})}
+        rows.append({(item, layer): _score(draft, scores[layer], item) for item, layer in called})
+        rows[-1] |= {"count": str(n), "rank": str(n), "item": draft.leaves[0]}
+        rows[-1] |= dict.fromkeys(("unit", "label"), unit_written(draft, unit))
+    columns = [*some_of(habits, "count"), "unit", *called, *some_of(habits, "rank", "note")]
+    read = [c for c in _wanted(draft, called) if c[0] and c[0].type == "graded"]
+    return [page_of(draft, _summary_title(draft), columns, rows, blocks, read=read, called=called)]
+
+
+def _units_across(draft):
+    habits = draft.habits
+    called, blocks = _crossed(draft, {unit: unit_written(draft, unit) for unit in draft.units})
+    scores = {column: _layer(draft, *column) for column in called}
+    scores |= {column: _scores(draft) for column in some_of(habits, "mean")}
     columns, rows = _criteria_down(draft, scores)
-    columns += [*scores, *_some(habits, "note")]
-    title = "BẢNG TỔNG HỢP ĐIỂM"
-    return [_page(draft, title, columns, rows, blocks, read=[*draft.units], called=called)]
+    columns += [*scores, *some_of(habits, "note")]
+    title, read = _summary_title(draft), _wanted(draft, called)
+    return [page_of(draft, title, columns, rows, blocks, read=read, called=called)]
 
 
 def _units(draft):
@@ -377,24 +452,47 @@ def _units(draft):
         elif shape == "merged down" and "row" not in draft.fault:
             own[0]["cluster"] = cluster
             _merge_down(own, "cluster")
+        else:
+            as_above(draft, own, "cluster")
         rows += own
     if shape == "one row each":
         read, columns = "members", ["cluster", *[*titles] * (leads == "in a column"), "members"]
     else:
         read, columns = "unit", ["unit"] if shape == "in rows" else ["cluster", "unit"]
-        columns += _some(habits, "phone") + ["role"] * (leads == "in a column")
+        columns += some_of(habits, "phone") + ["role"] * (leads == "in a column")
     if habits.has("total"):
         rows.append({"count": Box(f"Tổng cộng: {len(draft.truth)} đơn vị", across=2)})
-    return [_page(draft, "DANH SÁCH CÁC CỤM THI ĐUA", ["count", *columns], rows, {}, read=[read])]
+    return [page_of(draft, "DANH SÁCH CÁC CỤM THI ĐUA", ["count", *columns], rows, {}, read=[read])]
 
 
-KINDS = {
-    "criteria": _criteria,
-    "form": _forms,
-    "lines": _lines,
-    "summary": _summary,
-    "units": _units,
+_OF_FIGURES = (
+    *[MISTYPED] * 4,
+    "letter for a digit",
+    "row twice",
+    "last year",
+    "unseen sign",
+    "too long",
+)
+_OF_SCORES = (*_OF_FIGURES, "another unit", MISSPELT, RIVAL, RIVAL)
+_LAYOUTS = {"sheets": _forms, "across": _units_across, "down": _units_down}
+TABLES = {
+    "units": (_units, ("unseen sign", "too long")),
+    "criteria": (_criteria, (*_OF_FIGURES, "blank cell")),
+    "scores, lines": (_lines, (*_OF_SCORES, "blank cell")),
+    **{f"scores, {n}": (f, (*_OF_SCORES, "blank cell")) for n, f in _LAYOUTS.items()},
+    **{f"review, {n}": (f, _OF_SCORES) for n, f in _LAYOUTS.items()},
 }
+"""What lays out each kind, and its own faults."""
+
+
+def as_above(draft, rows, column):
+    """Write what repeats the row above as this office does."""
+    habits = draft.habits
+    if "row" not in draft.fault and habits.has("as above", 0.4):
+        sign = habits.pick("as above is", "-nt-", "nt", "Như trên", '"', "(nt)", "-//-", "n/t")
+        for row, above in pairwise(rows[::-1]):
+            if row.get(column) and row[column] == above.get(column):
+                row[column] = sign
 
 
 def _merge_down(rows, column):
@@ -402,7 +500,7 @@ def _merge_down(rows, column):
     rows[0][column] = Box(first, down=len(rows))
 
 
-def _page(draft, title, columns, rows, blocks, *, read, called=()):
+def page_of(draft, title, columns, rows, blocks, *, read, called=()):
     """Return a table with its header, head and foot. A fault goes into a column that is `read`."""
     habits = draft.habits
     called = {c: habits.pick(f"{c} is", *_HEADINGS[c]) for c in columns if c in _HEADINGS} | dict(
@@ -414,7 +512,10 @@ def _page(draft, title, columns, rows, blocks, *, read, called=()):
         draft.planted = Planted(columns.index(column), "", called[column])
     elif draft.fault == "last year":
         draft.truth = {}
-    elif draft.fault not in {"", "another unit"} and not draft.planted:
+    elif (
+        draft.fault not in {"", "another unit", "another giver", RIVAL, MISSPELT}
+        and not draft.planted
+    ):
         _spoil(draft, columns, rows, habits.choice(read))
     page = Page("Sheet1", [], _header(habits, columns, called, blocks), [], [])
     for row in rows:
@@ -476,10 +577,11 @@ def _header(habits, columns, called, blocks):
 
 def _spoil(draft, columns, rows, column):
     habits, fault = draft.habits, draft.fault
-    if draft.kind == "units":
-        fitting = [row for row in rows if "label" in row]
+    labelled = [row for row in rows if "label" in row]
+    if not draft.items:
+        fitting = [row for row in labelled if row.get(column)] or labelled
     elif fault == MISTYPED:
-        fitting = [row for row in rows if isinstance(row.get(column), Decimal) and row[column]]
+        fitting = [row for row in labelled if isinstance(row.get(column), Decimal) and row[column]]
         if draft.kind == "criteria" or habits.has(_BASE_ONLY):  # only a group's sum covers these
             summed = {row.get("item") for row in fitting} - {None}
             lone = [i for i in draft.leaves if i.type != "graded" and i.parent not in summed]
@@ -490,13 +592,15 @@ def _spoil(draft, columns, rows, column):
     row = habits.choice(fitting)
     if "row" in fault:
         copy = {c: cell.value if isinstance(cell, Box) else cell for c, cell in row.items()}
-        old = "Xã Mẫu Cũ" if draft.kind == "units" else row["item"].max / 5
+        old = row["item"].max / 5 if draft.items else row.get("old", "Xã Mẫu Cũ")
         rows.insert(rows.index(row) + habits.randint(0, 1), copy | {column: old, fault: True})
     elif fault == MISTYPED:
         right = row[column]
         swapped = Decimal(str(int(abs(right)))[::-1]) + abs(right) % 1
         slips = {right * 10, round(right / 10, 2), swapped.copy_sign(right), right - 1, right + 2}
         row[column] = habits.choice(sorted(s for s in slips - {right} if s * right > 0))
+    elif fault in {"unseen sign", "too long"}:
+        row[column] = UNUSABLE[fault].format(typed(row.get(column, ""), habits))
     else:
         error = habits.choice(("#REF!", "#VALUE!", "#N/A", "#DIV/0!"))
         row[column] = {"error value": error, "blank cell": "", "letter for a digit": "1O"}[fault]

@@ -1,11 +1,14 @@
 """Read generated tables as the pages do, and compare what comes out with what was meant."""
 
 from decimal import Decimal
+from itertools import product
 from types import SimpleNamespace
 from typing import NamedTuple
 from unicodedata import normalize
 
 from ledger.aggregates.criteria import Criterion
+from ledger.office import filling
+from ledger.office.desk.form_fields import Filled
 from ledger.office.enrolment.unit_list import read_unit_list
 from ledger.office.filling import self_scores
 from ledger.office.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
@@ -20,8 +23,19 @@ from ledger.tables.printed_sums import figure
 from ledger.tables.questions import Preview
 from ledger.tables.sheets import letters
 from ledger.tables.table import ask_for_missing, cell_at, read_sheets
-from tests.tables.generated.drafts import MISTYPED, UNKNOWN, YEAR, Draft, drafted
+from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED
+from tests.tables.generated.drafts import MISTYPED, TABLES, UNKNOWN, UNUSABLE, YEAR, Draft, begun
+from tests.tables.generated.lists import AWARDS, LISTS
+from tests.tables.generated.papers import saved
 
+KINDS = TABLES | LISTS
+_FORMS = {
+    "ratings": ("party-rating.record-units", "ratings", "unit level"),
+    "proposals": ("award.propose-all", "lines", "unit level"),
+    "reprimands": ("reprimand.forward", "documents", "document.printed document.date kind units"),
+    "earlier years": ("results.record", "lines", "unit year kind name document.printed"),
+}
+"""The act that each list is sent for, the rows of its form, and the fields that are compared."""
 PARTS = [range(first, first + 250) for first in range(0, 2000, 250)]
 
 
@@ -35,6 +49,14 @@ class Verdict(NamedTuple):
     def __str__(self):
         says = self.failure or "; ".join(map(str, self.faults[:2])) or "read rightly"
         return f"seed {self.draft.habits.number}, {self.draft.kind}: {says}\n  {self.draft.habits}"
+
+
+def drafted(seed, *, sound=False):
+    kind = [*KINDS][seed % len(KINDS)]
+    laid_out, faults = KINDS[kind]
+    draft = begun(seed, kind, faults, sound=sound)
+    draft.raw = saved(laid_out(draft), draft.habits)
+    return draft
 
 
 def judged(seed):
@@ -68,10 +90,20 @@ def _judged(draft):
             figures, faults = _read(draft, answers._replace(preview=Preview(), chosen=chosen))
         elif not questions and not _read(drafted(draft.habits.number, sound=True), answers)[1]:
             return verdict._replace(failure=f"the unknown heading is not asked about: {faults[0]}")
+    choices = (
+        (q.key, *choice) for q in questions_of(faults) if draft.answer for choice in q.choices
+    )
+    if chosen := tuple(
+        (q, key) for q, key, says in choices if spelling(draft.answer) in spelling(says)
+    ):
+        figures, faults = _read(draft, answers._replace(preview=Preview(), chosen=chosen))
+    is_stopped = draft.kind in LISTS and draft.fault in UNUSABLE and not questions_of(faults)
+    if is_stopped and (false := figures.keys() - draft.truth.keys()):
+        return verdict._replace(failure=f"a spoilt row goes into the form: {false!s:.200}")
     if faults or figures == draft.truth:
         return verdict
     wrong = [
-        f"{key} is {figures.get(key)}, not {draft.truth.get(key)}"
+        f"{key!s:.200} is {figures.get(key)}, not {draft.truth.get(key)}"
         for key in draft.truth | figures
         if figures.get(key) != draft.truth.get(key)
     ]
@@ -105,6 +137,8 @@ def _read(draft, answers):
         sheets = overruled(open_sheets(draft.file, draft.raw), answers)
     except UnreadableFile as unreadable:
         return {}, [FileFault(draft.file, 0, "", unreadable.says)]
+    if draft.kind in LISTS:
+        return _list(draft, sheets, answers)
     columns = COLUMNS if draft.kind == "criteria" else self_scores.COLUMNS
     table = read_sheets(sheets, columns, answers, {}, (YEAR,))
     if draft.kind == "criteria":
@@ -112,6 +146,23 @@ def _read(draft, answers):
     if not table.parts or (draft.kind == "criteria" and table.missing):
         return {}, table.faults or [FileFault(draft.file, 0, "", "no table was found")]
     return (_criteria if draft.kind == "criteria" else _scores)(draft, table), table.faults
+
+
+def _list(draft, sheets, answers):
+    act, rows, fields = _FORMS[draft.kind]
+    kind, years = filling.KINDS[act], () if draft.kind == "earlier years" else (YEAR,)
+    ask_for_missing(table := read_sheets(sheets, kind.columns, answers, {}, years))
+    if table.missing or not table.parts:
+        return {}, table.faults or [FileFault(draft.file, 0, "", "no table was found")]
+    blank = [(f"{rows}.{n}.unit", unit) for n, unit in enumerate(draft.units)]
+    form = Filled(kind.fill(table, season_of(draft.units, ()), blank).typed)
+    facts = {}
+    for n in form.rows(rows):
+        values = [form.typed.get(f"{rows}.{n}.{field}", [""]) for field in fields.split()]
+        for fact in product(*values):
+            if any(fact[1:]):
+                facts[tuple(normalize("NFC", value) for value in fact)] = True
+    return facts, table.faults
 
 
 def _criteria(draft, table):
@@ -140,6 +191,14 @@ def season_of(units, items):
     return SimpleNamespace(
         season=str(YEAR),
         names_of_units=units,
+        names=lambda kind: {"unit": units, "award": AWARDS}.get(kind, {}),
+        named_in_season=lambda *_: units,
+        proposed_levels={},
+        units_reprimanded={},
+        rules=SimpleNamespace(titles=("TITLE",)),
+        new_code=lambda _, nth: f"VB{nth}",
+        free_batch=lambda month: month,
+        result_list=lambda: SimpleNamespace(take=lambda *_: True),
         criteria_of=lambda _: criteria,
         criteria_version=lambda _: 1,
         summing_of=lambda _: None,
@@ -148,7 +207,11 @@ def season_of(units, items):
 
 
 def _scores(draft, table):
-    cards = self_scores.read_cards(table, season_of(draft.units, draft.items), "")
+    season = season_of(draft.units, draft.items)
+    layers = {"review": REVIEWED, "points": REPEATED} if draft.is_review else {"points": OWN}
     return {
-        (u, code): line.figure for u, card in cards.items() for code, line in card.lines.items()
+        (name, unit, code): line.figure
+        for name, layer in layers.items()
+        for unit, card in self_scores.read_cards(table, season, "", layer).items()
+        for code, line in card.lines.items()
     }
