@@ -20,10 +20,11 @@ from ledger.tables.cells import words
 from ledger.tables.damage import no_value
 from ledger.tables.faults import shown
 from ledger.tables.headings import Header, is_foot, plain
+from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure, on_line
 from ledger.tables.sheets import Sheet, SheetRow, letters
 from ledger.tables.table import TableReading, cell_at
-from ledger.tables.unit_columns import OWN, may_hold
+from ledger.tables.unit_columns import OWN, REVIEWED, layers_in, may_hold
 
 OUTSIDE = ("bonus", "penalty")
 """Types of criteria that may have a column of their own."""
@@ -173,6 +174,9 @@ class ScoreSheet:
             return "bằng điểm tối đa ở mọi tiêu chí"
         if at in self.sheet.marks.hidden_columns:
             return "đang bị ẩn"
+        is_open = self.reading.answers.preview and not self._says_own(at)
+        if is_open and REVIEWED in layers_in(paper_head(self.sheet, self.header).title):
+            return "ở trong một bảng thẩm định"
         most = [(self._figure(row, self.places.get("max")), c.max) for row, c in self.lines]
         if 2 * sum(printed not in {None, issued} for printed, issued in most) > len(most):
             return "chấm theo điểm tối đa khác với bộ tiêu chí đã ban hành"

@@ -141,12 +141,18 @@ def find_self_scores(
     is_own = issued.layer == OWN
     if (wide and not has_forms) if is_own else (wide or has_lines or not forms):
         return _summaries(reading, sheets, wide, issued)
-    if read_summary(sheets) is not None:
-        return _no_scores(sheets, answers)
+    if read_summary(sheets) is not None:  # beside forms, it is only left out
+        forms = [
+            (s, h)
+            for s, h in forms
+            if "name" in h.places and read_summary(Sheets("", (s,))) is None
+        ]
     forms = [
         (sheet, named)
         for sheet, header in forms
-        if "points" in header.places or not has_forms or (not is_own and "name" in header.places)
+        if "points" in header.places
+        or not has_forms
+        or (answers.preview and "name" in header.places)
         for needed in [_naming(sheet, header, issued) | ({"points"} if is_own else set())]
         if needed <= (named := with_named_columns(reading, sheet, header, needed)).places.keys()
     ]

@@ -84,3 +84,20 @@ def test_each_card_has_the_day_of_its_own_sheet():
     text = "Mẫu, ngày 16 tháng 11 năm 2024|" + LAYOUTS["sheets"].format("Tự chấm", "Khối chấm")
     cards = read_cards(opened(text), season_of(UNITS, ITEMS), "")
     assert [card.day for card in cards.values()] == [date(2024, 11, 16), None]
+
+
+def test_a_sheet_of_totals_does_not_hide_the_forms_beside_it():
+    text = LAYOUTS["sheets"] + "\fTT;Đơn vị;{0};{1}|1;Trường Hoa Sen;80;78"
+    table = opened(text.format("Tự chấm", "Thẩm định"))
+    assert totals(table, OWN, REVIEWED) == [FIRST, SECOND]
+
+
+def test_one_form_with_an_unknown_heading_is_asked_about_and_not_left_out():
+    text = LAYOUTS["sheets"].format("Tự chấm", "Thẩm định").replace("Tự chấm", "Đề xuất", 1)
+    totals(table := opened(text), OWN)
+    assert table.questions
+
+
+def test_plain_points_under_the_title_of_a_review_are_not_taken_for_a_self_score():
+    text = "Trường Hoa Sen|BẢNG THẨM ĐỊNH|TT;Nội dung;Điểm|I.1;Dạy;50|I.2;Học;30"
+    assert totals(opened(text), REVIEWED, OWN) == [{"A": 80}, {}]
