@@ -23,6 +23,7 @@ _DATELINE = re.compile(
 )
 _ATTACHED = re.compile(r"(?i).*\bkèm theo (\D+\d[^()]*)\)?\.?")
 _OWNER = re.compile(r"(?i)(?:tên )?(?:đơn vị(?! tính)|tập thể)[^:]{0,20}: ?(\w.*)")
+_SIGNER = re.compile(r"(?i)\(ký|(?:người lập|\w+ trưởng|chủ tịch)(?: biểu| đơn vị)?(?:$| \()")
 _SIDE_BY_SIDE = 2
 """A letterhead has two columns; so have the signatures."""
 
@@ -55,11 +56,14 @@ class TableHead(NamedTuple):
 def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
     """Return what stands above a header; without one, above the first row that is a table's."""
     top, end = sheet.rows[:LOOKED_AT], sheet.rows[:-LOOKED_AT:-1]
+    # A title that reads like a heading, as «Thành tích năm 2024», is a header's first row.
+    if header and header.first < header.last and len(_texts([top[header.first]])) == 1:
+        header = header._replace(first=header.first + 1)
     cells = _texts(top[: header.first] if header else takewhile(_is_prose, top))
     lines = [" ".join(text.split()) for text in cells]
-    around = (
-        line for text in cells + _texts(takewhile(_is_prose, end)) for line in text.split("\n")
-    )
+    # In Word, the dateline and the signatures of one table stand above the next.
+    signed = max((n for n, line in enumerate(lines) if _SIGNER.match(line)), default=0)
+    around = "\n".join(cells[signed:] + _texts(takewhile(_is_prose, end))).split("\n")
     title = _first(_TITLE, lines)
     return TableHead(
         lines,

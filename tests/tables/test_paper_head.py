@@ -29,6 +29,7 @@ def test_a_head_gives_issuer_title_year_document_and_unit():
         (";;Phường 5, ngày 16 tháng 11 năm 2026", "", date(2026, 11, 16)),
         ("Ngày lập: 16/11/2026", "", date(2026, 11, 16)),
         ("", ";;Mẫu, ngày 16 tháng 11 năm 2026\nNGƯỜI LẬP;;CHỦ TỊCH", date(2026, 11, 16)),
+        ("Mẫu, ngày 15 tháng 11 năm 2026\nHIỆU TRƯỞNG\nBẢNG TỰ CHẤM", "", None),
         ("Mẫu, ngày ... tháng 11 năm 2026", "", None),
         ("Căn cứ Kế hoạch số 5, ngày 16/01/2026", "", None),
     ],
