@@ -10,7 +10,7 @@ from unicodedata import normalize
 from ledger.tables.cells import typed_day, words
 from ledger.tables.headings import LOOKED_AT, Header, is_figure, plain
 from ledger.tables.names import Namesakes, is_collective, unit_in_head
-from ledger.tables.sheets import Sheet, SheetRow
+from ledger.tables.sheets import Cell, Sheet, SheetRow
 
 _DAY = re.compile(r"\bngay\b[ 0-9]*(?:thang\b[ 0-9]*)?nam 20\d\d")
 _YEARS = re.compile(r"\b(?:nam(?: hoc| thi dua| cong tac)?|thang \d\d?) (20\d\d)(?: (20\d\d))?\b")
@@ -23,7 +23,9 @@ _DATELINE = re.compile(
 )
 _ATTACHED = re.compile(r"(?i).*\bkèm theo (\D+\d[^()]*)\)?\.?")
 _OWNER = re.compile(r"(?i)(?:tên )?(?:đơn vị(?! tính)|tập thể)[^:]{0,20}: ?(\w.*)")
-_SIGNER = re.compile(r"(?i)\(ký|(?:người lập|\w+ trưởng|chủ tịch)(?: biểu| đơn vị)?(?:$| \()")
+_SIGNER = re.compile(
+    r"(?i)\(ký|nơi nhận|(?:người lập|\w+ trưởng|chủ tịch)(?: biểu| đơn vị)?(?:$|\s+\()"
+)
 _SIDE_BY_SIDE = 2
 """A letterhead has two columns; so have the signatures."""
 
@@ -73,6 +75,11 @@ def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
         _first(_ATTACHED, lines),
         _first(_ISSUER, lines),
     )
+
+
+def is_signing(cells: Sequence[Cell]) -> bool:
+    """Tell whether a row has nothing but a dateline, or the titles of those who sign."""
+    return all(_SIGNER.match(t) or _first(_DATELINE, [t]) for t in _texts([SheetRow(0, cells)]))
 
 
 def _texts(rows: Iterable[SheetRow]) -> list[str]:

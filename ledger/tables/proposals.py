@@ -128,7 +128,7 @@ def proposals_in(
         collectives: set[str] = set()
         for part in _tables(whole):
             listing = _List(table, units, result, awards, collectives)
-            for row in table.walk(part, sums=True):
+            for row in table.walk(part, sums=True, is_note=RowReading.is_signing):
                 listing.read(row)
     table.name_left_out()
     return result

@@ -65,7 +65,7 @@ def unit_rows(sheet: Sheet, issued: "Issued") -> UnitRows | None:
     for at in range(max(len(row.cells or ()) for row in (upper, *lower))):
         own = [words(cell_at(row, at)) for row in rows]
         merged = next((n for n, text in enumerate(own) if text), 0)
-        texts, code, rest = texts[:merged] + own[merged:], "", []
+        texts, code, rest = texts[:merged] + own[merged:], "", list[str]()
         said = [ruled] if (ruled := sheet.grid.ruled_columns.get(at)) else [*filter(None, texts)]
         for text in said:
             if named := _criterion(text, group, criteria):

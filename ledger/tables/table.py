@@ -61,6 +61,7 @@ from ledger.tables.left_out import (
 from ledger.tables.meant_rows import AS_WRITTEN, NONE_OF_SEASON, meant_rows
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
+from ledger.tables.paper_head import is_signing
 from ledger.tables.printed_sums import LOOK_AGAIN, figure
 from ledger.tables.questions import NOTHING_ANSWERED, QUESTIONS, Answers, FileQuestion, Key
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile, letters
@@ -313,6 +314,10 @@ class RowReading(NamedTuple):
             return None
         given = ((c, cell) for c in self.table.columns if c.name == column)
         return self.table.row(self.number, given, self.part.placed)[column]
+
+    def is_signing(self) -> bool:
+        """Tell whether it belongs to the signatures, unless a person has said otherwise."""
+        return not self.ruled and is_signing(self.cells)
 
     def is_usable(self) -> bool:
         """Tell whether the ledger could keep the text of each known cell; if not, add the error.
@@ -589,7 +594,7 @@ class TableReading:
 
     def rows(self, part: SheetLayout) -> Iterator[RowReading]:
         """Yield the usable rows, for kinds in which no row depends on the one before it."""
-        return filter(RowReading.is_usable, self.walk(part))
+        return filter(RowReading.is_usable, self.walk(part, is_note=RowReading.is_signing))
 
     def read(self, sheet: Sheet, header: Header) -> None:
         """Read every cell of the rows below a header."""

@@ -145,7 +145,7 @@ def layer_column(
     titled = set() if called else layers_in(" ".join(paper_head(sheet, header).lines))
     fitting = called or (bare if wanted in titled or not (titled or is_form) else [])
     if layer == REPEATED:
-        doubts = []
+        doubts = list[int]()
     elif ruled := sheet.grid.ruled_columns.keys() & columns:
         fitting, doubts = [*ruled.intersection(called)] or [*ruled.union(called, bare)], []
     else:

@@ -25,6 +25,12 @@ from ledger.tables.sheets import letters
 from ledger.tables.table import RowReading, SheetLayout, TableReading
 
 ACT, OF_UNITS = "party-rating.record-all", "party-rating.record-units"
+_SHORT = {
+    "EXCELLENT": ("HTXSNV",),
+    "GOOD": ("HTTNV",),
+    "COMPLETED": ("HTNV",),
+    "NOT_COMPLETED": ("KHTNV", "Không HTNV"),
+}
 COLUMNS = (
     Column(
         "organisation", a_text,
@@ -40,21 +46,14 @@ COLUMNS = (
         headings=("Xếp loại", "Mức xếp loại", "Kết quả xếp loại", "Đánh giá, xếp loại", "Kết quả"),
     ),
     *(
-        Column(level, a_text, optional=True, headings=(name,))
+        Column(level, a_text, optional=True, headings=(name, *_SHORT[level]))
         for level, name in PARTY_LEVELS.items()
     ),
 )  # fmt: skip
-_SHORT: dict[str, PartyLevel] = {
-    "htxsnv": "EXCELLENT",
-    "httnv": "GOOD",
-    "htnv": "COMPLETED",
-    "khtnv": "NOT_COMPLETED",
-    "khonghtnv": "NOT_COMPLETED",
-}
-_BY_WORDS: dict[str, PartyLevel] = _SHORT | {
+_BY_WORDS: dict[str, PartyLevel] = {
     plain(says).replace(" ", ""): level
     for level, name in PARTY_LEVELS.items()
-    for says in (name, name.removesuffix(" nhiệm vụ"), level)
+    for says in (name, name.removesuffix(" nhiệm vụ"), level, *_SHORT[level])
 }
 _MARK = re.compile(r"[^2-9]|có|true|x+")
 _NO_MARKS = frozenset({"", "☐", "false"})

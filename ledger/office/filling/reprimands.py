@@ -93,7 +93,7 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
                 printed = ""
                 continue
             own, units = row.text("printed"), list(_units(row.said("units"), names))
-            if not (row.ruled or _is_a_paper(row, units)):
+            if row.is_signing() or not (row.ruled or _is_a_paper(row, units)):
                 table.leave_out(row, "không ghi số văn bản và đơn vị")
                 printed = ""
                 continue
@@ -180,8 +180,11 @@ def _units(
     if code or (text and not marks):
         yield text, code
     elif text:
-        for part in re.split(marks[0], text):
-            yield from _units(part, names, marks[1:])
+        parts = re.split(f"({marks[0]})", text)
+        while parts:  # with the marks between them, as one may stand within a name
+            size = 3 if unit_named("".join(parts[:3]), names) and plain("".join(parts[2:3])) else 1
+            yield from _units("".join(parts[:size]), names, marks[1:])
+            del parts[: size + 1]
 
 
 def _fields(begins: str, printed: str, paper: _Paper, code: str) -> Iterator[tuple[str, str]]:
