@@ -141,6 +141,7 @@ class Numbering:
             is_title = bool(levels) and (levels[-1].mark.isalpha() or styles[-1] == _RULED)
             is_lettered = styles == ["I"] and (levels[0].number == "I" or "I.A" in self._given)
             is_below = "A" in styles or (first == "A" and is_lettered)
+            is_below |= styles == [_OUTSIDE] and first == "I" and "A" in self._given
             return len(levels) if is_title or is_below else 0
         return len(levels)
 
