@@ -7,6 +7,7 @@ import pytest
 
 from tests.operations.test_office_journey import (
     BLOCKS,
+    TODAY,
     YEAR,
     Official,
     adopt_regulation,
@@ -39,6 +40,7 @@ def upload_scores(clerk: Official, block: str, units: list[str]) -> None:
     open_for_block(clerk, "Nhập điểm tự chấm", block)
     clerk.attach("Tự chấm.xlsx", self_scores(units))
     clerk.click("Đọc tệp")
+    clerk.type("Ngày của việc", f"{TODAY:%d/%m/%Y}")
     clerk.record("Đưa vào phiếu")
 
 

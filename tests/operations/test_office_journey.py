@@ -274,6 +274,7 @@ def load_tables(clerk: Official) -> dict[str, str]:
     clerk.home("Nạp bảng tiêu chí")
     clerk.attach("Bảng điểm chuẩn.docx", criteria_table(YEAR))
     assert "4 tiêu chí có điểm, cộng lại 100,00 điểm" in clerk.click("Đọc tệp")
+    clerk.type("Ngày của việc", f"{TODAY:%d/%m/%Y}")
     clerk.tick("Dùng cho cả 1 cụm, khối khác")
     checked = clerk.record("Đưa vào phiếu")
     assert len(re.findall("; ghi thay .*UBND phường Mẫu", checked)) == len(BLOCKS)
@@ -306,6 +307,7 @@ def enter_for_the_others(clerk: Official) -> None:
         open_for_block(clerk, "Nhập điểm tự chấm", block)
         clerk.attach("Tự chấm.xlsx", self_scores([u for u in units if u != COLLEAGUE]))
         clerk.click("Đọc tệp")
+        clerk.type("Ngày của việc", f"{TODAY:%d/%m/%Y}")
         clerk.record("Đưa vào phiếu")
     clerk.click("Việc khác", "Ghi nhận xếp loại tổ chức đảng theo danh sách")
     for n in range(len(UNITS)):

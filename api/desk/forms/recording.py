@@ -36,7 +36,7 @@ from api.pages.starting.up_next import up_next
 from ledger.acts.days import out_of_order
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import record_as_seen
-from ledger.acts.scope import Scope
+from ledger.acts.scope import Scope, named_by_stream
 from ledger.acts.steps import is_asked
 from ledger.aggregates.dispute.hearing import CouncilBallotRecorded, flaw_words
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
@@ -335,7 +335,11 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     waiting = up_next(ledger, hat, form.place.get("season"), form.place.get("cluster"))
     work = (one for items in waiting.values() for one in items)
     listed = [path for one in work for path in (one.path, *dict(one.ways).values())]
-    following = [] if adopted or form.act in IN_SESSION else _next_steps(ledger, hat, form, listed)
+    made = (
+        named_by_stream(events[0].stream) if events and action_of(form.act).offer.numbered else {}
+    )
+    done = form._replace(place={**made, **form.place})
+    following = [] if adopted or form.act in IN_SESSION else _next_steps(ledger, hat, done, listed)
     return render(
         request,
         "desk/receipt.html",
@@ -473,7 +477,7 @@ def _next_steps(ledger: Ledger, hat: Hat, form: Form, listed: Sequence[str]) -> 
     for name in dict.fromkeys(acts_after(form.act, hat.scopes)):
         action = action_of(name)
         mine = hat.may(name) or hat.enters(name)
-        known = {n: v for n, v in form.place.items() if n in action.parameters}
+        known = {n: form.place[n] for n in action.parameters if n in form.place}
         query = f"?{urlencode(known)}" if known else ""
         who = "; ".join(dict.fromkeys(right.viet for right in hat.rights(name)))
         who = leaders_called(who, kind)

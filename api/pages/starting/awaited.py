@@ -160,6 +160,7 @@ def _steps_of_review(
     review = cluster_review(ledger, season, cluster)
     steps = [one for one in review.awaited if one.act in _STEPS]
     place = {"season": season, "cluster": cluster, "on_behalf_of": by.body}
+    yield from _from_file(hat, "cluster.adjust", season=season, cluster=cluster)
     if [one.act for one in steps] == [_OPEN] and all(u.total is not None for u in review.units):
         yield "không đổi điểm nào", hat.form_of(_COMPLETE, **place, opening=1)
         return

@@ -487,7 +487,7 @@ def sessions(of: Dossier) -> Iterator[Finding]:
     if rule is None:
         return
     due = {kind: of.due(code) for code, kind in CONFERENCES.items() if of.deadline(code)}
-    kept_from, recorded = of.kept_from or of.starts_on, {s.kind for s in of.sittings if s.held}
+    kept_from, recorded = of.kept_from or date.min, {s.kind for s in of.sittings if s.held}
     asked = rule.per_year if kept_from <= of.ends_on else min(rule.per_year, len(due))
     asked -= sum(
         when is None
