@@ -87,7 +87,7 @@ class Official:
         """Click links or buttons that lead to another page; return the last page's text."""
         for label in labels:
             self.clicks += 1
-            with self.page.expect_navigation():
+            with self.page.expect_event("load"):  # saving a draft changes the address too
                 self._shown("a, button", label).click()
         return self.sees
 
