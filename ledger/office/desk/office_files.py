@@ -39,6 +39,10 @@ _TAKEN = (
     " coalesce(jsonb_object_agg(heading, means), '{}') from desk.column_meanings m"
     " where m.body = f.body and m.act = %(act)s) where id = %(id)s"
 )
+_LAST = (
+    "select id from desk.office_files where person = %s"
+    " and sent > clock_timestamp() - interval '1 hour' order by sent desc limit 1"
+)
 _KNOWN = "select heading, means from desk.column_meanings where body = %s and act = %s"
 _REMEMBER = (
     "insert into desk.column_meanings (body, act, heading, means, person)"
@@ -115,6 +119,14 @@ def unrecorded_files(ledger: Ledger, by: Actor, key: str) -> list[tuple[str, str
     """Return id, name and an answer of somebody's files that have it, and are not recorded yet."""
     with ledger.glancing() as connection:
         return connection.execute(_UNRECORDED, by.model_dump(mode="json") | {"key": key}).fetchall()
+
+
+def file_at_hand(ledger: Ledger, by: Actor) -> OfficeFile | None:
+    """Return the last file that somebody sent within the hour, unless a form has taken it."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_LAST, (by.person,)).fetchone()
+    file = office_file(ledger, row[0], by) if row else None
+    return file if file and not file.answers.get(TAKEN_BY) else None
 
 
 def take_file_as(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -> None:

@@ -127,15 +127,16 @@ def test_minutes_are_recorded_corrected_objected_to_and_voided_as_one(ward, at_d
     assert not any(steps(ward, unit) for unit in UNITS)
 
 
-def test_a_self_score_that_the_table_has_otherwise_is_corrected_and_no_rise(ward, at_desk):
+@pytest.mark.parametrize("dropped", [True, False])
+def test_a_self_score_that_the_table_has_otherwise_is_corrected_and_no_rise(ward, at_desk, dropped):
     typed_in(ward, EARLY, B, A)
-    seen = shown(at_desk, dropped=True, **{A: (50, 50, 30, 30)})
+    seen = shown(at_desk, dropped=dropped, **{A: (50, 50, 30, 30)})
     assert "2 sổ ghi 20,00, bảng ghi 30,00" in seen.page.main.text
     assert not seen.page.main.all("button", value="fill")
     preview = seen.page.response.url.path
     seen.open(next(link for link in seen.page.links if "/correction?" in link))
     seen.record()
-    seen.click("Điểm rà soát: a.xlsx")
+    seen.click("Điểm rà soát: a.xlsx" if dropped else "Trở lại bảng")
     assert seen.page.response.url.path == preview
     record(seen, MINUTES)
     assert (steps(ward, A), past(ward, A)[-1].facts.total) == ("submitted opened completed", 80)
