@@ -25,9 +25,16 @@ from ledger.kernel.refusals import Conflict, NotAllowed, Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk import shared, uploads
 from ledger.office.desk.form_fields import FormField
-from ledger.office.desk.office_files import KEPT_DAYS, OfficeFile, explain, office_file, remove_file
+from ledger.office.desk.office_files import (
+    KEPT_DAYS,
+    OfficeFile,
+    explain,
+    office_file,
+    remove_file,
+)
 from ledger.office.filling.filled_form import DEFAULT
 from ledger.office.filling.inbox import GLANCE, read_with
+from ledger.office.filling.recognising import UNITS
 from ledger.questions.organising.directory import names_now
 from ledger.tables.faults import FileFault
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
@@ -36,8 +43,8 @@ from ledger.tables.questions import Answers, Preview, answered
 
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 FORM = "_form"
-"""Among what was said about a file, the form that it filled last."""
-_PATHS = {"unit-list": "/unit-list", "season.load": "/season-files"}
+"""The key, in a file's answers, of the form that it filled last."""
+_PATHS = {UNITS: "/unit-list", "season.load": "/season-files"}
 
 
 def upload_address(hat: Hat, act: str, then: str = "") -> str:
@@ -92,7 +99,7 @@ class FileFlow(ABC):
 
     @classmethod
     def of(cls, ledger: Ledger, hat: Hat, act: str, id_: str) -> Self:
-        """Return a file of this role. Unknown: it has none such."""
+        """Return a file of this role. Unknown: there is no such file."""
         file = office_file(ledger, id_, hat.actor)
         if file is None or file.act != act:
             why = f"đã ghi vào sổ, là tệp của người khác, hoặc đã quá {KEPT_DAYS} ngày"
@@ -125,7 +132,7 @@ class FileFlow(ABC):
 
     @property
     def mark(self) -> str:
-        """Return what identifies all that the preview shows, and each of its lines."""
+        """Return a digest of what would be recorded, then one of each line of the preview."""
         return " ".join(map(_digest, (self.state, *self.lines)))
 
     def marked(self, name: str = "") -> Response:
@@ -177,7 +184,7 @@ class FileFlow(ABC):
             return self.shown(
                 request, {n: [f"Chưa nhận bản đã ký. {w[0]}"] for n, w in refused.items()}
             )
-        # Where a check page follows, that shows what was typed here, and programs need no mark.
+        # If a check page follows, the mark is optional and leaves out what was just typed.
         seen = sent.own.get("_mark", "" if records else mark)
         try:
             if seen == (self.mark if records else mark):

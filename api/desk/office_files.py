@@ -39,7 +39,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled, FormField, every
-from ledger.office.desk.forms import Form, Typed
+from ledger.office.desk.forms import Form, Typed, with_values
 from ledger.office.desk.office_files import TAKEN_BY, explain, keep_file
 from ledger.office.filling import IGNORED, KINDS, FileKind, FilledForm, TableReading, read_sheets
 from ledger.office.filling.inbox import GLANCE, as_one_file, sheets_or_fault
@@ -68,7 +68,7 @@ _TOO_LARGE = 413
 _MOST_FILES = 100
 """Each unit may send its self-score as a file of its own."""
 _CHANGED = "_changed"
-"""Among what was said about a file, the rows that it changed in its form."""
+"""The key, in a file's answers, of the rows that it changed in its form."""
 _NO_DAY = "Tệp không ghi ngày. Việc này làm ngày nào? Hãy ghi ở đây, hoặc trong tên văn bản"
 _IN_ROW = re.compile(r"\w+\.\d+\.")
 _SINGLE = frozenset({"line", "day", "radio", "select"})
@@ -245,7 +245,7 @@ class _Understood(FileFlow):
             "place": chosen(self.ledger, file.by, self.action, file.place, whole=True).named,
             "form": self.form,
             "units": self.choices.names_of_units,
-            "missing": [(*c.headings, c.name)[0] for c in columns if c.name in self.table.missing],
+            "missing": [c.called for c in columns if c.name in self.table.missing],
         }
 
     def follow(self, request: Request, sent: Sent) -> Response:
@@ -263,22 +263,20 @@ class _Understood(FileFlow):
             return self.shown(request, refused)
         said = {name: value for name, value in said.items() if value or name in file.answers}
         said |= {} if file.act in SHEETS else {ON_PAGE: file.id}
-        filled.typed = [*((n, v) for n, v in filled.typed if n not in said), *said.items()]
+        filled.typed = with_values(filled.typed, said)
         form = _filled(ledger, self, _with_reason(filled, reason))
         uploads.copy_all(ledger, self.holder, form)
         changed = rows_changed(self.before.typed, form.typed) if form.owner else "{}"
         left = self.faulty() if self.faults or filled.links else ()  # these go on waiting
-        for one in (
-            replace(file, answers={**file.answers, FORM: form.id, _CHANGED: changed}),
-            *self.files[1:],
-        ):
+        first = replace(file, answers={**file.answers, FORM: form.id, _CHANGED: changed})
+        for one in (first, *self.files[1:]):
             taken = {**one.answers, TAKEN_BY: "" if one.name in left else form.id}
             explain(ledger, one, taken, self.meanings() if one.id == file.id else {})
         return RedirectResponse(self.hat.link(f"/forms/{form.id}"), 303)
 
     def meanings(self) -> dict[str, str]:
         """Return what the office's headings mean, with those that its author has just explained."""
-        names = {(*c.headings, c.name)[0]: c.name for c in self.kind.columns}
+        names = {c.called: c.name for c in self.kind.columns}
         usual = {plain(h): c.name for c in self.kind.columns for h in (c.name, *c.headings)}
         meanings = dict(self.file.meanings)
         for part in self.table.parts:
@@ -319,7 +317,7 @@ class _Understood(FileFlow):
         for name, says in form.offers.items():
             ticked = self.file.answers.get(name, "1" if for_all and name == "all_clusters" else "")
             found.append(FormField(name, "offer", says, value=ticked))
-        # Others record their own acts, mostly on the day; the clerk has papers of any day.
+        # Only the clerk is asked for the day: others mostly record an act on the day they do it.
         asks = self.file.by.role is Role.STANDING_BODY and not is_dated(act, found, form.typed)
         return [
             replace(one, hint=f"{_NO_DAY}.", required=True)
@@ -384,7 +382,7 @@ def _with_reason(filled: FilledForm, reason: str) -> Typed:
         name: f"{reason}. {values[name]}" if values.get(name) else reason
         for name in filled.reason_in
     }
-    return [*((n, v) for n, v in filled.typed if n not in added), *added.items()]
+    return with_values(filled.typed, added)
 
 
 def _kind(act: str) -> FileKind:

@@ -15,7 +15,7 @@ from ledger.tables.grids import IGNORED, ROW_ROLES
 from ledger.tables.headings import plain
 from ledger.tables.overruling import EMPTIED, not_followed, rulings_said
 from ledger.tables.questions import RULING, FileQuestion, Preview, answers_in
-from ledger.tables.sheets import Sheet, SheetRow, letters
+from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.table import cell_at
 
 T = TypeVar("T")
@@ -147,7 +147,7 @@ class ShownPreview:
 
     def _sheet(self, file: str, sheet: Sheet) -> ShownSheet:
         rows, grid = sheet.rows, sheet.grid
-        width = min(max(len(row.cells or ()) for row in rows), _COLUMNS)
+        width = min(width_of(rows), _COLUMNS)
         is_wanted = self.window.startswith(grid.key)
         start = position_written(self.window.removeprefix(grid.key)) or 0
         shown = {row.number for row in rows[start : start + _ROWS] if is_wanted or self._room > 0}

@@ -9,7 +9,7 @@ from ledger.tables.faults import shown
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import YEARLY, Header, is_figure, is_total, plain, show_header
 from ledger.tables.printed_sums import LOOK_AGAIN
-from ledger.tables.sheets import Sheet, SheetRow, letters
+from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 
 _QUOTED = 12
 """So many rows are named with their words; further ones by number."""
@@ -30,7 +30,7 @@ def unread_columns(sheet: Sheet, header: Header) -> list[int]:
     """Return the columns with figures or results that are not read, and that nobody has judged."""
     judged = {*header.places.values(), *header.declined, *sheet.grid.ruled_columns}
     unread = []
-    for at in range(max(len(row.cells or ()) for row in sheet.rows[header.last :])):
+    for at in range(width_of(sheet.rows[header.last :])):
         if at in judged or header.heading(at) == IGNORED:
             continue
         cells, heading = column_of(sheet, header, at), plain(header.heading(at))
@@ -48,7 +48,7 @@ def unread_columns(sheet: Sheet, header: Header) -> list[int]:
 
 
 def with_unread_asked(reading: FileReading, sheet: Sheet, header: Header) -> Header:
-    """Return the header once a person has said what each of `unread_columns` is; commands warn."""
+    """Ask about each unread column, and return the header as answered. A command only warns."""
     for at in unread_columns(sheet, header):
         has_figures = any(map(is_figure, column_of(sheet, header, at)))
         says = f"{header.label(at)} có {'số liệu' if has_figures else 'kết quả'} chưa được đọc"
@@ -76,7 +76,7 @@ def sheets_left_out(names: Iterable[str]) -> Iterator[str]:
 def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:
     """Yield remarks on the columns that are not read, and on figures above the header."""
     show_header(sheet, header)
-    width = max((len(row.cells or ()) for row in sheet.rows[header.last + 1 :]), default=0)
+    width = width_of(sheet.rows[header.last + 1 :])
     headings = [*header.headings, *[""] * (width - len(header.headings))]
     names = [
         header.named(at) if heading else f"{letters(at)} (không có tiêu đề)"

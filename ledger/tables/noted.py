@@ -23,6 +23,7 @@ from openpyxl.utils.datetime import to_excel
 from ledger.tables.faults import FileFault
 from ledger.tables.limits import MEGABYTE
 from ledger.tables.opening import open_sheets
+from ledger.tables.sheets import width_of
 from ledger.tables.workbooks import ZIP
 
 AUTHOR = "Sổ cái thi đua"
@@ -114,7 +115,7 @@ def _anew(file: str, raw: bytes, split: Container[int]) -> Any:  # noqa: ANN401 
     for sheet in open_sheets(file, raw).sheets:
         page = book.create_sheet(_title(sheet.name))
         page.sheet_state = "hidden" if sheet.hidden else "visible"
-        width = max((len(row.cells or ()) for row in sheet.rows), default=0)
+        width = width_of(sheet.rows)
         for row in sheet.rows:
             cells = row.cells
             if cells is None or row.number in split:  # errors, until somebody types the row again

@@ -1,6 +1,6 @@
 """Sheets (trang tính) of a file, whichever program wrote it: rows of cells with their places."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, time
 from typing import NamedTuple
@@ -77,6 +77,11 @@ class UnreadableFile(Invalid):
         super().__init__(says)
         self.accepts = accepts
         self.line = line
+
+
+def width_of(rows: Iterable[SheetRow]) -> int:
+    """Return the number of cells in the longest row."""
+    return max((len(row.cells or ()) for row in rows), default=0)
 
 
 def letters(column: int) -> str:

@@ -2,9 +2,9 @@
 
     columns -> `TableReading.find` -> a `SheetLayout` for each sheet -> `walk` -> `RowReading.value`
 
-Every kind of table is read so. A kind that fills a form asks only for the cells that it needs, so
-a signature is no error. `find_table` reads all cells into a `FileTable`. There a row with an error
-is kept with the names of its unreadable cells, so that later checks report no error twice.
+A kind that fills a form reads only the cells that it needs, so a signature is no error.
+`find_table` reads all cells into a `FileTable`. That keeps a row with an error, and notes its
+unreadable cells, so that later checks report no error twice.
 """
 
 import re
@@ -78,8 +78,8 @@ class Column(NamedTuple):
     """A column: its reader, whether it or a cell in it may be missing, and its usual headings.
 
     `asked`: if the headings of two columns fit, a person says which is meant. Otherwise the better
-    heading is taken, and the other column is named as left out. `above`: a table that lacks only
-    this column may have its one value in the paper's head, where its kind reads it.
+    heading is taken, and the other column is named as left out.
+    `above`: the paper's head may give one value for all rows instead, such as the year.
     """
 
     name: str
@@ -90,10 +90,22 @@ class Column(NamedTuple):
     asked: bool = False
     above: bool = False
 
+    @property
+    def called(self) -> str:
+        """Return its usual heading."""
+        return self.headings[0] if self.headings else self.name
+
 
 def spare(name: str, reader: Reader, *headings: str) -> Column:
     """Return a column that may be missing."""
     return Column(name, reader, optional=True, blank=True, headings=headings)
+
+
+def whole_header(sheet: Sheet, columns: Sequence[Column]) -> Header | None:
+    """Return the header of a sheet if it has all the needed columns."""
+    needed = frozenset(column.name for column in columns if not column.optional)
+    header = header_of(sheet, {c.name: (c.name, *c.headings) for c in columns}, needed)
+    return header if header and needed <= header.places.keys() else None
 
 
 @dataclass(frozen=True, slots=True)
@@ -244,7 +256,7 @@ class SheetLayout:
 
     @classmethod
     def of(cls, sheet: Sheet, header: Header, written: Sheet | None = None) -> "SheetLayout":
-        """Return the table under a header; `written` has the headings before any was explained."""
+        """Return the table under a header; `written` is the sheet with the file's own headings."""
         says = [*header.headings]
         for row in written.rows[header.first : header.last + 1] if written else ():
             for at, cell in enumerate(row.cells or ()):
@@ -260,7 +272,7 @@ class SheetLayout:
 
     @cached_property
     def placed(self) -> TablePart:
-        """Return what names the place of a cell once the sheet is gone."""
+        """Return the sheet's name, columns and headings, which errors need to name a cell."""
         headings = {h.column: h.says for h in self.headings if h.column}
         return TablePart(self.sheet.name, self.places, headings)
 
@@ -300,9 +312,8 @@ class RowReading(NamedTuple):
 
     def text(self, column: str) -> str:
         """Return a cell as people see it; empty if the file has no such column."""
-        return words(cell_at(self, self.part.places.get(column))) or self.part.stated.get(
-            column, ""
-        )
+        written = words(cell_at(self, self.part.places.get(column)))
+        return written or self.part.stated.get(column, "")
 
     def said(self, column: str) -> str:
         """Return a cell as `text` does; empty also if it says «none»."""
@@ -322,14 +333,14 @@ class RowReading(NamedTuple):
     def is_usable(self) -> bool:
         """Tell whether the ledger could keep the text of each known cell; if not, add the error.
 
-        Lost letters are an error too, but their row goes on: every form has them typed again.
+        A row with lost letters gets an error but stays usable: they can be retyped in the form.
         """
         cells = ((Column(c, a_text), text) for c in self.part.places if (text := self.text(c)))
         wrong = map(self.text, self.table.row(self.number, cells, self.part.placed).broken)
         return all(damage_typed(t) and t.isprintable() and len(t) <= TEXT_LENGTH for t in wrong)
 
     def at(self, column: str, says: str, accepts: str | None = None) -> FileFault:
-        """Return an error in a cell, or in the whole row, to add or to ask at."""
+        """Return an error in a cell, or in the whole row, without adding it."""
         found = self.text(column) or None
         return fault_at(
             self.table.file, self.part.placed, self.number, column, says, found, accepts
@@ -458,7 +469,7 @@ class TableReading:
     """A file that is being read: its tables, and the rows, errors and remarks so far."""
 
     sheets: Sheets
-    """With the headings that a person explained in usual words, and the rows that are meant."""
+    """Only the rows that are meant. A heading that a person explained is now the usual one."""
     parts: tuple[SheetLayout, ...] = ()
     missing: tuple[str, ...] = ()
     """Needed columns that no sheet has; `parts` are then the tables that come closest."""
@@ -502,7 +513,7 @@ class TableReading:
         `meanings` says for plain headings which columns they mean; that counts before the usual
         ones. A title with a year outside the season's `years` is a question.
         """
-        usual = {c.name: (*c.headings, c.name)[0] for c in self.columns}
+        usual = {c.name: c.called for c in self.columns}
         known = {c.name: (c.name, *c.headings) for c in self.columns}
         needed = [c.name for c in self.columns if not c.optional]
         self.sheets = _explained(sheets, {h: usual.get(c, IGNORED) for h, c in meanings.items()})
@@ -571,8 +582,8 @@ class TableReading:
     ) -> Iterator[RowReading]:
         """Yield the rows below a header; lines whose cells cannot be told apart are errors.
 
-        `sums`: also those that a person has ruled groups or totals. `is_note` tells the rows to
-        leave out, whatever commas they have.
+        `sums`: also yield the rows that a person marked as groups or totals.
+        `is_note` picks rows to leave out; a stray comma in them is no error.
         """
         for line in part.sheet.rows[part.last + 1 :]:
             row = RowReading(self, part, line.number, line.cells or ())
@@ -609,18 +620,11 @@ class TableReading:
         width = len(header.headings) if sheet.delimiter else 0
         figures = [(c.name, at) for c, at in columns if c.reader in {points, scored}]
 
-        def is_note(row: RowReading) -> bool:
-            return (
-                not row.ruled and self._is_other(row.cells, part) and not _has_values(row, columns)
-            )
+        def is_other(row: RowReading) -> bool:
+            return not row.ruled and self._is_other(row.cells, part)
 
-        for row in self.walk(found, is_note=is_note):
-            if (
-                figures
-                and not row.ruled
-                and self._is_other(row.cells, part)
-                and any(map(is_total, row.cells))
-            ):
+        for row in self.walk(found, is_note=lambda r: is_other(r) and not _has_values(r, columns)):
+            if figures and is_other(row) and any(map(is_total, row.cells)):
                 sums = {
                     name: figure(cell_at(row, at), self.answers.decimal) for name, at in figures
                 }
@@ -749,7 +753,7 @@ class TableReading:
         self.remarks += sheets_left_out(s.name for s in self.sheets.sheets if s.name not in taken)
 
     def leave_out(self, row: RowReading, why: str) -> None:
-        """Keep a row that is not taken, to be named with the others of its reason."""
+        """Note a row that is not taken; `name_left_out` makes one remark for each reason."""
         rows = self._left_out.setdefault((row.part.sheet.name, why), {})
         rows[row.number] = SheetRow(row.number, row.cells)
 
@@ -781,7 +785,7 @@ class TableReading:
 
 
 def _explained(sheets: Sheets, usual: Mapping[str, str]) -> Sheets:
-    """Return the sheets with other words in headings: the usual ones, or a dash if it is ignored.
+    """Replace each explained heading with the usual one, or with a dash if its column is ignored.
 
     Only the first row with a heading changes: «Điểm thưởng» may also be a criterion below it.
     """
@@ -800,7 +804,7 @@ def _explained(sheets: Sheets, usual: Mapping[str, str]) -> Sheets:
 
 
 def _unread_as_before(part: SheetLayout, meanings: Mapping[str, str]) -> Iterator[str]:
-    """Yield a warning for each filled column that is left out because one of another file was."""
+    """Yield a warning for each filled column that is ignored as was chosen for an earlier file."""
     for at, says, means in part.headings:
         is_said = means or at in part.sheet.grid.ruled_columns
         is_unread = not is_said and meanings.get(plain(says)) == IGNORED

@@ -151,11 +151,8 @@ class _SeasonFiles(FileFlow):
 
     def asked(self) -> Sequence[FormField]:
         label, hint = "Lý do thay điều sổ đã ghi khác tệp", "Nếu muốn thay tiêu chí, điểm tự chấm."
-        return [
-            FormField(
-                "correcting", "area", label, hint, value=self.file.answers.get("correcting", "")
-            )
-        ]
+        reason = self.file.answers.get("correcting", "")
+        return [FormField("correcting", "area", label, hint, value=reason)]
 
     def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
         with _unpacked(self.file.content) as directory:

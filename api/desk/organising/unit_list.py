@@ -21,6 +21,7 @@ from ledger.office.desk.office_files import remove_file
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges, units_listed
 from ledger.office.enrolment.unit_list import UNIT_LIST, read_unit_list, unit_list_template
+from ledger.office.filling.recognising import UNITS
 from ledger.questions.inspecting.signatures import signatures_of
 from ledger.tables.cells import BadCell, a_text, typed_day
 from ledger.tables.faults import FileFault
@@ -29,14 +30,14 @@ from ledger.tables.questions import Answers
 
 router = page_router("/desk/{hat}")
 
-_ACT, _PATH = "unit-list", "/unit-list"
+_PATH = "/unit-list"
 _TITLE = "Danh sách đơn vị"
 
 
 @router.get(_PATH)
 def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the page that takes the list."""
-    return asking_page(request, ledger, hat, _ACT, _TITLE, "", season=_season(hat))
+    return asking_page(request, ledger, hat, UNITS, _TITLE, "", season=_season(hat))
 
 
 @router.get(_PATH + ".xlsx")
@@ -53,27 +54,27 @@ def take(request: Request, ledger: Asked, hat: Worn, sent: Received) -> Response
     season = _season(hat)
     if (fault := sent.unreadable()) or season is None:
         return asking_page(
-            request, ledger, hat, _ACT, _TITLE, fault or "Chưa có năm thi đua.", season=season
+            request, ledger, hat, UNITS, _TITLE, fault or "Chưa có năm thi đua.", season=season
         )
-    return sent.kept(ledger, hat, _ACT, {"season": season})
+    return sent.kept(ledger, hat, UNITS, {"season": season})
 
 
 @router.get(_PATH + "/{id}")
 def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
     """Return what the list would record now, or everything that is wrong with it."""
-    return _UnitList.of(ledger, hat, _ACT, id).shown(request)
+    return _UnitList.of(ledger, hat, UNITS, id).shown(request)
 
 
 @router.get(_PATH + "/{id}/marked/{name}")
 def marked(ledger: Asked, hat: Worn, id: Id, name: str) -> Response:  # noqa: A002
     """Return the list as a workbook with a note at each cell that has an error."""
-    return _UnitList.of(ledger, hat, _ACT, id).marked(name)
+    return _UnitList.of(ledger, hat, UNITS, id).marked(name)
 
 
 @router.post(_PATH + "/{id}")
 def record(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
     """Record what the page showed; or read the list again with what its author says of it."""
-    return _UnitList.of(ledger, hat, _ACT, id).answer(request, sent)
+    return _UnitList.of(ledger, hat, UNITS, id).answer(request, sent)
 
 
 class _UnitList(FileFlow):

@@ -238,6 +238,11 @@ def _author(form: Form) -> tuple[str, str, str]:
     return form.by.person, form.by.body, form.by.role.value
 
 
+def with_values(typed: Typed, values: Mapping[str, str]) -> Typed:
+    """Return the fields with some values put in, replacing what was typed there."""
+    return [*((name, value) for name, value in typed if name not in values), *values.items()]
+
+
 def new_id() -> str:
     """Return an id that nobody can guess."""
     return secrets.token_hex(8)

@@ -16,7 +16,7 @@ from ledger.office.desk.forms import BESIDE_TABLE, CLEAR, Form, new_id
 KEPT_DAYS = 7
 """So long after it was sent a file is removed."""
 TAKEN_BY = "_taken_by"
-"""Among what was said about a file, the form with which all of it is recorded."""
+"""The key, in a file's answers, of the form that records the whole file."""
 
 _COLUMNS = "id, person, body, role, act, place, name, content, answers, meanings, sent"
 _CLEAR = (
@@ -86,14 +86,8 @@ def keep_file(
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
         known = dict(connection.execute(_KNOWN, (by.body, act)).fetchall())
-        given = (
-            act,
-            json.dumps(dict(place)),
-            name,
-            content,
-            json.dumps(known),
-            json.dumps(dict(answers)),
-        )
+        where, meanings, said = (json.dumps(dict(one)) for one in (place, known, answers))
+        given = (act, where, name, content, meanings, said)
         connection.execute(_KEEP, (id_, by.person, by.body, by.role.value, *given))
     return id_
 
@@ -116,7 +110,7 @@ def office_file(ledger: Ledger, id: str, by: Actor) -> OfficeFile | None:  # noq
 
 
 def unrecorded_files(ledger: Ledger, by: Actor, key: str) -> list[tuple[str, str, str]]:
-    """Return id, name and an answer of somebody's files that have it, and are not recorded yet."""
+    """Return id, name and `answers[key]` of somebody's unrecorded files that have this key."""
     with ledger.glancing() as connection:
         return connection.execute(_UNRECORDED, by.model_dump(mode="json") | {"key": key}).fetchall()
 

@@ -81,7 +81,7 @@ class FileKind(NamedTuple):
         """Return the template, for an office that has no such table yet."""
         if self.template:
             return self.template(choices)
-        headings = self.headings or [(*c.headings, c.name)[0] for c in self.columns]
+        headings = self.headings or [c.called for c in self.columns]
         rows = [(*row, *[None] * (len(headings) - len(row))) for row in self.known(choices)]
         return Tab("Mẫu", [TabColumn(heading, _WIDTH) for heading in headings], rows)
 

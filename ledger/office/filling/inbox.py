@@ -1,4 +1,4 @@
-"""The clerk's files that wait to be recorded (tệp chờ ghi): what each is, for whom, and what first.
+"""The clerk's files that wait to be recorded (tệp chờ ghi): their kinds, owners and order.
 
 A file is opened once, when it is dropped. Whose it is follows from the names that the ledger has
 when the list is shown.
@@ -29,13 +29,13 @@ from ledger.tables.score_forms import MARKS
 from ledger.tables.sheets import Sheet, Sheets, UnreadableFile
 
 GLANCE = "_glance"
-"""Among what was said about a file, its `FileGlance`; only dropped files have one."""
+"""The key of a file's `FileGlance` in its answers; only dropped files have one."""
 MOST_ROWS = 20_000
 """The lines that a form holds, and as many again for titles, groups and totals."""
 
 
 class DroppedFile(NamedTuple):
-    """A waiting file: its place as far as it is known, that in words, and what must come first."""
+    """A waiting file. `whose` says its `place` in words; `waits` is what must be recorded first."""
 
     id: str
     name: str
@@ -52,10 +52,10 @@ class DroppedFile(NamedTuple):
 
 def sheets_or_fault(name: str, content: bytes) -> Sheets | str:
     """Return the sheets of an uploaded file, or in Vietnamese why it cannot be read."""
+    if not content:
+        return f"«{name}» là tệp rỗng."
     try:
-        return (
-            open_sheets(name, content, most_rows=MOST_ROWS) if content else f"«{name}» là tệp rỗng."
-        )
+        return open_sheets(name, content, most_rows=MOST_ROWS)
     except UnreadableFile as unreadable:
         line = f", dòng {unreadable.line}" if unreadable.line else ""
         accepts = f". Cách làm: {unreadable.accepts}" if unreadable.accepts else ""
@@ -83,7 +83,7 @@ def _dropped(ledger: Ledger, by: Actor) -> list[DroppedFile]:
 
 
 def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
-    """Return the files of each recording that is to come, in the order in which they can be."""
+    """Return the waiting files, grouped by recording, in the order in which to record them."""
     if not (files := _dropped(ledger, by)):
         return []
     choices, known = Choices(ledger, by, ACTIONS[MANY], {}), cache(partial(_Known, ledger))
@@ -110,7 +110,7 @@ class _Known:
         self.clusters = {cluster: names.get(cluster, cluster) for cluster in members}
 
     def placed(self, file: DroppedFile) -> DroppedFile:
-        """Return a file with whom it names, unless the clerk has said otherwise."""
+        """Return a file with the unit and cluster that the clerk chose, or else that it names."""
         glance, place = file.glance, {"season": self.season}
         if not self.units or glance.kind not in {criteria.ACT, MANY, ONE, reviews.ACT}:
             waits = "" if self.units or glance.kind == UNITS else HOLDS[UNITS]

@@ -2,7 +2,7 @@
 
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
-from ledger.office.desk.forms import Typed
+from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.tables.proposals import COLUMNS, proposals_in, settle_awards
 from ledger.tables.table import TableReading
@@ -38,7 +38,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
             was = ", ".join(awards.get(level, level) for level in before)
             form.sent.append(FileDifference(names[one.unit], was, awards[one.level]))
             reasons.append(f"{row}reason")
-    form.typed = [*((name, value) for name, value in typed if name not in fields), *fields.items()]
+    form.typed = with_values(typed, fields)
     form.reason_in = reasons
     form.read.append(f"{len({one.unit for one in listed})} đơn vị được đề nghị khen thưởng")
     if same := len(listed) - len(new):

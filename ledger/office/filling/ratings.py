@@ -11,7 +11,7 @@ from functools import partial
 
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Typed
+from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
 from ledger.tables import Column
@@ -76,8 +76,7 @@ def fill(
     filled = Filled(typed)
     rows = {filled.value(f"ratings.{n}.{by}"): n for n in filled.rows("ratings")}
     new = {f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows}
-    others = [(name, value) for name, value in typed if name not in new]
-    form = FilledForm([*others, *new.items()])
+    form = FilledForm(with_values(typed, new))
     form.read.append(f"{len(levels)} tổ chức đảng, {len(new)} chưa có xếp loại chính thức trong sổ")
     same = 0
     for code, level in levels.items():

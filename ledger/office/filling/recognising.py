@@ -13,9 +13,10 @@ from ledger.office.filling.filled_form import KINDS
 from ledger.office.filling.self_scores import MANY, ONE
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.tables.cells import words
-from ledger.tables.headings import Header, find_header, is_figure, plain
+from ledger.tables.headings import Header, is_figure, plain
 from ledger.tables.paper_head import TableHead, paper_head
 from ledger.tables.sheets import Sheet, Sheets
+from ledger.tables.table import whole_header
 from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
 
 UNITS = "unit-list"
@@ -93,9 +94,11 @@ def _kind(sheet: Sheet, above: str) -> str:
         layers = layers_in(" ".join(map(words, own))) or layers_in(above)
         if not filled or (not layers and len(filled) == 1 and "tieu chi" in above):
             return criteria.ACT
-        is_form = scored and not listed and "points" not in scored.rivals
-        own_kind = ONE if is_form else MANY if layers or listed else ""  # else whose are they?
-        return reviews.ACT if REVIEWED in layers else own_kind
+        if REVIEWED in layers:
+            return reviews.ACT
+        if scored and not listed and "points" not in scored.rivals:
+            return ONE
+        return MANY if layers or listed else ""
     rated = _header(sheet, ratings.ACT)
     fits = {
         results.ACT: _header(sheet, results.ACT) or re.search("cao thanh tich|nam truoc", above),
@@ -111,7 +114,4 @@ def _kind(sheet: Sheet, above: str) -> str:
 
 def _header(sheet: Sheet, kind: str) -> Header | None:
     """Return a sheet's header if it has all the columns that a kind needs."""
-    columns = UNIT_LIST.columns if kind == UNITS else KINDS[kind].columns
-    needed = frozenset(column.name for column in columns if not column.optional)
-    header = find_header(sheet.rows, {c.name: (c.name, *c.headings) for c in columns}, needed)
-    return header if header and needed <= header.places.keys() else None
+    return whole_header(sheet, UNIT_LIST.columns if kind == UNITS else KINDS[kind].columns)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from ledger.kernel.values import viet_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
-from ledger.office.desk.forms import Typed
+from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, FileKind, FilledForm
 from ledger.tables import Column
 from ledger.tables.candidates import confirmed_unit
@@ -162,7 +162,7 @@ def _of_their_month(form: FilledForm, papers: Iterable[_Paper], choices: Choices
         form.read.append(f"ghi vào {len(months)} đợt, theo tháng ban hành")
     elif len(months) == 1 and choices.free_batch(month := months.pop()) == month:
         written = f"{month[5:]}/{month[:4]}"
-        form.typed = [*((n, v) for n, v in form.typed if n != "month"), ("month", written)]
+        form.typed = with_values(form.typed, {"month": written})
         form.read.append(f"ghi vào đợt tháng {written}, theo ngày ban hành")
 
 

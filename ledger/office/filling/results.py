@@ -76,6 +76,7 @@ _KIND_IN: Mapping[str, ResultKind] = {
     "party": "PARTY_RATING",
 }
 _A_YEAR = re.compile(r"(?i)(?:năm (?:học )?)?20\d\d(?:\W+20\d\d)?")
+_DECISION_BEGINS = r"quyết định|qđ (?:số|\d)|(?<!/)\d+/qđ"
 _A_GRADE = re.compile(r"(?:khong )?hoan thanh|xep loai|k?ht\w*nv$")
 _OF_PERSONS = re.compile(r"chien s[iy] thi dua|cstd|lao dong tien tien|ky niem chuong")
 _A_PERSON = re.compile(
@@ -119,7 +120,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
 
 
 def _with_heads(table: TableReading, names: Mapping[str, str]) -> Iterator[SheetLayout]:
-    """Yield the tables with the unit, year and decision above them, where they lack that column."""
+    """Yield the tables; a unit, year or decision without a column is taken from the head."""
     unit, is_one_paper = None, table.file.lower().endswith(".docx")
     for part in table.parts:
         sheet, header, before = part.sheet, part.header, len(table.faults)
@@ -179,9 +180,7 @@ def _lines(row: RowReading) -> Iterator[tuple[str, ResultKind, str, str, str]]:
     """Yield each result with its year and decision; several decisions go with them in order."""
     years = re.split(r"(?<=\d)\s*(?:[,;\n]|và)\s*(?=\w)", row.text("year"))
     results = [*_results(row)]
-    papers = several(row.text("document"), r"quyết định|qđ (?:số|\d)|(?<!/)\d+/qđ", always="$") or [
-        ""
-    ]
+    papers = several(row.text("document"), _DECISION_BEGINS, always="$") or [""]
     lines = [(*result, year) for year in years for result in results]
     if len(years) > 1 and len(results) > 1:
         row.table.fault(row, "year", "không rõ kết quả nào của năm nào", "mỗi năm một dòng")
@@ -190,12 +189,11 @@ def _lines(row: RowReading) -> Iterator[tuple[str, ResultKind, str, str, str]]:
             row, "document", "không rõ văn bản nào của kết quả nào", "mỗi văn bản một dòng"
         )
     else:
+        paired = [(*line, paper) for line, paper in zip(lines, cycle(papers))]
         if len(papers) > 1:
-            row.records(
-                "document",
-                "; ".join(f"{one[2]} {one[3]}: {p}" for one, p in zip(lines, papers, strict=True)),
-            )
-        yield from ((*line, paper) for line, paper in zip(lines, cycle(papers)))
+            each = (f"{name} {year}: {paper}" for _, _, name, year, paper in paired)
+            row.records("document", "; ".join(each))
+        yield from paired
 
 
 def _results(row: RowReading) -> Iterator[tuple[str, ResultKind, str]]:

@@ -54,7 +54,7 @@ from ledger.tables.cells import (
     points,
 )
 from ledger.tables.faults import FaultyFiles, FileFault
-from ledger.tables.headings import Header, find_header, header_of, is_figure
+from ledger.tables.headings import find_header, is_figure
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
@@ -62,7 +62,7 @@ from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.score_forms import Issued, find_self_scores
 from ledger.tables.self_scores import FORM, SELF_SCORES
-from ledger.tables.sheets import Cell, Sheet, UnreadableFile
+from ledger.tables.sheets import Cell, UnreadableFile
 from ledger.tables.table import (
     Column,
     FileRow,
@@ -77,6 +77,7 @@ from ledger.tables.table import (
     spare,
     together,
     unreadable_table,
+    whole_header,
 )
 from ledger.tables.text_files import decode
 
@@ -354,21 +355,14 @@ def _kind_of(file: str, raw: bytes) -> str:
         return SEASON
     sheets = open_sheets(file, raw).visible
     for layout in (LEADERS, UNITS, CLUSTERS, SELF_SCORES, CRITERIA):
-        if any(_header_of(sheet, layout.columns) for sheet in sheets):
+        if any(whole_header(sheet, layout.columns) for sheet in sheets):
             return layout.file
     for sheet in sheets:
         header = find_header(sheet.rows, FORM, frozenset(("name", "points")))
         at = header.places.get("points") if header else None
         if header and at is not None and any(map(is_figure, column_of(sheet, header, at))):
             return SELF_SCORES.file
-    return CRITERIA.file if any(_header_of(sheet, COLUMNS) for sheet in sheets) else ""
-
-
-def _header_of(sheet: Sheet, columns: Sequence[Column]) -> Header | None:
-    """Return the header of a sheet if it has all the needed columns."""
-    needed = frozenset(column.name for column in columns if not column.optional)
-    header = header_of(sheet, {c.name: (c.name, *c.headings) for c in columns}, needed)
-    return header if header and needed <= header.places.keys() else None
+    return CRITERIA.file if any(whole_header(sheet, COLUMNS) for sheet in sheets) else ""
 
 
 def read_files(directory: Path, answers: Answers = NOTHING_ANSWERED) -> SeasonFiles:
@@ -431,7 +425,7 @@ def _criteria(
     except UnreadableFile as unreadable:
         return unreadable_table(CRITERIA, file, unreadable)
     layout = accepting_names(CRITERIA, {"cluster": clusters})
-    if not any(_header_of(sheet, layout.columns) for sheet in sheets.visible):
+    if not any(whole_header(sheet, layout.columns) for sheet in sheets.visible):
         where = [
             c._replace(optional=True) for c in layout.columns if c.name in {"cluster", "group"}
         ]
