@@ -136,9 +136,9 @@ def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
 
 
 def out_of_order(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
-    """Return the entries that rehearsed events go on from, though these bear an earlier day.
+    """Return the entries that are dated after a rehearsed event which builds on them.
 
-    No act is refused for them: their day was filled in, or they only set a figure. Pages ask.
+    Their day was not stated, or they only set a figure. So pages ask, and no act is refused.
     """
     histories, later = ledger.journal.histories([*{r.stream for r in events}]), {}
     for new in (r for r in events if r.facts.follows and not r.corrects):

@@ -134,12 +134,8 @@ def show(
 
 
 def _as_offered(typed: Typed, asked: Mapping[str, str]) -> Typed:
-    """Return a form with the reason and the points, by criterion, that its address offers."""
-    rows = (
-        (name.removesuffix("criterion"), code)
-        for name, code in typed
-        if name.endswith(".criterion")
-    )
+    """Return a form with `reason` and each `points.<criterion>` of its address filled in."""
+    rows = ((n.removesuffix("criterion"), code) for n, code in typed if n.endswith(".criterion"))
     offered = {f"{row}points": asked.get(f"points.{code}") for row, code in rows}
     return [*((n, offered.get(n) or v) for n, v in typed), (REASON, asked.get("reason", ""))]
 

@@ -55,7 +55,7 @@ def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
 
 
 def leading(events: Sequence[AnyRecorded]) -> AnyRecorded:
-    """Return an event with the author, day and paper of its act: self-scores have their own."""
+    """Return an event that has its act's author, day and paper; a self-score may have others."""
     return next((r for r in events if not isinstance(r.facts, SelfScoreSubmitted)), events[0])
 
 
@@ -142,10 +142,8 @@ def _is_table(events: Sequence[AnyRecorded]) -> bool:
     """Tell whether events are steps of a cluster's table that no simpler act records together."""
     steps = [_IN_TABLE.get(r.topic.rpartition(".")[0]) for r in events]
     is_entry = steps == ["first", "opened"] and events[0].facts.entered_by
-    are_many = len({*steps}) > 1 or (
-        steps[1:] and steps[0] in {"reprimands", "nominated", "present"}
-    )
-    return bool(are_many) and None not in steps and not is_entry
+    is_repeated = len(steps) > 1 and steps[0] in {"reprimands", "nominated", "present"}
+    return (len({*steps}) > 1 or is_repeated) and None not in steps and not is_entry
 
 
 def _of_table(events: Sequence[AnyRecorded]) -> Known:
@@ -157,10 +155,9 @@ def _of_table(events: Sequence[AnyRecorded]) -> Known:
         unit = said.get("unit", "")
         papers += [said.get("minutes"), None if step == "reprimands" else said.get("document")]
         if step == "present":
+            attended = "at_conference" if said["kind"] == "YEAREND" else "at_preparatory"
             for unit in said[step]:
-                rows[unit]["at_conference" if said["kind"] == "YEAREND" else "at_preparatory"] = (
-                    True
-                )
+                rows[unit][attended] = True
         elif step == "first":
             day = None if recorded.on == lead.on else recorded.on
             rows[unit] |= {step: said["lines"], "sent_on": day}
