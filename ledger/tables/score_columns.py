@@ -22,7 +22,7 @@ from ledger.tables.faults import shown
 from ledger.tables.headings import Header, is_foot, plain
 from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure, on_line
-from ledger.tables.sheets import Sheet, SheetRow, letters
+from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.table import TableReading, cell_at
 from ledger.tables.unit_columns import OWN, REVIEWED, layers_in, may_hold
 
@@ -206,7 +206,7 @@ class ScoreSheet:
         movable = {"points", "max", "measured"} if at_most else {"points"}
         known = {at for name, at in self.places.items() if name not in movable}
         known |= {at for name, ats in header.rivals.items() if name not in movable for at in ats}
-        width = max((len(line.row.cells or ()) for line in self.lines), default=0)
+        width = width_of(line.row for line in self.lines)
         if self.sheet.delimiter == ",":  # further cells come from commas, and are errors
             width = len(header.headings)
         unsure = at_most or not self._says_own(taken) or taken in self.sheet.marks.hidden_columns

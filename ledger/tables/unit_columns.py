@@ -25,7 +25,7 @@ from ledger.tables.names import unit_named
 from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.self_scores import FORM
-from ledger.tables.sheets import Sheet, letters
+from ledger.tables.sheets import Sheet, letters, width_of
 from ledger.tables.table import cell_at
 
 _LAYERS = {
@@ -66,9 +66,8 @@ def unit_columns(sheet: Sheet, units: Mapping[str, str], layer: str = OWN) -> Un
         if not any(map(is_figure, row.cells or ()))
         and all(cell_at(row, at) in {"", cell_at(upper, at)} for at in places.values())
     ]
-    width = max(len(row.cells or ()) for row in sheet.rows[header.first :])
     headings, named, above = [], {}, ""
-    for at in range(width):
+    for at in range(width_of(sheet.rows[header.first :])):
         under = words(cell_at(lower[0], at)) if lower else ""
         above = words(cell_at(upper, at)) or (above if under else "")
         texts = [ruled] if (ruled := sheet.grid.ruled_columns.get(at)) else [above, under]
@@ -114,7 +113,7 @@ def scored_columns(
 def asked_unit(
     reading: FileReading, at: FileFault, name: str, asks: str, units: Mapping[str, str], skip: str
 ) -> str | None:
-    """Return whose figures a person said some are, or NO. A page first offers the near names."""
+    """Ask whose figures these are; return the unit, or NO. A page first offers the near names."""
     about_name, near = which_unit(name.upper(), units)  # one answer, also for a letterhead
     chosen = (
         choose(reading, at, about_name, near) if reading.answers.preview and len(near) > 1 else NO
@@ -171,7 +170,7 @@ def layers_in(text: str) -> set[str]:
 
 
 def may_hold(heading: str, layer: str) -> bool:
-    """Tell whether a heading leaves it possible that the figures under it are those of a layer."""
+    """Tell whether the figures under a heading could be those of a layer."""
     if named := layers_in(heading):
         return layer in named
     said = plain(heading)
