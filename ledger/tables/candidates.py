@@ -13,7 +13,8 @@ from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import Header
-from ledger.tables.names import near_names, suggestion
+from ledger.tables.names import near_names, suggestion, unit_named
+from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.questions import CHOICE, Answers, FileQuestion
 from ledger.tables.sheets import Sheet, letters
 
@@ -77,8 +78,12 @@ def confirmed_unit(
 ) -> str | None:
     """Return the unit that a person said a near name means; or add the error `at`, and return None.
 
-    The error is a question as long as nobody has judged the names that are alike.
+    The error is a question as long as nobody has judged the names that are alike. Where
+    only words in brackets differ, a command takes the name and says so.
     """
+    if not reading.answers.preview and (code := unit_named(name, units)):
+        remark(reading, f"«{name}» được đọc là {units[code]}, {LOOK_AGAIN}")
+        return code
     asks, candidates = which_unit(name, units)
     if candidates.keys() != {NO}:
         chosen = choose(reading, at._replace(accepts=suggestion(name, units)), asks, candidates)
@@ -90,6 +95,8 @@ def confirmed_unit(
 
 def unit_answered(answers: Answers, name: str, units: Mapping[str, str]) -> str | None:
     """Return what `confirmed_unit` would, without asking."""
+    if not answers.preview and (code := unit_named(name, units)):
+        return code
     asks, candidates = which_unit(name, units)
     chosen = dict(answers.chosen).get(_key(asks, candidates))
     return chosen if chosen in candidates and chosen != NO else None

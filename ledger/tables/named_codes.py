@@ -20,7 +20,7 @@ def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) ->
             try:
                 return a_code(cell, answers)
             except BadCell:
-                if found := unit_named(words(cell), names):
+                if found := unit_named(words(cell), names, whole=True):
                     return found
                 if alike := suggestion(words(cell), names):
                     raise NearName(names, alike) from None

@@ -15,6 +15,7 @@ _TONE = re.compile("[\u0300\u0301\u0303\u0309\u0323]")
 _MARK = re.compile("[\u0300-\u036f]")
 _WORD = re.compile("(?:[^\\W_]|[\u0300-\u036f])+")
 _IN_BRACKETS = re.compile(r"\([^()]*\)")
+_A_LEAD = re.compile(r"(?i)\((?:\s|cụm|khối|trưởng|phó|[*,])*\)")
 _BODY = re.compile(
     r"(?:(?:to chuc (?:co so )?dang|dang (?:bo|uy)|chi bo|ubnd|uy ban nhan dan) (?=\w))*"
 )
@@ -120,8 +121,10 @@ def numbers_differ(name: str, other: str) -> bool:
     return bool(own and others) and own != others
 
 
-def unit_named(name: str, units: Mapping[str, str]) -> str | None:
+def unit_named(name: str, units: Mapping[str, str], *, whole: bool = False) -> str | None:
     """Return the code of the only unit with this code or name; «UBND» and the like do not matter.
+
+    `whole`: added words in brackets do, such as «(cơ sở 2)», unless they say who leads a cluster.
 
     >>> units = {"A": "UBND phường Mẫu Thành", "B": "UBND phường Hoà Mẫu"}
     >>> [unit_named(name, units) for name in ("HÒA MẪU", "phuong Mau Thanh", "phường Mẫu Thạnh")]
@@ -133,7 +136,8 @@ def unit_named(name: str, units: Mapping[str, str]) -> str | None:
         return name
     if not (given := spelling(name)):
         return None
-    short = _without_body(spelling(_IN_BRACKETS.sub(" ", name)))
+    idle = _A_LEAD if whole else _IN_BRACKETS
+    short = _without_body(spelling(idle.sub(" ", unicodedata.normalize("NFC", name))))
     forms = [(code, _forms(called)) for code, called in _borne(units)]
     for read in _readings(given):
         for found in (
@@ -171,6 +175,8 @@ def suggestion(name: str, units: Mapping[str, str]) -> str | None:
 
 def near_names(name: str, units: Mapping[str, str]) -> list[tuple[str, str]]:
     """Return code and name of the few units that a name may be meant for."""
+    if "(" in name and (code := unit_named(name, units)):
+        return [(code, units[code])]
     given = _unmarked(_without_kind(_without_body(spelling(name))))
     proper = [(code, called, _unmarked(_forms(called)[-1])) for code, called in _borne(units)]
     alike = [one for one in proper if one[2] == given]

@@ -226,7 +226,7 @@ class _List:
             self.table.leave_out(row, "không đề nghị khen thưởng")
             return
         self.collectives.add(unit or name)
-        if unit is None:
+        if not (in_doubt or unit_named(name, self.units, whole=True)):
             fault = row.at("name", "không rõ là đơn vị nào trong sổ cái")
             unit = confirmed_unit(self.table, fault, name, self.units)
         elif in_doubt:  # wards and schools are named after persons

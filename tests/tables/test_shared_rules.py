@@ -143,3 +143,19 @@ def test_titles_and_awards_are_both_proposed():
         ["CITY_FLAG", "LOCAL_MERIT"],
         [],
     )
+
+
+def test_words_added_to_a_units_name_are_a_question_on_a_page_and_a_warning_in_a_command():
+    rows = [(name, "Giấy khen") for name in ("Phường Mẫu A (Công đoàn)", "Mẫu B (Khối trưởng)")]
+    listed = sheets([("Tên tập thể", "Hình thức khen thưởng"), *rows])
+    asked = read_proposals(listed, NAMES, Answers(preview=Preview()))
+    assert [one.unit for one in asked.proposals] == ["B"]
+    assert [fault.asked.choices[0][0] for fault in asked.faults] == ["A"]
+    taken = read_proposals(listed, NAMES)
+    assert [one.unit for one in taken.proposals] == ["A", "B"]
+    assert any(map(is_doubt, taken.remarks))
+
+
+def test_an_earlier_result_of_a_part_of_a_unit_is_not_taken_for_the_units():
+    lines, (fault,) = earlier([HEAD, ("Phường Mẫu A (Công đoàn)", "2022", TITLE, FIRST)])
+    assert (lines, fault.asked.choices[0][0]) == ([], "A")

@@ -17,11 +17,12 @@ from ledger.acts.scoring.agreement import Cited
 from ledger.aggregates.award.terms import NominatedLevel
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScored
+from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.scorecard.terms import Unsettled
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import CriterionCode, CriterionPoints, UnitCode
-from ledger.kernel.values import DocumentRef, PastDay, Value
+from ledger.kernel.values import DocumentRef, PastDay, Points, Value
 from ledger.rulebook.steps import has_meeting
 
 SelfScoredOn = Annotated[
@@ -50,6 +51,10 @@ class UnitSteps(Value):
         tuple[SelfScored, ...], Called("Điểm ban đầu", "Điểm tự chấm hoặc lần đầu mà sổ chưa có.")
     ] = ()
     sent_on: SelfScoredOn = None
+    points_before: Annotated[
+        Points | None,
+        Called("Điểm khi đọc bảng", "Cộng các tiêu chí; nay đã khác thì không ghi.", "92.50"),
+    ] = None
     opened: Annotated[bool, Called("Mở rà soát", "Khi phiếu chưa mở rà soát.")] = False
     scores: Annotated[
         tuple[HeadsLine, ...], Called("Điểm chấm thêm", "Tiêu chí do cụm, khối trưởng chấm.")
@@ -89,6 +94,7 @@ def record_table(
     paper = desk.mandate.source or next(iter(documents), None)
     rows = [(("table", n), row) for n, row in enumerate(table)]
 
+    _check_unmoved(desk, table)
     _first_points(whole, desk, table, paper)
     if opened := [row.unit for row in table if row.opened]:
         whole.put("cluster.open-reviews", ("table",), units=opened)
@@ -115,6 +121,15 @@ def record_table(
             whole.put("award.nominate", at, unit=row.unit, level=level, **met)
     faults.check(faults or not whole.is_empty, "bảng không có việc nào để ghi", field="lines")
     return whole.record()
+
+
+def _check_unmoved(desk: Desk, table: Sequence[UnitSteps]) -> None:
+    """Refuse cards that have changed, also on lines that the table leaves as they were."""
+    for n, row in ((n, row) for n, row in enumerate(table) if row.points_before is not None):
+        card = desk.ledger.state(Scorecard, desk.scope.season, row.unit)
+        now = sum(card.figures(Layer.COUNCIL).values()) if card.own else None
+        says = f"điểm của {row.unit} đã thay đổi sau khi đọc bảng; hãy nạp lại tệp"
+        desk.faults.check(now == row.points_before, says, path=("table", n, "points_before"))
 
 
 def _first_points(

@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
+from hashlib import sha256
 from typing import NamedTuple
 
 from ledger.acts.act import ACTIONS
@@ -63,16 +64,20 @@ def sheets_or_fault(name: str, content: bytes) -> Sheets | str:
 
 
 def drop_files(ledger: Ledger, by: Actor, files: Iterable[tuple[str, bytes]]) -> None:
-    """Keep files, each with what it seems to be. They get their act when they are opened."""
+    """Keep files once, with what it seems to be. They get their act when they are opened."""
     drops: dict[object, str] = {}
     namesakes = Counter[str]()
+    waiting = {file.glance.digest for file in _dropped(ledger, by)}
     for name, content in files:
+        if (digest := sha256(content).hexdigest()) in waiting:
+            continue
         namesakes[name] += 1
         if isinstance(sheets := sheets_or_fault(name, content), str):
             glance = FileGlance(fault=sheets)
         else:  # a bundle has distinct names, and one issue of our own form
             alike = namesakes[name], repr([sheet.rows for sheet in _marks(sheets)])
-            glance = glance_at(sheets, drops.setdefault(alike, new_id()))
+            glance = glance_at(sheets, drops.setdefault(alike, new_id()))._replace(digest=digest)
+            waiting.add(digest)
         kept, said = b"" if glance.fault else content, {GLANCE: glance.written}
         keep_file(ledger, by=by, act="", place={}, name=name, content=kept, answers=said)
 
@@ -119,7 +124,10 @@ class _Known:
         cluster = self.cluster_of.get(unit or "") or glance.head.named(self.clusters)
         if not cluster and glance.kind != criteria.ACT:
             named = (unit_named(label, self.units) for label in glance.labels)
-            cluster = next((self.cluster_of[code] for code in named if code), None)
+            cluster = next(
+                (self.cluster_of[code] for code in (*named, glance.head.named(self.units)) if code),
+                None,
+            )
         place = {"unit": unit or "", "cluster": cluster or ""} | (glance.chosen or {}) | place
         whose = self.units.get(place["unit"]) or self.clusters.get(place["cluster"])
         if glance.kind == criteria.ACT and not whose and self.lacking:

@@ -171,10 +171,13 @@ def _read(table: TableReading, choices: Choices, by: str) -> dict[str, PartyLeve
         totals, counted = [], Counter[str]()
         for row in table.rows(part):
             name = row.text("organisation")
-            code, others = unit_named(name, names), list[str]()
+            code, others = unit_named(name, names, whole=True), list[str]()
             if by == "unit" and not code:
                 covered, name = _covered(name, choices), _OF_UNIT.sub("", name)
-                code, others = covered[0] if covered else unit_named(name, names), covered[1:]
+                code, others = (
+                    covered[0] if covered else unit_named(name, names, whole=True),
+                    covered[1:],
+                )
             filled = [c for c in ("level", *PARTY_LEVELS) if row.said(c).lower() not in _NO_MARKS]
             if not (code or row.ruled) and any(map(is_total, row.cells)):
                 row.took("total")
@@ -201,7 +204,7 @@ def _read(table: TableReading, choices: Choices, by: str) -> dict[str, PartyLeve
 
 def _covered(name: str, choices: Choices) -> list[str]:
     """Return the units of the party organisation that has a name, if one has."""
-    organisation = unit_named(name, choices.names("organisation"))
+    organisation = unit_named(name, choices.names("organisation"), whole=True)
     units = choices.names("unit") if organisation else {}
     return [unit for unit in units if choices.organisation_of.get(unit) == organisation]
 

@@ -16,6 +16,7 @@ from ledger.tables.cells import words
 from ledger.tables.headings import Header, is_figure, plain
 from ledger.tables.paper_head import TableHead, paper_head
 from ledger.tables.sheets import Sheet, Sheets
+from ledger.tables.summaries import read_summary
 from ledger.tables.table import whole_header
 from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
 
@@ -44,6 +45,7 @@ class FileGlance(NamedTuple):
     fault: str = ""
     chosen: dict[str, str] | None = None
     """Its place, once the clerk has said what it is."""
+    digest: str = ""
 
     @property
     def day(self) -> date | None:
@@ -99,6 +101,8 @@ def _kind(sheet: Sheet, above: str) -> str:
         if scored and not listed and "points" not in scored.rivals:
             return ONE
         return MANY if layers or listed else ""
+    if proposed and any(one.layer for one in read_summary(Sheets("", (sheet,))) or ()):
+        return ""  # a summary of scores; its awards may be only the cluster's wish
     rated = _header(sheet, ratings.ACT)
     fits = {
         results.ACT: _header(sheet, results.ACT) or re.search("cao thanh tich|nam truoc", above),

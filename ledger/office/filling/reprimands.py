@@ -176,7 +176,7 @@ def _units(
     [('Phòng Tài chính và Kế hoạch', 'A'), ('phường Mẫu', 'B')]
     """
     text = text.strip().rstrip(".,")
-    code = unit_named(_SEVERAL.sub("", text), names) if text else None
+    code = unit_named(_SEVERAL.sub("", text), names, whole=True) if text else None
     if code or (text and not marks):
         yield text, code
     elif text:

@@ -167,7 +167,7 @@ def _rows_of_units(
         elif not name:
             table.fault(row, "unit", "để trống")
             yield row, ""  # the form asks whose it is
-        elif unit := unit or confirmed_unit(
+        elif unit := unit_named(name, names, whole=True) or confirmed_unit(
             table, row.at("unit", "không rõ là đơn vị nào"), name, names
         ):
             row.records("unit", names[unit])

@@ -1,7 +1,9 @@
 """Fill in a cluster's review (rà soát điểm) from its table: every step that the table shows."""
 
+import re
 from collections.abc import Mapping
 from decimal import Decimal
+from typing import Any
 from urllib.parse import urlencode
 
 from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, SelfScoreSubmitted
@@ -29,6 +31,9 @@ _PAPERS = {
     "tong-ket": "Biên bản hội nghị tổng kết",
 }
 _RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE = _PAPERS
+_OF_UNIT = re.compile(r"table\.\d+\.unit")
+_OF_MINUTES = re.compile(r"table\.\d+\.(?:at_|agreed|unsettled|nominated|points_before)")
+"""What another file has left of these in the draft, this paper does not bear out."""
 
 
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
@@ -49,7 +54,11 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     if is_own and (line := review.ask("van-ban", "Văn bản: loại, số và ngày", kind="line")):
         fields["documents.0.printed"] = line
     kept = ((n, v) for n, v in typed if n not in fields and not n.startswith(review.replaced))
+    kept = ((n, v) for n, v in kept if not _OF_MINUTES.match(n))
     form.typed = [*kept, *fields.items()]
+    left = {v for n, v in typed if _OF_UNIT.match(n) and v not in cards and fields}
+    if others := [name for unit, name in choices.names_of_units.items() if unit in left]:
+        form.doubts.append(f"bản nháp còn phần của {', '.join(others)}, sẽ ghi cùng bảng này")
     form.reason_in = ["reason"] if form.sent and not review.draft.value("reason") else []
     form.is_empty = not (fields or form.drafted)
     form.is_known = bool(cards) and form.is_empty and not (table.faults or form.doubts)
@@ -122,6 +131,8 @@ class _Review:
         if paper == _AGREEMENT or (paper == _CONFERENCE and at_conference):
             disputed = {d.criterion for d in self._disputes if d.unit == unit and d.criterion}
             self._put(unit, agreed="1", unsettled="\n".join(sorted(disputed)))
+            total = "" if is_new else sum(choices.figures_of(unit).values())
+            self._put(unit, points_before=str(total).replace(".", ","))
 
     def minutes(self, paper: str) -> None:
         """Ask who came to a meeting that the regulation has, and whom the minutes nominate."""
@@ -213,13 +224,15 @@ class _Review:
             for c, n in card.lines.items()
             if (was := now.get(c)) is not None and n.figure is not None and n.figure < was
         }
-        papers = {}
+        papers = dict[str, Any]()
         for paper in (p for p in self._reprimands if p.unit == unit and cuts):
             key, label = (
                 f"tru-{unit}-{paper.batch}-{paper.code}",
                 f"{name} bị trừ theo «{paper.document.printed}» ở",
             )
-            papers[self.ask(key, label, {_NO: "Bảng chưa trừ", **cuts})] = paper
+            code = self.ask(key, label, {_NO: "Bảng chưa trừ", **cuts})
+            if code != _NO and papers.setdefault(code, paper) is not paper:
+                form.doubts.append(f"chưa ghi {label} {code}: mỗi chỗ trừ chỉ dẫn một văn bản")
         lacking = [
             c
             for c, leaf in card.leaves.items()

@@ -129,6 +129,7 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm
         total, *more = (f"{name}: {says}" for says in card.says())
         totals.append(total)
         form.read += more
+        form.doubts += _too_early(table, card, name)
         if are_many:
             key = f"{DEFAULT}ngay-{unit}"
             day = dict(table.answers.chosen).get(key) or (viet_day(card.day) if card.day else "")
@@ -158,6 +159,12 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm
     form.is_empty = n == 0
     form.is_known = bool(form.read) and n == 0 and not form.doubts and not table.faults
     return form
+
+
+def _too_early(table: TableReading, card: ReadCard, name: str) -> Iterator[str]:
+    """Yield a doubt about a dateline that seems left from an earlier year's form."""
+    if card.day and card.day.year < min(table.years, default=0):
+        yield f"bảng của {name} đề ngày {viet_day(card.day)}, trước năm thi đua"
 
 
 def read_cards(

@@ -44,6 +44,7 @@ def form_of(unit, day):
         ("Tên tập thể;Hình thức khen thưởng;TT;Số điểm\nSen;Giấy khen;1;95", "award.propose-all"),
         ("Đơn vị;Năm;Hình thức khen thưởng\nSen;2022;Giấy khen", "results.record"),
         ("Số, ký hiệu;Ngày;Đơn vị\n45/VP;21/05/2024;Sen", "reprimand.forward"),
+        ("Đơn vị;Điểm tự chấm;Xếp hạng;Đề nghị khen thưởng\nSen;95;1;Giấy khen", ""),
         ("Món;Giá\nPhở;40", ""),
     ],
 )
@@ -55,7 +56,7 @@ def test_a_file_is_recognised_by_its_headings(text, kind):
 def test_files_wait_in_order_and_self_scores_are_recorded_together(office, at_desk):
     browser = at_desk(STANDING.person)
     clerk = dropped(
-        browser, scan=b"%PDF-1.7", dang=RATED.encode(),
+        browser, scan=b"%PDF-1.7", dang=RATED.encode(), again=RATED.encode(),
         a=form_of("Phường PX01", 16), b=form_of("Phường PX04", 17),
     )  # fmt: skip
     scores, ratings, scan = waiting(clerk)
@@ -131,3 +132,8 @@ def test_a_figure_that_changed_since_the_preview_is_shown_and_not_set_back(offic
     again = seen.press("Đưa vào phiếu", {"reason": "Theo biên bản"})
     assert "I.3: sổ nay có 50,00" in again
     assert "I.1: sổ nay có" not in again
+
+
+def test_a_dateline_left_from_last_years_form_is_told(office, at_desk):
+    old = workbook(("Phường PX01",), ("Mẫu, ngày 16 tháng 11 năm 2023",), *SOUND[1:])
+    assert "trước năm thi đua" in dropped(at_desk(STANDING.person), a=old).click("Điểm tự chấm: a")

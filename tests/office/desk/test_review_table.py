@@ -211,3 +211,27 @@ def test_self_scores_of_several_clusters_keep_their_own_papers_and_days(ward, at
     sent = [*past(ward, A), *past(ward, "X9")]
     assert [(r.on.day, r.dated, r.facts.total) for r in sent] == [(16, True, 67), (18, True, 68)]
     assert all(r.on_behalf_of in r.facts.document.printed for r in sent)
+
+
+def test_minutes_lock_no_card_that_has_moved_and_none_under_the_next_paper(ward, at_desk):
+    typed_in(ward, EARLY, A, B, C)
+    ward.put("cluster.open-reviews", HEAD, EARLY, units=[A, B, C], **C1)
+    seen = shown(at_desk, **{C: (50, 50, 20, 20)})
+    seen.press("Đưa vào phiếu", MINUTES | {seen.named("bang")[0]: "tong-ket"})
+    seen = shown(at_desk, **{B: (50, 50, 20, 20)})
+    assert "Bản nháp còn phần của" in seen.page.main.text
+    record(seen, MINUTES)
+    assert "agreed" not in steps(ward, C)
+
+    seen = shown(at_desk, **{A: (50, 50, 20, 20)})
+    seen.press("Đưa vào phiếu", MINUTES | {seen.named("bang")[0]: "tong-ket"})
+    cut = {"unit": A, "criterion": "1", "points": "40", "seen": "50"}
+    ward.put("cluster.adjust", HEAD, EARLY, lines=[cut], documents=[PAPER], **WHY, **C1)
+    assert "đã thay đổi sau khi đọc bảng" in seen.press("Ghi vào sổ")
+
+
+def test_a_paper_of_a_unit_outside_the_season_is_refused(ward):
+    ward.put("unit.register", STANDING, code="X9", name="Phường X9", from_day=EARLY)
+    for unit in ("X9", "X0"):
+        lines, papers = [{"unit": unit, **one} for one in points("50", "20")], [{"unit": unit}]
+        ward.refused(Refused, "cluster.submit-scores", STANDING, lines=lines, papers=papers, **C1)
