@@ -9,7 +9,7 @@ from unicodedata import normalize
 
 from ledger.tables.cells import typed_day, words
 from ledger.tables.headings import LOOKED_AT, Header, is_figure, plain
-from ledger.tables.names import Namesakes, is_collective, unit_in_head
+from ledger.tables.names import Namesakes, is_collective, unit_in_head, unit_named
 from ledger.tables.sheets import Cell, Sheet, SheetRow
 
 _DAY = re.compile(r"\bngay\b[ 0-9]*(?:thang\b[ 0-9]*)?nam 20\d\d")
@@ -46,6 +46,13 @@ class TableHead(NamedTuple):
     def named(self, names: Mapping[str, str]) -> str | None:
         """Return the code of the only unit or cluster among some that it names exactly."""
         return unit_in_head(self.lines, "", names)
+
+    def says_more(self, names: Mapping[str, str]) -> bool:
+        """Tell whether «Đơn vị: …» has a name only as a part, as «Công đoàn phường Mẫu» does."""
+        owner = _first(_OWNER, self.lines[::-1])
+        parts = (owner, *re.split(r"(?i)[,;]| [-–] | (?:quận|huyện|thành phố|tỉnh) ", owner))
+        is_whole = any(unit_named(part, names, whole=True) for part in parts)
+        return not is_whole and bool(unit_in_head([owner], "", names))
 
     def owner(self, names: Mapping[str, str]) -> str:
         """Return the words that seem to name its unit, to ask about where `named` finds none."""

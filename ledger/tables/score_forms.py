@@ -418,7 +418,7 @@ class _Form:
             return choose(reading, fault, asks, candidates) or ""
         if told:
             return told
-        if named[0]:
+        if named[0] and not (reading.answers.preview and head.says_more(units)):
             reading.remarks.append(f"{where} được đọc là phiếu của {units[named[0]]}")
         elif reading.answers.preview and ((name := head.owner(units)) or not self.alone):
             unit = asked_unit(reading, fault, name or sheet.name, asks, units, "không đọc bảng này")

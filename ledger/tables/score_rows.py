@@ -118,7 +118,7 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
         if says := row.fault or split_by_comma(sheet, header, row):
             reading.faults.append(fault._replace(says=says))
         elif role == "line" and any(has_points(words(cell_at(row, at))) for at in places.values()):
-            unit = unit_named(name, issued.units)
+            unit = unit_named(name, issued.units, whole=True)
             unit = unit or asked_unit(reading, fault, name, asks, issued.units, "bỏ qua dòng này")
         if not unit or unit == NO:
             others.append(row)

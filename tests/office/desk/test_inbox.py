@@ -137,3 +137,10 @@ def test_a_figure_that_changed_since_the_preview_is_shown_and_not_set_back(offic
 def test_a_dateline_left_from_last_years_form_is_told(office, at_desk):
     old = workbook(("Phường PX01",), ("Mẫu, ngày 16 tháng 11 năm 2023",), *SOUND[1:])
     assert "trước năm thi đua" in dropped(at_desk(STANDING.person), a=old).click("Điểm tự chấm: a")
+
+
+def test_a_form_whose_owner_only_has_a_units_name_in_its_own_is_asked_about(office, at_desk):
+    forms = {"a": "Đơn vị: Công đoàn Phường PX01", "b": "Đơn vị: UBND phường PX04, quận Mẫu"}
+    clerk = dropped(at_desk(STANDING.person), **{n: form_of(u, 16) for n, u in forms.items()})
+    assert "Sổ cần hỏi 1 điều" in (shown := clerk.click("Điểm tự chấm: 2 tệp"))
+    assert "PX04: 8 trên 8" in shown
