@@ -68,7 +68,7 @@ from ledger.tables.score_columns import (
 from ledger.tables.score_lines import read_lines
 from ledger.tables.score_rows import UnitRows, read_unit_rows, unit_rows
 from ledger.tables.self_scores import FORM, SELF_SCORES
-from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
+from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, width_of
 from ledger.tables.summaries import SAYS, read_summary
 from ledger.tables.table import (
     FileTable,
@@ -220,10 +220,8 @@ def _summaries(
 ) -> FileTable:
     """Return the scores in summaries. Each unit's column is read as a form of its own."""
     if not wide:
-        says, accepts = (
-            "không thấy cột của đơn vị nào",
-            "mỗi đơn vị một cột, một dòng hay một trang",
-        )
+        says = "không thấy cột của đơn vị nào"
+        accepts = "mỗi đơn vị một cột, một dòng hay một trang"
         reading.faults.append(FileFault(sheets.file, 0, "", says, accepts=accepts))
     reading.remarks.extend(sheets.remarks)
     for whole, found in wide:
@@ -257,10 +255,8 @@ def _finished(
     if not (reading.taken or reading.faults or layer == REPEATED):
         reading.faults.append(FileFault(sheets.file, 0, "", f"không có {layer} của năm này"))
     reading.remarks += sheets_left_out(s.name for s in sheets.sheets if s.name not in taken)
-    reading.faults, reading.remarks = (
-        [*dict.fromkeys(reading.faults)],
-        [*dict.fromkeys(reading.remarks)],
-    )
+    reading.faults = [*dict.fromkeys(reading.faults)]
+    reading.remarks = [*dict.fromkeys(reading.remarks)]
     return reading.table()
 
 
@@ -336,7 +332,7 @@ class _Form:
             self._read_rows(line)
 
     def _take_layer(self) -> bool:
-        """Make the column of the wanted layer that of the points, and tell whether there is one."""
+        """Read the points from the wanted layer's column; return false if there is none."""
         sheet, header, layer = self.sheet, self.header, self.issued.layer
         scores = {"points", *(OUTSIDE if layer == REVIEWED else ())}
         places = {name: at for name, at in header.places.items() if name not in scores}
@@ -344,7 +340,7 @@ class _Form:
             at: header.heading(at)
             if layers_in(header.heading(at))
             else f"{header.blocks.get(at, '')} {header.heading(at)}"
-            for at in range(max(len(row.cells or ()) for row in sheet.rows))
+            for at in range(width_of(sheet.rows))
             if at not in places.values() and header.heading(at) != IGNORED
             if any(map(is_figure, column_of(sheet, header, at)))
         }

@@ -19,13 +19,18 @@ from ledger.tables.headings import (
     row_number,
     with_numbers,
 )
-from ledger.tables.left_out import around_left_out, rows_left_out
+from ledger.tables.left_out import around_left_out
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.names import unit_named
 from ledger.tables.score_columns import OUTSIDE, ScoreLine, ScoreSheet, SumRow, below, has_points
 from ledger.tables.self_scores import FORM, MAXIMUM, SELF_SCORES
-from ledger.tables.sheets import Sheet, SheetRow
-from ledger.tables.table import TablePart, TableReading, cell_at, fault_at, split_by_comma
+from ledger.tables.sheets import Sheet, SheetRow, width_of
+from ledger.tables.table import (
+    SheetLayout,
+    TablePart,
+    TableReading,
+    cell_at,
+)
 from ledger.tables.unit_columns import REVIEWED, asked_unit, layer_column, layers_in, may_hold
 
 if TYPE_CHECKING:
@@ -62,7 +67,7 @@ def unit_rows(sheet: Sheet, issued: "Issued") -> UnitRows | None:
     criteria, first = {c.code: c for c in issued.criteria(unit)}, header.places.get("unit", 1)
     rows = [upper, *takewhile(lambda r: not any((r.cells or ())[: first + 1]), lower[:2])]
     columns, headings, texts, group = {}, [], [""] * len(rows), ""
-    for at in range(max(len(row.cells or ()) for row in (upper, *lower))):
+    for at in range(width_of((upper, *lower))):
         own = [words(cell_at(row, at)) for row in rows]
         merged = next((n for n, text in enumerate(own) if text), 0)
         texts, code, rest = texts[:merged] + own[merged:], "", list[str]()
@@ -102,32 +107,27 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
     header = with_named_columns(reading, whole, found.header, _KNOWN)
     if not header.places or not (sheet := meant_rows(reading, whole, header, issued.years)):
         return
-    places, others = _places(reading, sheet, found._replace(header=header), issued.layer), []
+    places = _places(reading, sheet, found._replace(header=header), issued.layer)
     header = header._replace(places={**header.places, **places})
-    part = TablePart(sheet.name, header.places, header.called)
     again = [row.cells for row in sheet.rows[header.first : header.last + 1]]
     named = {(code, c.name) for code, c in found.criteria.items() if code in places}
-    for row in sheet.rows[header.last + 1 :] if places else ():
-        name = words(cell_at(row, header.places["unit"]))
-        fault = fault_at(reading.file, part, row.number, "unit", "không rõ là đơn vị nào", name)
-        is_other = (
-            is_total(name or cell_at(row, 0)) or plain(name) in _NO_UNITS or row.cells in again
-        )
-        role = sheet.grid.ruled_rows.get(row.number, "out" if is_other else "line")
-        asks, unit = f"Điểm ở dòng {row.number} «{name}» là của đơn vị nào?", None
-        if says := row.fault or split_by_comma(sheet, header, row):
-            reading.faults.append(fault._replace(says=says))
-        elif role == "line" and any(has_points(words(cell_at(row, at))) for at in places.values()):
+    for row in reading.walk(SheetLayout.of(sheet, header)) if places else ():
+        name, unit = row.text("unit"), None
+        is_sum = is_total(name or cell_at(row, 0)) or plain(name) in _NO_UNITS
+        is_line = row.ruled == "line" or not (row.ruled or is_sum or row.cells in again)
+        if is_line and any(has_points(row.text(code)) for code in places):
+            fault = row.at("unit", "không rõ là đơn vị nào")
+            asks = f"Điểm ở dòng {row.number} «{name}» là của đơn vị nào?"
             unit = unit_named(name, issued.units, whole=True)
             unit = unit or asked_unit(reading, fault, name, asks, issued.units, "bỏ qua dòng này")
         if not unit or unit == NO:
-            others.append(row)
+            reading.leave_out(row, "không phải điểm của một đơn vị")
         elif named <= {(c.code, c.name) for c in issued.criteria(unit)}:
-            _read_row(reading, sheet, header, row, issued, unit)
+            _read_row(reading, sheet, header, SheetRow(row.number, row.cells), issued, unit)
         else:
-            reading.faults.append(fault._replace(says="chấm theo bộ tiêu chí khác với bảng này"))
+            reading.fault(row, "unit", "chấm theo bộ tiêu chí khác với bảng này")
     reading.remarks += around_left_out(sheet, header)
-    reading.remarks += rows_left_out(sheet, others, "không phải điểm của một đơn vị")
+    reading.name_left_out()
 
 
 def _places(reading: TableReading, sheet: Sheet, found: UnitRows, layer: str) -> dict[str, int]:

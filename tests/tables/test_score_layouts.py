@@ -101,3 +101,11 @@ def test_one_form_with_an_unknown_heading_is_asked_about_and_not_left_out():
 def test_plain_points_under_the_title_of_a_review_are_not_taken_for_a_self_score():
     text = "Trường Hoa Sen|BẢNG THẨM ĐỊNH|TT;Nội dung;Điểm|I.1;Dạy;50|I.2;Học;30"
     assert totals(opened(text), REVIEWED, OWN) == [{"A": 80}, {}]
+
+
+def test_units_below_a_header_with_moved_columns_are_not_read():
+    table = opened(
+        "TT;Tên đơn vị;Dạy;Học|1;Trường Hoa Sen;50;30|TT;Tên đơn vị;Học;Dạy|2;Trường Kim Đồng;20;40"
+    )
+    assert totals(table, OWN) == [{"A": 80}]
+    assert [fault.line for fault in table.faults] == [3]

@@ -1,6 +1,6 @@
 """The paper of an uploaded table: as its head names it, and its signed copy."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from api.desk.forms.days import DAY, DONE_NOW, recorded_papers
 from api.desk.forms.sent import Sent
@@ -17,15 +17,9 @@ from ledger.tables.paper_head import TableHead
 def from_heads(
     heads: Sequence[TableHead], act: str, choices: Choices, names: Mapping[str, str]
 ) -> dict[str, str]:
-    """Return by field what stands above a file's tables, unless they differ in it."""
-    title, document, issuer, dated = (
-        said.pop() if len(said := {*part} - {""}) == 1 else ""
-        for part in zip(
-            [""] * 4,
-            *((h.title, h.document, h.issuer, viet_day(h.day) if h.day else "") for h in heads),
-            strict=True,
-        )
-    )
+    """Return the fields that the heads of a file's tables fill, where the heads agree."""
+    title, document = _only(h.title for h in heads), _only(h.document for h in heads)
+    issuer, dated = _only(h.issuer for h in heads), _only(viet_day(h.day) for h in heads if h.day)
     issuer = next((n for n in names.values() if n.casefold() == issuer.casefold()), issuer)
     paper = choices.paper_needed or (*recorded_papers(act), "document")[0]
     paper = "document" if paper in choices.needless else paper
@@ -43,6 +37,11 @@ def from_heads(
         "on_behalf_of": next((code for code, n in choices.entered.items() if n == issuer), ""),
     }
     return {name: value for name, value in fields.items() if value}
+
+
+def _only(texts: Iterable[str]) -> str:
+    said = {*texts} - {""}
+    return said.pop() if len(said) == 1 else ""
 
 
 def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:

@@ -1,6 +1,6 @@
 """The day of an act on the desk (ngày của việc): as typed, else its paper's, else today.
 
-A vote and the council's roll take their session's day before their paper's.
+A vote and the council's roll take their session's day rather than their paper's.
 The API has no such rule: there an act without a day is today's.
 """
 

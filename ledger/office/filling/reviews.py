@@ -91,7 +91,7 @@ class _Review:
         return answer
 
     def kind_of_paper(self) -> str:
-        """Ask what the table is, among what the regulation has."""
+        """Ask which kind of paper the table is; only the regulation's kinds are offered."""
         rules, options = self._choices.rules, dict(_PAPERS)
         if not rules.scoring.agreed:
             del options[_AGREEMENT]
@@ -137,13 +137,9 @@ class _Review:
     def minutes(self, paper: str) -> None:
         """Ask who came to a meeting that the regulation has, and whom the minutes nominate."""
         choices, defaults, first = self._choices, self.form.defaults, len(self.form.defaults)
-        prepares, confers = (
-            has_meeting(choices.rules, "PREPARATORY"),
-            has_meeting(choices.rules, "YEAREND"),
-        )
-        awards = (
-            choices.names("requestable-award") if confers or choices.rules.scoring.agreed else {}
-        )
+        rules = choices.rules
+        prepares, confers = has_meeting(rules, "PREPARATORY"), has_meeting(rules, "YEAREND")
+        awards = choices.names("requestable-award") if confers or rules.scoring.agreed else {}
         options = {_YES: "Dự họp", _NO: "Vắng"} if prepares or confers else {_YES: "Không suy tôn"}
         options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
         for unit, name in choices.names_of_units.items() if len(options) > 1 else ():
@@ -165,13 +161,10 @@ class _Review:
         self.fields |= {row + within + part: value for part, value in values.items()}
 
     def _first_points(self, unit: str, own: ReadCard | None) -> dict[str, Decimal | None] | None:
-        """Add the first points that the ledger lacks, and return those that count, if it can."""
+        """Add a unit's first points and return those that count; None if they cannot be added."""
         choices, name = self._choices, self._choices.names_of_units[unit]
-        leaves, lines, is_own = (
-            choices.leaves_of(unit),
-            own.lines if own else {},
-            choices.rules.scoring.self,
-        )
+        leaves, is_own = choices.leaves_of(unit), choices.rules.scoring.self
+        lines = own.lines if own else {}
         values = {c: line_values(lines.get(c, ReadLine()), leaf) for c, leaf in leaves.items()}
         is_whole = all(leaf.may_be_blank or any(values[c].values()) for c, leaf in leaves.items())
         if not (lines and is_whole) or (is_own and choices.role is not Role.STANDING_BODY):
@@ -226,10 +219,8 @@ class _Review:
         }
         papers = dict[str, Any]()
         for paper in (p for p in self._reprimands if p.unit == unit and cuts):
-            key, label = (
-                f"tru-{unit}-{paper.batch}-{paper.code}",
-                f"{name} bị trừ theo «{paper.document.printed}» ở",
-            )
+            key = f"tru-{unit}-{paper.batch}-{paper.code}"
+            label = f"{name} bị trừ theo «{paper.document.printed}» ở"
             code = self.ask(key, label, {_NO: "Bảng chưa trừ", **cuts})
             if code != _NO and papers.setdefault(code, paper) is not paper:
                 form.doubts.append(f"chưa ghi {label} {code}: mỗi chỗ trừ chỉ dẫn một văn bản")

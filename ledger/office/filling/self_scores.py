@@ -236,9 +236,9 @@ def _rows_meant(found: FileTable, choices: Choices, layer: str) -> Iterator[File
     """Yield the rows that say something. A blank one does so only in a whole self-score."""
     for unit, rows in found.rows_by("unit").items():
         filled = [row for row in rows if row["points"] is not None or row.broken]
-        is_whole = layer == REPEATED and {row["code"] for row in filled}.issuperset(
-            code for code, leaf in choices.leaves_of(unit).items() if leaf.type not in OUTSIDE
-        )
+        leaves = choices.leaves_of(unit) if unit and layer == REPEATED else {}
+        needed = {code for code, leaf in leaves.items() if leaf.type not in OUTSIDE}
+        is_whole = layer == REPEATED and needed <= {row["code"] for row in filled}
         yield from rows if layer == OWN or is_whole else filled
 
 
