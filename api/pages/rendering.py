@@ -490,9 +490,11 @@ def sentence_about(event: EventView, names: Mapping[str, str]) -> str:
     if drawing := _DRAWN.get(None):
         drawing.shown.add(event.position)
     if not isinstance(names, NamesView):
-        return event.says
+        return words.attributed(event)
     papers = [paper.printed for paper in event.documents]
-    return for_officials(event.says, names, event.on, about=_concerned(event), keep=papers)
+    return for_officials(
+        words.attributed(event), names, event.on, about=_concerned(event), keep=papers
+    )
 
 
 def _concerned(event: EventView) -> tuple[str, ...]:

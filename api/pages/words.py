@@ -6,11 +6,12 @@ from typing import Final
 from api.pages.awarding.place_words import place_gist
 from api.pages.scoring.timeline import gist, paper_number
 from ledger.aggregates.award.procedure import FILE_STATES
-from ledger.aggregates.scorecard import SCORERS
+from ledger.aggregates.scorecard import SCORERS, ReviewCompleted, SelfScoreMissing
 from ledger.aggregates.scorecard.stages import CardStage, Layer
 from ledger.kernel.code_names import names_of
 from ledger.kernel.terms import Conflict
 from ledger.log.view import Proven
+from ledger.questions.answer import EventView
 from ledger.questions.awarding.award_register import AWARD_STATUSES
 from ledger.questions.awarding.award_words import AWARDS, RATINGS
 from ledger.questions.awarding.eligibility import fits_lowered, verdict_tone, verdict_words
@@ -52,6 +53,20 @@ OUTLOOKS: Final = {
 }
 """What is said of a unit whose verdict names no award."""
 CONFLICTS: Final = names_of(Conflict)
+_BY_MEETING = re.compile(r"(suy tôn .* tại cuộc họp .*\(đơn vị cụm trưởng, khối trưởng) tự suy tôn")
+
+
+def is_own_decision(event: EventView) -> bool:
+    """Tell whether a conflict is warned of: not a meeting's choice, nor the end of a review."""
+    is_routine = event.topic == ReviewCompleted.topic or _BY_MEETING.search(event.says)
+    return bool(event.conflict and not is_routine)
+
+
+def attributed(event: EventView) -> str:
+    """Return an event's sentence, without naming the head for what others did."""
+    if event.topic == SelfScoreMissing.topic and event.author.role == "STANDING_BODY":
+        return event.says.replace("Cụm trưởng", event.author.role_name)
+    return _BY_MEETING.sub(r"\1", event.says) if event.conflict else event.says
 
 
 def proof_line(proof: ProofView) -> str:

@@ -145,11 +145,17 @@ def out_of_order(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[AnyRecor
         past, line = standing(histories[new.stream]), getattr(new.facts, "criterion", None)
         figures = (r for r in past if hasattr(r.facts, "after") and hasattr(r.facts, "criterion"))
         used = (r for r in figures if new.facts.goes_by_total or r.facts.criterion == line)
-        for earlier in (*_followed(new.facts, past), *used):
+        decided = (r for r in past if new.facts.goes_by_total and _moves_lines(r.facts))
+        for earlier in (*_followed(new.facts, past), *used, *decided):
             day, before = (_day(r.facts, r.on, dated=True) or r.on for r in (new, earlier))
             if day < before and not earlier.facts.planned:
                 later[earlier.position] = earlier
     return [*later.values()]
+
+
+def _moves_lines(event: Event) -> bool:
+    lines = getattr(event, "lines", ())
+    return any(hasattr(line, "after") and line.after != line.before for line in lines)
 
 
 def _followed(event: Event, past: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:

@@ -67,7 +67,7 @@ def prepare(clerk: Clerk) -> None:
     clerk.type("Tên danh hiệu", "Giấy khen")
     clerk.type("Số lượng", "2")
     clerk.type("Mốc điểm", "90")
-    clerk.click("Lưu và tiếp tục", "Lưu và tiếp tục")
+    clerk.click("5. Xem lại")
     clerk.record()
     clerk.click("Mở năm thi đua")
     clerk.record()
@@ -96,7 +96,8 @@ def enter_scores(clerk: Clerk) -> None:
     clerk.click("Sửa tên viết sai", "Sửa tên")
     clerk.was("28/12")  # today: no paper corrects a slip of the pen
     clerk.follow("15 tệp")
-    clerk.record(ON)
+    assert "ghi thay từng đơn vị" in clerk.click(ON)
+    clerk.click("Ghi vào sổ")
     clerk.was("16/11")
 
     for n, day in enumerate(("25/11", "26/11", "27/11")):

@@ -6,6 +6,7 @@ from dataclasses import replace
 from starlette.requests import Request
 from starlette.responses import Response
 
+from api.desk.correcting.refilling import act_that_records, main_event
 from api.desk.correcting.wrong_entry import POSITION, REASON, WHOLE, WrongEntry
 from api.desk.forms.days import DAY, recorded_papers
 from api.desk.forms.fields import drawn, elsewhere, wrong_fields
@@ -63,6 +64,8 @@ def correcting_slip(
         focused=not (filled.faults or filled.value(REASON)),
     )  # fmt: skip
     is_for_council = any(TO_THE_COUNCIL in says for of in filled.faults.values() for says in of)
+    whole = entry_at(ledger, first.position, whole=True)
+    has_form = act_that_records(hat, whole) or main_event(ledger, first) is not first
     return render(
         request,
         "desk/correcting.html",
@@ -76,7 +79,7 @@ def correcting_slip(
         corrected_at=first.act_from if first.corrects and first.corrects.changes else None,
         paper_at=_forwarded_at(ledger, first.facts),
         in_form=len(wrong.events),
-        in_its_act=len(entry_at(ledger, first.position, whole=True)),
+        in_its_act=len(whole) if has_form else 0,
         is_whole=bool(filled.value(WHOLE)),
         fixed={name: code for name, code in form.place.items() if name not in _MOVABLE},
         fields=fields,

@@ -11,7 +11,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, By, page_router
-from api.desk.correcting.refilling import act_that_records, refilled
+from api.desk.correcting.refilling import act_that_records, main_event, refilled
 from api.desk.correcting.wrong_entry import POSITION, REASON, WHOLE
 from api.desk.forms.filled import read_as
 from api.desk.forms.recording import described, net_described
@@ -119,7 +119,9 @@ def show(
     one, what restoring it would. A name is first offered for respelling, unless `form` is asked.
     """
     named, asked = ledger.journal.at(position), request.query_params
-    if declared := voiders(ledger.journal.history(named.stream)).get(position):
+    if "whole" in asked:
+        named = main_event(ledger, named)
+    if declared := voiders(ledger.journal.history(named.stream)).get(named.position):
         right = replacement(ledger, declared)
         to = hat.link(f"/corrections/{right.position if right else declared}")
         return RedirectResponse(to + ("?whole=1" if right and "whole" in asked else ""), 303)

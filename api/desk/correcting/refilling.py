@@ -21,6 +21,7 @@ from ledger.acts.correcting.requests import (
 )
 from ledger.acts.standing_in import OWN_PAPERS
 from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import SelfScored
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
@@ -36,6 +37,12 @@ class Refilled(NamedTuple):
     act: str
     place: Mapping[str, str]
     typed: Typed
+
+
+def main_event(ledger: Ledger, named: AnyRecorded) -> AnyRecorded:
+    """Return an event, or the first rating of the list that founded its party organisation."""
+    act = ledger.journal.with_its_act(named) if PartyOrganisation.owns(named.stream) else ()
+    return next((r for r in act if PartyRating.owns(r.stream)), named)
 
 
 def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:

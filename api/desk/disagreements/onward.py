@@ -7,8 +7,11 @@ from api.desk.awarding.award_ballots import AWARD_BALLOT
 from api.desk.disagreements.roll_form import HOLD
 from api.desk.hats import Hat
 from api.pages.rendering import address, called
+from ledger.acts.scope import scope_of
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import Meeting
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import CardStage
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.clauses import rules_at_hand
@@ -22,12 +25,14 @@ IN_SESSION = frozenset({BALLOT, DECISION, AWARD_BALLOT})
 def after_act(
     ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str], names: Mapping[str, str]
 ) -> list[tuple[str, str]]:
-    """Return at most two ways on, in words and by address; none after acts outside a session.
+    """Return at most two ways on, in words and by address; none unless the council is next.
 
     The first ends a disagreement that was voted on, the last leads to the next matter.
     """
     if act == HOLD and not ledger.state(Meeting, place["season"], place["meeting"]).cluster:
         return [("Chương trình phiên họp", hat.link(f"/seasons/{place['season']}/session"))]
+    if act == "dispute.escalate":
+        return before_decision(ledger, hat, place)
     if act not in IN_SESSION:
         return []
     season, heard, steps = place["season"], place.get("dispute", ""), []
@@ -39,7 +44,24 @@ def after_act(
             steps.append(("Biểu quyết phương án khác", _sheet(season, heard, meeting)))
         elif hat.may(DECISION) or hat.enters(DECISION):
             steps.append(("Ghi quyết định về ý kiến này", f"{_sheet(season, heard)}#decide"))
+    if act == DECISION and not ballot and hat.enters(DECISION):  # typed from the minutes
+        for row in disputes(ledger, season, turn="COUNCIL").disputes[:1]:
+            form = hat.form_of(DECISION, season=season, dispute=row.dispute)
+            steps.append((f"Ghi quyết định về ý kiến của {called(row.raised_by, names)}", form))
     return [*steps, next_matter(ledger, hat, season, heard, meeting, names)]
+
+
+def before_decision(ledger: Ledger, hat: Hat, place: Mapping[str, str]) -> list[tuple[str, str]]:
+    """Return the role's way to the agreement without which the council sets no disputed points."""
+    season, act = place["season"], "cluster.agree-scores"
+    matter = ledger.state(Dispute, season, place["dispute"]).matter
+    if not (matter and matter.unit and matter.criterion and (hat.may(act) or hat.enters(act))):
+        return []
+    card, rules = ledger.state(Scorecard, season, matter.unit), rules_at_hand(ledger, season)
+    if card.stage is not CardStage.REVIEWED or card.is_determinable(rules):
+        return []
+    cluster = scope_of(ledger, card.past[-1], card.past[-1].on).cluster
+    return [("Ghi việc thống nhất điểm trước", hat.form_of(act, season=season, cluster=cluster))]
 
 
 def next_matter(

@@ -24,6 +24,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk.choices import WITHIN_UNIT, ChoiceGroup, Choices
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form
+from ledger.questions.scoring.awaited_scores import stages_in
 
 NEW = "new."
 """Begins the name of the field for a code that does not exist yet."""
@@ -120,6 +121,14 @@ def chosen(
         choices = Choices(ledger, by, action, place.codes)
         part = _Part(name, action, choices, ledger.today())
         names, code = part.names, given.get(name) or given.get(f"{NEW}{name}", "")
+        if (
+            name == "cluster"
+            and not code
+            and (unit := given.get("unit"))
+            and "season" in place.codes
+        ):
+            read, season = ledger.reckoning(), place.codes["season"]
+            code = next((one for one in names if unit in stages_in(read, season, one)), "")
         if part.is_batch and code:
             code = choices.free_batch(code)
         if not names and not part.is_new:

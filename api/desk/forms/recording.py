@@ -40,6 +40,7 @@ from ledger.acts.scope import Scope, named_by_stream
 from ledger.acts.steps import is_asked
 from ledger.aggregates.dispute.hearing import CouncilBallotRecorded, flaw_words
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
+from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.aggregates.season import RegulationAdopted
 from ledger.audit.signals.override_list import overrides_foreseen
 from ledger.audit.signals.query import signals_raised
@@ -382,6 +383,9 @@ def _place_of(
         batches = dict.fromkeys(e.stream for e in events if e.stream.startswith(_BATCHES))
         place["batch"] = "; ".join(batch_named(stream.rpartition("/")[2]) for stream in batches)
     said = dict(names)
+    sets = (e.facts.criteria for e in events if isinstance(e.facts, SelfScoreSubmitted))
+    if "cluster" in place and (clusters := dict.fromkeys(one.split("/")[2] for one in sets)):
+        said[place["cluster"]] = ", ".join(called(code, names) for code in clusters)
     if season := place.get("season"):
         said[season] = season_in_words(ledger, season, "").strip().removeprefix("học ")
     if (meeting := place.get("meeting")) and (

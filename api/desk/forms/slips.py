@@ -14,6 +14,7 @@ from api.asking import Asked, page_router
 from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
 from api.desk.correcting.correcting_slip import correcting_slip
 from api.desk.correcting.wrong_entry import wrong_entry
+from api.desk.disagreements.onward import DECISION, before_decision
 from api.desk.forms.charges import charged, with_tariff
 from api.desk.forms.days import overdue
 from api.desk.forms.fields import drawn, elsewhere, wrong_fields
@@ -161,6 +162,7 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         place=place,
         besides=besides,
         hindrance=choices.hindrance,
+        first_steps=before_decision(ledger, hat, form.place) if form.act == DECISION else (),
         charged=charged(ledger, form.act, form.place),
         ballot=ballot_ahead(ledger, form.place["season"], choices.rules, filled) if votes else None,
         verified=cards_to_verify(ledger, form),

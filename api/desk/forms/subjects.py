@@ -63,10 +63,10 @@ _SUBJECTS: tuple[tuple[str, tuple[str, ...]], ...] = (
 """Headings, each with the acts under it: by name, or by the first part of their names."""
 _USUAL = (
     "season.open", "criteria.issue", "reprimand.forward", "scorecard.submit", "scorecard.explain",
-    "cluster.submit-scores", "cluster.open-reviews", "cluster.adjust", "cluster.complete-reviews",
-    "dispute.raise", "cluster.hold-preparatory", "dispute.escalate", "dispute.decide",
-    "party-rating.record-units", "cluster.verify-scores", "cluster.hold-conference",
-    "grade.decide-all", "award.propose-all", "award.decide-all",
+    "cluster.submit-scores", "scorecard.miss", "cluster.open-reviews", "cluster.adjust",
+    "cluster.complete-reviews", "dispute.raise", "cluster.hold-preparatory", "dispute.escalate",
+    "dispute.decide", "party-rating.record-units", "cluster.verify-scores",
+    "cluster.hold-conference", "grade.decide-all", "award.propose-all", "award.decide-all",
 )  # fmt: skip
 """The acts that most years have, in the order of a year."""
 _FOUNDED = {"season": "năm thi đua", "cluster": "cụm, khối", "unit": "đơn vị"}

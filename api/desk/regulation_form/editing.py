@@ -309,7 +309,11 @@ def save(ledger: Asked, hat: Worn, id: Id, name: str, sent: SentForm) -> Respons
     place = draft.press(button)
     if splits or button == "next" or button.startswith(_GO):
         draft.set("left", *{*draft.values("left"), step.name})
-        short_way.settle(draft, step)
+        skipped = [
+            s for s in STEPS if button == _GO + _REVIEW and s.name not in draft.values("left")
+        ]
+        for one in (step, *skipped):
+            short_way.settle(draft, one)
     form = _saved(ledger, hat, draft, form.id)
     names = [*(one.name for one in STEPS), _REVIEW]
     if button.startswith(_GO) and button.removeprefix(_GO) in names:

@@ -133,7 +133,10 @@ def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
         if units := tuple(unit for unit, stage in stages.items() if stage in _UNSENT):
             form = hat.form_of("scorecard.submit", season=season, unit=units[0])
             load = _from_file(hat, "cluster.submit-scores", season=season, cluster=cluster)
-            yield Awaiting("đơn vị", "Gửi điểm tự chấm", form, cluster, units, ways=load)
+            miss = ("không gửi", hat.form_of("scorecard.miss", season=season, unit=units[0]))
+            is_left = {*stages.values()} - _UNSENT and stages[units[0]] is CardStage.EMPTY
+            ways = (*load, miss) if is_left else load
+            yield Awaiting("đơn vị", "Gửi điểm tự chấm", form, cluster, units, ways=ways)
 
 
 def _ratings(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
@@ -192,6 +195,9 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
                 ways = tuple(steps) if is_review else ()
                 if turn.dispute and by.role is Role.HEAD:
                     ways = _steps_of_dispute(ledger, hat, by, season, turn.dispute)
+                elif turn.dispute and by.role is Role.COUNCIL:
+                    decide = hat.form_of("dispute.decide", season=season, dispute=turn.dispute)
+                    ways = (("đã có quyết định", decide),)
                 yield Awaiting(who, turn.says, form, turn.cluster, turn.units, ways=ways)
         for work in owed.own if by.role is not Role.DEPUTY else ():
             asked = {"cluster": work.cluster, "batch": work.batch}

@@ -47,6 +47,7 @@ from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged
 from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.meeting import MeetingHeld
+from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.role_binding import RoleBinding, RoleGranted
 from ledger.aggregates.scorecard import (
@@ -94,6 +95,8 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
         for r in sorted(act, key=attrgetter("order"))
         if r.position not in void and r.facts.nature != "DERIVED" and acts_that_record([r])
     ]
+    if PartyRating.owns(named.stream):  # the organisations that its list founded stay
+        events = [r for r in events if not PartyOrganisation.owns(r.stream)]
     if whole or not events[1:]:
         return events or [named]
     past = Past(ledger)

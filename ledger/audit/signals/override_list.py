@@ -62,6 +62,14 @@ class OverrideView(Value):
     effects: tuple[OverrideChange, ...]
     objections: tuple[EventView, ...]
 
+    @property
+    def on_pages(self) -> str:
+        """Its sentence, which tells a typist's own entry from what another body recorded."""
+        is_own = all(s.earlier.by.body == self.by.body for s in self.steps if s.earlier)
+        return (
+            self.says.replace("của nơi khác", "mình đã ghi thay nơi khác") if is_own else self.says
+        )
+
 
 class OverridesView(Answer):
     """Overrides, the strong ones first, then the latest. An act is listed once a season."""

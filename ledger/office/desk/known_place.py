@@ -136,7 +136,8 @@ class KnownPlace:
     @property
     def paper_needed(self) -> str:
         """Return the field for the paper from which the act is entered; empty for an own act."""
-        return (self._own_paper or "source") if self.only_enters else ""
+        is_entered = self.only_enters or (self.entered and self._place.get("on_behalf_of"))
+        return (self._own_paper or "source") if is_entered else ""
 
     @property
     def file_needed(self) -> bool:

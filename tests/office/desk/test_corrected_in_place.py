@@ -48,6 +48,7 @@ def test_the_check_and_the_receipt_show_the_net_effect_and_it_can_be_undone(offi
     unreasoned = checked(clerk, cut, {"points": "8,5", "corrects.reason": ""})
     assert "Nhầm ở chỗ nào?: " in unreasoned.main.one(class_="faults").text
     check = resent(clerk, unreasoned)
+    assert "mình đã ghi thay" in check.main.one(class_="overriding").text
     assert "933,50 934,00" in check.main.one(class_="totals").text
     receipt = confirm(clerk, check)
     assert "từ 933,50 thành 934,00" in receipt.main.text

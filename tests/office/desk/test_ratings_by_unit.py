@@ -16,6 +16,7 @@ from ledger.office.filling import KINDS, read_sheets
 from ledger.office.season_files.files import LAYOUTS
 from ledger.tables import Answers, open_sheets, read_table
 from tests.acts.conftest import HEAD, PAPER, PARTY, STANDING, member
+from tests.office.desk.mistakes import mend, resent, step
 from tests.office.desk.test_office_files import into_form, load, score, to, workbook
 from tests.office.desk.test_recording import HTML, Read, confirm
 
@@ -51,6 +52,15 @@ def test_a_unit_without_a_party_organisation_gets_one_with_its_rating(office):
         ("party-rating/2024/DB-PX02", ("PX02",), "GOOD"),
     ]
     assert office.eligibility("PX01", "CITY_FLAG") == ("ELIGIBLE", "CITY_FLAG")
+
+
+def test_a_list_that_founded_organisations_is_mended_as_a_whole(office, at_desk):
+    uncovered(office, "PX01")
+    ratings, clerk = levels(PX01="EXCELLENT", PX02="GOOD"), at_desk(STANDING.person)
+    made, _, *rated = office.put(ACT, STANDING, ratings=ratings, on_behalf_of="BTC", **GIVEN).events
+    for rater in ("Đảng ủy xã", "Đảng ủy phường"):
+        confirm(clerk, resent(clerk, mend(clerk, made.position, "whole=1"), {"rated_by": rater}))
+        assert {step(office, r.stream, "recorded").facts.rated_by for r in rated} == {rater}
 
 
 def test_units_of_one_organisation_have_one_level(office):
