@@ -53,12 +53,17 @@ OUTLOOKS: Final = {
 }
 """What is said of a unit whose verdict names no award."""
 CONFLICTS: Final = names_of(Conflict)
-_BY_MEETING = re.compile(r"(suy tôn .* tại cuộc họp .*\(đơn vị cụm trưởng, khối trưởng) tự suy tôn")
+
+
+def _is_clusters_choice(event: EventView) -> bool:
+    """Tell whether an event is a nomination that cites a meeting or a paper."""
+    is_nomination = event.topic.startswith("award.nominated.")
+    return is_nomination and (bool(event.documents) or "tại cuộc họp" in event.says)
 
 
 def is_own_decision(event: EventView) -> bool:
     """Tell whether a conflict is warned of: not a meeting's choice, nor the end of a review."""
-    is_routine = event.topic == ReviewCompleted.topic or _BY_MEETING.search(event.says)
+    is_routine = event.topic == ReviewCompleted.topic or _is_clusters_choice(event)
     return bool(event.conflict and not is_routine)
 
 
@@ -66,7 +71,7 @@ def attributed(event: EventView) -> str:
     """Return an event's sentence, without naming the head for what others did."""
     if event.topic == SelfScoreMissing.topic and event.author.role == "STANDING_BODY":
         return event.says.replace("Cụm trưởng", event.author.role_name)
-    return _BY_MEETING.sub(r"\1", event.says) if event.conflict else event.says
+    return event.says.replace(" tự suy tôn)", ")") if _is_clusters_choice(event) else event.says
 
 
 def proof_line(proof: ProofView) -> str:
