@@ -267,7 +267,7 @@ class _Understood(FileFlow):
         form = _filled(ledger, self, _with_reason(filled, reason))
         uploads.copy_all(ledger, self.holder, form)
         changed = rows_changed(self.before.typed, form.typed) if form.owner else "{}"
-        left = self.faulty() if self.faults or filled.links else ()  # these go on waiting
+        left = self.faulty() if self.faults or filled.links or filled.waits else ()  # these wait
         first = replace(file, answers={**file.answers, FORM: form.id, _CHANGED: changed})
         for one in (first, *self.files[1:]):
             taken = {**one.answers, TAKEN_BY: "" if one.name in left else form.id}

@@ -108,7 +108,9 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
     if not header.places or not (sheet := meant_rows(reading, whole, header, issued.years)):
         return
     places = _places(reading, sheet, found._replace(header=header), issued.layer)
-    header = header._replace(places={**header.places, **places})
+    noted = (at for at, (_, says) in found.columns.items() if plain(says) in {"ghi chu", "ly do"})
+    note = dict(zip(["note"], noted, strict=False)) if issued.layer == REVIEWED else {}
+    header = header._replace(places={**header.places, **places, **note})
     again = [row.cells for row in sheet.rows[header.first : header.last + 1]]
     named = {(code, c.name) for code, c in found.criteria.items() if code in places}
     for row in reading.walk(SheetLayout.of(sheet, header)) if places else ():
@@ -161,11 +163,12 @@ def _read_row(
     criteria, lines = {c.code: c for c in issued.criteria(unit)}, []
     blank = {code: len(header.headings) for code, c in criteria.items() if c.type in OUTSIDE}
     places = {**blank, **header.places}
+    note = cell_at(row, places.pop("note")) if "note" in places else ""
     for code, criterion in criteria.items():
         if criterion.type and (at := places.get(code)) is not None:
             lines.append(ScoreLine(row, criterion))
             part = TablePart(sheet.name, {"points": at}, {"points": code})
-            cells = zip(SELF_SCORES.columns, (unit, code, cell_at(row, at)), strict=False)
+            cells = zip(SELF_SCORES.columns, (unit, code, cell_at(row, at), "", note), strict=False)
             reading.taken.append(reading.row(row.number, cells, part))
     sums: list[Equation] = []
     for code, at in places.items():

@@ -28,7 +28,10 @@ LAYERS: Mapping[str, tuple[str, ...]] = {
         "đtc", "tự chấm", "điểm tự chấm", "xã chấm", "đơn vị tự chấm", "điểm đơn vị tự chấm",
         "tự đánh giá", "điểm tự đánh giá", "đơn vị tự đánh giá", "phường tự chấm",
     ),
-    "review": ("tđ1", "thẩm định", "điểm thẩm định", "cụm chấm", "cụm thẩm định"),
+    "review": (
+        "tđ1", "thẩm định", "điểm thẩm định", "cụm chấm", "cụm thẩm định", "điểm cụm chấm",
+        "khối chấm", "điểm khối chấm", "khối thẩm định", "điểm rà soát",
+    ),
     "agreed": ("tđ2", "thống nhất", "điểm thống nhất", "sau giải trình"),
     "council": ("hội đồng", "hội đồng chấm", "cấp trên chấm", "điểm cấp trên chấm", "tỉnh chấm"),
 }  # fmt: skip
@@ -93,9 +96,14 @@ def read_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> list[Su
     return summary.figures if summary else None
 
 
-def cluster_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> ClusterSummary | None:
-    """Return all that a cluster's summary has; None if the file is none."""
-    found = [(sheet, None if sheet.hidden else _columns(sheet.rows)) for sheet in sheets.sheets]
+def cluster_summary(
+    sheets: Sheets, answers: Answers = NOTHING_ANSWERED, *, bare: bool = False
+) -> ClusterSummary | None:
+    """Return all that a cluster's summary has; None if it is none. `bare`: one sum will do."""
+    found = [
+        (sheet, None if sheet.hidden else _columns(sheet.rows, bare=bare))
+        for sheet in sheets.sheets
+    ]
     if not any(columns for _, columns in found):
         return None
     summary = ClusterSummary(remarks=[*sheets.remarks])
@@ -111,7 +119,7 @@ def cluster_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> Clus
     return summary
 
 
-def _columns(rows: Sequence[SheetRow]) -> _Columns | None:
+def _columns(rows: Sequence[SheetRow], *, bare: bool) -> _Columns | None:
     """Return the columns of a header with units, and with a rank or layers of points."""
     for at, row in enumerate(rows[:LOOKED_AT]):
         headings = [" ".join(words(cell).split()) for cell in row.cells or ()]
@@ -124,7 +132,7 @@ def _columns(rows: Sequence[SheetRow]) -> _Columns | None:
         both = list(zip_longest(headings, below if second else [], fillvalue=""))
         sums = dict(_sums(both))
         layered = [layer for _, layer in sums.values() if layer]
-        if sums and (len(layered) > 1 or any(name in _RANK for name in names)):
+        if sums and (bare or len(layered) > 1 or any(name in _RANK for name in names)):
             lowest = [under or heading for heading, under in both]
             return _Columns(unit, sums, at + (2 if second else 1), lowest)
     return None

@@ -28,6 +28,7 @@ Known = dict[str, Any]
 _TABLE = "cluster.adjust"
 _IN_TABLE = {
     "scorecard.self-score-submitted": "first",
+    "scorecard.self-score-missing": "missing",
     "scorecard.review-opened": "opened",
     "scorecard.criterion-scored": "scores",
     "scorecard.criterion-adjusted": "lines",
@@ -142,7 +143,7 @@ def _is_table(events: Sequence[AnyRecorded]) -> bool:
     """Tell whether events are steps of a cluster's table that no simpler act records together."""
     steps = [_IN_TABLE.get(r.topic.rpartition(".")[0]) for r in events]
     is_entry = steps == ["first", "opened"] and events[0].facts.entered_by
-    is_repeated = len(steps) > 1 and steps[0] in {"reprimands", "nominated", "present"}
+    is_repeated = len(steps) > 1 and steps[0] in {"missing", "reprimands", "nominated", "present"}
     return (len({*steps}) > 1 or is_repeated) and None not in steps and not is_entry
 
 
@@ -162,6 +163,8 @@ def _of_table(events: Sequence[AnyRecorded]) -> Known:
             day = None if recorded.on == lead.on else recorded.on
             rows[unit] |= {step: said["lines"], "sent_on": day}
             entered |= {unit} if said["entered_by"] else set()  # that opened its review too
+        elif step == "missing":
+            rows[unit][step] = said["reason"]
         elif step == "lines":
             lines.append(said)
         elif step in {"scores", "reprimands", "nominated"}:

@@ -21,7 +21,7 @@ from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.scorecard.terms import Unsettled
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.fields import Called
-from ledger.kernel.terms import CriterionCode, CriterionPoints, UnitCode
+from ledger.kernel.terms import CriterionCode, CriterionPoints, ReasonText, UnitCode
 from ledger.kernel.values import DocumentRef, PastDay, Points, Value
 from ledger.rulebook.steps import has_meeting
 
@@ -51,6 +51,10 @@ class UnitSteps(Value):
         tuple[SelfScored, ...], Called("Điểm ban đầu", "Điểm tự chấm hoặc lần đầu mà sổ chưa có.")
     ] = ()
     sent_on: SelfScoredOn = None
+    missing: Annotated[
+        ReasonText | None,
+        Called("Không gửi điểm tự chấm", "Lý do ghi nhận đơn vị không gửi.", "Quá hạn chưa gửi"),
+    ] = None
     points_before: Annotated[
         Points | None,
         Called("Điểm khi đọc bảng", "Cộng các tiêu chí; nay đã khác thì không ghi.", "92.50"),
@@ -135,7 +139,7 @@ def _check_unmoved(desk: Desk, table: Sequence[UnitSteps]) -> None:
 def _first_points(
     whole: Combined, desk: Desk, table: Sequence[UnitSteps], paper: DocumentRef | None
 ) -> None:
-    """Add the first points. A self-score stays the unit's, so only the standing body enters it."""
+    """Add the first points, or that none came. Only the standing body enters a self-score."""
     mandate, lines, papers = desk.mandate, list[object](), []
     for n, row in ((n, row) for n, row in enumerate(table) if row.first):
         if not desk.scope.rules.scoring.self:
@@ -152,6 +156,8 @@ def _first_points(
     if lines:
         own = Mandate(by=mandate.clerk or mandate.by, on=mandate.on, dated=mandate.dated)
         whole.put("cluster.submit-scores", ("table",), own, lines=lines, papers=papers)
+    for n, row in ((n, row) for n, row in enumerate(table) if row.missing):
+        whole.put("scorecard.miss", ("table", n), unit=row.unit, reason=row.missing)
     desk.faults.refuse()
 
 

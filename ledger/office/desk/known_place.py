@@ -709,6 +709,15 @@ class KnownPlace:
         stream = Scorecard.stream_id(self.season, unit)
         return Scorecard.folded(stream, self._histories(stream)[0])
 
+    @property
+    def review_sheet(self) -> str:
+        """Return the address of the cluster's review sheet, below a role's desk."""
+        return f"seasons/{self.season}/clusters/{self._place['cluster']}/review"
+
+    def is_nominated(self, unit: str, level: str) -> bool:
+        """Tell whether a unit is nominated for an award already."""
+        return self._ledger.state(Award, self.season, unit).is_nominated(level)
+
     def figures_of(self, unit: str) -> Mapping[str, Decimal]:
         """Return the present points of a unit, by criterion."""
         card = self.card_of(unit)

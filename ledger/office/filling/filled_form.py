@@ -29,6 +29,8 @@ class FileDifference(NamedTuple):
     after: str
     act: str = ""
     given: Mapping[str, str] = {}
+    correction: str = ""
+    """The address that corrects the ledger's figure, where that may be a slip in typing."""
 
 
 @dataclass
@@ -48,6 +50,8 @@ class FilledForm:
     """Whether the file has nothing for the form."""
     is_known: bool = False
     """Whether the ledger has all of it already, so that nothing is to be recorded."""
+    waits: bool = False
+    """Whether a part is left out for now, so that the file is to be read again."""
     reason_in: Sequence[str] = ()
     """The fields that take the reason for what is sent otherwise; none if the form asks for it."""
     defaults: list[FormField] = field(default_factory=list)
@@ -55,7 +59,10 @@ class FilledForm:
     offers: Mapping[str, str] = field(default_factory=dict)
     """Check boxes of the form that are offered beside the file: their labels, by their names."""
     links: dict[str, str] = field(default_factory=dict)
-    """Pages on which refused cells are recorded instead: their addresses, by their names."""
+    """Pages on which refused cells are recorded instead: their addresses, by their names.
+
+    An address without a leading slash is below the role's desk.
+    """
 
 
 class FileKind(NamedTuple):

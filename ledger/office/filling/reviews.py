@@ -7,9 +7,10 @@ from typing import Any
 from urllib.parse import urlencode
 
 from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, SelfScoreSubmitted
-from ledger.aggregates.scorecard.stages import TAKES
+from ledger.aggregates.scorecard.stages import TAKES, Layer
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.kernel.actors import Role
+from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
@@ -19,8 +20,12 @@ from ledger.office.filling.filled_form import DEFAULT, KINDS, FileDifference, Fi
 from ledger.office.filling.self_scores import COLUMNS, ReadCard, ReadLine, line_values, read_cards
 from ledger.rulebook.steps import has_meeting
 from ledger.tables.faults import FileFault
+from ledger.tables.headings import plain
+from ledger.tables.names import unit_named
+from ledger.tables.paper_head import paper_head
+from ledger.tables.summaries import SAYS, cluster_summary
 from ledger.tables.table import TableReading
-from ledger.tables.unit_columns import REPEATED, REVIEWED
+from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED, layers_in
 
 ACT = "cluster.adjust"
 _NO, _YES = "khong", "co"
@@ -40,13 +45,17 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the shared sheet with the file's figures; a blank cell leaves its line as it is."""
     cards, repeated = (read_cards(table, choices, "", layer) for layer in (REVIEWED, REPEATED))
     review = _Review(table, choices, typed)
-    form, paper = review.form, review.kind_of_paper() if cards else _RESULT
+    totals = {} if cards else review.totals()
+    units = {*cards, *totals}
+    form, paper = review.form, review.kind_of_paper() if units else _RESULT
     for unit, name in choices.names_of_units.items():
         if unit in cards:
             form.read.append(f"{name}: {next(cards[unit].says())}")
             review.take(unit, cards[unit], repeated.get(unit), paper)
-    if cards:
-        absent = [name for unit, name in choices.names_of_units.items() if unit not in cards]
+        elif unit in totals:
+            review.take_total(unit, totals[unit], paper)
+    if units:
+        absent = [name for unit, name in choices.names_of_units.items() if unit not in units]
         form.read += [f"bảng không có điểm của {', '.join(absent)}"] if absent else []
         review.minutes(paper)
     fields = review.fields
@@ -56,12 +65,15 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     kept = ((n, v) for n, v in typed if n not in fields and not n.startswith(review.replaced))
     kept = ((n, v) for n, v in kept if not _OF_MINUTES.match(n))
     form.typed = [*kept, *fields.items()]
-    left = {v for n, v in typed if _OF_UNIT.match(n) and v not in cards and fields}
+    left = {v for n, v in typed if _OF_UNIT.match(n) and v not in units and fields}
     if others := [name for unit, name in choices.names_of_units.items() if unit in left]:
         form.doubts.append(f"bản nháp còn phần của {', '.join(others)}, sẽ ghi cùng bảng này")
-    form.reason_in = ["reason"] if form.sent and not review.draft.value("reason") else []
+    if form.waits:
+        form.doubts.append("còn đơn vị chưa ghi, nên tệp vẫn chờ để đọc lại")
+    lacks_reason = len(form.sent) > sum(name.endswith(".reason") for name in fields)
+    form.reason_in = ["reason"] if lacks_reason and not review.draft.value("reason") else []
     form.is_empty = not (fields or form.drafted)
-    form.is_known = bool(cards) and form.is_empty and not (table.faults or form.doubts)
+    form.is_known = bool(units) and form.is_empty and not (table.faults or form.doubts)
     return form
 
 
@@ -77,12 +89,18 @@ class _Review:
         drafted = {(value(f"{row}unit"), value(f"{row}criterion")): row for row in rows}
         self._line = LineNames(drafted, [*choices.leaves])
         self._rows = {unit: f"table.{n}." for n, unit in enumerate(choices.names_of_units)}
+        self._head = [plain(line) for s in table.sheets.visible for line in paper_head(s).lines]
 
     def ask(
-        self, key: str, label: str, options: Mapping[str, str] = {}, kind: str = "radio"
+        self,
+        key: str,
+        label: str,
+        options: Mapping[str, str] = {},
+        kind: str = "radio",
+        first: str = "",
     ) -> str:
-        """Ask what no table says; until it is answered, the first option stands."""
-        answer = dict(self._table.answers.chosen).get(DEFAULT + key, "")
+        """Ask what no table says; until it is answered, `first` or the first option stands."""
+        answer = dict(self._table.answers.chosen).get(DEFAULT + key, first)
         answer = answer if answer in options else next(iter(options), answer)
         groups = (ChoiceGroup("", options),) if options else ()
         self.form.defaults.append(
@@ -99,7 +117,57 @@ class _Review:
             options[_CONFERENCE] += ", có thống nhất điểm (ghi xong thì phiếu khóa)"
         if not has_meeting(rules, "YEAREND"):
             del options[_CONFERENCE]
-        return self.ask("bang", "Bảng này là", options)
+        minutes = [kind for kind in (_AGREEMENT, _CONFERENCE) if kind in options]
+        if not (minutes and any(line.startswith("bien ban") for line in self._head)):
+            return self.ask("bang", "Bảng này là", options)
+        likely = minutes[-1 if "tong ket" in " ".join(self._head) else 0]
+        return self.ask(
+            "bang", "Bảng này là (chọn sẵn vì tệp đề «Biên bản»)", options, first=likely
+        )
+
+    def totals(self) -> dict[str, dict[str | None, Decimal]]:
+        """Return the totals by unit and layer, if the table has no points by criterion."""
+        table, totals = self._table, dict[str, dict[str | None, Decimal]]()
+        summary = cluster_summary(table.sheets, table.answers, bare=True)
+        if not summary or (summary.unread and all(f.says != SAYS for f in table.faults)):
+            return {}
+        doubts = [f"không đọc {places[0]}: {why}" for why, places in summary.unread.items()]
+        titled = "own" if layers_in(" ".join(self._head)) == {OWN} else None
+        for name, _, layer, points, _ in (one for one in summary.figures if not one.group):
+            if not (unit := unit_named(name, self._choices.names_of_units, whole=True)):
+                doubts.append(f"không đọc «{name}»: không phải tên đơn vị của cụm, khối")
+            elif totals.setdefault(unit, {}).setdefault(layer or titled, points) != points:
+                return {}  # several figures of one unit are no total
+        if totals:
+            table.faults[:], table.remarks[:] = [], summary.remarks
+            self.form.read.append("bảng không có điểm từng tiêu chí; chỉ so tổng điểm với sổ")
+            self.form.doubts += dict.fromkeys(doubts)
+        return totals
+
+    def take_total(self, unit: str, totals: Mapping[str | None, Decimal], paper: str) -> None:
+        """Take a total that equals the ledger's as confirming the lines; another changes none."""
+        choices, form = self._choices, self.form
+        name, card = choices.names_of_units[unit], choices.card_of(unit)
+        self.replaced += (self._rows[unit],)
+        if card.stage in OPEN_FOR_UNIT - TAKES:
+            self._without_first_points(unit, has_own="own" in totals)
+            return
+        total = next((totals[key] for key in ("agreed", "review", None) if key in totals), None)
+        now, own = card.sum(Layer.COUNCIL)[0], card.sum(Layer.SELF)[0]
+        if own is not None and totals.get("own", own) != own:
+            form.doubts.append(
+                f"{name} tự chấm: sổ ghi {viet(own)}, bảng ghi {viet(totals['own'])}"
+            )
+            if link := self._correction(unit, {}):
+                form.links[f"Sửa điểm tự chấm của {name}"] = link
+        if total is not None and total == now:
+            form.read.append(f"{name}: {viet(total)} điểm, khớp với sổ")
+            lines = {code: ReadLine(figure=n) for code, n in choices.figures_of(unit).items()}
+            self.take(unit, ReadCard(card.leaves, lines), None, paper)
+            return
+        ours, theirs = ("chưa có" if n is None else f"ghi {viet(n)}" for n in (now, total))
+        self._leave(unit, f"tổng điểm sổ {ours}, bảng {theirs}; hãy ghi tiêu chí nào thay đổi")
+        form.links["Rà soát điểm"] = choices.review_sheet
 
     def take(self, unit: str, card: ReadCard, own: ReadCard | None, paper: str) -> None:
         """Add the steps that the table shows for a unit, and say what it leaves."""
@@ -111,6 +179,7 @@ class _Review:
             now = self._first_points(unit, own if rules.scoring.self else card)
         elif own and not self._is_as_sent(unit, own):
             now = None
+            self.form.waits = True
         if now is None:
             self.replaced += tuple(self._line(unit, code) for code in card.lines)
             return
@@ -148,12 +217,14 @@ class _Review:
                 self._put(unit, at_conference="1")
             elif answer != _NO and paper == _AGREEMENT and prepares:
                 self._put(unit, at_preparatory="1")
-            if answer[0] == "+":
+            if answer[0] == "+" and not choices.is_nominated(unit, answer[1:]):
                 self._put(unit, nominated=answer[1:])
         if parts := tuple(defaults[first:]):
             label = "Biên bản ghi ai được suy tôn"
             label += ", ai vắng (không chọn là dự đủ)" if _NO in options else ""
-            defaults[first:] = [FormField("minutes", "fold", label, parts=parts)]
+            is_open = paper in {_AGREEMENT, _CONFERENCE} or any(p.value != _YES for p in parts)
+            kind = "fold" if is_open else "preset"
+            defaults[first:] = [FormField("minutes", kind, label, parts=parts)]
 
     def _put(self, unit: str, within: str = "", **values: str) -> None:
         row = self._rows[unit]
@@ -168,12 +239,7 @@ class _Review:
         values = {c: line_values(lines.get(c, ReadLine()), leaf) for c, leaf in leaves.items()}
         is_whole = all(leaf.may_be_blank or any(values[c].values()) for c, leaf in leaves.items())
         if not (lines and is_whole) or (is_own and choices.role is not Role.STANDING_BODY):
-            why = (
-                "sổ chưa có điểm tự chấm; có rồi thì đọc lại bảng"
-                if is_own
-                else "bảng chưa đủ điểm"
-            )
-            self.form.doubts.append(f"chưa ghi {name}: {why}")
+            self._without_first_points(unit, has_own=bool(lines))
             return None
         for n, code in enumerate(leaves):
             self._put(unit, f"first.{n}.", criterion=code, **values[code])
@@ -183,6 +249,44 @@ class _Review:
             self._put(unit, sent_on=self.ask(f"ngay-{unit}", label, kind="day"))
         counting = (code for code, leaf in leaves.items() if leaf.scored_by == "SELF")
         return {code: lines[code].figure if code in lines else Decimal(0) for code in counting}
+
+    def _without_first_points(self, unit: str, *, has_own: bool) -> None:
+        """Ask whether a unit sent no self-score. The cluster's points never stand in for one."""
+        choices, rules = self._choices, self._choices.rules
+        name, stage = choices.names_of_units[unit], choices.card_of(unit).stage
+        if not rules.scoring.self:
+            self._leave(unit, "bảng chưa đủ điểm")
+            return
+        clause = clause_about("score.self")
+        rule = (
+            f"theo {rules.cited(clause) if rules.cite(clause) else 'quy định'}, phải tự chấm trước"
+        )
+        if stage is CardStage.EMPTY and not has_own:
+            options = {
+                _NO: "Chờ điểm tự chấm, ghi đơn vị này sau",
+                _YES: f"Ghi nhận không gửi; đơn vị không có điểm ({rule})",
+            }
+            if self.ask(f"thieu-{unit}", f"{name} chưa có điểm tự chấm", options) == _YES:
+                self._put(unit, missing="Không có điểm tự chấm khi cụm, khối chấm điểm")
+                stage = CardStage.MISSING
+        if stage is CardStage.MISSING and not has_own:
+            self.form.read.append(f"{name} không gửi điểm tự chấm, nên không ghi điểm: {rule}")
+        else:
+            self._leave(unit, "sổ chưa có điểm tự chấm")
+
+    def _leave(self, unit: str, why: str) -> None:
+        self.form.doubts.append(f"chưa ghi {self._choices.names_of_units[unit]}: {why}")
+        self.form.waits = True
+
+    def _correction(self, unit: str, lines: Mapping[str, ReadLine]) -> str:
+        """Return the address of a self-score's filled correction, if this role entered it."""
+        past = self._choices.card_of(unit).past
+        sent = next(r for r in reversed(past) if isinstance(r.facts, SelfScoreSubmitted))
+        if sent.by.role is not self._choices.role or sent.facts.entered_by:
+            return ""
+        offered = {f"points.{code}": line.points for code, line in lines.items()}
+        query = urlencode({**offered, "reason": "Nhập nhầm điểm tự chấm"})
+        return f"/events/{sent.position}/correction?{query}"
 
     def _is_as_sent(self, unit: str, own: ReadCard) -> bool:
         """Compare the self-score that the table repeats; tell whether the ledger's is to stand."""
@@ -196,13 +300,8 @@ class _Review:
             return True
         both = (f"{c} sổ ghi {viet(card.own[c])}, bảng ghi {viet(other[c].figure)}" for c in other)
         self.form.doubts.append(f"điểm tự chấm của {name} khác với sổ: {'; '.join(both)}")
-        sent = next(r for r in reversed(card.past) if isinstance(r.facts, SelfScoreSubmitted))
-        if sent.by.role is self._choices.role:
-            offered = {f"points.{code}": line.points for code, line in other.items()}
-            query = urlencode({**offered, "reason": "Nhập nhầm điểm tự chấm"})
-            self.form.links[f"Sửa điểm tự chấm của {name}"] = (
-                f"/events/{sent.position}/correction?{query}"
-            )
+        if link := self._correction(unit, other):
+            self.form.links[f"Sửa điểm tự chấm của {name}"] = link
         options = {
             _NO: "Chưa ghi đơn vị này, chờ sửa điểm tự chấm",
             _YES: "Sổ đúng; ghi chỗ chênh là điều chỉnh",
@@ -239,9 +338,16 @@ class _Review:
             elif code not in now:
                 lacking.append(code)
             elif line.figure != now[code]:
-                form.sent.append(FileDifference(what, viet(now[code]), viet(line.figure)))
+                own = self._choices.card_of(unit).own.get(code)
+                is_raised = own is not None and now[code] == own < (line.figure or 0)
+                link = self._correction(unit, {code: line}) if is_raised else ""
+                both = viet(now[code]), viet(line.figure)
+                form.sent.append(FileDifference(what, *both, correction=link))
                 if (cited := papers.get(code)) is None:
                     given |= {GIVEN: "unit criterion seen", "unit": unit}
+                    asked = f"ly-do-{unit}-{code}", f"Lý do ({what}), theo ghi chú của bảng"
+                    if why := line.note and self.ask(*asked, kind="line", first=line.note):
+                        given["reason"] = why
                     self.fields |= {row + part: value for part, value in given.items()}
                     continue
                 given |= {

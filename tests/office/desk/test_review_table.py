@@ -235,3 +235,52 @@ def test_a_paper_of_a_unit_outside_the_season_is_refused(ward):
     for unit in ("X9", "X0"):
         lines, papers = [{"unit": unit, **one} for one in points("50", "20")], [{"unit": unit}]
         ward.refused(Refused, "cluster.submit-scores", STANDING, lines=lines, papers=papers, **C1)
+
+
+def dropped_rows(at_desk, *rows):
+    browser = at_desk(STANDING.person)
+    book = workbook(*rows)
+    listed = browser.send("/desk/PNV:STANDING_BODY/inbox", files={"files": ("a.xlsx", book)})
+    (seen := Previewing(browser, listed)).click("Điểm rà soát: a.xlsx")
+    return seen
+
+
+def test_a_table_without_self_scores_invents_none_and_waits_for_a_unit_left_out(ward, at_desk):
+    typed_in(ward, EARLY, A)
+    seen = dropped_rows(
+        at_desk, ["Bảng điểm khối chấm"], ("TT", "Đơn vị", "Tiêu chí 1", "Tiêu chí 2", "Ghi chú"),
+        (1, f"Phường {A}", 50, 30, "Thêm hồ sơ"), (2, f"Phường {B}", 9, 9), (3, f"Phường {C}", 9, 9),
+    )  # fmt: skip
+    assert any("/correction?points.2=30" in link for link in seen.page.links)
+    assert "Hoàn thành rà soát phiếu" not in record(seen, MINUTES, **{f"thieu_{B}": "co"})
+    assert (past(ward, A)[2].facts.reason, steps(ward, C)) == ("Thêm hồ sơ", "")
+    seen.click("Điểm rà soát: a.xlsx")
+    assert "tệp vẫn chờ" in seen.page.main.text
+    seen.press("Đọc lại", {seen.named(f"thieu-{C}")[0]: "co"})
+    assert "Điểm rà soát: a.xlsx" not in record(seen, MINUTES)
+    seen.open(f"/events/{past(ward, B)[0].position}/correction?whole=1")
+    seen.record({"corrects.reason": "Nhầm ngày", "on": "04/12/2026"})
+    assert (steps(ward, B), steps(ward, C), past(ward, B)[0].on.day) == ("missing", "missing", 4)
+
+
+@pytest.mark.parametrize("headings", [("Điểm khối chấm", "Xếp thứ"), ("Tổng điểm",)])
+def test_minutes_with_totals_only_settle_the_cards_that_have_those_totals(ward, at_desk, headings):
+    typed_in(ward, EARLY, A, B)
+    book = workbook(
+        ["BIÊN BẢN tổng kết"], ("TT", "Đơn vị", *headings),
+        (1, f"Phường {A}", 70), (2, f"Phường {B}", 65),
+    )  # fmt: skip
+    clerk = at_desk(STANDING.person)
+    seen = Previewing(clerk, load(clerk, "PNV:STANDING_BODY", "cluster.adjust", book, **C1))
+    preview = seen.page.response.url.path
+    assert "sổ ghi 70,00, bảng ghi 65,00" in seen.page.main.text
+    assert "Rà soát" in seen.click("Mở «Rà soát điểm»")
+    seen.open(preview)
+    record(seen, MINUTES, **{f"hop_{A}": "Được suy tôn"})
+    assert (steps(ward, A), steps(ward, B)) == ("submitted opened completed agreed", "submitted")
+    cut = {"unit": B, "criterion": "1", "points": "45", "seen": "50"}
+    ward.put("cluster.open-reviews", HEAD, EARLY, units=[B], **C1)
+    ward.put("cluster.adjust", HEAD, EARLY, lines=[cut], documents=[PAPER], **WHY, **C1)
+    seen.open(preview)
+    record(seen, MINUTES)
+    assert steps(ward, B).endswith("completed agreed")
