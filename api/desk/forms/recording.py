@@ -40,7 +40,7 @@ from ledger.acts.scope import Scope, named_by_stream
 from ledger.acts.steps import is_asked
 from ledger.aggregates.dispute.hearing import CouncilBallotRecorded, flaw_words
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
-from ledger.aggregates.scorecard import SelfScoreSubmitted
+from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.season import RegulationAdopted
 from ledger.audit.signals.override_list import overrides_foreseen
 from ledger.audit.signals.query import signals_raised
@@ -340,7 +340,16 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         named_by_stream(events[0].stream) if events and action_of(form.act).offer.numbered else {}
     )
     done = form._replace(place={**made, **form.place})
-    following = [] if adopted or form.act in IN_SESSION else _next_steps(ledger, hat, done, listed)
+    # A cluster's table may have brought along the step that follows an adjustment.
+    is_reviewed = form.act == "cluster.adjust" and not any(
+        ledger.state(Scorecard, *stream.split("/")[1:]).stage is CardStage.REVIEW
+        for stream in {event.stream for event in events if Scorecard.owns(event.stream)}
+    )
+    following = (
+        []
+        if adopted or is_reviewed or form.act in IN_SESSION
+        else _next_steps(ledger, hat, done, listed)
+    )
     return render(
         request,
         "desk/receipt.html",
