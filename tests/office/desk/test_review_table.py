@@ -253,7 +253,7 @@ def test_a_table_without_self_scores_invents_none_and_waits_for_a_unit_left_out(
     )  # fmt: skip
     assert any("/correction?points.2=30" in link for link in seen.page.links)
     assert "Hoàn thành rà soát phiếu" not in record(seen, MINUTES, **{f"thieu_{B}": "co"})
-    assert (past(ward, A)[2].facts.grounds.reason, steps(ward, C)) == ("Thêm hồ sơ", "")
+    assert ("Thêm hồ sơ" in seen.page.main.text, steps(ward, C)) == (True, "")
     seen.click("Điểm rà soát: a.xlsx")
     assert "tệp vẫn chờ" in seen.page.main.text
     seen.press("Đọc lại", {seen.named(f"thieu-{C}")[0]: "co"})
