@@ -33,9 +33,10 @@ from ledger.office.desk.office_files import (
     remove_file,
 )
 from ledger.office.filling.filled_form import DEFAULT
-from ledger.office.filling.inbox import GLANCE, read_with
+from ledger.office.filling.inbox import GLANCE, read_with, tell_waiting
 from ledger.office.filling.recognising import UNITS
 from ledger.questions.organising.directory import names_now
+from ledger.tables.candidates import NO, name_asked
 from ledger.tables.faults import FileFault
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
 from ledger.tables.noted import with_notes
@@ -96,6 +97,18 @@ class FileFlow(ABC):
         self.holder = file.holder(self.cited_by or file.act)
         self.address = upload_address(hat, file.act, f"/{file.id}")
         self._read(file)
+        said = dict(file.answers)
+        told = {key: name for key, name in self._names_asked() if name in said and key not in said}
+        if told:  # answered for another waiting file; taken once, so that it can be taken back
+            said |= {key: said[name] for key, name in told.items()}
+            said = {key: answer for key, answer in said.items() if key not in told.values()}
+            explain(ledger, file, said, file.meanings)
+            self._read(replace(file, answers=said))
+
+    def _names_asked(self) -> list[tuple[str, str]]:
+        """Return the key of each question about a near name, and its key in other files."""
+        asked = (f.asked for f in (*self.faults, *self.preview.answered.values()) if f.asked)
+        return [(one.key, f"_name {name}") for one in asked if (name := name_asked(one))]
 
     @classmethod
     def of(cls, ledger: Ledger, hat: Hat, act: str, id_: str) -> Self:
@@ -171,6 +184,8 @@ class FileFlow(ABC):
         kept = {one.name for one in asked} - papers
         answers |= {name: value.strip() for name, value in sent.typed if name in kept}
         explain(ledger, file, answers, file.meanings)
+        new = {k: v for k, v in answers.items() - file.answers.items() if v != NO}
+        tell_waiting(ledger, file, {name: new[k] for k, name in self._names_asked() if k in new})
         if (unwanted := sent.own.get("_remove", "")) in papers and (
             begun := shared.opened_by(ledger, file.by, answers.get(FORM, ""))
         ):

@@ -5,6 +5,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.desk.file_flow import Id, expect_clerk, upload_address
+from api.desk.forms.beside_tables import hand_form
 from api.desk.forms.places import chosen
 from api.desk.forms.sent import SentForm
 from api.desk.hats import Worn
@@ -15,7 +16,7 @@ from ledger.kernel.refusals import Invalid, Unknown
 from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
 from ledger.office.filling import proposals
 from ledger.office.filling.inbox import GLANCE, drop_files, waiting_files
-from ledger.office.filling.recognising import HOLDS, UNITS, FileGlance
+from ledger.office.filling.recognising import HOLDS, LETTERS, UNITS, FileGlance
 from ledger.questions.organising.directory import names_now
 
 router = page_router("/desk/{hat}")
@@ -40,6 +41,9 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     file, bundle = next(((f, of) for of in waiting for f in of if f.id == id), (None, []))
     if file is None or file.glance.fault:
         raise Unknown(_GONE)
+    by_hand = {act: hand_form(hat, act, file.place, file.glance.head) for act in LETTERS}
+    if file.glance.by_hand and "choose" not in request.query_params:
+        return RedirectResponse(by_hand[file.glance.by_hand], 303)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)
     }
@@ -55,7 +59,7 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         return RedirectResponse(upload_address(hat, act, f"/{id}"), 303)
     return render(
         request, "desk/taken_for.html", Page(f"Tệp {file.name}"), hat=hat, names=names_now(ledger),
-        file=file, place=place, kinds=kinds,
+        file=file, place=place, kinds=kinds, by_hand=by_hand, letters=LETTERS,
     )  # fmt: skip
 
 

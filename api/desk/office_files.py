@@ -18,7 +18,7 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, page_router
 from api.bodies import LimitedRequest
 from api.desk.file_flow import FORM, FileFlow, Id, asking_page, attached, upload_address
-from api.desk.forms.beside_tables import from_heads, is_dated
+from api.desk.forms.beside_tables import from_heads, hand_form, is_dated
 from api.desk.forms.days import DAY, overdue, recorded_papers, with_day_explained
 from api.desk.forms.fields import drawn
 from api.desk.forms.on_page import ON_PAGE
@@ -244,6 +244,9 @@ class _Understood(FileFlow):
         return {
             "place": chosen(self.ledger, file.by, self.action, file.place, whole=True).named,
             "form": self.form,
+            "by_hand": hand_form(
+                self.hat, file.act, file.place, (*self.heads, FileGlance().head)[0]
+            ),
             "units": self.choices.names_of_units,
             "missing": [c.called for c in columns if c.name in self.table.missing],
         }

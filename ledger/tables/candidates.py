@@ -13,7 +13,7 @@ from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import Header
-from ledger.tables.names import near_names, suggestion, unit_named
+from ledger.tables.names import bare_name, near_names, suggestion, unit_named
 from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.questions import CHOICE, Answers, FileQuestion
 from ledger.tables.sheets import Sheet, letters
@@ -106,6 +106,11 @@ def which_unit(name: str, units: Mapping[str, str]) -> tuple[str, dict[str, str]
     """Return the question about a name that is no unit's, with its candidates."""
     candidates = {**dict(near_names(name, units)), NO: "không phải đơn vị nào ở đây"}
     return f"«{' '.join(name.split())}» là đơn vị nào?", candidates
+
+
+def name_asked(question: FileQuestion) -> str:
+    """Return the name that a question of `which_unit` is about; empty for other questions."""
+    return bare_name(question.asks.rpartition("» là đơn vị nào?")[0])
 
 
 def remark(reading: FileReading, says: str) -> None:

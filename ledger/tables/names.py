@@ -30,6 +30,12 @@ _AFTER_A_NAME = re.compile(
     re.IGNORECASE,
 )
 """Where a name may end in a title: «phường Mẫu» is not named by «phường Mẫu Lạ»."""
+_USUAL = {
+    "th": "tiểu học", "mn": "mầm non", "mg": "mẫu giáo", "thcs": "trung học cơ sở",
+    "thpt": "trung học phổ thông", "tdp": "tổ dân phố", "tyt": "trạm y tế", "vp": "văn phòng",
+    "htx": "hợp tác xã", "bql": "ban quản lý",
+}  # fmt: skip
+"""Abbreviations that all offices read alike."""
 _ALIKE, _SUGGESTED = 0.8, 3
 _IDLE = re.compile(
     r"(?<!co )\bso ?(?=\d|[ivx]+\b)|(?<!\d)0+(?=\d)|\bva\b|(?:(?<=cum)|(?<=khoi)) (?:thi dua|td)\b"
@@ -148,7 +154,18 @@ def unit_named(name: str, units: Mapping[str, str], *, whole: bool = False) -> s
         ):
             if found:
                 return found.pop() if len(found) == 1 else None
-    return None
+    found = {c for c, of in forms if _in_full(_without_body(given)) in map(_in_full, of)}
+    return found.pop() if len(found) == 1 else None
+
+
+@lru_cache(maxsize=16_384)
+def _in_full(spelt: str) -> str:
+    return " ".join(spelling(_USUAL[word]) if word in _USUAL else word for word in spelt.split())
+
+
+def bare_name(name: str) -> str:
+    """Return the spelling of a name without «UBND», «Chi bộ» and the like."""
+    return _without_body(spelling(name))
 
 
 def unit_in_head(head: Iterable[str], title: str, units: Mapping[str, str]) -> str | None:

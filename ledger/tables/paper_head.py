@@ -18,6 +18,18 @@ _ONLY_YEARS = re.compile(r"\b(20\d\d)(?: (20\d\d))?\b")
 _CITES = re.compile(r"\b(?:kem theo|can cu)\b.*|^theo\b.*")
 _TITLE = re.compile(r"(?i)((?:bảng|phiếu|danh sách|kết quả|báo cáo|biên bản|tổng hợp|tờ trình) .*)")
 _ISSUER = re.compile(r"(?i)((?:ubnd|(?:ủy|uỷ) ban|hội đồng|ban|đảng bộ|\w+ (?:ủy|uỷ)) .*)")
+_OFFICE = re.compile(
+    _ISSUER.pattern + "|(?:(?:văn )?phòng|sở|trường|trạm|trung tâm|khối|cụm|thôn|tổ dân phố"
+    "|chi (?:bộ|đoàn|hội)|công (?:an|đoàn)|đoàn|hội(?! nghị)) .*"
+)
+_BELOW_LETTERHEAD = re.compile(r"(?i)số ?:|quyết định|biên bản|v/v|kính gửi|.*\bnăm 20\d\d$")
+_NUMBER = re.compile(r"(?:[^a-z]* )?S[ốỐ] ?: ?(\d+\w? ?[/-] ?\w[\w/&-]*).*")
+_PAPERS = {
+    "QĐ": "Quyết định", "BB": "Biên bản", "BC": "Báo cáo", "HD": "Hướng dẫn", "KH": "Kế hoạch",
+    "TB": "Thông báo", "TTR": "Tờ trình", "NQ": "Nghị quyết", "BTH": "Bảng tổng hợp",
+    "CV": "Công văn",
+}  # fmt: skip
+"""Kinds of papers by their symbols (Nghị định 30/2020, annex III); a letter has «V/v»."""
 _DATELINE = re.compile(
     r"(?i)(?:(?!.*\b(?:theo|căn cứ) )[^/:]{1,40}, ?)?ngày(?: \w+:|:)? (\d.*\d)\.?"
 )
@@ -42,14 +54,24 @@ class TableHead(NamedTuple):
     document: str
     """What it is attached to, such as «Quyết định số 15/QĐ-UBND ngày 20/01/2026»."""
     issuer: str
+    """The lowest body of the letterhead; those above it are its parents."""
+
+    @property
+    def paper(self) -> str:
+        """Return its own kind, number and day as one cites them; empty without «Số: …»."""
+        if not (number := _first(_NUMBER, self.lines).replace(" ", "")):
+            return ""
+        kinds = (_PAPERS[part] for part in re.split("[/-]", number.upper()) if part in _PAPERS)
+        kind = next(kinds, "Công văn" if "V/v" in " ".join(self.lines) else "Văn bản")
+        return f"{kind} số {number}" + (f" ngày {self.day:%d/%m/%Y}" if self.day else "")
 
     def named(self, names: Mapping[str, str]) -> str | None:
         """Return the code of the only unit or cluster among some that it names exactly."""
         return unit_in_head(self.lines, "", names)
 
     def says_more(self, names: Mapping[str, str]) -> bool:
-        """Tell whether «Đơn vị: …» has a name only as a part, as «Công đoàn phường Mẫu» does."""
-        owner = _first(_OWNER, self.lines[::-1])
+        """Tell whether its owner has a name only as a part, as «Công đoàn phường Mẫu» does."""
+        owner = _first(_OWNER, self.lines[::-1]) or self.issuer
         parts = (owner, *re.split(r"(?i)[,;]| [-–] | (?:quận|huyện|thành phố|tỉnh) ", owner))
         is_whole = any(unit_named(part, names, whole=True) for part in parts)
         return not is_whole and bool(unit_in_head([owner], "", names))
@@ -57,9 +79,10 @@ class TableHead(NamedTuple):
     def owner(self, names: Mapping[str, str]) -> str:
         """Return the words that seem to name its unit, to ask about where `named` finds none."""
         namesakes, lines = Namesakes(names), self.lines[::-1]
-        bodies = (line for line in lines if is_collective(line) and line != self.issuer)
+        parent = _first(_ISSUER, self.lines)
+        bodies = (line for line in lines if is_collective(line) and line != parent)
         likely = (*filter(namesakes.of, lines), *bodies, "")
-        return _first(_OWNER, lines) or likely[0]
+        return _first(_OWNER, lines) or (self.issuer if self.says_more(names) else likely[0])
 
 
 def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
@@ -80,8 +103,23 @@ def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
         next((span for line in (title, *lines) for span in years_in(line)), ()),
         typed_day(_first(_DATELINE, (" ".join(line.split()) for line in around))),
         _first(_ATTACHED, lines),
-        _first(_ISSUER, lines),
+        _issuer(cells) or _first(_ISSUER, lines),
     )
+
+
+def _issuer(cells: Iterable[str]) -> str:
+    """Return the last body above number and title; its name may take several lines of a cell."""
+    issuer = ""
+    for cell in cells:
+        goes_on = False
+        for line in (" ".join(line.split()) for line in cell[:500].split("\n")):
+            if _TITLE.match(line) or (_BELOW_LETTERHEAD.match(line) and not _DATELINE.match(line)):
+                return issuer
+            if _OFFICE.match(line):
+                issuer, goes_on = line, True
+            elif goes_on and plain(line):
+                issuer += f" {line}"
+    return issuer
 
 
 def is_signing(cells: Sequence[Cell]) -> bool:

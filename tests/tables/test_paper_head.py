@@ -17,10 +17,18 @@ def head_of(above, below=""):
 def test_a_head_gives_issuer_title_year_document_and_unit():
     paper, title = "Quyết định số 88-QĐ/ĐU ngày 08/12/2025", "BẢNG ĐIỂM KHỐI TRƯỜNG HỌC NĂM 2026"
     head = head_of(f"UBND XÃ MẪU;;CỘNG HÒA\nTRƯỜNG KIM ĐỒNG\n{title}\n(Kèm theo {paper})")
-    assert head[1:] == (title, [2026], None, paper, "UBND XÃ MẪU")
+    assert head[1:] == (title, [2026], None, paper, "TRƯỜNG KIM ĐỒNG")
     assert head.named({"K": "Khối trường học", "L": "Khối phòng"}) == "K"
     misspelt = {"A": "Trường Kim Đông"}
     assert (head.named(misspelt), head.owner(misspelt)) == (None, "TRƯỜNG KIM ĐỒNG")
+
+
+@pytest.mark.parametrize(
+    "bodies", ["ĐẢNG BỘ TỈNH MẪU\nĐẢNG ỦY XÃ MẪU", '"ĐẢNG BỘ TỈNH MẪU\nĐẢNG ỦY XÃ\nMẪU\n*"']
+)
+def test_a_letterhead_gives_the_lower_body_and_the_papers_line(bodies):
+    head = head_of(f"{bodies}\nSố: 48-QĐ/ĐU;Mẫu, ngày 5 tháng 12 năm 2026\nBAN THƯỜNG VỤ")
+    assert (head.issuer, head.paper) == ("ĐẢNG ỦY XÃ MẪU", "Quyết định số 48-QĐ/ĐU ngày 05/12/2026")
 
 
 @pytest.mark.parametrize(

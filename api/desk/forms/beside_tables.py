@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from api.desk.forms.days import DAY, DONE_NOW, recorded_papers
 from api.desk.forms.sent import Sent
+from api.desk.hats import Hat
 from ledger.kernel.values import printed_day, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, uploads
@@ -11,6 +12,7 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import details_in
+from ledger.office.filling import reprimands
 from ledger.tables.paper_head import TableHead
 
 
@@ -27,16 +29,24 @@ def from_heads(
     if dated and signed and viet_day(signed) != dated:
         document = ""  # that issued the blank form, which was filled in on another day
     own = f"{title} ngày {dated}" if title and dated else title if choices.paper_needed else ""
+    document = document or _only(h.paper for h in heads)
     fields = {
         f"{paper}.printed": document or own,
         f"{paper}.issuer": document and issuer,
-        DAY: "" if act in DONE_NOW else dated,
+        DAY: dated,
         "as_of": dated or (viet_day(signed) if signed else ""),
         "rated_by": issuer,
         "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",
         "on_behalf_of": next((code for code, n in choices.entered.items() if n == issuer), ""),
     }
     return {name: value for name, value in fields.items() if value}
+
+
+def hand_form(hat: Hat, act: str, place: Mapping[str, str], head: TableHead) -> str:
+    """Return the address of an act's own form, with the paper and the day of a file's head."""
+    paper = "documents.0.document" if act == reprimands.ACT else "document"
+    given = {f"{paper}.printed": head.paper or head.document, DAY: head.day and viet_day(head.day)}
+    return hat.form_of(act, **{**place, **given})
 
 
 def _only(texts: Iterable[str]) -> str:

@@ -103,7 +103,9 @@ class _UnitList(FileFlow):
         self.signed = signed = next(iter(uploads.listed(ledger, self.holder)), None)
         heads = [paper_head(sheet) for sheet in self.preview.sheets.values() if not sheet.hidden]
         lines = (
-            h.document or (f"{h.title or _TITLE} ngày {viet_day(h.day)}" if h.day else "")
+            h.document
+            or h.paper
+            or (f"{h.title or _TITLE} ngày {viet_day(h.day)}" if h.day else "")
             for h in heads
         )
         document = document or (signed.line if signed else "") or max(lines, key=bool, default="")

@@ -152,6 +152,8 @@ class UnitChanges:
         if of.within(day) != day:
             self.faults.append(FileFault("Ô «Từ ngày»", 0, "", f"nằm ngoài {of.name}"))
             return
+        # The committee has no right to appoint here, so its paper is cited in the clerk's own name.
+        self._appointer = None if "-UBND" in paper else self._council
         self._founder = body_above(ledger) if scope.rules.is_shipped else None
 
         rows = self._identified([c for c in ours if c.to_day is None or c.to_day >= day])
@@ -438,8 +440,9 @@ class UnitChanges:
                     from_day=self._day,
                     to_day=self._last if is_late else whole,
                     season=self._season,
+                    document=self._paper,
                 )
-                self._put(Cluster, cluster.stream, assigned, behalf=self._council)
+                self._put(Cluster, cluster.stream, assigned, behalf=self._appointer)
                 self.units[unit].changes.append(f"Làm {self._title(cluster, lead)}")
 
     def _without_head(self, rows: Sequence["_Row"]) -> None:
@@ -467,7 +470,7 @@ class UnitChanges:
             ended = cluster.end_leadership(
                 holder, role, to_day=self._day - _ONE_DAY, reason=_REASON, season=season
             )
-            self._put(Cluster, cluster.stream, ended, behalf=self._council)
+            self._put(Cluster, cluster.stream, ended, behalf=self._appointer)
             self.units[unit].changes.append(f"{name} thôi làm {title}")
 
     def _party_organisations(self, rows: Sequence["_Row"]) -> None:

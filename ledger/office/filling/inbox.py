@@ -18,9 +18,15 @@ from ledger.kernel.actors import Actor
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import new_id
-from ledger.office.desk.office_files import OfficeFile, keep_file, office_file, unrecorded_files
+from ledger.office.desk.office_files import (
+    OfficeFile,
+    explain,
+    keep_file,
+    office_file,
+    unrecorded_files,
+)
 from ledger.office.filling import criteria, reviews
-from ledger.office.filling.recognising import HOLDS, ORDER, UNITS, FileGlance, glance_at
+from ledger.office.filling.recognising import HOLDS, LETTERS, ORDER, UNITS, FileGlance, glance_at
 from ledger.office.filling.self_scores import MANY, ONE
 from ledger.questions.organising.directory import names_now, units_in_season
 from ledger.questions.organising.season_names import season_names
@@ -48,7 +54,8 @@ class DroppedFile(NamedTuple):
     @property
     def holds(self) -> str:
         """Return in Vietnamese what it is taken for; empty if for nothing."""
-        return HOLDS.get(self.glance.kind, "")
+        by_hand = self.glance.by_hand
+        return f"{LETTERS[by_hand][0]}, điền tay" if by_hand else HOLDS.get(self.glance.kind, "")
 
 
 def sheets_or_fault(name: str, content: bytes) -> Sheets | str:
@@ -143,6 +150,13 @@ def read_with(ledger: Ledger, file: OfficeFile) -> list[OfficeFile]:
     waiting = _dropped(ledger, file.by) if bundle else ()
     others = (one.id for one in waiting if one.glance.bundle == bundle and one.id != file.id)
     return [file, *filter(None, (office_file(ledger, id_, file.by) for id_ in others))]
+
+
+def tell_waiting(ledger: Ledger, file: OfficeFile, answers: Mapping[str, str]) -> None:
+    """Add answers to the other waiting files of a file's author."""
+    for one in _dropped(ledger, file.by) if answers else ():
+        if one.id != file.id and (other := office_file(ledger, one.id, file.by)):
+            explain(ledger, other, {**other.answers, **answers}, other.meanings)
 
 
 def as_one_file(files: Sequence[OfficeFile]) -> Sheets:

@@ -29,6 +29,13 @@ ORDER = (
 HOLDS = {act: KINDS[act].holds if act in KINDS else "danh sách đơn vị" for act in ORDER}
 HOLDS |= {MANY: "điểm tự chấm", ONE: "điểm tự chấm của riêng một đơn vị"}
 HOLDS[ratings.ACT] += ", theo tên tổ chức đảng trong sổ"
+LETTERS = {
+    reprimands.ACT: ("văn bản phê bình, nhắc nhở", "(?:v v|ve viec) (?:phe binh|nhac nho)"),
+    "award.record-ballot": ("kết quả bỏ phiếu", "hoi dong.* bien ban .*phieu"),
+    "award.decide-all": ("quyết định khen thưởng", "^quyet dinh .* tang (?:.{4} khen|danh hieu)"),
+    proposals.ACT: ("tờ trình khen thưởng", "^to trinh .* (?:de nghi khen|tang .{4} khen)"),
+}
+"""Papers that have no table to read, by act: what they are, and the words that tell so."""
 _TEXTS, _LETTERS = 60, 300
 """How much of a file is kept to find names in."""
 
@@ -53,6 +60,12 @@ class FileGlance(NamedTuple):
         return self.head.day or printed_day(self.head.document)
 
     @property
+    def by_hand(self) -> str:
+        """Return the act whose form is filled in by hand for it; empty if none is known."""
+        says = "" if self.kind else plain(" ".join([self.head.paper, *self.head.lines]))
+        return next((act for act, (_, told) in LETTERS.items() if re.search(told, says)), "")
+
+    @property
     def written(self) -> str:
         """Return it as JSON."""
         return json.dumps(self._asdict() | {"head": self.head._asdict()}, default=str)
@@ -68,22 +81,30 @@ class FileGlance(NamedTuple):
 
 def glance_at(sheets: Sheets, drop: str) -> FileGlance:
     """Return what a file seems to be; the self-score forms of one `drop` get the same bundle."""
+    unread = []
     for sheet in sheets.visible:
         head = paper_head(sheet)
-        if kind := _kind(sheet, plain(" ".join([*head.lines, sheet.name, sheets.file]))):
+        kind = _kind(sheet, plain(" ".join([*head.lines, sheet.name, sheets.file])))
+        head = head._replace(lines=[line[:_LETTERS] for line in head.lines[:_TEXTS]])
+        unread.append(FileGlance(head=head))
+        if kind and not (kind == UNITS and unread[-1].by_hand):
             cells = (words(c) for row in sheet.rows[:_TEXTS] for c in row.cells or ())
             labels = [s.name for s in sheets.visible] + [c for c in cells if not is_figure(c)]
             return FileGlance(
                 MANY if kind == ONE else kind,
-                head._replace(lines=[line[:_LETTERS] for line in head.lines[:_TEXTS]]),
+                head,
                 [*dict.fromkeys(label[:_LETTERS] for label in labels if label)][:_TEXTS],
                 drop if kind == ONE else "",
             )
-    return FileGlance()
+    return unread[0] if unread else FileGlance()
 
 
 def _kind(sheet: Sheet, above: str) -> str:
     """Return the kind of a sheet's table; empty if it is of none."""
+    top = (plain(" ".join(map(words, row.cells or ()))) for row in sheet.rows[:_TEXTS])
+    is_minutes = "bien ban" in above and OWN not in layers_in(above)
+    if is_minutes and any(re.search("don vi .*tieu chi 1 .*tieu chi 2", row) for row in top):
+        return reviews.ACT
     listed, scored, issued = (_header(sheet, act) for act in (UNITS, ONE, criteria.ACT))
     proposed = _header(sheet, proposals.ACT)
     if table := issued or (not proposed and scored):
@@ -104,6 +125,8 @@ def _kind(sheet: Sheet, above: str) -> str:
     if proposed and any(one.layer for one in read_summary(Sheets("", (sheet,))) or ()):
         return ""  # a summary of scores; its awards may be only the cluster's wish
     rated = _header(sheet, ratings.ACT)
+    columns = plain(" ".join(listed.headings)) if listed else ""
+    is_other = re.search(r"(?<!du )\blich (?:truc|hop|cong tac|lam viec)|bien ban", above)
     fits = {
         results.ACT: _header(sheet, results.ACT) or re.search("cao thanh tich|nam truoc", above),
         proposals.ACT: proposed,
@@ -111,7 +134,9 @@ def _kind(sheet: Sheet, above: str) -> str:
         ratings.OF_UNITS: rated and rated.places.keys() & {"level", *PARTY_LEVELS},
         reviews.ACT: REVIEWED in layers_in(above),
         MANY: OWN in layers_in(above),
-        UNITS: listed and not re.search("diem|cham", plain(" ".join(listed.headings))),
+        UNITS: listed
+        and not re.search("diem|cham|tieu chi|phieu", columns)
+        and ("cluster" in listed.places or "danh sach" in above or not is_other),
     }
     return next((kind for kind, does in fits.items() if does), "")
 

@@ -33,7 +33,7 @@ from ledger.tables.candidates import (
 from ledger.tables.cells import a_day, a_text
 from ledger.tables.headings import plain
 from ledger.tables.names import is_collective, unit_in_head, unit_named
-from ledger.tables.paper_head import paper_head
+from ledger.tables.paper_head import is_signing, paper_head
 from ledger.tables.shorthand import AWARD_BEGINS, several
 from ledger.tables.table import RowReading, SheetLayout, TableReading
 
@@ -160,6 +160,9 @@ def _rows_of_units(
             _OF_PERSONS.match(plain(row.text(c))) for c in _KIND_IN
         )
         if not row.ruled and (is_personal or (not unit and _A_PERSON.match(name))):
+            if _is_signer(row):
+                table.leave_out(row, "phần ký tên")
+                continue
             row.took("out", "cá nhân")
             persons.append(str(row.number))
         elif not (any(map(row.said, _KIND_IN)) or any(_results(row))):
@@ -174,6 +177,12 @@ def _rows_of_units(
             yield row, unit
     if persons:
         table.remarks.append(f"bỏ qua dòng {', '.join(persons)}: sổ không ghi khen thưởng cá nhân")
+
+
+def _is_signer(row: RowReading) -> bool:
+    """Tell whether a row stands below the titles of those who sign, at the end of its sheet."""
+    above = (r.cells or () for r in row.part.sheet.rows[-10:] if r.number < row.number)
+    return any(map(is_signing, [*filter(any, above)][-1:]))
 
 
 def _lines(row: RowReading) -> Iterator[tuple[str, ResultKind, str, str, str]]:

@@ -1,5 +1,6 @@
 """The clerk drops any files in one place; each is recorded as it was shown, on its paper's day."""
 
+import re
 from datetime import date
 from io import BytesIO
 
@@ -10,6 +11,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.office.filling.recognising import FileGlance, glance_at
 from ledger.tables import open_sheets
+from ledger.tables.questions import CHOICE
 from tests.acts.conftest import HEAD, STANDING, member
 from tests.office.desk.test_office_files import A, load, workbook
 from tests.office.desk.test_preview import PLACE, SOUND, Previewing
@@ -45,6 +47,8 @@ def form_of(unit, day):
         ("Đơn vị;Năm;Hình thức khen thưởng\nSen;2022;Giấy khen", "results.record"),
         ("Số, ký hiệu;Ngày;Đơn vị\n45/VP;21/05/2024;Sen", "reprimand.forward"),
         ("Đơn vị;Điểm tự chấm;Xếp hạng;Đề nghị khen thưởng\nSen;95;1;Giấy khen", ""),
+        ("BIÊN BẢN;;\nĐơn vị;Tiêu chí 1;Tiêu chí 2\nSen;30;28", "cluster.adjust"),
+        ("LỊCH TRỰC TẾT;;\nSTT;Đơn vị;Số người\n1;Sen;2", ""),
         ("Món;Giá\nPhở;40", ""),
     ],
 )
@@ -105,7 +109,7 @@ def test_a_name_is_recognised_once_the_list_is_recorded_and_its_spelling_mended(
     assert "chưa rõ của nơi nào" in waiting(clerk)[0]
     clerk.click("Xếp loại tổ chức đảng: dang", "Sửa tên viết sai")
     clerk.press("Sửa tên")
-    assert "chờ có bộ tiêu chí tc · Trường Kim Đồng" in waiting(clerk)[0]
+    assert "chờ có bộ tiêu chí Trường Kim Đồng" in waiting(clerk)[0]
 
 
 def test_the_paper_above_a_table_fills_the_acts_fields(office, at_desk):
@@ -139,8 +143,42 @@ def test_a_dateline_left_from_last_years_form_is_told(office, at_desk):
     assert "trước năm thi đua" in dropped(at_desk(STANDING.person), a=old).click("Điểm tự chấm: a")
 
 
-def test_a_form_whose_owner_only_has_a_units_name_in_its_own_is_asked_about(office, at_desk):
-    forms = {"a": "Đơn vị: Công đoàn Phường PX01", "b": "Đơn vị: UBND phường PX04, quận Mẫu"}
+@pytest.mark.parametrize("owner", ["Đơn vị: Công đoàn Phường PX01", "CÔNG ĐOÀN PHƯỜNG PX01"])
+def test_a_form_whose_owner_only_has_a_units_name_in_its_own_is_asked_about(office, at_desk, owner):
+    forms = {"a": owner, "b": "Đơn vị: UBND phường PX04, quận Mẫu"}
     clerk = dropped(at_desk(STANDING.person), **{n: form_of(u, 16) for n, u in forms.items()})
     assert "Sổ cần hỏi 1 điều" in (shown := clerk.click("Điểm tự chấm: 2 tệp"))
     assert "PX04: 8 trên 8" in shown
+
+
+LETTER = "sep=;\nSố: 31/UBND-VP;Mẫu, ngày 15 tháng 9 năm 2024\nV/v phê bình"
+
+
+def test_a_letter_leads_to_its_form_with_its_paper(office, at_desk):
+    clerk = dropped(at_desk(STANDING.person), a=LETTER.encode())
+    clerk.click("Văn bản phê bình, nhắc nhở, điền tay: a")
+    assert 'value="Công văn số 31/UBND-VP ngày 15/09/2024"' in clerk.page.response.text
+
+
+def test_earlier_years_bear_their_papers_day_and_its_signer_gets_no_award(office, at_desk):
+    rows = [("Đơn vị", "Năm", "Khen thưởng"), ("Phường PX01", 2022, "Giấy khen")]
+    rows += [("NGƯỜI LẬP", None, "CHỦ TỊCH"), ("Lê Thị Mai", None, "Trần Văn Bình")]
+    head = ("Số: 3/QĐ-UBND", "Mẫu, ngày 28 tháng 12 năm 2022")
+    clerk = dropped(browser := at_desk(STANDING.person), a=workbook(head, *rows))
+    assert "khen thưởng cá nhân" not in clerk.click("Thành tích các năm trước: a")
+    clerk.press("Đưa vào phiếu")
+    clerk.press("Ghi vào sổ")
+    assert browser.ledger.journal.at(browser.recorded).on == date(2022, 12, 28)
+
+
+def test_the_answer_on_a_near_name_holds_for_the_other_waiting_files(office, at_desk):
+    earlier = "Đơn vị;Năm;Khen thưởng\nPHƯỜNG PX01X;2022;Giấy khen"
+    rated = RATED.replace("PX01", "PX01x").encode()
+    clerk = dropped(at_desk(STANDING.person), a=earlier.encode(), b=rated)
+    start = clerk.page
+    clerk.click("Xếp loại tổ chức đảng: b")
+    key = re.search(rf'name="({CHOICE}\w+)"', clerk.page.response.text)[1]
+    clerk.press("Trả lời và đọc lại", {key: A})
+    clerk.page = start
+    assert "Sổ cần hỏi" not in (shown := clerk.click("Thành tích các năm trước: a"))
+    assert "PX01X» là đơn vị nào" in shown

@@ -319,6 +319,8 @@ def unit_written(draft, code):
         draft.units[code] = draft.answer = "Trường Tiểu học Kim Đông"
         name = "Trường Tiểu học Kim Đồng"
     way = draft.habits.pick("units", "whole", "whole", "in capitals", "short")
+    if way == "short" and not draft.fault and draft.kind in {"ratings", "proposals", "reprimands"}:
+        name = name.replace("Trường Tiểu học", "TH").replace("Tổ dân phố", "TDP")
     return {"whole": name, "in capitals": name.upper(), "short": name.removeprefix("UBND ")}[way]
 
 
