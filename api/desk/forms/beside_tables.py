@@ -33,7 +33,7 @@ def from_heads(
     fields = {
         f"{paper}.printed": document or own,
         f"{paper}.issuer": document and issuer,
-        DAY: dated,
+        DAY: "" if act in DONE_NOW else dated,
         "as_of": dated or (viet_day(signed) if signed else ""),
         "rated_by": issuer,
         "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",

@@ -119,9 +119,8 @@ def _kind(sheet: Sheet, above: str) -> str:
             return criteria.ACT
         if REVIEWED in layers:
             return reviews.ACT
-        if scored and not listed and "points" not in scored.rivals:
-            return ONE
-        return MANY if layers or listed else ""
+        is_form = scored and not listed and "points" not in scored.rivals
+        return ONE if is_form else MANY if layers or listed else ""
     if proposed and any(one.layer for one in read_summary(Sheets("", (sheet,))) or ()):
         return ""  # a summary of scores; its awards may be only the cluster's wish
     rated = _header(sheet, ratings.ACT)

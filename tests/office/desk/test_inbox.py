@@ -160,7 +160,7 @@ def test_a_letter_leads_to_its_form_with_its_paper(office, at_desk):
     assert 'value="Công văn số 31/UBND-VP ngày 15/09/2024"' in clerk.page.response.text
 
 
-def test_earlier_years_bear_their_papers_day_and_its_signer_gets_no_award(office, at_desk):
+def test_an_old_decision_is_cited_by_its_number_and_its_signer_gets_no_award(office, at_desk):
     rows = [("Đơn vị", "Năm", "Khen thưởng"), ("Phường PX01", 2022, "Giấy khen")]
     rows += [("NGƯỜI LẬP", None, "CHỦ TỊCH"), ("Lê Thị Mai", None, "Trần Văn Bình")]
     head = ("Số: 3/QĐ-UBND", "Mẫu, ngày 28 tháng 12 năm 2022")
@@ -168,7 +168,7 @@ def test_earlier_years_bear_their_papers_day_and_its_signer_gets_no_award(office
     assert "khen thưởng cá nhân" not in clerk.click("Thành tích các năm trước: a")
     clerk.press("Đưa vào phiếu")
     clerk.press("Ghi vào sổ")
-    assert browser.ledger.journal.at(browser.recorded).on == date(2022, 12, 28)
+    assert browser.ledger.journal.at(browser.recorded).facts.document.date == date(2022, 12, 28)
 
 
 def test_the_answer_on_a_near_name_holds_for_the_other_waiting_files(office, at_desk):
