@@ -78,10 +78,12 @@ def entry_of(ledger: Ledger, act: Put, rng: Random) -> Entry | None:
     named = {name: act.body[name] for name in action.names if act.body.get(name)}
     try:
         scope = resolve(ledger, named | act.path, day)
+        merged = [resolve(ledger, {"cluster": c}, day) for c in act.body.get("clusters") or ()]
     except LedgerError:
         return None
     standing = standing_bodies(ledger, today)
-    bodies = [one for council, one in standing.items() if scope.council in {None, council}]
+    councils = {one.council for one in (scope, *merged)} - {None}
+    bodies = [one for one in standing.values() if all(standing.get(c) == one for c in councils)]
     clerks = [c for c in roles_today(ledger) if c.role == "STANDING_BODY" and c.body in bodies]
     if not clerks:
         return None
