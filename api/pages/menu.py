@@ -84,7 +84,7 @@ def menu_of(request: Request, at: AtWork) -> Menu | None:
         tuple(MenuLink(n, p, p == path or n == here) for n, p in places),
         tuple(
             MenuLink(role.viet, board_of(role, roles, season), f"{path}/".startswith(f"{p}/"))
-            for p, role in desks.items()
+            for p, role in sorted(desks.items(), key=lambda one: one[1].role is Role.ADMIN)
         ),
         own.name if own else roles[0].title,
         MenuLink(called, f"/seasons/{named[1]}") if named else None,

@@ -110,7 +110,9 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
     places = _places(reading, sheet, found._replace(header=header), issued.layer)
     noted = (at for at, (_, says) in found.columns.items() if plain(says) in {"ghi chu", "ly do"})
     note = dict(zip(["note"], noted, strict=False)) if issued.layer == REVIEWED else {}
-    header = header._replace(places={**header.places, **places, **note})
+    header = header._replace(
+        places={**header.places, **places, **note}, called={**header.called, "note": "Ghi chú"}
+    )
     again = [row.cells for row in sheet.rows[header.first : header.last + 1]]
     named = {(code, c.name) for code, c in found.criteria.items() if code in places}
     for row in reading.walk(SheetLayout.of(sheet, header)) if places else ():

@@ -2,6 +2,8 @@
 
 from datetime import date
 
+import pytest
+
 from ledger.kernel.refusals import Refused
 from tests.acts.conftest import CRITERIA, HEAD, PAPER, STANDING, UNITS
 from tests.regulations.ward import SEASON, WARD, under
@@ -9,7 +11,11 @@ from tests.regulations.ward import SEASON, WARD, under
 ACT, FIRST = "criteria.issue", date(2026, 1, 1)
 
 
-def test_it_goes_to_each_cluster_without_a_table_on_behalf_of_its_head(office):
+@pytest.mark.parametrize(
+    ("document", "whose"),
+    [(None, ("UBQ", "DISTRICT")), ({"printed": "Hướng dẫn số 2/HD-HĐTĐKT"}, (None, None))],
+)
+def test_it_goes_to_each_cluster_without_a_table_on_behalf_of_its_head(office, document, whose):
     ward = under(office.stand, WARD, None)
     for cluster in ("C2", "C3"):
         ward.put(
@@ -30,8 +36,8 @@ def test_it_goes_to_each_cluster_without_a_table_on_behalf_of_its_head(office):
         ward.refused(Refused, ACT, STANDING, units=UNITS[:1], **for_all)
     )
     ward.refused(Refused, ACT, STANDING, **(for_all | {"criteria": CRITERIA[:2]}))
-    events = ward.put(ACT, STANDING, **for_all).events
+    events = ward.put(ACT, STANDING, document=document, **for_all).events
     assert [(event.stream, event.on_behalf_of, event.represented) for event in events] == [
-        (f"criteria/{SEASON}/C1/CHUNG", "UBQ", "DISTRICT"),
-        (f"criteria/{SEASON}/C2/CHUNG", "UBQ", "DISTRICT"),
+        (f"criteria/{SEASON}/C1/CHUNG", *whose),
+        (f"criteria/{SEASON}/C2/CHUNG", *whose),
     ]

@@ -146,7 +146,8 @@ def page(
     """Return the sheet of a step with the draft that the people of the office share."""
     form = begun(ledger, hat, step.act, place)
     if not form.id:
-        named = {n: v for n, v in request.query_params.items() if v and n in {_FOR, UPWARD}}
+        known = {_FOR, UPWARD, "document.printed", "on"}
+        named = {n: v for n, v in request.query_params.items() if v and n in known}
         form = form._replace(typed=[*(t for t in form.typed if t[0] not in named), *named.items()])
     return draw(step, request, ledger, hat, form, as_stored(ledger, form))
 

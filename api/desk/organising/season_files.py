@@ -15,6 +15,7 @@ from tempfile import TemporaryDirectory
 from typing import Annotated, NamedTuple
 
 from fastapi import Depends
+from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import Response
 
@@ -79,10 +80,10 @@ class LoadPreview(NamedTuple):
         return questions_of(self.faults)
 
 
-def _sent(sent: Received) -> SentFiles:
+async def _sent(sent: Received) -> SentFiles:
     with zipfile.ZipFile(packed := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as archive:
         for name, content in sent.files:
-            archive.writestr(name, content)
+            await run_in_threadpool(archive.writestr, name, content)
     return SentFiles(packed.getvalue(), ", ".join(name for name, _ in sent.files), sent.fault)
 
 

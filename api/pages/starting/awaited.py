@@ -174,9 +174,13 @@ def _steps_of_review(
 def _steps_of_dispute(
     ledger: Ledger, hat: Hat, by: Actor, season: str, dispute: str
 ) -> tuple[tuple[str, str], ...]:
-    """Return the forms for the two papers with which a head can answer a disagreement."""
+    """Return the forms for a head's two answers to a disagreement, and for having none."""
     form = partial(hat.form_of, season=season, dispute=dispute, on_behalf_of=by.body)
-    ways = ("đã thống nhất", form("dispute.settle")), ("đã báo cáo", form("dispute.escalate"))
+    ways = (
+        ("đã thống nhất", form("dispute.settle")),
+        ("đã báo cáo", form("dispute.escalate")),
+        ("không có báo cáo, Thường trực tự trình", form("dispute.escalate", on_behalf_of="")),
+    )
     return ways if ledger.state(Dispute, season, dispute).is_with_cluster else ()
 
 

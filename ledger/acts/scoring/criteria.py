@@ -127,7 +127,8 @@ def issue(  # noqa: PLR0913 — each is a field of the body
         )
     if units:
         raise Refused("bảng dùng cho nhiều cụm, khối thì không nêu riêng đơn vị", field="units")
-    desk = _for_committee(desk)
+    if not (document and "-HĐ" in document.printed):  # a council's paper is not the committee's
+        desk = _for_committee(desk)
     whole, notices = Combined(desk), list[str]()
     for one in (cluster, *without_criteria(desk.ledger, season, but=cluster)):
         with whole.part() as part:

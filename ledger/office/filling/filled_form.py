@@ -50,8 +50,6 @@ class FilledForm:
     """Whether the file has nothing for the form."""
     is_known: bool = False
     """Whether the ledger has all of it already, so that nothing is to be recorded."""
-    waits: bool = False
-    """Whether a part is left out for now, so that the file is to be read again."""
     reason_in: Sequence[str] = ()
     """The fields that take the reason for what is sent otherwise; none if the form asks for it."""
     defaults: list[FormField] = field(default_factory=list)
@@ -63,6 +61,8 @@ class FilledForm:
 
     An address without a leading slash is below the role's desk.
     """
+    waits: bool = False
+    """Whether a part is left out for now, so that the file is to be read again."""
 
 
 class FileKind(NamedTuple):

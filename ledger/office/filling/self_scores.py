@@ -50,6 +50,8 @@ class ReadCard:
 
     leaves: Mapping[str, Leaf]
     lines: dict[str, ReadLine] = field(default_factory=dict)
+    paper: str = ""
+    """Kind, number and day of its sheet, if that has a number."""
     day: date | None = None
     """That of the dateline on its sheet."""
 
@@ -134,7 +136,8 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm
             key = f"{DEFAULT}ngay-{unit}"
             day = dict(table.answers.chosen).get(key) or (viet_day(card.day) if card.day else "")
             form.defaults.append(FormField(key, "day", f"Ngày {name} tự chấm", value=day))
-            printed = day and f"Bảng tự chấm điểm của {name} ngày {day}"
+            called = card.paper.partition(" ngày ")[0] or "Bảng tự chấm điểm"
+            printed = day and f"{called} của {name} ngày {day}"
             paper = {"unit": unit, "sent_on": day, "document.printed": printed}
             filled += [(f"papers.{n}.{part}", value) for part, value in paper.items()]
         form.sent += [
@@ -176,7 +179,7 @@ def read_cards(
     """
     found, preview = _scores(table, choices, unit, layer), table.answers.preview
     sheets = preview.sheets.values() if preview else table.sheets.sheets  # with their foot
-    days = {sheet.name: paper_head(sheet).day for sheet in sheets}
+    heads = {sheet.name: paper_head(sheet) for sheet in sheets}
     cards: dict[str, ReadCard] = {}
     first: dict[tuple[str, str], FileRow] = {}
     nobody_named = all(row["unit"] is None for row in found.rows) and not any(
@@ -188,7 +191,11 @@ def read_cards(
         if of not in choices.names_of_units:
             table.faults.append(found.fault(row, "unit", "không phải đơn vị của cụm, khối", of))
             continue
-        card = cards.setdefault(of, ReadCard(choices.leaves_of(of), day=days.get(row.part.sheet)))
+        if of not in cards:
+            cards[of] = ReadCard(choices.leaves_of(of))
+            if head := heads.get(row.part.sheet):
+                cards[of].paper, cards[of].day = head.paper, head.day
+        card = cards[of]
         code = row["code"]
         if code and (other := first.setdefault((of, code), row)) is not row:
             sheet = f"trang «{other.part.sheet}», " if other.part.sheet != row.part.sheet else ""

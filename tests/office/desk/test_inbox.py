@@ -160,6 +160,19 @@ def test_a_letter_leads_to_its_form_with_its_paper(office, at_desk):
     assert 'value="Công văn số 31/UBND-VP ngày 15/09/2024"' in clerk.page.response.text
 
 
+def test_a_self_score_among_several_keeps_the_number_of_its_paper(office, at_desk):
+    book = openpyxl.load_workbook(BytesIO(form_of("Phường PX01", 16)))
+    book.active.insert_rows(1)
+    book.active["A1"] = "Số: 20/BC-UBND"
+    book.save(saved := BytesIO())
+    browser = at_desk(STANDING.person)
+    clerk = dropped(browser, a=saved.getvalue(), b=form_of("Phường PX04", 17))
+    clerk.click("Điểm tự chấm: 2 tệp")
+    clerk.press("Đưa vào phiếu")
+    clerk.press("Ghi vào sổ")
+    assert browser.ledger.journal.at(browser.recorded - 1).facts.document.number == "20"
+
+
 def test_an_old_decision_is_cited_by_its_number_and_its_signer_gets_no_award(office, at_desk):
     rows = [("Đơn vị", "Năm", "Khen thưởng"), ("Phường PX01", 2022, "Giấy khen")]
     rows += [("NGƯỜI LẬP", None, "CHỦ TỊCH"), ("Lê Thị Mai", None, "Trần Văn Bình")]
