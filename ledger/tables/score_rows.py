@@ -76,7 +76,7 @@ def unit_rows(sheet: Sheet, issued: "Issued") -> UnitRows | None:
             if named := _criterion(text, group, criteria):
                 code, group = named.code, group if named.type else named.code
                 rest += layers_in(text) - layers_in(named.name)
-            elif is_total(text):
+            elif is_total(text) or (layers_in(text) and plain(text).startswith("tong ")):
                 code, rest = code or _TOTAL, [*rest, *layers_in(text)]
             elif not is_figure(text.strip("()")):
                 code, rest = "" if code == group and not layers_in(text) else code, [*rest, text]

@@ -5,6 +5,7 @@ from decimal import Decimal
 
 import pytest
 
+from ledger.office.filling.recognising import glance_at
 from ledger.office.filling.self_scores import COLUMNS, read_cards
 from ledger.tables import Answers, Sheet, SheetRow, Sheets
 from ledger.tables.overruling import overruled
@@ -66,6 +67,16 @@ def test_a_column_that_could_be_meant_as_well_is_one_question(text):
     assert answered(review, "phúc tra", REVIEWED, REPEATED) == [SECOND, {}]
     assert answered(text.format("Trường chấm", "Điểm đạt"), "Trường chấm", OWN) == [FIRST]
     assert answered(text.format("Tự chấm", "Sau điều chỉnh"), "Sau", OWN) == [SECOND]
+
+
+def test_a_table_whose_totals_name_the_layers_is_a_review_and_needs_no_question():
+    table = opened(
+        "TT;Đơn vị;Tổng điểm tự chấm;Dạy;Học;Tổng điểm khối chấm"
+        "|1;Trường Hoa Sen;80;49;29;78|2;Trường Kim Đồng;60;39;19;58"
+    )
+    assert glance_at(table.sheets, "").kind == "cluster.adjust"
+    assert totals(table, REVIEWED, REPEATED) == [SECOND, {}]
+    assert not table.faults
 
 
 def test_a_command_takes_the_plain_column_with_a_warning():

@@ -131,7 +131,7 @@ def _kind(sheet: Sheet, above: str) -> str:
         proposals.ACT: proposed,
         reprimands.ACT: _header(sheet, reprimands.ACT),
         ratings.OF_UNITS: rated and rated.places.keys() & {"level", *PARTY_LEVELS},
-        reviews.ACT: REVIEWED in layers_in(above),
+        reviews.ACT: REVIEWED in layers_in(f"{above} {columns}"),
         MANY: OWN in layers_in(above),
         UNITS: listed
         and not re.search("diem|cham|tieu chi|phieu", columns)
