@@ -6,11 +6,10 @@ import re
 import shlex
 import shutil
 import signal
-import socket
 import ssl
 import subprocess
 import sys
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from pathlib import Path
 
 import httpx2
@@ -18,6 +17,7 @@ import pytest
 from joserfc import jwt
 from joserfc.jwk import OKPKey
 
+from tests.failover.cluster import free_ports
 from tests.operations.running import running
 from tests.preloaded import THIDUA
 from tests.server import CLONE, database
@@ -69,9 +69,7 @@ def test_the_guides_commands_lead_from_an_empty_database_to_the_first_backup(pos
 
 
 def free_port():
-    with closing(socket.socket()) as one:
-        one.bind(("127.0.0.1", 0))
-        return one.getsockname()[1]
+    return next(free_ports())
 
 
 @pytest.fixture
