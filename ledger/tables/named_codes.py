@@ -5,10 +5,10 @@ from dataclasses import replace
 from functools import wraps
 
 from ledger.tables.cells import BadCell, NearName, Reader, a_code, words
+from ledger.tables.file_table import Layout
 from ledger.tables.names import suggestion, unit_named
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Cell
-from ledger.tables.table import Layout
 
 
 def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) -> Layout:

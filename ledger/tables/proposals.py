@@ -13,19 +13,14 @@ from ledger.rulebook.regulation import AWARDS
 from ledger.tables.candidates import NO, choose, confirmed_unit, with_chosen_columns
 from ledger.tables.cells import a_text, words
 from ledger.tables.faults import FileFault, shown
+from ledger.tables.file_table import Column
 from ledger.tables.headings import find_header, plain
 from ledger.tables.names import is_collective, suggestion
 from ledger.tables.names import unit_named as unit_named  # noqa: PLC0414 — programs import it here
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheets
 from ledger.tables.shorthand import AWARD_BEGINS, is_none, several
-from ledger.tables.table import (
-    Column,
-    RowReading,
-    SheetLayout,
-    TableReading,
-    read_sheets,
-)
+from ledger.tables.table import RowReading, SheetLayout, TableReading, read_sheets
 
 HEADINGS: Mapping[str, Sequence[str]] = {
     "name": (

@@ -15,13 +15,14 @@ from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import unit_answered, with_chosen_columns
 from ledger.tables.cells import NearName, words
 from ledger.tables.damage import no_value
+from ledger.tables.file_table import TablePart, fault_at
 from ledger.tables.headings import Header, is_figure, is_total, plain
 from ledger.tables.left_out import rows_left_out
 from ledger.tables.printed_sums import figure
 from ledger.tables.score_columns import OUTSIDE, ScoreLine, ScoreSheet, SumRow, below, has_points
 from ledger.tables.self_scores import FORM
 from ledger.tables.sheets import Cell, Sheet, SheetRow
-from ledger.tables.table import TablePart, TableReading, cell_at, fault_at
+from ledger.tables.table import TableReading, cell_at
 
 _BEGINS_A_TOTAL = re.compile(r"(?:tong|cong)\b")
 _NONE = Decimal(0)

@@ -2,12 +2,13 @@
 
 from collections.abc import Mapping
 from itertools import takewhile
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
 from ledger.tables.arithmetic import Equation, ask_about_sums
 from ledger.tables.candidates import NO, at_header, choose, column_of, with_named_columns
 from ledger.tables.cells import words
+from ledger.tables.file_table import TablePart
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
     LOOKED_AT,
@@ -19,22 +20,15 @@ from ledger.tables.headings import (
     row_number,
     with_numbers,
 )
+from ledger.tables.issued import Issued
 from ledger.tables.left_out import around_left_out
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.names import unit_named
 from ledger.tables.score_columns import OUTSIDE, ScoreLine, ScoreSheet, SumRow, below, has_points
 from ledger.tables.self_scores import FORM, MAXIMUM, SELF_SCORES
 from ledger.tables.sheets import Sheet, SheetRow, width_of
-from ledger.tables.table import (
-    SheetLayout,
-    TablePart,
-    TableReading,
-    cell_at,
-)
+from ledger.tables.table import SheetLayout, TableReading, cell_at
 from ledger.tables.unit_columns import REVIEWED, asked_unit, layer_column, layers_in, may_hold
-
-if TYPE_CHECKING:
-    from ledger.tables.score_forms import Issued
 
 _KNOWN = {"unit": ("Đơn vị", "Tên đơn vị", "Tên tập thể", "Cơ quan, đơn vị", "Mã đơn vị")}
 _NO_UNITS = {*map(plain, MAXIMUM), "trung binh", "binh quan"}
@@ -50,7 +44,7 @@ class UnitRows(NamedTuple):
     criteria: Mapping[str, Criterion]
 
 
-def unit_rows(sheet: Sheet, issued: "Issued") -> UnitRows | None:
+def unit_rows(sheet: Sheet, issued: Issued) -> UnitRows | None:
     """Return the columns of such a table; None unless several are single criteria."""
     header = header_of(sheet, _KNOWN, frozenset(_KNOWN), guess=True)
     if header is None or (
@@ -102,7 +96,7 @@ def _criterion(text: str, group: str, criteria: Mapping[str, Criterion]) -> Crit
     return alike[0] if len(alike) == 1 else None
 
 
-def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued: "Issued") -> None:
+def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued: Issued) -> None:
     """Read each unit's row; columns of groups and of the total are only compared."""
     header = with_named_columns(reading, whole, found.header, _KNOWN)
     if not header.places or not (sheet := meant_rows(reading, whole, header, issued.years)):
@@ -159,7 +153,7 @@ def _places(reading: TableReading, sheet: Sheet, found: UnitRows, layer: str) ->
 
 
 def _read_row(
-    reading: TableReading, sheet: Sheet, header: Header, row: SheetRow, issued: "Issued", unit: str
+    reading: TableReading, sheet: Sheet, header: Header, row: SheetRow, issued: Issued, unit: str
 ) -> None:
     """Take a unit's points, and compare its sums. The header has their places by code."""
     criteria, lines = {c.code: c for c in issued.criteria(unit)}, []

@@ -10,7 +10,7 @@ from ledger.tables.cells import (
     entered,
     scored,
 )
-from ledger.tables.table import Column, Layout, spare
+from ledger.tables.file_table import Column, Layout, spare
 
 MAXIMUM = (
     "Điểm tối đa", "Điểm chuẩn", "Thang điểm", "Tối đa", "Chuẩn", "Điểm quy định", "Khung điểm",

@@ -40,6 +40,15 @@ from ledger.tables.cells import (
 )
 from ledger.tables.damage import damage, damage_typed, no_value
 from ledger.tables.faults import FileFault, questions_of
+from ledger.tables.file_table import (
+    Column,
+    FileRow,
+    FileTable,
+    Layout,
+    TablePart,
+    fault_at,
+    unreadable_table,
+)
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
     LOOKED_AT,
@@ -64,7 +73,7 @@ from ledger.tables.overruling import overruled
 from ledger.tables.paper_head import is_signing
 from ledger.tables.printed_sums import LOOK_AGAIN, figure
 from ledger.tables.questions import NOTHING_ANSWERED, QUESTIONS, Answers, FileQuestion, Key
-from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile, letters
+from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile
 from ledger.tables.shorthand import is_ditto, is_none
 
 _DECIMALS = 2
@@ -72,166 +81,6 @@ _NO_HEADER = Header(0, 0, {}, ())
 _DAY = re.compile(r"[0-9]+[-/.][0-9]+[-/.][0-9]+")
 _NONE: frozenset[str] = frozenset()
 """One set for all sound rows: a new empty one takes more memory than the rest of a row."""
-
-
-class Column(NamedTuple):
-    """A column: its reader, whether it or a cell in it may be missing, and its usual headings.
-
-    `asked`: if the headings of two columns fit, a person says which is meant. Otherwise the better
-    heading is taken, and the other column is named as left out.
-    `above`: the paper's head may give one value for all rows instead, such as the year.
-    """
-
-    name: str
-    reader: Reader
-    optional: bool = False
-    blank: bool = False
-    headings: tuple[str, ...] = ()
-    asked: bool = False
-    above: bool = False
-
-    @property
-    def called(self) -> str:
-        """Return its usual heading."""
-        return self.headings[0] if self.headings else self.name
-
-
-def spare(name: str, reader: Reader, *headings: str) -> Column:
-    """Return a column that may be missing."""
-    return Column(name, reader, optional=True, blank=True, headings=headings)
-
-
-def whole_header(sheet: Sheet, columns: Sequence[Column]) -> Header | None:
-    """Return the header of a sheet if it has all the needed columns."""
-    needed = frozenset(column.name for column in columns if not column.optional)
-    header = header_of(sheet, {c.name: (c.name, *c.headings) for c in columns}, needed)
-    return header if header and needed <= header.places.keys() else None
-
-
-@dataclass(frozen=True, slots=True)
-class Layout:
-    """A file's name and its columns."""
-
-    file: str
-    columns: tuple[Column, ...]
-
-    @property
-    def names(self) -> str:
-        """Return the columns' names, with optional ones in brackets."""
-        return ", ".join(f"[{c.name}]" if c.optional else c.name for c in self.columns)
-
-
-@dataclass(frozen=True, slots=True)
-class TablePart:
-    """The part of a table that stands on one sheet: where its columns are, and their headings.
-
-    `file` is given where a table was put together from several files.
-    """
-
-    sheet: str = ""
-    places: Mapping[str, int] = field(default_factory=dict)
-    headings: Mapping[str, str] = field(default_factory=dict)
-    file: str = ""
-
-
-@dataclass(frozen=True, slots=True)
-class FileRow:
-    """A row: the line where it begins, its cells by column, and its unreadable columns."""
-
-    line: int
-    cells: Mapping[str, Any]
-    broken: frozenset[str] = frozenset()
-    part: TablePart = field(default_factory=TablePart)
-
-    @property
-    def sound(self) -> bool:
-        """Tell whether every cell could be read."""
-        return not self.broken
-
-    def reads(self, *columns: str) -> bool:
-        """Tell whether the cells in some columns could be read, empty or not."""
-        return self.broken.isdisjoint(columns)
-
-    def __getitem__(self, column: str) -> Any:  # noqa: ANN401 — each column has its own type
-        """Return a cell; None if it is empty, missing or unreadable."""
-        return self.cells.get(column)
-
-
-@dataclass(frozen=True, slots=True)
-class FileTable:
-    """A table as it was found; `readable` is false if nothing is known about its rows.
-
-    `remarks` say what was ignored, and what was read in which way. `faults` include one for each
-    open question. `totals` are the rows of printed totals, with their figures only.
-    """
-
-    layout: Layout
-    rows: tuple[FileRow, ...] = ()
-    readable: bool = True
-    faults: list[FileFault] = field(default_factory=list)
-    remarks: list[str] = field(default_factory=list)
-    named: str = ""
-    _found: dict[object, Any] = field(default_factory=dict, repr=False, compare=False)
-    """What was worked out about the rows, which never change."""
-    totals: tuple[FileRow, ...] = ()
-
-    @property
-    def file(self) -> str:
-        """Return the name of the file that was read."""
-        return self.named or self.layout.file
-
-    @property
-    def questions(self) -> tuple[FileQuestion, ...]:
-        """Return what a person must decide before the table can be read in full."""
-        return tuple(questions_of(self.faults))
-
-    @property
-    def columns(self) -> Mapping[str, str]:
-        """Return which columns were found, and what the file calls them."""
-        parts = {id(row.part): row.part for row in self.rows}.values()
-        return {name: heading for part in parts for name, heading in part.headings.items()}
-
-    def rows_by(self, column: str) -> Mapping[Any, Sequence[FileRow]]:
-        """Return the rows by their value in a column, in order; None for unreadable cells."""
-        if column not in self._found:
-            rows: dict[Any, list[FileRow]] = {}
-            for row in self.rows:
-                rows.setdefault(row[column], []).append(row)
-            self._found[column] = rows
-        return self._found[column]  # type: ignore[no-any-return]
-
-    def knows_all(self, column: str) -> bool:
-        """Tell whether the cells of all rows in a column could be read."""
-        return self.readable and None not in self.rows_by(column)
-
-    def reads(self, *columns: str) -> bool:
-        """Tell whether the cells of all rows in some columns could be read, empty or not."""
-        if columns not in self._found:
-            self._found[columns] = all(row.reads(*columns) for row in self.rows)
-        return self.readable and bool(self._found[columns])
-
-    def fault(
-        self, row: FileRow, column: str, says: str, found: str | None, accepts: str | None = None
-    ) -> FileFault:
-        """Return an error with the place of a cell; without a column, of the whole row."""
-        file = row.part.file or self.file
-        return fault_at(file, row.part, row.line, column, says, found, accepts)
-
-
-def fault_at(
-    file: str,
-    part: TablePart,
-    line: int,
-    column: str,
-    says: str,
-    found: str | None = None,
-    accepts: str | None = None,
-    question: str = "",
-) -> FileFault:
-    """Return an error with its place as the file's program shows it."""
-    heading = part.headings.get(column, "")
-    cell = f"{letters(part.places.get(column, 0))}{line}" if line else ""
-    return FileFault(file, line, column, says, found, accepts, part.sheet, cell, heading, question)
 
 
 class FileColumn(NamedTuple):
@@ -367,29 +216,6 @@ def read_table(
     except UnreadableFile as unreadable:
         return unreadable_table(layout, file, unreadable)
     return find_table(layout, sheets, answers, years=years)
-
-
-def unreadable_table(layout: Layout, file: str, why: UnreadableFile) -> FileTable:
-    """Return a table of which nothing could be read."""
-    fault = FileFault(file, why.line, "", why.says, accepts=why.accepts)
-    return FileTable(layout, readable=False, faults=[fault], named=file)
-
-
-def together(tables: Sequence[FileTable]) -> FileTable:
-    """Return the tables of several files as one; each row keeps the name of its file."""
-    first, *others = tables
-    if not others:
-        return first
-    rows: list[FileRow] = []
-    for table in tables:
-        parts = {id(r.part): replace(r.part, file=table.file) for r in table.rows}
-        rows += (replace(row, part=parts[id(row.part)]) for row in table.rows)
-    return FileTable(
-        first.layout,
-        tuple(rows),
-        readable=all(table.readable for table in tables),
-        faults=[fault for table in tables for fault in table.faults],
-    )
 
 
 def find_table(

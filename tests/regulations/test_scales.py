@@ -31,8 +31,9 @@ from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import from_text, regulation
 from ledger.rulebook.scale import Rescaling, Scale
+from ledger.tables.issued import Issued
 from ledger.tables.opening import open_sheets
-from ledger.tables.score_forms import Issued, find_self_scores
+from ledger.tables.score_forms import find_self_scores
 from tests.acts.conftest import ADMIN, HEAD, INSPECTOR, PAPER, STANDING, UNITS, member
 from tests.audit.evidence.published import Log
 from tests.pages.conftest import application

@@ -5,8 +5,9 @@ import unicodedata
 import pytest
 
 from ledger.tables import open_sheets
+from ledger.tables.issued import Issued
 from ledger.tables.names import SeasonNames, suggestion, unit_in_head, unit_named
-from ledger.tables.score_forms import Issued, find_self_scores
+from ledger.tables.score_forms import find_self_scores
 
 UNITS = {
     "A": "UBND phường Mẫu Thành",

@@ -5,8 +5,8 @@ from decimal import Decimal
 
 import pytest
 
+from ledger.office.filling.cards import COLUMNS, read_cards
 from ledger.office.filling.recognising import glance_at
-from ledger.office.filling.self_scores import COLUMNS, read_cards
 from ledger.tables import Answers, Sheet, SheetRow, Sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import is_doubt

@@ -34,6 +34,15 @@ from ledger.tables.candidates import (
 )
 from ledger.tables.cells import BadCell, a_text, words
 from ledger.tables.faults import shown
+from ledger.tables.file_table import (
+    Column,
+    FileTable,
+    Layout,
+    TablePart,
+    fault_at,
+    spare,
+    unreadable_table,
+)
 from ledger.tables.headings import (
     Header,
     is_foot,
@@ -49,20 +58,7 @@ from ledger.tables.overruling import overruled
 from ledger.tables.questions import Answers
 from ledger.tables.sheets import Cell, Sheet, SheetRow, UnreadableFile
 from ledger.tables.shorthand import is_none
-from ledger.tables.table import (
-    Column,
-    FileTable,
-    Layout,
-    SheetLayout,
-    TablePart,
-    TableReading,
-    cell_at,
-    fault_at,
-    find_table,
-    spare,
-    split_by_comma,
-    unreadable_table,
-)
+from ledger.tables.table import SheetLayout, TableReading, cell_at, find_table, split_by_comma
 
 _LEADS = re.compile(LEADING, re.IGNORECASE)
 _NAMED_LEAD = re.compile(

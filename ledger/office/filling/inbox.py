@@ -32,7 +32,7 @@ from ledger.questions.organising.directory import names_now, units_in_season
 from ledger.questions.organising.season_names import season_names
 from ledger.tables.names import unit_named
 from ledger.tables.opening import open_sheets
-from ledger.tables.score_forms import MARKS
+from ledger.tables.printed_forms import MARKS
 from ledger.tables.sheets import Sheet, Sheets, UnreadableFile
 
 GLANCE = "_glance"

@@ -13,11 +13,11 @@ from ledger.office.filling.filled_form import KINDS
 from ledger.office.filling.self_scores import MANY, ONE
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.tables.cells import words
+from ledger.tables.file_table import whole_header
 from ledger.tables.headings import Header, is_figure, plain
 from ledger.tables.paper_head import TableHead, paper_head
 from ledger.tables.sheets import Sheet, Sheets
 from ledger.tables.summaries import read_summary
-from ledger.tables.table import whole_header
 from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
 
 UNITS = "unit-list"

@@ -16,8 +16,8 @@ from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
+from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, line_values, read_cards
 from ledger.office.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
-from ledger.office.filling.self_scores import COLUMNS, ReadCard, ReadLine, line_values, read_cards
 from ledger.rulebook.steps import has_meeting
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain

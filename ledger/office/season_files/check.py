@@ -23,7 +23,7 @@ from ledger.projections.directory import Membership
 from ledger.rulebook.notation import is_rule, notation
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.tables.faults import FileFault, shown
-from ledger.tables.table import FileRow, FileTable
+from ledger.tables.file_table import FileRow, FileTable
 
 S = TypeVar("S", bound=State)
 

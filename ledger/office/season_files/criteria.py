@@ -18,7 +18,7 @@ from ledger.office.season_files.rules import of_type
 from ledger.rulebook.formulas import SCALE, rule_problems
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import CriterionRow, scale_problems
-from ledger.tables.table import FileRow
+from ledger.tables.file_table import FileRow
 
 NOTHING = Decimal("0.00")
 

@@ -54,30 +54,33 @@ from ledger.tables.cells import (
     points,
 )
 from ledger.tables.faults import FaultyFiles, FileFault
+from ledger.tables.file_table import (
+    Column,
+    FileRow,
+    FileTable,
+    Layout,
+    spare,
+    together,
+    unreadable_table,
+    whole_header,
+)
 from ledger.tables.headings import find_header, is_figure
+from ledger.tables.issued import Issued
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
-from ledger.tables.score_forms import Issued, find_self_scores
+from ledger.tables.score_forms import find_self_scores
 from ledger.tables.self_scores import FORM, SELF_SCORES
 from ledger.tables.sheets import Cell, UnreadableFile
 from ledger.tables.table import (
-    Column,
-    FileRow,
-    FileTable,
-    Layout,
     RowReading,
     TableReading,
     ask_for_missing,
     find_table,
     read_sheets,
     read_table,
-    spare,
-    together,
-    unreadable_table,
-    whole_header,
 )
 from ledger.tables.text_files import decode
 

@@ -6,7 +6,7 @@ from ledger.aggregates.criteria import CriteriaSet
 from ledger.office.season_files.check import At, Check, some
 from ledger.office.season_files.files import WHOLE_CLUSTER
 from ledger.office.season_files.members import in_file
-from ledger.tables.table import FileRow
+from ledger.tables.file_table import FileRow
 
 Group = tuple[str, str]
 """A cluster, and one of its groups with a common table of criteria."""

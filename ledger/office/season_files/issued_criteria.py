@@ -30,6 +30,7 @@ from ledger.tables.candidates import (
 from ledger.tables.cells import a_choice, a_code, a_criterion, a_text, bare_maximum, points, words
 from ledger.tables.damage import no_value
 from ledger.tables.faults import FileFault, shown
+from ledger.tables.file_table import Column
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
     RowNumber,
@@ -44,7 +45,7 @@ from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.self_scores import CAP, FORM
 from ledger.tables.sheets import Cell
-from ledger.tables.table import Column, RowReading, SheetLayout, TableReading
+from ledger.tables.table import RowReading, SheetLayout, TableReading
 
 
 @wraps(a_code, assigned=())

@@ -22,7 +22,7 @@ from ledger.office.season_files.check import At, Check, by_act, by_declaring, in
 from ledger.office.season_files.files import criterion_of
 from ledger.office.season_files.groups import Group, Tables, group_of, stream_of
 from ledger.rulebook.notation import notation
-from ledger.tables.table import FileRow
+from ledger.tables.file_table import FileRow
 
 _AGAIN = by_act("criteria.issue", ", cụm, khối trưởng ban hành lần sau, có lý do")
 

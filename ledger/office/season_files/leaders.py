@@ -14,7 +14,7 @@ from ledger.office.season_files.members import (
 )
 from ledger.rulebook.binding import Binding, years_later
 from ledger.rulebook.leadership import Leader
-from ledger.tables.table import FileRow
+from ledger.tables.file_table import FileRow
 
 
 def check_leaders(check: Check, doubtful: set[str]) -> None:

@@ -7,8 +7,8 @@ from ledger.kernel.values import viet
 from ledger.office.season_files.check import At, Check
 from ledger.rulebook.leaf import Leaf
 from ledger.tables.cells import PointsOutOf
+from ledger.tables.file_table import FileRow
 from ledger.tables.meant_points import meant
-from ledger.tables.table import FileRow
 
 
 def as_meant(

@@ -35,10 +35,11 @@ from ledger.office.season_files.check import (
 )
 from ledger.rulebook.binding import Binding, Names
 from ledger.tables.candidates import NO, choose
+from ledger.tables.file_table import FileRow, FileTable
 from ledger.tables.headings import plain
 from ledger.tables.names import Namesakes, spelling
 from ledger.tables.printed_sums import LOOK_AGAIN
-from ledger.tables.table import FileRow, FileTable, TableReading
+from ledger.tables.table import TableReading
 
 ONE_DAY = timedelta(days=1)
 ELSEWHERE = "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm"

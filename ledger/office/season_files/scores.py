@@ -43,7 +43,7 @@ from ledger.office.season_files.rules import is_measure
 from ledger.rulebook.formulas import SCALE, Lookup, Measured, PassFail
 from ledger.rulebook.leaf import Leaf
 from ledger.tables.cells import MEASURED
-from ledger.tables.table import FileRow
+from ledger.tables.file_table import FileRow
 
 _BULLET = re.compile(r"^\s*[-+•*]\s+")
 

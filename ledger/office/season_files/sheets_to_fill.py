@@ -28,7 +28,7 @@ from ledger.exports.workbooks.sheet import Tab, TabColumn, workbook
 from ledger.kernel.code_names import names_of
 from ledger.rulebook.leadership import Leads
 from ledger.rulebook.notation import is_rule, notation
-from ledger.tables.table import FileRow, FileTable
+from ledger.tables.file_table import FileRow, FileTable
 
 _DAY = "Ngày như 31/12/2024."
 _CODE = "Chữ không dấu và số, không có dấu cách."

@@ -10,7 +10,7 @@ from ledger.aggregates.criteria import Criterion
 from ledger.office import filling
 from ledger.office.desk.form_fields import Filled
 from ledger.office.enrolment.unit_list import read_unit_list
-from ledger.office.filling import self_scores
+from ledger.office.filling import cards
 from ledger.office.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.rulebook.leaf import Leaf
 from ledger.tables import Answers, UnreadableFile, open_sheets
@@ -139,7 +139,7 @@ def _read(draft, answers):
         return {}, [FileFault(draft.file, 0, "", unreadable.says)]
     if draft.kind in LISTS:
         return _list(draft, sheets, answers)
-    columns = COLUMNS if draft.kind == "criteria" else self_scores.COLUMNS
+    columns = COLUMNS if draft.kind == "criteria" else cards.COLUMNS
     table = read_sheets(sheets, columns, answers, {}, (YEAR,))
     if draft.kind == "criteria":
         ask_for_missing(table)
@@ -212,6 +212,6 @@ def _scores(draft, table):
     return {
         (name, unit, code): line.figure
         for name, layer in layers.items()
-        for unit, card in self_scores.read_cards(table, season, "", layer).items()
+        for unit, card in cards.read_cards(table, season, "", layer).items()
         for code, line in card.lines.items()
     }

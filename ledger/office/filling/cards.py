@@ -1,0 +1,198 @@
+"""Read the scores in a file as one card for each unit, for self-scores and for reviews."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import date
+from decimal import Decimal
+
+from ledger.kernel.values import viet
+from ledger.office.desk.choices import Choices
+from ledger.rulebook.formulas import Lookup, PassFail
+from ledger.rulebook.leaf import Leaf
+from ledger.tables import Column, FileRow, FileTable
+from ledger.tables.cells import a_text
+from ledger.tables.issued import Issued
+from ledger.tables.meant_points import meant
+from ledger.tables.paper_head import paper_head
+from ledger.tables.printed_sums import is_doubt
+from ledger.tables.score_columns import OUTSIDE
+from ledger.tables.score_forms import find_self_scores
+from ledger.tables.self_scores import FORM
+from ledger.tables.table import TableReading
+from ledger.tables.unit_columns import OWN, REPEATED
+
+COLUMNS = tuple(
+    Column(name, a_text, optional=name != "points", headings=tuple(headings))
+    for name, headings in FORM.items()
+)
+_NOTHING = Decimal(0)
+
+
+@dataclass
+class ReadLine:
+    """A criterion as the file has it, as texts for the form; `figure` if the points are known."""
+
+    points: str = ""
+    entered: str = ""
+    """The measured value, or the code of a level."""
+    evidence: tuple[str, ...] = ()
+    note: str = ""
+    figure: Decimal | None = None
+
+
+@dataclass
+class ReadCard:
+    """The self-score of a unit as a file has it, by criterion."""
+
+    leaves: Mapping[str, Leaf]
+    lines: dict[str, ReadLine] = field(default_factory=dict)
+    paper: str = ""
+    """Kind, number and day of its sheet, if that has a number."""
+    day: date | None = None
+    """That of the dateline on its sheet."""
+
+    @property
+    def total(self) -> Decimal:
+        """Return the sum of the points that the file has."""
+        return sum((line.figure or _NOTHING for line in self.lines.values()), _NOTHING)
+
+    def says(self) -> Iterator[str]:
+        """Yield what was read of it, in words."""
+        many = f"{len(self.lines)} trên {len(self.leaves)} tiêu chí"
+        yield f"{many}, cộng lại {viet(self.total)} điểm"
+        if missing := [code for code in self.leaves if code not in self.lines]:
+            yield f"tệp không có tiêu chí {', '.join(missing)}"
+
+
+def read_cards(
+    table: TableReading, choices: Choices, unit: str, layer: str = OWN
+) -> dict[str, ReadCard]:
+    """Return the scores in a file by unit; a form that names no unit is that of `unit`.
+
+    Ask for REPEATED after REVIEWED: it adds to what the preview says about the review.
+    """
+    found, preview = _scores(table, choices, unit, layer), table.answers.preview
+    sheets = preview.sheets.values() if preview else table.sheets.sheets  # with their foot
+    heads = {sheet.name: paper_head(sheet) for sheet in sheets}
+    cards: dict[str, ReadCard] = {}
+    first: dict[tuple[str, str], FileRow] = {}
+    nobody_named = all(row["unit"] is None for row in found.rows) and not any(
+        fault.column == "unit" and fault.found for fault in found.faults
+    )
+    for row in _rows_meant(found, choices, layer):
+        if not (of := row["unit"] or (unit if nobody_named else "")):
+            continue  # its cell has an error
+        if of not in choices.names_of_units:
+            table.faults.append(found.fault(row, "unit", "không phải đơn vị của cụm, khối", of))
+            continue
+        if of not in cards:
+            cards[of] = ReadCard(choices.leaves_of(of))
+            if head := heads.get(row.part.sheet):
+                cards[of].paper, cards[of].day = head.paper, head.day
+        card = cards[of]
+        code = row["code"]
+        if code and (other := first.setdefault((of, code), row)) is not row:
+            sheet = f"trang «{other.part.sheet}», " if other.part.sheet != row.part.sheet else ""
+            says = f"đơn vị đã chấm tiêu chí này ở {sheet}dòng {other.line}"
+            table.faults.append(found.fault(row, "code", says, code))
+            if code in card.lines and other["points"] != row["points"]:
+                card.lines[code] = ReadLine()  # neither figure goes into the form
+        elif code in card.leaves:
+            card.lines[code] = _line(table, found, row, card.leaves[code])
+        elif code:
+            says = "không phải là tiêu chí chấm điểm của đơn vị này"
+            table.faults.append(found.fault(row, "code", says, code))
+    return cards
+
+
+def _scores(table: TableReading, choices: Choices, unit: str, layer: str) -> FileTable:
+    issued = Issued(
+        choices.names_of_units,
+        choices.criteria_of,
+        choices.season,
+        choices.criteria_version,
+        table.years if table.missing else (),  # otherwise they were asked about
+        choices.summing_of,
+        layer,
+    )
+    answers = table.answers._replace(previewed=True)
+    before = [
+        (sheet.grid, sheet.grid.meanings, {**sheet.grid.roles}) for sheet in table.sheets.sheets
+    ]
+    found = find_self_scores(table.sheets, issued, answers)
+    if unit and any(question.key == "unit" for question in found.questions):
+        found = find_self_scores(table.sheets, issued, answers._replace(unit=unit))
+    if layer == REPEATED:
+        for grid, meanings, roles in before:
+            grid.meanings, grid.roles = grid.meanings | meanings, grid.roles | roles
+        found.remarks[:] = filter(is_doubt, found.remarks)
+        if found.rows:  # the review has named their columns as left out
+            table.remarks[:] = [s for s in table.remarks if is_doubt(s) or "bỏ qua cột" not in s]
+    table.remarks += [says for says in found.remarks if says not in table.remarks]
+    table.faults += [fault for fault in found.faults if fault not in table.faults]
+    return found
+
+
+def _rows_meant(found: FileTable, choices: Choices, layer: str) -> Iterator[FileRow]:
+    """Yield the rows that say something. A blank one does so only in a whole self-score."""
+    for unit, rows in found.rows_by("unit").items():
+        filled = [row for row in rows if row["points"] is not None or row.broken]
+        leaves = choices.leaves_of(unit) if unit and layer == REPEATED else {}
+        needed = {code for code, leaf in leaves.items() if leaf.type not in OUTSIDE}
+        is_whole = layer == REPEATED and needed <= {row["code"] for row in filled}
+        yield from rows if layer == OWN or is_whole else filled
+
+
+def _line(table: TableReading, found: FileTable, row: FileRow, leaf: Leaf) -> ReadLine:
+    """Return a line; a cell that cannot be read goes into the form as it was written."""
+    written = {
+        fault.column: fault.found or ""
+        for fault in found.faults
+        if (fault.line, fault.sheet) == (row.line, row.part.sheet)
+    }
+    evidence = row["evidence"] or written.get("evidence", "")
+    line = ReadLine(
+        evidence=tuple(filter(None, map(str.strip, evidence.splitlines()))),
+        note=row["note"] or written.get("note", ""),
+        entered=_entered(row["measured"] or written.get("measured", ""), leaf),
+    )
+    if not row.reads("points"):
+        line.points = written.get("points", "")
+        return line
+    line.figure, remark, fault = meant(row["points"], leaf)
+    grid = table.answers.grid(table.file, row.part.sheet)
+    grid.records(row.line, row.part.places["points"], line.figure)
+    if fault := fault or _unfit(line.figure, leaf):
+        figure = None if line.figure is None else viet(line.figure)
+        table.faults.append(found.fault(row, "points", fault, figure))
+    if remark and remark not in table.remarks:
+        table.remarks.append(remark)
+    line.points = "" if line.figure is None else str(line.figure).replace(".", ",")
+    return line
+
+
+def _unfit(points: Decimal | None, leaf: Leaf) -> str:
+    """Return why the ledger will not take the points of a line; empty if it will."""
+    if leaf.rule is not None:
+        return ""
+    if points is None:
+        return "để trống"
+    low, high = leaf.span()
+    if low <= points <= high:
+        return ""
+    return f"nằm ngoài khoảng từ {viet(low)} đến {viet(high)} của tiêu chí"
+
+
+def _entered(text: str, leaf: Leaf) -> str:
+    """Return what was achieved, as the form takes it: a number, or the code of a level."""
+    if isinstance(leaf.rule, PassFail):
+        return {"đạt": "PASS", "không đạt": "FAIL"}.get(text.casefold(), text)
+    return text if isinstance(leaf.rule, Lookup) else text.replace(".", ",")
+
+
+def line_values(line: ReadLine, leaf: Leaf) -> dict[str, str]:
+    """Return the fields of a line; where a rule computes the points, only what was achieved."""
+    if leaf.rule is None:
+        return {"points": line.points}
+    by_key = isinstance(leaf.rule, Lookup | PassFail)
+    return {"key" if by_key else "measured": line.entered}

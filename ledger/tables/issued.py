@@ -1,0 +1,27 @@
+"""What the ledger has issued, with which a file of scores is compared."""
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import NamedTuple
+
+from ledger.aggregates.criteria import Criterion
+from ledger.rulebook.scale import Summing
+from ledger.tables.unit_columns import (
+    OWN,
+)
+
+
+class Issued(NamedTuple):
+    """What a form is compared with: the units' names by code, and the criteria of a unit.
+
+    Our own form also says for which season it is, and under which version of the criteria set.
+    `years` are those of the season; a title with another one is a question.
+    """
+
+    units: Mapping[str, str]
+    criteria: Callable[[str], Sequence[Criterion]]
+    season: str | None = None
+    version: Callable[[str], int | None] = lambda _: None
+    years: Sequence[int] = ()
+    summing: Callable[[str], Summing | None] = lambda _: None
+    layer: str = OWN
+    """Which points are wanted. A table of lines has only the units' own."""
