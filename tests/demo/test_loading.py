@@ -40,7 +40,7 @@ def card(ledger):
     return [("BẢNG TỰ CHẤM CỦA PHƯỜNG MẪU F",), ("Mục", "Nội dung", "Tối đa", "Tổ chốt"), *rows]
 
 
-def test_a_unit_sends_its_own_table_by_the_keyboard_and_corrects_one_cell_in_the_form(
+def test_a_unit_sends_its_own_table_by_the_keyboard_and_corrects_one_cell_at_the_preview(
     open_page, card
 ):
     page = open_page(person="p-pf")
@@ -54,12 +54,10 @@ def test_a_unit_sends_its_own_table_by_the_keyboard_and_corrects_one_cell_in_the
     page.get_by_label("Cột D là").select_option("Điểm tự chấm")
     page.click(".bar >> text=Trả lời và đọc lại")
     assert "ô D3" in page.inner_text(".faults")
+    assert not page.locator(".bar >> text=Đưa vào phiếu").count()
+    page.get_by_label("Sửa ô D3", exact=True).fill("65,5")
+    page.keyboard.press("Enter")
     page.click(".bar >> text=Đưa vào phiếu")
-    assert "Chưa gửi: còn chỗ phải sửa" in page.inner_text(".faults")
-    wrong = page.locator("td.points input[aria-invalid]")
-    assert wrong.input_value() == "bảy mươi"
-    wrong.fill("65,5")
-    page.click(".bar >> text=Kiểm tra và gửi")
     page.click(".bar >> text=Ghi vào sổ")
     assert "Đã ghi vào sổ" in page.inner_text("h1")
     page.goto(SHEET)

@@ -69,6 +69,14 @@ def test_a_column_that_could_be_meant_as_well_is_one_question(text):
     assert answered(text.format("Tự chấm", "Sau điều chỉnh"), "Sau", OWN) == [SECOND]
 
 
+@each_layout
+@pytest.mark.parametrize("cell", ["#N/A", "19\u202c", "61"])
+def test_a_cell_that_cannot_be_used_stops_the_card_of_its_unit_only(text, cell):
+    table = opened(text.format("Tự chấm", "Khối chấm").replace(";19", f";{cell}"))
+    cards = read_cards(table, season_of(UNITS, ITEMS), "", REVIEWED)
+    assert {unit: card.is_stopped for unit, card in cards.items()} == {"A": False, "B": True}
+
+
 def test_a_table_whose_totals_name_the_layers_is_a_review_and_needs_no_question():
     table = opened(
         "TT;Đơn vị;Tổng điểm tự chấm;Dạy;Học;Tổng điểm khối chấm"

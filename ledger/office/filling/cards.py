@@ -1,9 +1,12 @@
 """Read the scores in a file as one card for each unit, for self-scores and for reviews."""
 
-from collections.abc import Iterator, Mapping
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
 from decimal import Decimal
+from itertools import product
+from string import digits
 
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
@@ -11,6 +14,7 @@ from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leaf import Leaf
 from ledger.tables import Column, FileRow, FileTable
 from ledger.tables.cells import a_text
+from ledger.tables.faults import FileFault
 from ledger.tables.issued import Issued
 from ledger.tables.meant_points import meant
 from ledger.tables.paper_head import paper_head
@@ -18,6 +22,7 @@ from ledger.tables.printed_sums import is_doubt
 from ledger.tables.score_columns import OUTSIDE
 from ledger.tables.score_forms import find_self_scores
 from ledger.tables.self_scores import FORM
+from ledger.tables.sheets import letters
 from ledger.tables.table import TableReading
 from ledger.tables.unit_columns import OWN, REPEATED
 
@@ -26,6 +31,7 @@ COLUMNS = tuple(
     for name, headings in FORM.items()
 )
 _NOTHING = Decimal(0)
+_BLANK = "để trống"
 
 
 @dataclass
@@ -50,6 +56,8 @@ class ReadCard:
     """Kind, number and day of its sheet, if that has a number."""
     day: date | None = None
     """That of the dateline on its sheet."""
+    is_stopped: bool = False
+    """A cell of it cannot be used. No line goes on, as a missing deduction would count as none."""
 
     @property
     def total(self) -> Decimal:
@@ -79,11 +87,12 @@ def read_cards(
     nobody_named = all(row["unit"] is None for row in found.rows) and not any(
         fault.column == "unit" and fault.found for fault in found.faults
     )
+    alone, faults = unit if nobody_named else "", list[FileFault]()
     for row in _rows_meant(found, choices, layer):
-        if not (of := row["unit"] or (unit if nobody_named else "")):
+        if not (of := row["unit"] or alone):
             continue  # its cell has an error
         if of not in choices.names_of_units:
-            table.faults.append(found.fault(row, "unit", "không phải đơn vị của cụm, khối", of))
+            faults.append(found.fault(row, "unit", "không phải đơn vị của cụm, khối", of))
             continue
         if of not in cards:
             cards[of] = ReadCard(choices.leaves_of(of))
@@ -94,15 +103,39 @@ def read_cards(
         if code and (other := first.setdefault((of, code), row)) is not row:
             sheet = f"trang «{other.part.sheet}», " if other.part.sheet != row.part.sheet else ""
             says = f"đơn vị đã chấm tiêu chí này ở {sheet}dòng {other.line}"
-            table.faults.append(found.fault(row, "code", says, code))
-            if code in card.lines and other["points"] != row["points"]:
-                card.lines[code] = ReadLine()  # neither figure goes into the form
+            faults.append(found.fault(row, "code", says, code))
         elif code in card.leaves:
-            card.lines[code] = _line(table, found, row, card.leaves[code])
+            card.lines[code], wrong = _line(table, row, card.leaves[code])
+            figure = card.lines[code].figure
+            written = None if figure is None else viet(figure)
+            faults += [found.fault(row, "points", wrong, written)] if wrong else []
         elif code:
             says = "không phải là tiêu chí chấm điểm của đơn vị này"
-            table.faults.append(found.fault(row, "code", says, code))
+            faults.append(found.fault(row, "code", says, code))
+    table.faults += faults
+    for of in _units_at([*found.faults, *faults], found.rows, alone) & cards.keys():
+        cards[of].is_stopped = True
     return cards
+
+
+def _units_at(faults: Iterable[FileFault], rows: Iterable[FileRow], alone: str) -> set[str]:
+    """Return the units that errors concern: by their cell, or else their row, column or sheet.
+
+    A question holds back the whole file anyway, and blank points are asked for in the form.
+    """
+    owners = defaultdict[tuple[str, int, str], set[str]](set)
+    for row in rows:
+        if unit := row["unit"] or alone:
+            at = letters(row.part.places.get("points", 0))
+            for line, column in product((row.line, 0), (at, "")):
+                owners[row.part.sheet, line, column].add(unit)
+    units: set[str] = set()
+    for fault in faults:
+        is_blank = fault.column == "points" and fault.says == _BLANK
+        if fault.line and not (fault.question or is_blank or fault.column == "unit"):
+            places = product([fault.sheet], (fault.line, 0), (fault.cell.rstrip(digits), ""))
+            units |= next(filter(None, map(owners.get, places)), set())
+    return units
 
 
 def _scores(table: TableReading, choices: Choices, unit: str, layer: str) -> FileTable:
@@ -143,32 +176,22 @@ def _rows_meant(found: FileTable, choices: Choices, layer: str) -> Iterator[File
         yield from rows if layer == OWN or is_whole else filled
 
 
-def _line(table: TableReading, found: FileTable, row: FileRow, leaf: Leaf) -> ReadLine:
-    """Return a line; a cell that cannot be read goes into the form as it was written."""
-    written = {
-        fault.column: fault.found or ""
-        for fault in found.faults
-        if (fault.line, fault.sheet) == (row.line, row.part.sheet)
-    }
-    evidence = row["evidence"] or written.get("evidence", "")
+def _line(table: TableReading, row: FileRow, leaf: Leaf) -> tuple[ReadLine, str]:
+    """Return a line, and what is wrong with its points although their cell could be read."""
     line = ReadLine(
-        evidence=tuple(filter(None, map(str.strip, evidence.splitlines()))),
-        note=row["note"] or written.get("note", ""),
-        entered=_entered(row["measured"] or written.get("measured", ""), leaf),
+        evidence=tuple(filter(None, map(str.strip, (row["evidence"] or "").splitlines()))),
+        note=row["note"] or "",
+        entered=_entered(row["measured"] or "", leaf),
     )
     if not row.reads("points"):
-        line.points = written.get("points", "")
-        return line
+        return line, ""
     line.figure, remark, fault = meant(row["points"], leaf)
     grid = table.answers.grid(table.file, row.part.sheet)
     grid.records(row.line, row.part.places["points"], line.figure)
-    if fault := fault or _unfit(line.figure, leaf):
-        figure = None if line.figure is None else viet(line.figure)
-        table.faults.append(found.fault(row, "points", fault, figure))
     if remark and remark not in table.remarks:
         table.remarks.append(remark)
     line.points = "" if line.figure is None else str(line.figure).replace(".", ",")
-    return line
+    return line, fault or _unfit(line.figure, leaf)
 
 
 def _unfit(points: Decimal | None, leaf: Leaf) -> str:
@@ -176,7 +199,7 @@ def _unfit(points: Decimal | None, leaf: Leaf) -> str:
     if leaf.rule is not None:
         return ""
     if points is None:
-        return "để trống"
+        return _BLANK
     low, high = leaf.span()
     if low <= points <= high:
         return ""

@@ -15,7 +15,14 @@ from ledger.kernel.values import viet
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, FormField
 from ledger.office.desk.forms import Typed
-from ledger.office.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling.filled_form import (
+    DEFAULT,
+    KINDS,
+    STOPPED,
+    FileDifference,
+    FileKind,
+    FilledForm,
+)
 from ledger.office.season_files.issued_criteria import (
     COLUMNS,
     DEFAULTS,
@@ -40,6 +47,9 @@ _REWARDS: Mapping[str, str] = {
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form that issues a table of criteria with the rows of a file."""
     rows = read_criteria(table, criteria_rows(table), choices.rules.scale.total)
+    if any(not fault.question for fault in table.faults):  # criteria are issued only as a whole
+        read, why = f"{len(rows)} dòng", f"chưa đưa vào phiếu: {STOPPED}"
+        return FilledForm(typed, [read], [why], is_empty=True)
     defaults = [*_ask_for_lacking(table, choices, rows)]
     above = {row.parent for row in rows.values()}
     filled = [(n, value) for n, value in typed if n.partition(".")[0] not in {"criteria", _ALL}]

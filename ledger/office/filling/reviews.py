@@ -17,7 +17,14 @@ from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
 from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, line_values, read_cards
-from ledger.office.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling.filled_form import (
+    DEFAULT,
+    KINDS,
+    STOPPED,
+    FileDifference,
+    FileKind,
+    FilledForm,
+)
 from ledger.rulebook.steps import has_meeting
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
@@ -49,7 +56,9 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     units = {*cards, *totals}
     form, paper = review.form, review.kind_of_paper() if units else _RESULT
     for unit, name in choices.names_of_units.items():
-        if unit in cards:
+        if unit in cards and any(of[unit].is_stopped for of in (cards, repeated) if unit in of):
+            review.stop(unit, cards[unit])
+        elif unit in cards:
             form.read.append(f"{name}: {next(cards[unit].says())}")
             review.take(unit, cards[unit], repeated.get(unit), paper)
         elif unit in totals:
@@ -202,6 +211,11 @@ class _Review:
             self._put(unit, agreed="1", unsettled="\n".join(sorted(disputed)))
             total = "" if is_new else sum(choices.figures_of(unit).values())
             self._put(unit, points_before=str(total).replace(".", ","))
+
+    def stop(self, unit: str, card: ReadCard) -> None:
+        """Leave out a unit with a cell that cannot be used, and what the draft has of it."""
+        self.replaced += (self._rows[unit], *(self._line(unit, code) for code in card.lines))
+        self._leave(unit, STOPPED)
 
     def minutes(self, paper: str) -> None:
         """Ask who came to a meeting that the regulation has, and whom the minutes nominate."""

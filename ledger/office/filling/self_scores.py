@@ -1,6 +1,7 @@
 """Fill in self-scores from the tables that units keep: one unit's form, or a whole cluster's."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from decimal import Decimal, InvalidOperation
 
 from ledger.kernel.values import viet, viet_day, with_point
@@ -8,7 +9,14 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Typed
 from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, line_values, read_cards
-from ledger.office.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling.filled_form import (
+    DEFAULT,
+    KINDS,
+    STOPPED,
+    FileDifference,
+    FileKind,
+    FilledForm,
+)
 from ledger.rulebook.leaf import Leaf
 from ledger.tables.self_scores import FORM
 from ledger.tables.table import TableReading
@@ -23,6 +31,8 @@ def fill_one(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     cards = read_cards(table, choices, unit)
     card = cards.pop(unit, None) or ReadCard(choices.leaves)
     form = FilledForm(typed, [*card.says()])
+    if card.is_stopped:
+        return replace(form, doubts=[f"chưa đưa vào phiếu: {STOPPED}"], is_empty=True)
     for other in cards:
         form.doubts.append(
             f"bỏ qua điểm của {choices.names_of_units[other]}, không phải đơn vị này"
@@ -74,8 +84,9 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm
         if sent and not changed:
             form.read.append(f"{name}: sổ đã có đúng như vậy, không ghi lại")
             continue
-        if not choices.takes(unit):
-            form.doubts.append(f"bỏ qua {name}: {_TOO_LATE}")
+        if card.is_stopped or not choices.takes(unit):
+            why = STOPPED if choices.takes(unit) else _TOO_LATE
+            form.doubts.append(f"bỏ qua {name}: {why}")
             continue
         total, *more = (f"{name}: {says}" for says in card.says())
         totals.append(total)

@@ -428,8 +428,7 @@ def _read(
     row: RowReading, code: str, parent: str, name: str, rows: Mapping[str, ReadCriterion]
 ) -> ReadCriterion:
     """Return a row; one below «Điểm trừ» is a penalty too, and so is one with a minus."""
-    if not row.is_usable() and row.text("name") and row.value("name") is None:
-        name = ""  # the row keeps its place in the tree, and the form asks for its name
+    row.is_usable()  # adds the errors; the row keeps its place in the tree
     most, cap = row.value("max"), row.value("cap")
     if not row.text("max") and (named := _MAXIMUM_IN_NAME.search(name)):
         most, name = figure(named[1], row.table.answers.decimal), name[: named.start()] or name

@@ -154,7 +154,7 @@ def test_a_column_that_was_left_out_of_one_file_is_named_in_the_next(unit):
     assert "cộng lại 375,00 điểm" in again
 
 
-def test_cells_that_cannot_be_used_are_all_named_and_can_be_corrected_in_the_form(unit):
+def test_cells_that_cannot_be_used_are_all_named_and_hold_the_card_back_until_mended(unit):
     rows = [
         (*row[:3], "bảy", *row[4:]) if row[1:2] == ("Tiêu chí I.1",) else row for row in PRINTED
     ]
@@ -162,8 +162,36 @@ def test_cells_that_cannot_be_used_are_all_named_and_can_be_corrected_in_the_for
     page = score(unit, workbook(*rows))
     assert "trang «Tự chấm», ô D7: «bảy» không phải là số" in page.main.text
     assert "«Tiêu chí lạ» có điểm nhưng không khớp tiêu chí nào" in page.main.text
+    assert not page.main.all("button", value="fill")
+    (cell,) = page.main.all("input", **{"aria-label": "Sửa ô D7"})
+    sheet, path = cell.attributes["name"].removesuffix("D7"), page.response.url.path
+    page = unit.send(path, **{f"{sheet}D7": "380"})
+    assert "Chưa đưa vào phiếu: còn ô không dùng được" in page.main.text
+    page = unit.send(path, **{f"{sheet}10": "out"})
+    assert page.main.all("button", value="fill")
     form = into_form(unit, page).main
-    assert "bảy" in [i.attributes.get("value") for i in form.all("input")]
+    assert "380,00" in [i.attributes.get("value") for i in form.all("input")]
+
+
+@pytest.mark.parametrize(
+    ("heading", "cell"), [("Điểm chuẩn", "#N/A"), ("Cách chấm", "tùy"), ("Ghi chú", None)]
+)
+def test_criteria_reach_the_form_only_if_every_cell_can_be_used(at_desk, heading, cell):
+    rows = [
+        {
+            "STT": n,
+            "Nội dung": name,
+            "Điểm chuẩn": 500,
+            heading: 500 if "chuẩn" in heading else None,
+        }
+        for n, name in enumerate(("Thu ngân sách", "Chi ngân sách"), 1)
+    ]
+    rows[1][heading] = cell
+    book, head = workbook([*rows[0]], *([*row.values()] for row in rows)), at_desk(HEAD.person)
+    page = load(head, f"{HEAD.body}:HEAD", "criteria.issue", book, season="2024", cluster="C1")
+    is_stopped = "Chưa đưa vào phiếu: còn ô không dùng được" in page.main.text
+    assert is_stopped is (cell is not None)
+    assert bool(page.main.all("button", value="fill")) is not is_stopped
 
 
 @pytest.mark.parametrize(
@@ -326,9 +354,18 @@ def with_points(points, note="Chờ số liệu"):
     ]
 
 
+def test_a_cell_that_cannot_be_used_keeps_only_its_unit_out_of_a_clusters_form(office, at_desk):
+    clerk, act = at_desk(STANDING.person), "cluster.submit-scores"
+    book = workbook(*PRINTED, sheet="PX01", PX04=with_points("bảy"))
+    page = load(clerk, "PNV:STANDING_BODY", act, book, season="2024", cluster="C1")
+    assert "Bỏ qua Phường PX04: còn ô không dùng được" in page.main.text
+    confirm(clerk, into_form(clerk, page))
+    assert [office.total(unit, "self") for unit in (A, "PX04")] == [Decimal("942.50"), None]
+
+
 def test_the_form_of_a_whole_cluster_opens_at_what_must_be_corrected(at_desk):
     clerk, act = at_desk(STANDING.person), "cluster.submit-scores"
-    book = workbook(*PRINTED, sheet="PX01", PX04=with_points("bảy"), PX05=PRINTED)
+    book = workbook(*PRINTED, sheet="PX01", PX04=with_points(None), PX05=PRINTED)
     page = load(clerk, "PNV:STANDING_BODY", act, book, season="2024", cluster="C1")
     form = into_form(clerk, page).main
     folds = [one for one in form.all("details") if one.one("summary").text.endswith(" dòng")]
@@ -338,9 +375,7 @@ def test_the_form_of_a_whole_cluster_opens_at_what_must_be_corrected(at_desk):
         "Phường PX05: 8 dòng",
     ]
     assert not any("open" in fold.attributes for fold in folds)
-    assert "bảy" not in [i.attributes.get("value") for f in folds for i in f.all("input")]
-    assert "bảy" in [i.attributes.get("value") for i in form.all("input")]
-    assert "Phường PX04. Điểm: điểm «bảy» không phải là số" in form.text
+    assert "Phường PX04. Điểm: " in form.text
 
 
 def test_points_that_the_ledger_would_refuse_are_named_with_their_cell(unit):
