@@ -427,6 +427,11 @@ def _with_lower_rows(header: Header, rows: Sequence[SheetRow], accepted: _Accept
                 blocks[n] = next(filter(None, map(headings.get, range(n, -1, -1))), "")
             elif plain(under) and _meaning(f"{above} {under}", accepted)[1]:
                 parts[n] = f"{above} {under}"
+            elif (named := _meaning(under, accepted)[1]) and _meaning(above, accepted)[1] in {
+                "",
+                named,
+            }:
+                parts[n], blocks[n] = under, above  # a heading that is repeated instead of merged
             else:
                 return header
         if not parts:

@@ -33,7 +33,6 @@ from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import TablePart, fault_at
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
-    MOVED,
     Header,
     is_figure,
     is_foot,
@@ -59,7 +58,7 @@ from ledger.tables.score_columns import (
 )
 from ledger.tables.self_scores import SELF_SCORES
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, width_of
-from ledger.tables.table import TableReading, cell_at, split_by_comma
+from ledger.tables.table import RowReading, SheetLayout, TableReading, cell_at, split_by_comma
 from ledger.tables.unit_columns import (
     OWN,
     REVIEWED,
@@ -174,14 +173,10 @@ class PrintedForm:
             reading.whole = False
             return
         self.header = header
-        for row in self.sheet.rows[header.last + 1 :]:
-            if (again := header.again(row.cells or ())) == "moved":
-                self._fault(row, "", MOVED)
-                break
-            if again and row.number not in self.sheet.grid.ruled_rows:
-                self.sheet.grid.took(row.number, "heading")
-            else:
-                self._sort(row)
+        part = SheetLayout.of(self.sheet, header)
+        for met in reading.walk(part, sums=True, is_note=_is_split_prose):
+            self._sort(SheetRow(met.number, met.cells), met.ruled)
+        reading.name_left_out()
         lines = [*self.lines.values()]
         scores = ScoreSheet(
             reading,
@@ -244,23 +239,20 @@ class PrintedForm:
     def _figure(self, row: SheetRow, column: str) -> Decimal | None:
         return figure(self._cell(row, column), self.reading.answers.decimal)
 
-    def _sort(self, row: SheetRow) -> None:
+    def _sort(self, row: SheetRow, ruled: str | None) -> None:
         """Keep a row as a criterion's, as a sum, or as neither."""
-        if row.cells is None:
-            self._fault(row, "", row.fault)
-            return
         name, number = self._cell(row, "name"), self._cell(row, "number")
         criterion = self._criterion(row, numbered(number), plain(name))
         apart, says = number_and_words(number, name)
         if criterion is None and says != words(name):
             criterion = self._criterion(row, apart, plain(says))
-        if ruled := self.sheet.grid.ruled_rows.get(row.number):
+        if ruled:
             self._sort_as_ruled(row, ruled, criterion)
         elif criterion is None:
             label = name or number or row_words(row)
             if is_total(label) or _BEGINS_A_TOTAL.match(plain(label)):
                 sure = is_total(words(label).partition(":")[0])
-                if sure or total_in_words(row) or any(map(is_figure, row.cells[1:])):
+                if sure or total_in_words(row) or any(map(is_figure, (row.cells or ())[1:])):
                     self.sums.append((row, "", sure))
                     return
             self.others.append(row)
@@ -367,8 +359,6 @@ class PrintedForm:
     # Lines
 
     def _leaf(self, row: SheetRow, criterion: Criterion) -> None:
-        if says := split_by_comma(self.sheet, self.header, row):
-            self._fault(row, "", says)
         own = criterion.type if criterion.type in OUTSIDE else "points"
         column = own if words(self._cell(row, own)).strip("-–—") else "points"
         for other in ("points", *OUTSIDE):
@@ -436,6 +426,12 @@ class PrintedForm:
         places = {**places, "points": at, "code": self.header.places.get("name", 0)}
         headings = {name: " ".join(self.header.headings[n].split()) for name, n in places.items()}
         return TablePart(self.sheet.name, places, headings)
+
+
+def _is_split_prose(row: RowReading) -> bool:
+    """Tell whether a row without figures, such as a dateline, has a stray comma."""
+    is_split = split_by_comma(row.part.sheet, row.part.header, SheetRow(row.number, row.cells))
+    return bool(is_split) and not any(map(is_figure, row.cells))
 
 
 def _is_for_signing(row: SheetRow) -> bool:

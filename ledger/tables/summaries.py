@@ -8,15 +8,15 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
-from itertools import zip_longest
 from typing import NamedTuple
 
 from ledger.tables.cells import BadCell, points, words
 from ledger.tables.damage import no_value
 from ledger.tables.faults import shown
-from ledger.tables.headings import LOOKED_AT, plain
+from ledger.tables.headings import Header, find_header, plain
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, letters
+from ledger.tables.table import cell_at
 
 SAYS = (
     "là bảng tổng hợp của cụm, khối: mỗi dòng một đơn vị, điểm theo nhóm, nên không phải là điểm "
@@ -37,11 +37,13 @@ LAYERS: Mapping[str, tuple[str, ...]] = {
 }  # fmt: skip
 """The layers of a scorecard, and what summaries call them."""
 
-_UNIT = frozenset(map(plain, ("Đơn vị", "Tên đơn vị", "Tên xã, phường", "Tên quận, huyện", "Tên")))
-_WHOLE = frozenset(
-    map(plain, ("Tổng điểm", "Tổng", "Tổng cộng", "Điểm", "Tổng số điểm", "Điểm đạt được"))
-)
-_RANK = frozenset(map(plain, ("Xếp thứ", "Thứ hạng", "Xếp hạng", "Hạng", "Vị thứ")))
+_TOTALS = ("Tổng điểm", "Tổng", "Tổng cộng", "Điểm", "Tổng số điểm", "Điểm đạt được")
+_KNOWN = {
+    "unit": ("Đơn vị", "Tên đơn vị", "Tên xã, phường", "Tên quận, huyện", "Tên"),
+    "sum": (*_TOTALS, *(name for names in LAYERS.values() for name in names)),
+    "rank": ("Xếp thứ", "Thứ hạng", "Xếp hạng", "Hạng", "Vị thứ"),
+}
+_WHOLE, _RANK = {*map(plain, _TOTALS)}, {*map(plain, _KNOWN["rank"])}
 _NUMBERING = frozenset(map(plain, ("STT", "TT", "Số TT", "Số thứ tự", "Mã", "Mã đơn vị")))
 _A_RANK = re.compile(r"(?:thu |hang )?([0-9]{1,4})(?: 0{1,2})?")
 _BY_WORDS = {plain(name): layer for layer, names in LAYERS.items() for name in names}
@@ -83,11 +85,9 @@ class ClusterSummary:
 
 
 class _Columns(NamedTuple):
-    unit: int
+    header: Header
     sums: Mapping[int, tuple[str, str | None]]
     """Heading of the group, and the layer, of each column with sums."""
-    below: int
-    headings: Sequence[str]
 
 
 def read_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> list[SummaryFigure] | None:
@@ -110,7 +110,7 @@ def cluster_summary(
     answers = answers._replace(decimal=answers.decimal or ",")  # no sum has three decimals
     for sheet, columns in found:
         if columns:
-            for row in sheet.rows[columns.below :]:
+            for row in sheet.rows[columns.header.last + 1 :]:
                 _read(summary, sheet, row, columns, answers)
         elif sheet.hidden:
             summary.remarks.append(f"bỏ qua trang ẩn «{sheet.name}»")
@@ -121,54 +121,43 @@ def cluster_summary(
 
 def _columns(rows: Sequence[SheetRow], *, bare: bool) -> _Columns | None:
     """Return the columns of a header with units, and with a rank or layers of points."""
-    for at, row in enumerate(rows[:LOOKED_AT]):
-        headings = [" ".join(words(cell).split()) for cell in row.cells or ()]
-        names = [plain(heading) for heading in headings]
-        unit = next((n for n, name in enumerate(names) if name in _UNIT), None)
-        if unit is None:
-            continue
-        below = [words(cell) for cell in (rows[at + 1].cells or ())] if at + 1 < len(rows) else []
-        second = any(plain(name) in _BY_WORDS for name in below)
-        both = list(zip_longest(headings, below if second else [], fillvalue=""))
-        sums = dict(_sums(both))
-        layered = [layer for _, layer in sums.values() if layer]
-        if sums and (bare or len(layered) > 1 or any(name in _RANK for name in names)):
-            lowest = [under or heading for heading, under in both]
-            return _Columns(unit, sums, at + (2 if second else 1), lowest)
-    return None
+    header = find_header(rows, _KNOWN, frozenset(("unit", "sum")))
+    if header is None or "unit" not in header.places:
+        return None
+    sums = dict(_sums(header))
+    is_summary = bare or "rank" in header.places or sum(bool(s[1]) for s in sums.values()) > 1
+    return _Columns(header, sums) if sums and is_summary else None
 
 
-def _sums(headings: Sequence[tuple[str, str]]) -> Iterator[tuple[int, tuple[str, str | None]]]:
-    """Yield the columns with sums; a merged heading counts for the blank ones after it."""
-    group = ""
-    for n, (heading, under) in enumerate(headings):
-        group = heading or group
-        if layer := _BY_WORDS.get(plain(under)):
-            yield n, ("" if plain(group) in _WHOLE else group, layer)
-        elif plain(heading) in _BY_WORDS:
-            yield n, ("", _BY_WORDS[plain(heading)])
-        elif plain(heading) in _WHOLE:
-            yield n, ("", None)
+def _sums(header: Header) -> Iterator[tuple[int, tuple[str, str | None]]]:
+    """Yield the columns with sums; a merged heading above one names its group."""
+    for at, heading in enumerate(header.headings):
+        group = " ".join(header.blocks.get(at, "").split())
+        group = "" if plain(group) in _WHOLE else group
+        if layer := _BY_WORDS.get(plain(heading)):
+            yield at, (group, layer)
+        elif plain(heading) in _WHOLE and (not group or plain(group) in _BY_WORDS):
+            yield at, ("", _BY_WORDS.get(plain(group)))
 
 
 def _read(
     summary: ClusterSummary, sheet: Sheet, row: SheetRow, columns: _Columns, answers: Answers
 ) -> None:
     """Take the sums and the rank of a row, and name its other figures."""
-    cells = row.cells or ()
-    unit = words(cells[columns.unit]) if columns.unit < len(cells) else ""
+    cells, header = row.cells or (), columns.header
+    unit = words(cell_at(row, unit_at := min(header.rivals.get("unit", [header.places["unit"]]))))
     line = f"trang «{sheet.name}», dòng {row.number}" if sheet.name else f"dòng {row.number}"
     if row.cells is None:
         summary.leave(line, row.fault)
-    elif sheet.delimiter and any(map(words, cells[len(columns.headings) :])):
+    elif sheet.delimiter and any(map(words, cells[len(header.headings) :])):
         summary.leave(line, "có nhiều ô hơn dòng tiêu đề")
         return
     for n, cell in enumerate(cells):
-        text, heading = words(cell), columns.headings[n] if n < len(columns.headings) else ""
+        text, heading = words(cell), " ".join(header.heading(n).split())
         is_rank = plain(heading) in _RANK
         is_figure = any(map(str.isdigit, text)) or no_value(text)
         is_asked = unit and text.strip("-–—") and (is_rank or n in columns.sums)
-        if n == columns.unit or plain(heading) in _NUMBERING or not (is_figure or is_asked):
+        if n == unit_at or plain(heading) in _NUMBERING or not (is_figure or is_asked):
             continue
         place = f"trang «{sheet.name}», ô {letters(n)}{row.number}" if sheet.name else line
         if not unit:

@@ -250,6 +250,25 @@ def test_a_summary_is_told_from_self_scores(name):
     assert not find_self_scores(sheets, KNOWN).readable
 
 
+@pytest.mark.parametrize("upper", ["Nhóm I;;Tổng điểm;", "Nhóm I;Nhóm I;Tổng điểm;Tổng điểm"])
+def test_the_groups_of_a_summary_are_read_merged_or_repeated(upper):
+    text = f"STT;Đơn vị;{upper}\n;;ĐTC;TĐ1;ĐTC;TĐ1\n(1);(2);(3);(4);(5);(6)\n1;Xã Một;9;8;19;18\n"
+    figures = read_summary(open_sheets("tong-hop.csv", text.encode()))
+    assert [(one.group, one.layer, one.points) for one in figures] == [
+        ("Nhóm I", "own", 9), ("Nhóm I", "review", 8), ("", "own", 19), ("", "review", 18),
+    ]  # fmt: skip
+
+
+def test_a_stray_comma_in_a_form_is_an_error_only_in_a_row_with_figures():
+    def read(*rows):
+        text = "\n".join(("STT,Nội dung,Điểm tự chấm", *rows))
+        return find_self_scores(open_sheets("a.csv", text.encode()), KNOWN, Answers(unit="F00-A"))
+
+    line = "1,Thu ngân sách trên địa bàn,240"
+    assert read(line, ",,Mẫu, ngày 10 tháng 12").faults == []
+    assert [fault.line for fault in read(f"{line},5").faults] == [2]
+
+
 def test_each_of_several_forms_must_name_its_unit():
     out = io.BytesIO()
     book = xlsxwriter.Workbook(out)
