@@ -30,6 +30,7 @@ _TWO_MEANINGS = re.compile(r"[1-9][0-9]{0,2}[.,][0-9]{3}")
 _AFTER = re.compile(r"(?<=[0-9])\s*(?:điểm|đ|%)\.?$", re.IGNORECASE)
 _AT_MOST = re.compile(r"\(?\s*(?:tối đa|không quá)\s*[:)]?", re.IGNORECASE)
 _NONE = frozenset({"không", "không có", "không trừ", "không thưởng", "không cộng"})
+_PASSED = {"đạt": "PASS", "không đạt": "FAIL"}
 _OF = re.compile(r"(.+?)\s*/\s*([0-9]+(?:[.,][0-9]{1,2})?)")
 _BLANKS = str.maketrans({"\u00a0": " ", "\u202f": " ", "\u2009": " ", "\u2212": "-", "–": "-"})
 _POINTS_PLACES, _MEASURED_PLACES = 2, 6
@@ -217,9 +218,10 @@ def measured(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> str:
 def entered(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> str:
     """Return the achieved result: a measured value or, if it begins with a letter, a key.
 
-    >>> entered("97,25"), entered("HTXS")
-    ('97.25', 'HTXS')
+    >>> entered("97,25"), entered("HTXS"), entered("Không đạt")
+    ('97.25', 'HTXS', 'FAIL')
     """
+    cell = _PASSED.get(unicodedata.normalize("NFC", words(cell)).casefold(), cell)
     by_key = isinstance(cell, str) and cell[:1].isalpha()
     return a_code(cell) if by_key else measured(cell, answers)
 

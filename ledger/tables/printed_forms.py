@@ -22,6 +22,7 @@ from ledger.aggregates.criteria import Criterion
 from ledger.kernel.values import viet
 from ledger.tables.candidates import (
     NO,
+    YES,
     at_header,
     choose,
     column_of,
@@ -309,11 +310,24 @@ class PrintedForm:
                 self.reading.remarks.append(on_line(self.sheet.name, row.number, says))
             return within[0]
         most = self._figure(row, "max")
-        if not alike and (same := [c for c in by_number if most and c.max == most]):
+        same = [c for c in by_number if most and c.max == most]
+        if same and not alike and self._is_renamed(row, same[0]):
             says = f"dòng «{words(self._cell(row, 'name'))}» được đọc là tiêu chí "
             self.reading.remarks.append(f"{says}{same[0].code} «{same[0].name}», theo số mục")
             return same[0]
         return self._only(name)
+
+    def _is_renamed(self, row: SheetRow, criterion: Criterion) -> bool:
+        """Tell whether a line with other words is a criterion; a page asks once for all lines."""
+        name = words(self._cell(row, "name"))
+        own = plain(number_and_words(self._cell(row, "number"), name)[1])
+        is_same = own == plain(criterion.name) or self._only(own) is criterion
+        if is_same or not self.reading.answers.preview:
+            return True
+        says = f"khác tên tiêu chí {criterion.code} «{shown(criterion.name)}»"
+        at = FileFault(self.reading.file, row.number, "", says, name, sheet=self.sheet.name)
+        asks = "Các dòng khác tên nhưng cùng số mục và điểm tối đa có phải là tiêu chí đã ban hành?"
+        return choose(self.reading, at, asks, {YES: "đúng", NO: "không, là tiêu chí khác"}) != NO
 
     def _only(self, name: str) -> Criterion | None:
         """Return the only criterion of a kind for a line that just says «Điểm thưởng» or «trừ»."""

@@ -175,6 +175,10 @@ class RowReading(NamedTuple):
         given = ((c, cell) for c in self.table.columns if c.name == column)
         return self.table.row(self.number, given, self.part.placed)[column]
 
+    def fails(self, column: str) -> bool:
+        """Tell whether a cell says something that cannot be read; if so, add the error."""
+        return bool(self.said(column)) and self.value(column) is None
+
     def is_signing(self) -> bool:
         """Tell whether it belongs to the signatures, unless a person has said otherwise."""
         return not self.ruled and is_signing(self.cells)
@@ -513,12 +517,17 @@ class TableReading:
         given = cell.strip() if isinstance(cell, str) else cell
         if is_ditto(given) and column.name not in {*AS_WRITTEN, *self._coded}:
             raise BadCell("không rõ là như ô nào ở trên", "ghi đủ nội dung của ô")
-        is_no_day = column.reader is a_day and column.blank and is_none(words(given))
-        if given != "" and not is_no_day:
-            return column.reader(given, self.answers)
-        if column.blank:
+        if given == "" and column.blank:
             return None
-        raise BadCell("để trống")
+        if given == "":
+            raise BadCell("để trống")
+        try:
+            return column.reader(given, self.answers)
+        except BadCell:
+            may_lack = column.optional or (column.reader is a_day and column.blank)
+            if may_lack and column.name not in AS_WRITTEN and is_none(words(given)):
+                return None
+            raise
 
     # Errors, questions and remarks
 

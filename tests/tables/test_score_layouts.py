@@ -77,6 +77,19 @@ def test_a_cell_that_cannot_be_used_stops_the_card_of_its_unit_only(text, cell):
     assert {unit: card.is_stopped for unit, card in cards.items()} == {"A": False, "B": True}
 
 
+def test_lines_with_other_words_than_their_criteria_are_one_question_on_a_page():
+    text = "Trường Hoa Sen|TT;Nội dung;Điểm tối đa;Tự chấm|I.1;Dạy thêm;60;50|I.2;Học bơi;60;30"
+    assert answered(text, "đúng", OWN) == [{"A": 80}]
+    assert totals(table := opened(text, on_page=False), OWN) == [{"A": 80}]
+    assert not table.faults
+
+
+def test_none_is_no_evidence():
+    text = "Trường Hoa Sen|TT;Nội dung;Tự chấm;Minh chứng|I.1;Dạy;50;Không có|I.2;Học;30;Sổ điểm"
+    (card,) = read_cards(opened(text), season_of(UNITS, ITEMS), "").values()
+    assert [line.evidence for line in card.lines.values()] == [(), ("Sổ điểm",)]
+
+
 def test_a_table_whose_totals_name_the_layers_is_a_review_and_needs_no_question():
     table = opened(
         "TT;Đơn vị;Tổng điểm tự chấm;Dạy;Học;Tổng điểm khối chấm"

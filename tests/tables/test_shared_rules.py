@@ -6,15 +6,22 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.office.enrolment.unit_list import read_unit_list
-from ledger.office.filling import FilledForm, results
+from ledger.office.filling import FilledForm, reprimands, results
 from ledger.office.filling.row_limits import check_row_limits
 from ledger.office.season_files.files import UNITS
+from ledger.office.season_files.issued_criteria import (
+    COLUMNS,
+    criteria_rows,
+    lacking,
+    read_criteria,
+)
 from ledger.tables import Answers, Sheet, SheetRow, Sheets, read_table
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import is_doubt
 from ledger.tables.proposals import read_proposals
 from ledger.tables.questions import Preview
 from ledger.tables.table import ask_for_missing, read_sheets
+from tests.tables.generated.verdicts import season_of
 
 NAMES = {"A": "UBND phường Mẫu A", "B": "UBND phường Mẫu B"}
 TITLE, MERIT = "Tập thể lao động xuất sắc", "Bằng khen của Bộ Văn hóa, Thể thao và Du lịch"
@@ -94,6 +101,30 @@ def test_a_cell_that_cannot_be_used_stops_its_row(cell, at):
     row = ("A", "2022", TITLE, FIRST)
     lines, (fault,) = earlier([HEAD, (*row[:at], cell, *row[at + 1 :]), row])
     assert (lines, fault.cell) == ([row], f"{'ABCD'[at]}2")
+
+
+def test_a_day_that_cannot_be_read_stops_its_row():
+    row = ("A", "2022", TITLE, FIRST)
+    lines, (fault,) = earlier([(*HEAD, "Ngày ký"), ("B", *row[1:], "31/02/2023"), (*row, "-")])
+    assert (lines, fault.cell) == ([row], "E2")
+    rows = [(f"{n}/UBND-VP", "A", day) for n, day in ((45, "31/02/2024"), (46, "01/03/2024"))]
+    listed = sheets([("Số văn bản", "Đơn vị", "Ngày"), *rows])
+    table = read_sheets(listed, reprimands.COLUMNS, Answers(), {})
+    typed = reprimands.fill(table, season_of(NAMES, ()), []).typed
+    assert [value for name, value in typed if name.endswith("printed")] == ["46/UBND-VP"]
+    assert [fault.cell for fault in table.faults] == ["C2"]
+
+
+def test_a_dash_in_a_table_of_criteria_is_a_blank():
+    head = ("STT", "Nội dung", "Điểm chuẩn", "Thuộc mục", "Người chấm", "Mức trần")
+    listed = sheets([head, ("I", "Kinh tế", *"----"), (1, "Thu", 50, "-", "-", "Không")])
+    table = read_sheets(listed, COLUMNS, Answers(), {})
+    rows = read_criteria(table, criteria_rows(table))
+    assert [(r.parent, r.max, r.cap) for r in rows.values()] == [
+        ("", "50,00", ""),
+        ("I", "50,00", ""),
+    ]
+    assert (table.faults, lacking(rows, "scored_by")) == ([], ["I.1"])
 
 
 def test_unit_year_and_decision_are_read_above_a_table():

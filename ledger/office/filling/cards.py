@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
 from decimal import Decimal
-from itertools import product
+from itertools import filterfalse, product
 from string import digits
 
 from ledger.kernel.values import viet
@@ -23,6 +23,7 @@ from ledger.tables.score_columns import OUTSIDE
 from ledger.tables.score_forms import find_self_scores
 from ledger.tables.self_scores import FORM
 from ledger.tables.sheets import letters
+from ledger.tables.shorthand import is_none
 from ledger.tables.table import TableReading
 from ledger.tables.unit_columns import OWN, REPEATED
 
@@ -104,6 +105,8 @@ def read_cards(
             sheet = f"trang «{other.part.sheet}», " if other.part.sheet != row.part.sheet else ""
             says = f"đơn vị đã chấm tiêu chí này ở {sheet}dòng {other.line}"
             faults.append(found.fault(row, "code", says, code))
+            if code in card.lines and other["points"] != row["points"]:
+                card.lines[code] = ReadLine()  # neither figure counts in the preview's total
         elif code in card.leaves:
             card.lines[code], wrong = _line(table, row, card.leaves[code])
             figure = card.lines[code].figure
@@ -179,8 +182,8 @@ def _rows_meant(found: FileTable, choices: Choices, layer: str) -> Iterator[File
 def _line(table: TableReading, row: FileRow, leaf: Leaf) -> tuple[ReadLine, str]:
     """Return a line, and what is wrong with its points although their cell could be read."""
     line = ReadLine(
-        evidence=tuple(filter(None, map(str.strip, (row["evidence"] or "").splitlines()))),
-        note=row["note"] or "",
+        evidence=tuple(filterfalse(is_none, map(str.strip, (row["evidence"] or "").splitlines()))),
+        note=note if (note := row["note"] or "").strip("-–—") else "",
         entered=_entered(row["measured"] or "", leaf),
     )
     if not row.reads("points"):
@@ -208,9 +211,7 @@ def _unfit(points: Decimal | None, leaf: Leaf) -> str:
 
 def _entered(text: str, leaf: Leaf) -> str:
     """Return what was achieved, as the form takes it: a number, or the code of a level."""
-    if isinstance(leaf.rule, PassFail):
-        return {"đạt": "PASS", "không đạt": "FAIL"}.get(text.casefold(), text)
-    return text if isinstance(leaf.rule, Lookup) else text.replace(".", ",")
+    return text if isinstance(leaf.rule, Lookup | PassFail) else text.replace(".", ",")
 
 
 def line_values(line: ReadLine, leaf: Leaf) -> dict[str, str]:

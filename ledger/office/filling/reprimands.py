@@ -97,6 +97,9 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
                 table.leave_out(row, "không ghi số văn bản và đơn vị")
                 printed = ""
                 continue
+            if row.fails("date"):
+                printed = ""
+                continue
             printed = row.said("printed") if own else printed
             paper = papers.setdefault(printed, _Paper(row)) if printed else None
             other = [
@@ -194,8 +197,6 @@ def _fields(begins: str, printed: str, paper: _Paper, code: str) -> Iterator[tup
     row = paper.row
     if day := row.value("date"):
         yield f"{begins}document.date", viet_day(day)
-    elif row.said("date"):
-        yield f"{begins}document.date", row.text("date")
     for part in ("subject", "issuer"):
         if text := row.said(part):
             yield f"{begins}document.{part}", text

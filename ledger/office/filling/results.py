@@ -106,8 +106,8 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
                 table.fault(row, column, refused.says)
                 form.links[refused.season.name] = f"/seasons/{refused.season.code(1)}"
             except Refused as refused:
-                lines.append(line)
-                _place(row, column, refused)
+                if not _add_errors(row, column, refused):
+                    lines.append(line)  # the form asks for what the table lacks
     rows = [(f"lines.{n}.{k}", v) for n, line in enumerate(lines) for k, v in line.items() if v]
     form.typed = [*form.typed, *rows]
     units = {line["unit"] for line in lines} - {""}
@@ -197,7 +197,7 @@ def _lines(row: RowReading) -> Iterator[tuple[str, ResultKind, str, str, str]]:
         row.table.fault(
             row, "document", "không rõ văn bản nào của kết quả nào", "mỗi văn bản một dòng"
         )
-    else:
+    elif not row.fails("date"):
         paired = [(*line, paper) for line, paper in zip(lines, cycle(papers))]
         if len(papers) > 1:
             each = (f"{name} {year}: {paper}" for _, _, name, year, paper in paired)
@@ -230,7 +230,7 @@ def _results(row: RowReading) -> Iterator[tuple[str, ResultKind, str]]:
 def _paper(row: RowReading, printed: str) -> dict[str, str]:
     """Return the fields of a row's decision, as somebody would type them."""
     day: date | None = row.value("date")
-    parts = {"date": viet_day(day) if day else row.said("date"), "issuer": row.said("issuer")}
+    parts = {"date": viet_day(day) if day else "", "issuer": row.said("issuer")}
     return {"printed": printed, **parts} if printed else {}
 
 
@@ -245,11 +245,14 @@ def _document(row: RowReading, printed: str) -> DocumentRef | None:
         return DocumentRef(printed="?")
 
 
-def _place(row: RowReading, column: str, refused: Refused) -> None:
-    """Add each error of a result at its cell."""
+def _add_errors(row: RowReading, column: str, refused: Refused) -> bool:
+    """Add each error of a result at its cell; tell whether one of those cells is filled."""
+    is_filled = False
     for fault in refused.errors:
-        field = str(fault.path[-1])
-        row.table.fault(row, field if field in {"year", "document"} else column, fault.says)
+        at = field if (field := str(fault.path[-1])) in {"year", "document"} else column
+        row.table.fault(row, at, fault.says)
+        is_filled |= at in row.part.places and bool(row.said(at))
+    return is_filled
 
 
 def _units(choices: Choices) -> list[tuple[str]]:

@@ -215,7 +215,7 @@ def read_criteria(
         ) in rows:
             table.fault(row, "code", f"mục {code} đã có ở dòng {rows[code].row.number}")
         else:
-            parent = row.text("parent").rstrip(".") or _parent(row, code, written, rows)
+            parent = row.text("parent").rstrip(".-–—") or _parent(row, code, written, rows)
             rows[code], last = _read(row, code, parent, name, rows), code
     _ask_about_deductions(table, rows, [figure(row.text("max")) for row, _ in totals])
     _compare(table, rows, totals, scale if isinstance(scale, Decimal) else None)
@@ -386,7 +386,7 @@ def lacking(rows: Mapping[str, ReadCriterion], column: str) -> list[str]:
     return [
         code
         for code, one in rows.items()
-        if one.type and not one.row.text(column) and (column != "type" or one.type not in _KINDS)
+        if one.type and not one.row.value(column) and (column != "type" or one.type not in _KINDS)
     ]
 
 
@@ -429,8 +429,10 @@ def _read(
 ) -> ReadCriterion:
     """Return a row; one below «Điểm trừ» is a penalty too, and so is one with a minus."""
     row.is_usable()  # adds the errors; the row keeps its place in the tree
-    most, cap = row.value("max"), row.value("cap")
-    if not row.text("max") and (named := _MAXIMUM_IN_NAME.search(name)):
+    written = row.text("max").strip("-–—")
+    most = row.value("max") if written else None
+    cap = row.value("cap") if row.said("cap") or is_figure(row.text("cap")) else None
+    if not written and (named := _MAXIMUM_IN_NAME.search(name)):
         most, name = figure(named[1], row.table.answers.decimal), name[: named.start()] or name
     kind = _kind_named(name)
     if not kind and parent in rows and rows[parent].type in _KINDS:
@@ -440,7 +442,7 @@ def _read(
         code=code,
         parent=parent,
         name=" ".join(name.lstrip("-–—−+•* ").split()),
-        max=row.text("max") if most is None else str(abs(most)).replace(".", ","),
+        max=written if most is None else str(abs(most)).replace(".", ","),
         type=kind,
         scored_by=row.value("scored_by") or "SELF",
         rule=of_type(row.value("rule"), kind),

@@ -109,7 +109,7 @@ def test_letters_below_numbers_and_rows_below_deductions_keep_their_places(fill)
 def test_a_number_used_twice_and_points_without_a_name_are_errors(fill):
     rows = [("STT", "Nội dung", "Điểm chuẩn"), (1, "Thu", 60), (1, "Chi", 30), (2, None, 10)]
     table, fields = fill(CRITERIA, rows)
-    assert criteria(fields) == ["1 60,00 graded"]
+    assert criteria(fields) == []
     assert [fault.cell for fault in table.faults] == ["A3", "C4"]
 
 

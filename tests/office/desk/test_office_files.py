@@ -167,7 +167,7 @@ def test_cells_that_cannot_be_used_are_all_named_and_hold_the_card_back_until_me
     sheet, path = cell.attributes["name"].removesuffix("D7"), page.response.url.path
     page = unit.send(path, **{f"{sheet}D7": "380"})
     assert "Chưa đưa vào phiếu: còn ô không dùng được" in page.main.text
-    page = unit.send(path, **{f"{sheet}10": "out"})
+    page = as_written(unit, unit.send(path, **{f"{sheet}10": "out"}))
     assert page.main.all("button", value="fill")
     form = into_form(unit, page).main
     assert "380,00" in [i.attributes.get("value") for i in form.all("input")]
@@ -358,9 +358,10 @@ def test_a_cell_that_cannot_be_used_keeps_only_its_unit_out_of_a_clusters_form(o
     clerk, act = at_desk(STANDING.person), "cluster.submit-scores"
     book = workbook(*PRINTED, sheet="PX01", PX04=with_points("bảy"))
     page = load(clerk, "PNV:STANDING_BODY", act, book, season="2024", cluster="C1")
+    page = as_written(clerk, page)
     assert "Bỏ qua Phường PX04: còn ô không dùng được" in page.main.text
     confirm(clerk, into_form(clerk, page))
-    assert [office.total(unit, "self") for unit in (A, "PX04")] == [Decimal("942.50"), None]
+    assert (office.total(A, "self"), office.score("PX04").get("self")) == (Decimal("942.5"), None)
 
 
 def test_the_form_of_a_whole_cluster_opens_at_what_must_be_corrected(at_desk):
@@ -384,13 +385,12 @@ def test_points_that_the_ledger_would_refuse_are_named_with_their_cell(unit):
     assert "ô D7: để trống" in score(unit, workbook(*with_points(None))).main.text
 
 
-def test_a_damaged_note_goes_into_the_form_as_typed_and_is_refused_there(unit):
+def test_a_damaged_note_is_told_at_the_preview_and_stays_out_of_the_form(unit):
     head = unit.recorded
     page = score(unit, workbook(*with_points(380, "Ch? s? li?u")))
     assert "ô G7: «Ch? s? li?u» mất chữ có dấu" in page.main.text
-    form = into_form(unit, page)
-    assert "hãy gõ lại cho đủ dấu" in form.main.text
-    assert "Ch? s? li?u" in form.response.text
+    assert not as_written(unit, page).main.all("button", value="fill")
+    assert "Ch? s? li?u" not in into_form(unit, page).response.text
     assert unit.recorded == head
 
 

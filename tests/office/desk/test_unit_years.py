@@ -288,4 +288,5 @@ def test_the_faults_of_a_table_are_told_with_their_cells(at_desk):
     wrong = page.main.one("section", class_="faults").all("li")
     for cell, fault in zip(("B2", "C3", "C4", "E5", "A6"), wrong, strict=True):
         assert cell in fault.text
+    assert "0 kết quả của 0 đơn vị" in page.main.text
     assert to(page, "Mở «") == "/seasons/2024"

@@ -97,8 +97,9 @@ def _judged(draft):
         (q, key) for q, key, says in choices if spelling(draft.answer) in spelling(says)
     ):
         figures, faults = _read(draft, answers._replace(preview=Preview(), chosen=chosen))
-    is_stopped = draft.kind in LISTS and draft.fault in UNUSABLE and not questions_of(faults)
-    if is_stopped and (false := figures.keys() - draft.truth.keys()):
+    is_stopped = draft.fault in UNUSABLE and not questions_of(faults)
+    has_rows = draft.kind not in {"units", "criteria"}  # these are taken only without errors
+    if is_stopped and has_rows and (false := figures.items() - draft.truth.items()):
         return verdict._replace(failure=f"a spoilt row goes into the form: {false!s:.200}")
     if faults or figures == draft.truth:
         return verdict
@@ -213,5 +214,6 @@ def _scores(draft, table):
         (name, unit, code): line.figure
         for name, layer in layers.items()
         for unit, card in cards.read_cards(table, season, "", layer).items()
+        if not card.is_stopped
         for code, line in card.lines.items()
     }
