@@ -176,6 +176,7 @@ class PrintedForm:
         self.header = header
         part = SheetLayout.of(self.sheet, header)
         for met in reading.walk(part, sums=True, is_note=_is_split_prose):
+            met.took(met.ruled or "out")  # until it is known as a line or a sum
             self._sort(SheetRow(met.number, met.cells), met.ruled)
         reading.name_left_out()
         lines = [*self.lines.values()]

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date
 from decimal import Decimal
 from itertools import filterfalse, product
@@ -116,9 +116,8 @@ def read_cards(
             says = "không phải là tiêu chí chấm điểm của đơn vị này"
             faults.append(found.fault(row, "code", says, code))
     table.faults += faults
-    for of in _units_at([*found.faults, *faults], found.rows, alone) & cards.keys():
-        cards[of].is_stopped = True
-    return cards
+    stopped = _units_at([*found.faults, *faults], found.rows, alone)
+    return {of: replace(card, is_stopped=of in stopped) for of, card in cards.items()}
 
 
 def _units_at(faults: Iterable[FileFault], rows: Iterable[FileRow], alone: str) -> set[str]:

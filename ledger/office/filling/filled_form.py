@@ -15,7 +15,7 @@ from ledger.tables.table import TableReading
 
 DEFAULT = f"{CHOICE}san-"
 """Begins the key of a question that has a default, and so does not hold the file back."""
-STOPPED = "còn ô không dùng được; hãy sửa ô đó, hoặc chọn «Bỏ qua» ở đầu dòng, rồi đọc lại"
+STOPPED = "còn ô không dùng được; hãy sửa ô đó, hoặc chọn lại ở đầu dòng, rồi đọc lại"
 """Why a card or a table of criteria does not go into its form, and the way on."""
 _WIDTH = 26
 

@@ -154,7 +154,7 @@ def test_a_column_that_was_left_out_of_one_file_is_named_in_the_next(unit):
     assert "cộng lại 375,00 điểm" in again
 
 
-def test_cells_that_cannot_be_used_are_all_named_and_hold_the_card_back_until_mended(unit):
+def test_cells_that_cannot_be_used_are_all_named_and_hold_the_card_back_until_mended(office, unit):
     rows = [
         (*row[:3], "bảy", *row[4:]) if row[1:2] == ("Tiêu chí I.1",) else row for row in PRINTED
     ]
@@ -169,8 +169,8 @@ def test_cells_that_cannot_be_used_are_all_named_and_hold_the_card_back_until_me
     assert "Chưa đưa vào phiếu: còn ô không dùng được" in page.main.text
     page = as_written(unit, unit.send(path, **{f"{sheet}10": "out"}))
     assert page.main.all("button", value="fill")
-    form = into_form(unit, page).main
-    assert "380,00" in [i.attributes.get("value") for i in form.all("input")]
+    confirm(unit, into_form(unit, page))
+    assert office.total(A, "self") == Decimal("942.5")
 
 
 @pytest.mark.parametrize(
