@@ -85,6 +85,15 @@ def typed_in(ward, on, *units):
     ward.put("cluster.submit-scores", STANDING, on, lines=lines, **C1)
 
 
+def test_a_cell_that_cannot_be_used_leaves_its_unit_for_later(ward, at_desk):
+    seen = shown(
+        at_desk, **{A: (60, 59, 40, "#REF!"), B: (50, 50, 30, 30), C: ("#N/A", 50, 30, 30)}
+    )
+    assert f"Chưa ghi Phường {A}: còn ô không dùng được" in seen.page.main.text
+    record(seen, MINUTES)
+    assert [steps(ward, unit) for unit in (A, B, C)] == ["", "submitted opened completed", ""]
+
+
 def test_minutes_are_recorded_corrected_objected_to_and_voided_as_one(ward, at_desk):
     paper = {"code": "V1", "document": {"printed": "Công văn số 4/VP", "date": "2026-08-03"}}
     ward.put(
