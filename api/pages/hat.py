@@ -6,6 +6,7 @@ from urllib.parse import urlencode
 
 from api.pages.rendering import address
 from ledger.acts.act import ACTIONS
+from ledger.acts.offering import offer_of
 from ledger.acts.policy import TABLE
 from ledger.acts.rights import Right
 from ledger.acts.scope import Scope
@@ -142,7 +143,8 @@ class Hat(NamedTuple):
         if act.startswith("/"):
             return True
         may = act in ACTIONS and self.may(act) and not self.is_former
-        return may and any(is_asked(s.rules, act) for s in self.scopes)
+        is_usual = offer_of(act).usual
+        return may and any(is_asked(s.rules, act) and is_usual(s.rules) for s in self.scopes)
 
     def room(self, to: str) -> str:
         """Return the address of a page or of an act's form, without leaving the season."""

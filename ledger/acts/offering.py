@@ -22,7 +22,6 @@ class OptionalStep(NamedTuple):
 
 
 SELF_SCORING = OptionalStep("không có bước đơn vị tự chấm điểm", lambda rules: rules.scoring.self)
-NO_SELF_SCORING = OptionalStep("giao đơn vị tự chấm điểm trước", lambda r: not r.scoring.self)
 HEADS = OptionalStep("không có cụm, khối trưởng và cụm, khối phó", lambda r: r.scoring.review)
 AGREEING = OptionalStep("không có bước thống nhất điểm", lambda rules: rules.scoring.agreed)
 PREPARING = OptionalStep("không có họp trừ bị", lambda rules: has_meeting(rules, "PREPARATORY"))
@@ -60,6 +59,12 @@ class Offering(NamedTuple):
     """A regulation without these does not have the act."""
     asked: Callable[[Regulation], object] | None = None
     """Whether an issued regulation leads people to it; it can be recorded all the same."""
+    usual: Callable[[Regulation], object] = lambda _: True
+    """Whether it is everyday work under a regulation, and so may stand in a role's menu."""
+    then_at: Collection[str] = ()
+    """What follows it is offered only if it leaves a card in one of these stages."""
+    holds_meeting: bool = False
+    """Whether it records a new meeting, to which the desk gives a code that nobody sees."""
     meetings: frozenset[MeetingKind] = frozenset()
     """The kinds of meetings at which it is done; its form lists those that were held."""
     before_meeting: bool = False

@@ -92,7 +92,7 @@ def _say_explanation(
     if answer.parts and answer.card_scale:
         say(f"Thang {answer.card_scale.says}. {answer.parts.says}")
     for line in answer.lines:
-        moved = [s for s in line.steps if s.layer != "SELF" or s.voided_by]
+        moved = [s for s in line.steps if not (s.is_first or s.layer == "SELF") or s.voided_by]
         if len(answer.lines) > 1 and not moved:
             continue
         say(f"\n{line.criterion} {line.name} (tối đa {viet(line.max)})")
@@ -110,7 +110,7 @@ def _say_explanation(
         for part in answer.way:
             so_far = f"{viet(part.delta):>10}  {viet(part.total):>10}"
             say(f"  {so_far}  {part.says} (số {part.position})")
-            say_corrections(mended.get(part.position, ()) if part.layer == "SELF" else ())
+            say_corrections(mended.get(part.position, ()) if part.criterion is None else ())
     say(f"\nChứng thực đến sự kiện số {answer.proof.position}: {answer.proof.says}")
 
 

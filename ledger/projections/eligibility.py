@@ -233,6 +233,8 @@ class KnownFacts(NamedTuple):
     facts: Sequence[tuple[str, int]]
     scale: Decimal | None = None
     zero: bool = False
+    own: Decimal | None = None
+    """The total of the self-score."""
 
 
 NOTHING_KNOWN = KnownFacts(None, None, 0, 0, ())
@@ -270,7 +272,8 @@ def case(known: KnownFacts, on: date | None = None) -> UnitCase:
         matters=found.get("matters", ()),
         scale=known.scale,
         zero=known.zero,
-        no_self_score=bool(known.at) and known.layer is None,
+        no_self_score=bool(known.at)
+        and (known.layer is None or (known.scale is not None and known.own is None)),
         confirmed=found.get("confirmed", ()),
         must_confirm=True,
         grade=found.get("grade"),
@@ -408,7 +411,7 @@ def known_of(row: Sequence[Any] | None, facts: Sequence[tuple[str, int]]) -> Kno
     card = SCORE.by_name(row)
     return KnownFacts(
         card["figure"], card["layer"], card["rests_on"], card["position"], facts, card["scale"],
-        bool(card["zero"]),
+        bool(card["zero"]), card["self"],
     )  # fmt: skip
 
 
@@ -424,9 +427,9 @@ _NOW = (
     "select h.position, coalesce(e.recorded_at, {beginning}), k.* from ledger.head h"
     " left join ledger.events e on e.notification_id = h.position left join ("
     " select s.unit, s.figure, s.layer, s.rests_on, s.position as moved, null as facts,"
-    "  s.scale, s.zero"
+    "  s.scale, s.zero, s.self"
     "  from {{at}}score s where s.season = %(season)s and s.unit {of}"
-    " union all select f.unit, null, null, null, f.position, f.facts, null, null"
+    " union all select f.unit, null, null, null, f.position, f.facts, null, null, null"
     "  from {{at}}eligibility_fact f where f.season = %(season)s and f.unit {about}"
     ") k on true"
 )
@@ -456,20 +459,20 @@ def known_now(
     cards: dict[str, tuple[Any, ...]] = {}
     facts: dict[str, list[tuple[str, int]]] = {}
     said: set[str] = set()
-    for _, _, unit, figure, layer, rests_on, moved, contents, scale, zero in rows:
+    for _, _, unit, figure, layer, rests_on, moved, contents, scale, zero, own in rows:
         if contents is not None:
             facts.setdefault(unit, []).append((contents, moved))
         elif unit is not None:
-            cards[unit] = (figure, layer, rests_on, moved, scale, zero)
+            cards[unit] = (figure, layer, rests_on, moved, scale, bool(zero), own)
         if rests_on or contents not in {None, NOTHING_SAID}:
             said.add(unit)
     of_season = facts.pop(SEASON_ITSELF, [])
     known: dict[str, KnownFacts] = {}
     for unit in dict.fromkeys([*cards, *facts]):
         if unit in said:
-            points, layer, at, moved, scale, zero = cards.get(unit, (None, None, 0, 0, None, None))
+            points, layer, at, moved, *more = cards.get(unit, (None, None, 0, 0))
             about = [*facts.get(unit, []), *of_season]
-            known[unit] = KnownFacts(points, layer, at, moved, about, scale, bool(zero))
+            known[unit] = KnownFacts(points, layer, at, moved, about, *more)
     return Now(known, *rows[0][:2])
 
 

@@ -99,7 +99,10 @@ _REACHED = {
 
 
 class CardDraft(RowBuilder):
-    """A scorecard's lines and totals; `gone` are the lines it once had."""
+    """A scorecard's lines and totals; `gone` are the lines it once had.
+
+    `unsent` has the reviewer's first points for a unit that sent no self-score.
+    """
 
     tables: ClassVar[tuple[Table, ...]] = (SCORE_LINE, SCORE)
 
@@ -117,6 +120,7 @@ class CardDraft(RowBuilder):
         self.determined: dict[str, Decimal] = {}
         self._set = {"REVIEW": self.moved, "AGREED": self.settled, "COUNCIL": self.determined}
         self.computed: set[str] = set()
+        self.unsent: dict[str, Decimal] = {}
         self.summing = Summing()
         self.at = 0
 
@@ -129,11 +133,13 @@ class CardDraft(RowBuilder):
             before.clear()
         self.summing = e.totalling()
         self.computed = {line.criterion for line in e.lines if line.computed is not None}
+        self.unsent = {line.criterion: line.points for line in e.lines} if e.unsent else {}
         for ordinal, line in enumerate(e.lines):
             key = self.season, self.unit, line.criterion
             self.gone.pop(key, None)
+            own = None if e.unsent else line.points
             self.lines[key] = [
-                ordinal, line.type, line.max, line.scored_by, line.points, None, None, None,
+                ordinal, line.type, line.max, line.scored_by, own, None, None, None,
                 recorded.position,
             ]  # fmt: skip
         self._enter(CardStage.SUBMITTED, recorded)
@@ -161,6 +167,8 @@ class CardDraft(RowBuilder):
             return
         if self.stage is not CardStage.SUBMITTED:
             self.moved[e.criterion] = e.after
+        elif self.unsent:
+            self.unsent[e.criterion] = e.after
         elif (row := self.lines.get((self.season, self.unit, e.criterion))) is not None:
             row[_SELF] = e.after
         self._touch(e.criterion, recorded.position)
@@ -239,7 +247,7 @@ class CardDraft(RowBuilder):
             self.reached >= layer for layer in (_TO_REVIEW, _TO_AGREED, _TO_COUNCIL)
         )
         for (_, _, criterion), row in self.lines.items():
-            own = row[_SELF] if row[_BY] == "SELF" else None
+            own = self.unsent.get(criterion, row[_SELF]) if row[_BY] == "SELF" else None
             review = self.moved.get(criterion, own)
             agreed = self.settled.get(criterion, review)
             row[_REVIEW] = review if reviewed else None

@@ -24,4 +24,4 @@ class Issued(NamedTuple):
     years: Sequence[int] = ()
     summing: Callable[[str], Summing | None] = lambda _: None
     layer: str = OWN
-    """Which points are wanted. A table of lines has only the units' own."""
+    """Which points are wanted."""

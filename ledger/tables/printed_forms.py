@@ -25,14 +25,12 @@ from ledger.tables.candidates import (
     YES,
     at_header,
     choose,
-    column_of,
     with_chosen_columns,
 )
 from ledger.tables.cells import words
 from ledger.tables.damage import UNCOMPUTED, no_value
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import TablePart, fault_at
-from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
     Header,
     is_figure,
@@ -56,16 +54,14 @@ from ledger.tables.score_columns import (
     groups_of,
     has_points,
     total_in_words,
+    with_layer,
 )
 from ledger.tables.self_scores import SELF_SCORES
-from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, width_of
+from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.table import RowReading, SheetLayout, TableReading, cell_at, split_by_comma
 from ledger.tables.unit_columns import (
     OWN,
-    REVIEWED,
     asked_unit,
-    layer_column,
-    layers_in,
 )
 
 MARKS = "thidua"
@@ -143,24 +139,9 @@ class PrintedForm:
 
     def _take_layer(self) -> bool:
         """Read the points from the wanted layer's column; return false if there is none."""
-        sheet, header, layer = self.sheet, self.header, self.issued.layer
-        scores = {"points", *(OUTSIDE if layer == REVIEWED else ())}
-        places = {name: at for name, at in header.places.items() if name not in scores}
-        columns = {
-            at: header.heading(at)
-            if layers_in(header.heading(at))
-            else f"{header.blocks.get(at, '')} {header.heading(at)}"
-            for at in range(width_of(sheet.rows))
-            if at not in places.values() and header.heading(at) != IGNORED
-            if any(map(is_figure, column_of(sheet, header, at)))
-        }
-        sheet.grid.offered[called := REVIEWED.capitalize()] = None
         whose = self.issued.units.get(self.unit, self.unit)
-        at = layer_column(self.reading, sheet, header, columns, layer, whose, is_form=True)
-        if at is not None:
-            names = {**header.called, "points": called} if layer == REVIEWED else header.called
-            self.header = header._replace(places=places, called=names).with_place("points", at)
-            self.is_column = True
+        if header := with_layer(self.reading, self.sheet, self.header, self.issued.layer, whose):
+            self.header, self.is_column = header, True
         return self.is_column
 
     def _read_rows(self, line: int) -> None:
@@ -191,6 +172,7 @@ class PrintedForm:
             self.is_column,
             any(has_points(words(self._cell(row, "points"))) for row in self.others),
         )
+        scores.set_aside_own_totals(self.issued.layer, lambda _: self.unit)
         if (header := scores.judged()) is None:
             return
         self.header = header

@@ -6,7 +6,7 @@ confirms it, unless its heading says «tự chấm» and a page shows the warnin
 """
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import NamedTuple
@@ -15,16 +15,19 @@ from ledger.aggregates.criteria import Criterion
 from ledger.kernel.values import viet
 from ledger.rulebook.scale import Summing
 from ledger.tables.arithmetic import Equation, Summand, ask_about_sums
-from ledger.tables.candidates import NO, YES, at_header, choose, remark
+from ledger.tables.candidates import NO, YES, at_header, choose, column_of, remark
 from ledger.tables.cells import words
 from ledger.tables.damage import no_value
 from ledger.tables.faults import shown
-from ledger.tables.headings import Header, is_foot, plain
+from ledger.tables.file_table import FileRow
+from ledger.tables.grids import IGNORED
+from ledger.tables.headings import Header, is_figure, is_foot, plain
+from ledger.tables.left_out import row_words
 from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure, on_line
 from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.table import TableReading, cell_at
-from ledger.tables.unit_columns import OWN, REVIEWED, layers_in, may_hold
+from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED, layer_column, layers_in, may_hold
 
 OUTSIDE = ("bonus", "penalty")
 """Types of criteria that may have a column of their own."""
@@ -85,6 +88,28 @@ def groups_of(criterion: Criterion, criteria: Mapping[str, Criterion]) -> list[s
     return found
 
 
+def with_layer(
+    reading: TableReading, sheet: Sheet, header: Header, layer: str, whose: str
+) -> Header | None:
+    """Return a header whose points are in the column of a layer; None if there is none."""
+    scores = {"points", *(OUTSIDE if layer == REVIEWED else ())}
+    places = {name: at for name, at in header.places.items() if name not in scores}
+    columns = {
+        at: header.heading(at)
+        if layers_in(header.heading(at))
+        else f"{header.blocks.get(at, '')} {header.heading(at)}"
+        for at in range(width_of(sheet.rows))
+        if at not in places.values() and header.heading(at) != IGNORED
+        if any(map(is_figure, column_of(sheet, header, at)))
+    }
+    sheet.grid.offered[called := REVIEWED.capitalize()] = None
+    at = layer_column(reading, sheet, header, columns, layer, whose, is_form=True)
+    if at is None:
+        return None
+    names = {**header.called, "points": called} if layer == REVIEWED else header.called
+    return header._replace(places=places, called=names).with_place("points", at)
+
+
 @dataclass(slots=True)
 class ScoreSheet:
     """The rows of a sheet as lines and sums, before any points are read.
@@ -108,6 +133,30 @@ class ScoreSheet:
     """Rows that begin like a total, but whose points are no sum."""
     across: Mapping[str, int] = field(default_factory=dict)
     """The column of each criterion, where they stand side by side."""
+    set_aside: set[int] = field(default_factory=set)
+    """The numbers of the rows whose totals are not those of the lines."""
+
+    def set_aside_own_totals(self, layer: str, unit_of: Callable[[SumRow], str]) -> None:
+        """Take out of a review's sums each total of a self-score whose lines it does not have.
+
+        Such a total goes to the reading's `totals`, with its unit, to be compared with the ledger.
+        """
+        at, decimal = self.header.places["points"], self.reading.answers.decimal
+        totals = [(unit_of(one), one) for one in self.sums if one.sure and not one.group]
+        for unit, printed in totals:
+            row, written = printed.row, total_in_words(printed.row)
+            if layer == REPEATED:
+                cells = (cell_at(n.row, self._place(n, at)) for n in printed.scopes[0])
+                is_own = not any(has_points(words(cell)) for cell in cells)
+            else:
+                has_another = any(of == unit and other is not printed for of, other in totals)
+                is_named = layer == REVIEWED and layers_in(row_words(row)) == {OWN}
+                is_own = is_named and bool(written or has_another)
+            total = figure(written, decimal) if written else self._figure(row, at)
+            if unit and is_own and total is not None:
+                self.reading.totals.append(FileRow(row.number, {"unit": unit, "points": total}))
+                self.sheet.grid.took(row.number, "total")
+                self.set_aside.add(row.number)
 
     def judged(self) -> Header | None:
         """Return the header with the column of scores, and remark on sums that differ from it.
@@ -318,6 +367,8 @@ class ScoreSheet:
         self, printed: SumRow, at: int, printed_at: int
     ) -> Iterator[tuple[str, Decimal, Decimal, str]]:
         """Yield column, figure and right sum of each figure of a sum's row; and any difference."""
+        if printed.row.number in self.set_aside:
+            return
         scopes = [parts for lines in printed.scopes if (parts := self._parts(lines, at))]
         written = total_in_words(printed.row) if not printed.group else ""
         given = [

@@ -9,7 +9,8 @@
 """
 
 from collections import Counter
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Container, Sequence
+from dataclasses import replace
 from functools import partial
 
 from ledger.tables.candidates import (
@@ -43,6 +44,7 @@ from ledger.tables.table import TableReading, find_table
 from ledger.tables.unit_columns import (
     OWN,
     REPEATED,
+    REVIEWED,
     UnitColumns,
     scored_columns,
     unit_columns,
@@ -58,21 +60,21 @@ def find_self_scores(
     """Return the scores of a file: one table of lines, a summary, or printed forms."""
     known = {c.name: (c.name, *c.headings) for c in SELF_SCORES.columns}
     lines = ((sheet, header_of(sheet, known, _OF_LINES)) for sheet in sheets.visible)
-    has_lines = any(h and _has_lines(s, h, issued.units) for s, h in lines)
+    has_lines = any(h and _has_lines(s, h, issued) for s, h in lines)
     if issued.layer == OWN and has_lines:
-        layout = accepting_names(SELF_SCORES, {"unit": issued.units})
-        read = partial(read_lines, issued.criteria, summing_of=issued.summing)
-        return find_table(layout, sheets, answers, years=issued.years, read=read)
+        return _lines(sheets, issued, answers)
     reading = TableReading(SELF_SCORES, sheets.file, answers)
     wide = [
         (s, found)
         for s in sheets.visible
         if (found := unit_rows(s, issued) or unit_columns(s, issued.units, issued.layer))
     ]
+    if has_lines and not wide:
+        return _lines(sheets, issued, answers)
     forms = _forms(sheets, but={sheet.name for sheet, _ in wide}, guess=bool(answers.preview))
     has_forms = any("points" in h.places for _, h in forms)
     is_own = issued.layer == OWN
-    if (wide and not has_forms) if is_own else (wide or has_lines or not forms):
+    if (wide and not has_forms) if is_own else (wide or not forms):
         return _summaries(reading, sheets, wide, issued)
     if read_summary(sheets) is not None:  # beside forms, it is only left out
         forms = [
@@ -104,10 +106,28 @@ def find_self_scores(
     return _finished(reading, sheets, {MARKS, *(sheet.name for sheet, _ in forms)}, issued.layer)
 
 
-def _has_lines(sheet: Sheet, header: Header, units: Mapping[str, str]) -> bool:
+def _lines(sheets: Sheets, issued: Issued, answers: Answers) -> FileTable:
+    """Return the scores in a table of lines. A review's column is found by its layer."""
+    layout = accepting_names(SELF_SCORES, {"unit": issued.units})
+    if issued.layer != OWN:
+        columns = (c._replace(optional=c.optional or c.name == "points") for c in layout.columns)
+        layout = replace(layout, columns=tuple(columns))
+    read = partial(read_lines, issued.criteria, summing_of=issued.summing, layer=issued.layer)
+    table = find_table(layout, sheets, answers, years=issued.years, read=read)
+    if issued.layer == REVIEWED and not (table.rows or table.faults):
+        table.faults.append(FileFault(sheets.file, 0, "", f"không có {REVIEWED} của năm này"))
+    return table
+
+
+def _has_lines(sheet: Sheet, header: Header, issued: Issued) -> bool:
     """Tell whether a table has a row for each unit and criterion, even under an unknown heading."""
     if len(missing := _OF_LINES - header.places.keys()) != 1:
         return not missing
+    units = issued.units
+    if missing == {"points"} and issued.layer != OWN:  # its heading is that of the review
+        written = set(column_of(sheet, header, header.places["unit"]))
+        named = {cell if cell in units else unit_named(cell, units) for cell in written} - {None}
+        return len(named) == 1 or (bool(named) and not _is_a_form(sheet, header))
     for at in range(len(header.headings)):
         cells = Counter(column_of(sheet, header, at))
         is_merged = any(

@@ -1,4 +1,4 @@
-"""Read self-scores in the long layout: one row for each unit and criterion.
+"""Read self-scores or a review in the long layout: one row for each unit and criterion.
 
 Rows of groups and totals may stand between the lines. They are compared, never recorded.
 """
@@ -19,10 +19,19 @@ from ledger.tables.file_table import TablePart, fault_at
 from ledger.tables.headings import Header, is_figure, is_total, plain
 from ledger.tables.left_out import rows_left_out
 from ledger.tables.printed_sums import figure
-from ledger.tables.score_columns import OUTSIDE, ScoreLine, ScoreSheet, SumRow, below, has_points
+from ledger.tables.score_columns import (
+    OUTSIDE,
+    ScoreLine,
+    ScoreSheet,
+    SumRow,
+    below,
+    has_points,
+    with_layer,
+)
 from ledger.tables.self_scores import FORM
 from ledger.tables.sheets import Cell, Sheet, SheetRow
 from ledger.tables.table import TableReading, cell_at
+from ledger.tables.unit_columns import OWN
 
 _BEGINS_A_TOTAL = re.compile(r"(?:tong|cong)\b")
 _NONE = Decimal(0)
@@ -36,6 +45,7 @@ def read_lines(
     sheet: Sheet,
     header: Header,
     summing_of: Callable[[str], Summing | None] = lambda _: None,
+    layer: str = OWN,
 ) -> None:
     """Read the lines of a sheet, once it is clear which column has their points."""
     chosen = with_chosen_columns(reading, sheet, header, ("measured", "on"))
@@ -44,8 +54,18 @@ def read_lines(
         return
     beside = {_BESIDE[h]: at for at, h in enumerate(map(plain, header.headings)) if h in _BESIDE}
     places = {**beside, **chosen.places}
-    lines, sums = _sorted(criteria_of, summing_of, reading, sheet, chosen)
-    scores = ScoreSheet(reading, sheet, chosen, places, lines, sums)
+    if layer != OWN:
+        known = chosen._replace(places=places)
+        if not (layered := with_layer(reading, sheet, known, layer, "các đơn vị")):
+            return
+        places = {**layered.places}
+        kept = {name: at for name, at in places.items() if name in {*chosen.places, "points"}}
+        chosen = layered._replace(places=kept)
+    lines, owners, sums = _sorted(criteria_of, summing_of, reading, sheet, chosen)
+    scores = ScoreSheet(reading, sheet, chosen, places, lines, sums, is_settled=layer != OWN)
+    scores.set_aside_own_totals(
+        layer, lambda total: "" if total.scopes[1:] else owners[total.scopes[0][0].row.number]
+    )
     if (judged := scores.judged()) is None:
         return
     checks = {one.row.number for one in sums} - {row.number for row in scores.strays}
@@ -74,8 +94,8 @@ def _sorted(
     reading: TableReading,
     sheet: Sheet,
     header: Header,
-) -> tuple[list[ScoreLine], list[SumRow]]:
-    """Return the rows of known criteria, and those of sums."""
+) -> tuple[list[ScoreLine], dict[int, str], list[SumRow]]:
+    """Return the rows of known criteria, their units by row number, and the rows of sums."""
     read_unit = next(column.reader for column in reading.layout.columns if column.name == "unit")
 
     @cache
@@ -117,7 +137,8 @@ def _sorted(
             scopes += [lines] if not unit and n in {0, len(lines)} else []
             summing = summing_of(next(iter(around))) if around else None
             sums += [one._replace(summing=summing) for one in _total(row, header, scopes)]
-    return lines, [one for one in sums if all(one.scopes)]
+    units = {line.row.number: unit for line, unit in zip(lines, owners, strict=True)}
+    return lines, units, [one for one in sums if all(one.scopes)]
 
 
 def _total(row: SheetRow, header: Header, scopes: list[list[ScoreLine]]) -> list[SumRow]:

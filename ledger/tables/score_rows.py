@@ -8,7 +8,7 @@ from ledger.aggregates.criteria import Criterion
 from ledger.tables.arithmetic import Equation, ask_about_sums
 from ledger.tables.candidates import NO, at_header, choose, column_of, with_named_columns
 from ledger.tables.cells import words
-from ledger.tables.file_table import TablePart
+from ledger.tables.file_table import FileRow, TablePart
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
     LOOKED_AT,
@@ -24,15 +24,25 @@ from ledger.tables.issued import Issued
 from ledger.tables.left_out import around_left_out
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.names import unit_named
+from ledger.tables.printed_sums import figure
 from ledger.tables.score_columns import OUTSIDE, ScoreLine, ScoreSheet, SumRow, below, has_points
 from ledger.tables.self_scores import FORM, MAXIMUM, SELF_SCORES
 from ledger.tables.sheets import Sheet, SheetRow, width_of
 from ledger.tables.table import SheetLayout, TableReading, cell_at
-from ledger.tables.unit_columns import REVIEWED, asked_unit, layer_column, layers_in, may_hold
+from ledger.tables.unit_columns import (
+    OWN,
+    REPEATED,
+    REVIEWED,
+    asked_unit,
+    layer_column,
+    layers_in,
+    may_hold,
+)
 
 _KNOWN = {"unit": ("Đơn vị", "Tên đơn vị", "Tên tập thể", "Cơ quan, đơn vị", "Mã đơn vị")}
 _NO_UNITS = {*map(plain, MAXIMUM), "trung binh", "binh quan"}
 _OF_FORMS = {*map(plain, FORM["name"])}
+_OF_POINTS = {*map(plain, FORM["points"])}
 _TOTAL = "tổng cộng"
 
 
@@ -70,7 +80,7 @@ def unit_rows(sheet: Sheet, issued: Issued) -> UnitRows | None:
             if named := _criterion(text, group, criteria):
                 code, group = named.code, group if named.type else named.code
                 rest += layers_in(text) - layers_in(named.name)
-            elif is_total(text) or (layers_in(text) and plain(text).startswith("tong ")):
+            elif _is_a_total(text, is_alone=len(said) == 1):
                 code, rest = code or _TOTAL, [*rest, *layers_in(text)]
             elif not is_figure(text.strip("()")):
                 code, rest = "" if code == group and not layers_in(text) else code, [*rest, text]
@@ -82,6 +92,13 @@ def unit_rows(sheet: Sheet, issued: Issued) -> UnitRows | None:
     sheet.grid.offered |= {f"{code}. {c.name}": None for code, c in criteria.items() if c.type}
     header = header._replace(last=header.first + len(rows) - 1, headings=headings)
     return UnitRows(with_numbers(header, sheet.rows), columns, criteria)
+
+
+def _is_a_total(heading: str, *, is_alone: bool) -> bool:
+    """Tell whether a heading names a total; beside criteria, a bare «Tự chấm» does."""
+    said, layers = plain(heading), layers_in(heading)
+    is_bare = is_alone and layers == {OWN} and said in _OF_POINTS
+    return is_total(heading) or is_bare or bool(layers and said.startswith("tong "))
 
 
 def _criterion(text: str, group: str, criteria: Mapping[str, Criterion]) -> Criterion | None:
@@ -136,6 +153,8 @@ def _places(reading: TableReading, sheet: Sheet, found: UnitRows, layer: str) ->
         cells = column_of(sheet, header, at)
         if (at <= header.places["unit"] and not code) or says == IGNORED:
             continue
+        if code and code not in leaves and layer == REVIEWED and layers_in(says) == {OWN}:
+            continue  # the sum of a self-score
         if code:
             by_code.setdefault(code, {})[at] = says
         elif any(map(is_figure, cells)) and (layers_in(says) or may_hold(says, REVIEWED)):
@@ -167,6 +186,11 @@ def _read_row(
             cells = zip(SELF_SCORES.columns, (unit, code, cell_at(row, at), "", note), strict=False)
             reading.taken.append(reading.row(row.number, cells, part))
     sums: list[Equation] = []
+    is_bare = not any(has_points(words(cell_at(row, places[n.criterion.code]))) for n in lines)
+    if issued.layer == REPEATED and is_bare:
+        total = figure(cell_at(row, places.get(_TOTAL)), reading.answers.decimal)
+        reading.totals.append(FileRow(row.number, {"unit": unit, "points": total}))
+        return
     for code, at in places.items():
         if scope := lines if code == _TOTAL else below(code, lines, criteria):
             printed = SumRow(row, code.removeprefix(_TOTAL), [scope], summing=issued.summing(unit))

@@ -165,17 +165,28 @@ class Clerk:
     def _a_table(self, head: Actor, where: dict[str, str], choices: Choices) -> Put | None:
         """Return the table of a unit whose review has not begun, as the standing body enters it."""
         stages = {unit: choices.card_of(unit).stage for unit in choices.names_of_units}
-        units = [unit for unit, stage in stages.items() if stage in {"EMPTY", "SUBMITTED"}]
+        units = [
+            unit for unit, stage in stages.items() if stage in {"EMPTY", "MISSING", "SUBMITTED"}
+        ]
         clerks = [by for by in roles_today(self.ledger) if by.role == "STANDING_BODY"]
         if not (self.tables and units and clerks):
             return None
         unit, by, rules = self.rng.choice(units), clerks[0], choices.rules
         leaves, now = choices.leaves_of(unit), choices.figures_of(unit)
         row = {"unit": unit, "opened": rules.scoring.self, "completed": True}
-        if stages[unit] == "EMPTY":
+        if stages[unit] != "SUBMITTED":
             now = {code: leaf.span()[1] for code, leaf in leaves.items()}
             row["first"] = [{"criterion": code, "points": most} for code, most in now.items()]
-        row["agreed"] = head.role == "HEAD" and rules.scoring.agreed and self.rng.random() < 0.5
+            ways = ("sent late", "sent nothing", "scored by the cluster", "scored by the cluster")
+            way = self.rng.choice(ways) if rules.scoring.self else ""
+            missing = {"missing": "Quá hạn chưa gửi"} if stages[unit] == "EMPTY" else {}
+            if way == "sent nothing" and missing:
+                row, now = {"unit": unit, **missing}, {}
+            elif way == "scored by the cluster":
+                row |= {"unsent": True, "opened": False, **missing}
+        row["agreed"] = (
+            bool(now) and head.role == "HEAD" and rules.scoring.agreed and self.rng.random() < 0.5
+        )
         meets = row["agreed"] and has_meeting(rules, "PREPARATORY")
         came = {one: {"unit": one, "at_preparatory": True} for one in stages if meets}
         cut = [code for code in now if now[code] >= 1 and leaves[code].scored_by == "SELF"][:1]

@@ -123,7 +123,10 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     "regulation.issue": (("ADMIN", "STANDING_BODY"), OWN_RULES),
     "results.cancel": (("STANDING_BODY",), FROM_PAPERS),
     "results.record": (("STANDING_BODY",), FROM_PAPERS),
-    "scorecard.enter": (("HEAD", "DEPUTY"), OWN_RULES),
+    "scorecard.enter": (
+        ("HEAD", "DEPUTY"),
+        "walked without the oracle; tests/office/desk/test_unsent.py",
+    ),
     "season.load": (("STANDING_BODY",), BEGINS),
     "season.open-next": (
         ("STANDING_BODY",),

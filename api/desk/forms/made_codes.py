@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from api.desk.disagreements.roll_form import HOLD, typed_rows, with_free_members
+from api.desk.disagreements.roll_form import typed_rows, with_free_members
 from ledger.acts.act import ACTIONS
 from ledger.acts.organising.new_codes import NewCodes
 from ledger.aggregates.meeting import Meeting
@@ -124,15 +124,16 @@ def _season_code(ledger: Ledger, starts_on: str) -> str:
 def renumbered(ledger: Ledger, form: Form) -> Form:
     """Return a form with free numbers in place of those that the desk gave it unseen."""
     choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
-    if form.act == HOLD and any(typed_rows(Filled(form.typed))):
+    offer = ACTIONS[form.act].offer
+    if offer.holds_meeting and any(typed_rows(Filled(form.typed))):  # a council's roll
         council = ledger.state(Season, form.place["season"]).council
         place = {**form.place, "meeting": choices.new_code("meeting")}
         return form._replace(place=place, typed=with_free_members(ledger, council, form.typed))
-    if form.act in {"cluster.hold-conference", "cluster.hold-preparatory"}:
+    if offer.holds_meeting and "meeting" not in ACTIONS[form.act].parameters:
         taken = ledger.state(Meeting, form.place["season"], dict(form.typed).get("meeting"))
         is_anothers = taken.past and taken.cluster != form.place["cluster"]
         new = {"meeting": choices.new_code("meeting")} if is_anothers else {}
-    elif choices.numbers_itself and ACTIONS[form.act].offer.numbered:
+    elif choices.numbers_itself and offer.numbered:
         new = {"code": choices.new_code(form.act)}
     else:
         return form

@@ -38,9 +38,11 @@ from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import record_as_seen
 from ledger.acts.scope import Scope, named_by_stream
 from ledger.acts.steps import is_asked
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute.hearing import CouncilBallotRecorded, flaw_words
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
-from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.season import RegulationAdopted
 from ledger.audit.signals.override_list import overrides_foreseen
 from ledger.audit.signals.query import signals_raised
@@ -340,14 +342,12 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         named_by_stream(events[0].stream) if events and action_of(form.act).offer.numbered else {}
     )
     done = form._replace(place={**made, **form.place})
-    # A cluster's table may have brought along the step that follows an adjustment.
-    is_reviewed = form.act == "cluster.adjust" and not any(
-        ledger.state(Scorecard, *stream.split("/")[1:]).stage is CardStage.REVIEW
-        for stream in {event.stream for event in events if Scorecard.owns(event.stream)}
-    )
+    stages = action_of(form.act).offer.then_at
+    cards = sorted({event.stream for event in events if Scorecard.owns(event.stream)})
+    is_past = stages and not any(c.stage in stages for c in ledger.states_of(Scorecard, cards))
     following = (
         []
-        if adopted or is_reviewed or form.act in IN_SESSION
+        if adopted or is_past or form.act in IN_SESSION
         else _next_steps(ledger, hat, done, listed)
     )
     return render(
@@ -393,7 +393,9 @@ def _place_of(
         place["batch"] = "; ".join(batch_named(stream.rpartition("/")[2]) for stream in batches)
     said = dict(names)
     sets = (e.facts.criteria for e in events if isinstance(e.facts, SelfScoreSubmitted))
-    if "cluster" in place and (clusters := dict.fromkeys(one.split("/")[2] for one in sets)):
+    if "cluster" in place and (
+        clusters := dict.fromkeys(CriteriaSet.part(s, "cluster") for s in sets)
+    ):
         said[place["cluster"]] = ", ".join(called(code, names) for code in clusters)
     if season := place.get("season"):
         said[season] = season_in_words(ledger, season, "").strip().removeprefix("học ")
@@ -422,8 +424,8 @@ def described(
             says += f": «{sentence_about(event_view(about), names)}»"
         for number in coming:
             says = says.replace(number, "việc này")
-        kind, *codes = event.stream.split("/")
-        cluster = codes[0] if kind == "cluster" else codes[1] if kind == "criteria" else None
+        is_of_cluster = Cluster.owns(event.stream) or CriteriaSet.owns(event.stream)
+        cluster = named_by_stream(event.stream)["cluster"] if is_of_cluster else None
         if cluster and cluster in names and names[cluster] not in says:
             unit = cluster
         found.append((called(unit, names) if unit else "", says, view))

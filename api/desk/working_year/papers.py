@@ -124,9 +124,13 @@ def of_cluster(
         *(WantedPaper(kind, cluster) for kind in kinds_about("cluster", rules)),
         *(WantedPaper(PaperKind.DISAGREEMENT_REPORT, row.dispute) for row in found),
     ]
-    units = sorted((row.unit for row in rows if row.own is not None), key=lambda u: names.get(u, u))
+    units = sorted((row.unit for row in rows if row.has_points), key=lambda u: names.get(u, u))
+    unsent = {row.unit for row in rows if row.own is None}
     of_units = {
-        WantedPaper(kind, unit): unit for unit in units for kind in kinds_about("unit", rules)
+        WantedPaper(kind, unit): unit
+        for unit in units
+        for kind in kinds_about("unit", rules)
+        if kind is not PaperKind.SELF_SCORE or unit not in unsent
     }
     own, said = dict.fromkeys(of, cluster), _said(found, names)
     return render(

@@ -66,6 +66,8 @@ _CHANGES = {
     "fact.entered-in-error": _MILESTONES["fact.entered-in-error"],
 }
 _ANY_CHANGE, _ANY_GROUND = Milestone("pen", "Đổi điểm"), Milestone("warning", "Căn cứ xét")
+_UNSENT = Milestone("pen", "Chấm thay")
+"""The first points of a unit that sent no self-score."""
 _CORRECTED, _UNDONE = Milestone("pen", "Đã sửa"), Milestone("pen", "Bỏ lần sửa")
 _MEETINGS = {
     MeetingKind.PREPARATORY: "Họp trừ bị",
@@ -87,6 +89,11 @@ class TimelineRow(NamedTuple):
     total: Decimal | None = None
     move: Move | None = None
     voided: EventView | None = None
+
+    @property
+    def is_unsent(self) -> bool:
+        """Tell whether it has the cluster's points in place of a self-score."""
+        return self.mark is _UNSENT
 
 
 class TimelineMonth(NamedTuple):
@@ -141,7 +148,8 @@ def rows_of(
     first = date.min  # a change that is dated before the first score counts from that one's day
     if card and (way := way or card.way):
         of_card, total = events_of(card, events), way[0].total
-        rows.append(TimelineRow(of_card[way[0].position], Milestone("pen", begun), total))
+        mark = Milestone("pen", begun) if way[0].layer == "SELF" else _UNSENT
+        rows.append(TimelineRow(of_card[way[0].position], mark, total))
         first = rows[0].event.on
         for move in sorted(moves_of(card, way, events), key=lambda move: max(first, move.event.on)):
             total += move.total.delta

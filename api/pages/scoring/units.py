@@ -266,11 +266,12 @@ def shown(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineSho
         given = last.get(layer)
         giver = given or giver
         moved = given is not None and layer != "SELF" and points != before
+        moved = moved and not any(step.is_first and step.position == given for step in line.steps)
         if layer in layers:
             cells.append((points, giver if points is not None else None, moved))
         before = points
     surplus = any(p and line.max is not None and p > line.max for p, _, _ in cells)
-    later = [step for step in line.steps if step.layer != "SELF"]
+    later = [step for step in line.steps if step.layer != "SELF" and not step.is_first]
     if not later:
         return LineShown(tuple(cells), line.due is not None, "", surplus)
     valid = [step for step in later if step.voided_by is None]

@@ -161,7 +161,7 @@ def _of_table(events: Sequence[AnyRecorded]) -> Known:
                 rows[unit][attended] = True
         elif step == "first":
             day = None if recorded.on == lead.on else recorded.on
-            rows[unit] |= {step: said["lines"], "sent_on": day}
+            rows[unit] |= {step: said["lines"], "sent_on": day, "unsent": said.get("unsent")}
             entered |= {unit} if said["entered_by"] else set()  # that opened its review too
         elif step == "missing":
             rows[unit][step] = said["reason"]

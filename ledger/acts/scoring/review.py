@@ -215,7 +215,9 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
     may=(HEAD, DEPUTY),
     ends_with_season=True,
     then=("cluster.complete-reviews",),
-    offer=Offering(until_agreed=True, meetings=AT_PREPARATORY, shared=True),
+    offer=Offering(
+        until_agreed=True, meetings=AT_PREPARATORY, shared=True, then_at={CardStage.REVIEW}
+    ),
 )
 def adjust_all(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

@@ -55,6 +55,9 @@ class UnitSteps(Value):
         ReasonText | None,
         Called("Không gửi điểm tự chấm", "Lý do ghi nhận đơn vị không gửi.", "Quá hạn chưa gửi"),
     ] = None
+    unsent: Annotated[
+        bool, Called("Cụm, khối chấm thay", "Điểm ban đầu là của cụm, khối, vì đơn vị không gửi.")
+    ] = False
     points_before: Annotated[
         Points | None,
         Called("Điểm khi đọc bảng", "Cộng các tiêu chí; nay đã khác thì không ghi.", "92.50"),
@@ -131,7 +134,7 @@ def _check_unmoved(desk: Desk, table: Sequence[UnitSteps]) -> None:
     """Refuse cards that have changed, also on lines that the table leaves as they were."""
     for n, row in ((n, row) for n, row in enumerate(table) if row.points_before is not None):
         card = desk.ledger.state(Scorecard, desk.scope.season, row.unit)
-        now = sum(card.figures(Layer.COUNCIL).values()) if card.own else None
+        now = sum(card.figures(Layer.COUNCIL).values()) if card.leaves else None
         says = f"điểm của {row.unit} đã thay đổi sau khi đọc bảng; hãy nạp lại tệp"
         desk.faults.check(now == row.points_before, says, path=("table", n, "points_before"))
 
@@ -139,10 +142,15 @@ def _check_unmoved(desk: Desk, table: Sequence[UnitSteps]) -> None:
 def _first_points(
     whole: Combined, desk: Desk, table: Sequence[UnitSteps], paper: DocumentRef | None
 ) -> None:
-    """Add the first points, or that none came. Only the standing body enters a self-score."""
+    """Add who sent nothing, then the first points. Only the standing body enters a self-score."""
     mandate, lines, papers = desk.mandate, list[object](), []
+    for n, row in ((n, row) for n, row in enumerate(table) if row.missing):
+        says = "không thể vừa có điểm tự chấm vừa không gửi điểm tự chấm"
+        desk.faults.check(row.unsent or not row.first, says, path=("table", n, "missing"))
+        whole.put("scorecard.miss", ("table", n), unit=row.unit, reason=row.missing)
+    desk.faults.refuse()
     for n, row in ((n, row) for n, row in enumerate(table) if row.first):
-        if not desk.scope.rules.scoring.self:
+        if row.unsent or not desk.scope.rules.scoring.self:
             at = ("table", n)
             whole.put("scorecard.enter", at, unit=row.unit, lines=row.first, document=paper)
             continue
@@ -156,8 +164,6 @@ def _first_points(
     if lines:
         own = Mandate(by=mandate.clerk or mandate.by, on=mandate.on, dated=mandate.dated)
         whole.put("cluster.submit-scores", ("table",), own, lines=lines, papers=papers)
-    for n, row in ((n, row) for n, row in enumerate(table) if row.missing):
-        whole.put("scorecard.miss", ("table", n), unit=row.unit, reason=row.missing)
     desk.faults.refuse()
 
 

@@ -9,7 +9,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.awarding.award_flags import on_card
 from ledger.acts.lookups import criteria_for, registered_units
 from ledger.acts.needed import Needed, NeededWhen, Reason
-from ledger.acts.offering import NO_SELF_SCORING, SELF_SCORING, Offering
+from ledger.acts.offering import SELF_SCORING, Offering
 from ledger.acts.rights import COUNCIL, DEPUTY, HEAD, STANDING_BODY, UNIT
 from ledger.acts.scoring.recomputing import others_of
 from ledger.aggregates.scorecard import (
@@ -91,7 +91,11 @@ def submit(
     stream=CARD,
     ends_with_season=True,
     then=("scorecard.complete-review",),
-    offer=Offering(stages=lambda _: OPEN_FOR_UNIT, needs=(NO_SELF_SCORING,), latest_criteria=True),
+    offer=Offering(
+        stages=lambda rules: {CardStage.MISSING} if rules.scoring.self else OPEN_FOR_UNIT,
+        usual=lambda rules: not rules.scoring.self,
+        latest_criteria=True,
+    ),
 )
 def enter(
     desk: Desk,
@@ -101,8 +105,9 @@ def enter(
     lines: FirstLines,
     document: Document | None = None,
 ) -> Receipt:
-    """Give a unit its first points where units do not score themselves; this opens the review.
+    """Give a unit its first points; this opens the review.
 
+    Where units score themselves, the unit must be recorded as having sent nothing.
     The points on a line that another body scores are a proposal, and count only once it has scored.
     """
     return _first_points(desk, season, unit, lines, (), document, scorer_of(desk.mandate.by))
@@ -133,6 +138,7 @@ def _first_points(
             notes=notes,
             document=document,
             entered_by=entered_by,
+            unsent=bool(entered_by) and desk.scope.rules.scoring.self,
         )
         return (sent, ReviewOpened(submission=sent.submission)) if entered_by else sent
 

@@ -135,7 +135,7 @@ Invited = Annotated[Guests, MANY]
     ends_with_season=True,
     locks=AGREED_FOR_GOOD,
     then=("dispute.escalate", "year.report-agreed-scores", "cluster.hold-conference"),
-    offer=Offering(needs=(PREPARING,), shared=True, outsiders=True),
+    offer=Offering(needs=(PREPARING,), shared=True, outsiders=True, holds_meeting=True),
 )
 def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -209,7 +209,7 @@ def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
     may=(HEAD, DELEGATED),
     ends_with_season=True,
     then=("year.report", "award.receive-file"),
-    offer=Offering(needs=(CONFERRING,), shared=True, outsiders=True),
+    offer=Offering(needs=(CONFERRING,), shared=True, outsiders=True, holds_meeting=True),
 )
 def hold_conference(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

@@ -117,7 +117,9 @@ def concur(
     stream=MEETING,
     names=("cluster",),
     then=("meeting.record-content",),
-    offer=Offering(when=lambda m: not m.held_on, before_meeting=True, creates=("meeting",)),
+    offer=Offering(
+        when=lambda m: not m.held_on, before_meeting=True, creates=("meeting",), holds_meeting=True
+    ),
 )
 def hold(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

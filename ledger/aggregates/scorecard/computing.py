@@ -74,7 +74,7 @@ class Computing(Figures):
         if criterion not in self.exact or criterion in self.determined:
             return None
         if self.stage is CardStage.SUBMITTED:
-            return self.own[criterion]
+            return self.own.get(criterion)
         if self.stage in OPEN_FOR_HEAD and criterion not in self.settled:
             return self.figure(criterion, Layer.REVIEW)
         return self.figure(criterion, Layer.COUNCIL) if self.stage in LOCKED else None

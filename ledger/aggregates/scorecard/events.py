@@ -150,9 +150,16 @@ class SelfScoreSubmitted(
     rescaling: Annotated[Rescaling | None, Called("Quy đổi về thang điểm")] = None
     scale: Annotated[Scale | None, Called("Thang điểm")] = None
     entered_by: Scorer | None = None
-    """Who gave these first points, where units do not score themselves."""
+    """Who gave these first points, where units do not score themselves or this one did not."""
+    unsent: Annotated[Literal[True] | None, Called("Đơn vị không gửi điểm tự chấm")] = None
+    """The unit owed a self-score and sent none, so these points are the review's."""
     notes: Annotated[Notes, ERASABLE] = ()
     document: Document | None = None
+
+    @property
+    def layer(self) -> Literal["SELF", "REVIEW"]:
+        """Return the layer in which its points stand."""
+        return "REVIEW" if self.unsent else "SELF"
 
     def summing(self) -> Summing:
         """Return how the card's lines become its total."""
@@ -189,6 +196,7 @@ class SelfScoreSubmitted(
         did = "Đơn vị gửi điểm tự chấm"
         if self.entered_by:
             did = f"{_SCORERS.get(self.entered_by, self.entered_by)} chấm điểm đơn vị"
+            did += " không gửi điểm tự chấm" if self.unsent else ""
         return f"{did}{again}: {len(self.lines)} tiêu chí, tổng {viet(self.total)} điểm{of}{scaled}"
 
 
@@ -281,9 +289,11 @@ class CriterionScored(
         """Return what happened in plain Vietnamese."""
         scorer = _SCORERS.get(self.scored_by, self.scored_by)
         first = "dự kiến" if self.no_self_score else "đơn vị tự chấm"
+        is_unsent = self.no_self_score and self.self_scored is None
+        before = "" if is_unsent else f" ({first} {viet(self.self_scored)})"
         return (
-            f"{scorer} chấm tiêu chí {self.criterion}: {viet(self.after)} điểm "
-            f"({first} {viet(self.self_scored)}){_own(self.conflict, 'chấm')}"
+            f"{scorer} chấm tiêu chí {self.criterion}: {viet(self.after)} điểm"
+            f"{before}{_own(self.conflict, 'chấm')}"
         )
 
 

@@ -96,7 +96,8 @@ class Figures(State):
 
     `own` are those of the self-score, `moved` those set in the review, `settled` at the preparatory
     meeting, and `determined` by the council. `counting` is the part of `own` that still counts in
-    the review: the criteria that the unit scores itself.
+    the review: the criteria that the unit scores itself. If the unit sent nothing, `own` is empty
+    and `counting` has the reviewer's first points.
 
     For criteria with a formula, `entered` is the unit's result, `exact` the computed value as long
     as nobody has set other points, and `due` what a locked card would get now. `answered` gives for
@@ -281,7 +282,7 @@ class Figures(State):
             return self._moved(criterion, points, settled=False)
         counts = criterion in self.counting
         return self.but(
-            own={**self.own, criterion: points},
+            own={**self.own, criterion: points} if self.own else {},
             counting={**self.counting, criterion: points} if counts else self.counting,
         )
 
@@ -315,7 +316,7 @@ class Figures(State):
                     scale=summing.scale,
                     entered_by=e.entered_by,
                     leaves=summing.leaves,
-                    own={line.criterion: line.points for line in e.lines},
+                    own={} if e.unsent else {line.criterion: line.points for line in e.lines},
                     counting={
                         line.criterion: line.points for line in e.lines if line.scored_by == "SELF"
                     },

@@ -23,7 +23,7 @@ from ledger.rulebook.formulas import Computed
 
 
 class LineMovement(NamedTuple):
-    """One line's points as an event sets them; `before` is None where the unit scores it first."""
+    """One line's points as an event sets them; `before` is None for its first points."""
 
     layer: str
     criterion: str
@@ -51,7 +51,7 @@ def _scored(e: CriterionScored, _: Container[str]) -> Sequence[LineMovement]:
 
 
 def _sent(e: SelfScoreSubmitted, _: Container[str]) -> Sequence[LineMovement]:
-    return [LineMovement("SELF", n.criterion, None, n.points, n.computed) for n in e.lines]
+    return [LineMovement(e.layer, n.criterion, None, n.points, n.computed) for n in e.lines]
 
 
 def _reprimanded(

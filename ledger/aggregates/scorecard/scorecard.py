@@ -16,6 +16,9 @@ council changes points. Where a criterion is scored against the cluster's best u
 that unit changes other cards too (LineRecomputed); after the lock it is only flagged there
 (RecomputationFlagged).
 
+After SelfScoreMissing the reviewer may enter the first points. They stand in the layer REVIEW, and
+SELF stays empty.
+
 A regulation may leave out steps. Without self-scores the reviewer enters the first points, which
 opens the review. Without a head the standing body reviews, if it has anything to change. Without an
 agreement the council takes the card from the review, and its decision is the lock.
@@ -117,12 +120,17 @@ class Scorecard(
         document: DocumentRef | None = None,
         scale: Scale = SHIPPED_SCALE,
         entered_by: str | None = None,
+        unsent: bool = False,
     ) -> SelfScoreSubmitted:
         """Send the self-score: every leaf of the set once, each within its range (B.II.1).
 
         For a leaf with a rule, the unit enters what it achieved; `others` are the achievements of
         the cluster's other units, by criterion. A bonus or a penalty without a figure is none.
+        `unsent`: the reviewer scores in place of a unit that is recorded as having sent nothing.
         """
+        if unsent and self.stage is not CardStage.MISSING:
+            says = "chỉ chấm thay cho đơn vị đã được ghi nhận không gửi điểm tự chấm"
+            raise Refused(f"{says}; {self.stands()}", under=SELF_SCORE_FIRST)
         if self.stage not in OPEN_FOR_UNIT:
             left = "chỉ còn điều chỉnh được" if entered_by else "không gửi lại điểm tự chấm được"
             raise Refused(f"{self.stands()}, {left}", under=SELF_SCORE_FIRST)
@@ -154,6 +162,7 @@ class Scorecard(
             total=Summing(scale, rescaling, leaves).total({s.criterion: s.points for s in scored}),
             rescaling=rescaling,
             entered_by=entered_by,
+            unsent=unsent or None,
             scale=None if scale == SHIPPED_SCALE else scale,
             notes=tuple(notes),
             document=document,

@@ -167,7 +167,7 @@ def case_of(events: Sequence[Shown], about: dict[str, str], card: ReplayedCard) 
     case = ReplayedCase(points=card.total(current) if card.reached else None)
     if card.lines:
         case.scale, case.zero = points(card.scale["total"]), card.has_zero(current)
-    case.no_self_score = card.stage != "EMPTY" and not card.reached
+    case.no_self_score = card.unsent or (card.stage != "EMPTY" and not card.reached)
     for event in counting([e for e in events if e.stream == f"grade/{season}/{unit}"]):
         case.grade = event.facts["grade"] if event.topic == GRADED else case.grade
     for kind in ("conduct", "matter"):

@@ -4,6 +4,7 @@ A score has four layers: the unit's own score, the review, the preparatory meeti
 Each layer starts with the figures of the one below it and changes some. The review starts with the
 unit's figures only on lines that the unit itself scores (B.II). A total is the exact sum of its
 lines within the limits of the card's scale, rescaled if some criteria do not apply (R-10).
+If the unit sent nothing, the first figures are the review's, and its own layer is empty.
 Events declared entered in error do not count. This does not share code with the ledger on purpose,
 so that two independent programs must agree.
 """
@@ -74,6 +75,7 @@ class ReplayedCard:
         self.reached = 0
         self.lines: dict[str, dict[str, Any]] = {}
         self.own: dict[str, Decimal] = {}
+        self.unsent = False
         self.set_in: dict[str, dict[str, Decimal]] = {}
         self.computed: set[str] = set()
         self.rescaling: dict[str, Any] | None = None
@@ -82,7 +84,7 @@ class ReplayedCard:
     def figures(self, layer: str) -> dict[str, Decimal]:
         """Return the known points of each line in a layer."""
         if layer == "SELF":
-            return dict(self.own)
+            return {} if self.unsent else dict(self.own)
         known = {
             code: own for code, own in self.own.items() if self.lines[code]["scored_by"] == "SELF"
         }
@@ -95,7 +97,7 @@ class ReplayedCard:
         known = self.figures(layer)
         if not self.lines or not self.lines.keys() <= known.keys():
             return None
-        return self._summed({code: known[code] for code in self.lines})
+        return self.summed({code: known[code] for code in self.lines})
 
     def has_zero(self, layer: str) -> bool:
         """Tell whether a criterion other than bonus or deduction has 0 in a layer."""
@@ -103,7 +105,7 @@ class ReplayedCard:
         ordinary = (code for code, line in self.lines.items() if line.get("type") not in _APART)
         return any(known.get(code) == 0 for code in ordinary)
 
-    def _summed(self, figures: dict[str, Decimal]) -> Decimal:
+    def summed(self, figures: dict[str, Decimal]) -> Decimal:
         """Return a total: parts within their limits, rescaled, rounded down once, and cut once.
 
         What a line has above its maximum exceeds its plan, and is bonus.
@@ -160,6 +162,7 @@ class ReplayedCard:
         self.stage, self.reached = "SUBMITTED", 1
         self.lines = {line["criterion"]: line for line in facts["lines"]}
         self.own = {code: points(line["points"]) for code, line in self.lines.items()}
+        self.unsent = bool(facts.get("unsent"))
         self.set_in = {}
         self.computed = {code for code, line in self.lines.items() if line.get("computed")}
         self.rescaling = facts.get("rescaling")
@@ -231,7 +234,8 @@ def figures_recorded(history: Sequence[Shown]) -> Iterator[tuple[int, str]]:
         recorded = event.facts.get("total")
         if layer is None or recorded is None:
             continue
-        again = card.total(layer)
+        is_first = event.facts.get("unsent")  # it also counts what other bodies are to score
+        again = card.summed(dict(card.own)) if is_first else card.total(layer)
         if again is None or points(recorded) != again:
             yield event.position, f"tổng ghi là {recorded}, tính lại là {again or _NO_CARD}"
 
@@ -241,6 +245,8 @@ def layer_of(event: Shown, card: ReplayedCard) -> str | None:
     topic = event.topic.removeprefix("scorecard.")
     if topic in _REPRIMANDS:
         return card.where(event.facts["criterion"])
+    if event.facts.get("unsent"):
+        return "REVIEW"
     if topic in _LAYER_TOLD:
         return str(event.facts.get("layer", "REVIEW"))
     return _TOTALS.get(topic)

@@ -240,7 +240,8 @@ def unit_record(
         changes.append(
             ScoreChange(r, criterion, before, after, deduction, judged, prompted, late, explained)
         )
-    lines = {**card.own, **card.figures(Layer.COUNCIL)}
+    first = card.own or {line.criterion: line.points for line in self_score.facts.lines}
+    lines = {**first, **card.figures(Layer.COUNCIL)}
     return UnitRecord(
         code=member.unit, name=name, cluster=cluster, left=left, card=card, self_score=self_score,
         notice=notice, lines=lines, total=card.summing.total(lines), changes=tuple(changes),

@@ -83,7 +83,10 @@ def _signal(
         given = unit.lines[leaf.code]
         set_at, stated = max(
             ((c.position, c.after) for c in unit.changes if c.criterion == leaf.code),
-            default=(unit.self_score.position, unit.card.own.get(leaf.code)),
+            default=(
+                unit.self_score.position,
+                (unit.card.own or unit.card.counting).get(leaf.code),
+            ),
         )
         sentences.append(
             f"{unit.name} đạt tối đa {viet(given)} điểm ở tiêu chí {leaf.code} «{leaf.name}»; "

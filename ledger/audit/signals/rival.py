@@ -22,9 +22,10 @@ LEAST_CUT = 10
 def rival(cluster: ClusterRecord) -> Iterator[SignalView]:
     """Yield a signal for such a unit; `units` are the rival, then the head's."""
     head = cluster.units.get(cluster.head or "")
-    if head is None:
+    if head is None or not head.card.own:
         return
-    above = [u for u in cluster.units.values() if u is not head and _claimed(u) >= _claimed(head)]
+    claiming = (unit for unit in cluster.units.values() if unit.card.own)
+    above = [u for u in claiming if u is not head and _claimed(u) >= _claimed(head)]
     for unit in sorted(above, key=_claimed)[:NEAREST]:
         if unit.net < 0 and (signal := _overtaken(cluster, unit, head)):
             yield signal

@@ -108,7 +108,8 @@ def _figures(  # noqa: C901, PLR0911 — one case per event
                 for line in e.lines
                 if line.computed is not None
             ]
-            return [("tổng tự chấm", e.total, after.sum(Layer.SELF)[0]), *rounded]
+            total = after.summing.total({line.criterion: line.points for line in e.lines})
+            return [("tổng" if e.unsent else "tổng tự chấm", e.total, total), *rounded]
         case LineRecomputed() as e:
             layer = Layer(e.layer)
             return (

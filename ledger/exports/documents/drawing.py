@@ -146,6 +146,9 @@ class Drawing:
         match wanted.kind.trait.about:
             case "unit":
                 card = self._card(wanted.about)
+                if wanted.kind is PaperKind.SELF_SCORE and card.totals.own is None:
+                    name = self._names.get(card.unit, card.unit)
+                    raise Refused(f"{name} không gửi điểm tự chấm, nên không có phiếu tự chấm")
                 return _OF_UNIT[wanted.kind](card, self._known(card.cluster), letter)
             case "cluster":
                 return self._of_cluster(wanted, letter)
@@ -424,7 +427,7 @@ class Drawing:
         card = card or explained(
             self._ledger, card_in(*self._asked, unit), self._code, unit, valid_on=self.valid_on
         )
-        if card.totals.own is None:
+        if not card.way:
             name = self._names.get(unit, unit)
             lacking = "gửi điểm tự chấm" if self._rules.scoring.self else "được chấm điểm"
             raise Refused(f"{name} chưa {lacking}, nên chưa lập được phiếu")

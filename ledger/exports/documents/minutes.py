@@ -18,7 +18,7 @@ from ledger.exports.documents.parts import (
     head,
 )
 from ledger.exports.documents.review_notice import unchanged
-from ledger.exports.documents.scores import ClusterScores, changes, most, sentence, why
+from ledger.exports.documents.scores import ClusterScores, changes, most, own_total, sentence, why
 from ledger.exports.documents.summary import without_score
 from ledger.kernel.values import DocumentRef, viet
 from ledger.questions.disagreements.dispute_list import DisputeRow
@@ -151,7 +151,7 @@ def _row(scores: ClusterScores, nth: int, row: Standing) -> PrintedRow:
     begin = (Cell(str(nth), "center"), Cell(scores.unit(row.unit)))
     if row.unit not in scores.cards:
         return PrintedRow((*begin, Cell(without_score(row), "center", italic=True, across=3)))
-    own, review = Cell(viet(row.own), "right"), Cell(viet(row.review), "right")
+    own, review = Cell(own_total(row), "right"), Cell(viet(row.review), "right")
     return PrintedRow((*begin, own, review, Cell(viet(row.agreed), "right", bold=True)))
 
 

@@ -13,7 +13,7 @@ from ledger.exports.documents.parts import (
     PrintedTable,
     head,
 )
-from ledger.exports.documents.scores import ClusterScores, changes, why
+from ledger.exports.documents.scores import ClusterScores, changes, own_total, why
 from ledger.exports.documents.summary import without_score
 from ledger.kernel.values import viet
 from ledger.questions.scoring.standings import Standing
@@ -71,6 +71,7 @@ def unchanged(scores: ClusterScores, *layers: str) -> str:
         scores.unit(row.unit)
         for row in scores.in_order()
         if (card := scores.cards.get(row.unit))
+        and row.own is not None
         and not any(changes(line, layers) for line in card.lines)
     ]
     if not same:
@@ -90,7 +91,7 @@ def _row(scores: ClusterScores, nth: int, row: Standing) -> PrintedRow:
     return PrintedRow(
         (
             *begin,
-            Cell(viet(row.own), "right"),
+            Cell(own_total(row), "right"),
             Cell(viet(row.review), "right", bold=True),
             Cell(shown, "right"),
         )

@@ -120,7 +120,7 @@ def scores_in(
 ) -> ClusterScores:
     """Return the same from a reckoning, which may suppose events after `at`."""
     ranked, cards = standings_in(ledger, read, at, season, cluster), {}
-    for unit in (row.unit for row in ranked.rows if row.own is not None):
+    for unit in (row.unit for row in ranked.rows if row.has_points):
         card = card_in(ledger, read, at, season, unit)
         cards[unit] = explained(ledger, card, season, unit, valid_on=read.valid_on)
     known = places(ledger, season, cluster, as_of=at.position, valid_on=read.valid_on)
@@ -153,12 +153,18 @@ def places(
     )
 
 
+def own_total(row: Standing) -> str:
+    """Return the self-score of a unit that has points, or that it sent none."""
+    return "Không gửi" if row.own is None else viet(row.own)
+
+
 def changes(line: LineExplained, layers: Collection[str] = LATER_LAYERS) -> list[FigureStep]:
     """Return the steps by which others than the unit changed a figure, in order."""
     return [
         step
         for step in line.steps
         if step.voided_by is None and step.layer in layers and step.before != step.after
+        if not step.is_first
     ]
 
 

@@ -709,11 +709,6 @@ class KnownPlace:
         stream = Scorecard.stream_id(self.season, unit)
         return Scorecard.folded(stream, self._histories(stream)[0])
 
-    @property
-    def review_sheet(self) -> str:
-        """Return the address of the cluster's review sheet, below a role's desk."""
-        return f"seasons/{self.season}/clusters/{self._place['cluster']}/review"
-
     def is_nominated(self, unit: str, level: str) -> bool:
         """Tell whether a unit is nominated for an award already."""
         return self._ledger.state(Award, self.season, unit).is_nominated(level)
@@ -721,7 +716,7 @@ class KnownPlace:
     def figures_of(self, unit: str) -> Mapping[str, Decimal]:
         """Return the present points of a unit, by criterion."""
         card = self.card_of(unit)
-        return card.figures(Layer.COUNCIL) if card.own else {}
+        return card.figures(Layer.COUNCIL) if card.leaves else {}
 
     def sent_as(self, unit: str) -> dict[str, str]:
         """Return the code under which a unit sent each criterion last, if it has the same name."""

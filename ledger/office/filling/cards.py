@@ -59,6 +59,8 @@ class ReadCard:
     """That of the dateline on its sheet."""
     is_stopped: bool = False
     """A cell of it cannot be used. No line goes on, as a missing deduction would count as none."""
+    own_total: Decimal | None = None
+    """The total of the self-score, if a review repeats it without its lines."""
 
     @property
     def total(self) -> Decimal:
@@ -117,6 +119,7 @@ def read_cards(
             faults.append(found.fault(row, "code", says, code))
     table.faults += faults
     stopped = _units_at([*found.faults, *faults], found.rows, alone)
+    cards = _with_own_totals(cards, found, choices)
     return {of: replace(card, is_stopped=of in stopped) for of, card in cards.items()}
 
 
@@ -140,6 +143,15 @@ def _units_at(faults: Iterable[FileFault], rows: Iterable[FileRow], alone: str) 
     return units
 
 
+def _with_own_totals(
+    cards: dict[str, ReadCard], found: FileTable, choices: Choices
+) -> dict[str, ReadCard]:
+    for row in found.totals:
+        if (of := row["unit"]) in choices.names_of_units and row["points"] is not None:
+            cards.setdefault(of, ReadCard(choices.leaves_of(of))).own_total = row["points"]
+    return cards
+
+
 def _scores(table: TableReading, choices: Choices, unit: str, layer: str) -> FileTable:
     issued = Issued(
         choices.names_of_units,
@@ -161,7 +173,7 @@ def _scores(table: TableReading, choices: Choices, unit: str, layer: str) -> Fil
         for grid, meanings, roles in before:
             grid.meanings, grid.roles = grid.meanings | meanings, grid.roles | roles
         found.remarks[:] = filter(is_doubt, found.remarks)
-        if found.rows:  # the review has named their columns as left out
+        if found.rows or found.totals:  # the review has named their columns as left out
             table.remarks[:] = [s for s in table.remarks if is_doubt(s) or "bỏ qua cột" not in s]
     table.remarks += [says for says in found.remarks if says not in table.remarks]
     table.faults += [fault for fault in found.faults if fault not in table.faults]

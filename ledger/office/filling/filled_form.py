@@ -61,7 +61,7 @@ class FilledForm:
     links: dict[str, str] = field(default_factory=dict)
     """Pages on which refused cells are recorded instead: their addresses, by their names.
 
-    An address without a leading slash is below the role's desk.
+    The name of an act stands for the page on which it is filled in, at the file's place.
     """
     waits: bool = False
     """Whether a part is left out for now, so that the file is to be read again."""

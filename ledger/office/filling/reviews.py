@@ -10,7 +10,6 @@ from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, SelfScoreSubmi
 from ledger.aggregates.scorecard.stages import TAKES, Layer
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.kernel.actors import Role
-from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
@@ -50,7 +49,7 @@ _OF_MINUTES = re.compile(r"table\.\d+\.(?:at_|agreed|unsettled|nominated|points_
 
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the shared sheet with the file's figures; a blank cell leaves its line as it is."""
-    cards, repeated = (read_cards(table, choices, "", layer) for layer in (REVIEWED, REPEATED))
+    cards, repeated = _layers(table, choices)
     review = _Review(table, choices, typed)
     totals = {} if cards else review.totals()
     units = {*cards, *totals}
@@ -84,6 +83,15 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     form.is_empty = not (fields or form.drafted)
     form.is_known = bool(units) and form.is_empty and not (table.faults or form.doubts)
     return form
+
+
+def _layers(table: TableReading, choices: Choices) -> tuple[dict[str, ReadCard], ...]:
+    """Return the cluster's points by unit, and what the table repeats of the self-scores."""
+    cards, repeated = (read_cards(table, choices, "", layer) for layer in (REVIEWED, REPEATED))
+    for unit, card in cards.items():
+        if card.own_total is not None:  # it stands in the column of the review
+            repeated.setdefault(unit, ReadCard(card.leaves)).own_total = card.own_total
+    return {unit: card for unit, card in cards.items() if card.lines or card.is_stopped}, repeated
 
 
 class _Review:
@@ -159,16 +167,16 @@ class _Review:
         name, card = choices.names_of_units[unit], choices.card_of(unit)
         self.replaced += (self._rows[unit],)
         if card.stage in OPEN_FOR_UNIT - TAKES:
-            self._without_first_points(unit, has_own="own" in totals)
+            if "own" in totals or not choices.rules.scoring.self:
+                self._leave(unit, "sổ và bảng chưa có điểm từng tiêu chí")
+            elif self._sent_nothing(unit, "đơn vị chưa có điểm"):
+                form.read.append(f"{name} không gửi điểm tự chấm; bảng không có điểm từng tiêu chí")
             return
         total = next((totals[key] for key in ("agreed", "review", None) if key in totals), None)
-        now, own = card.sum(Layer.COUNCIL)[0], card.sum(Layer.SELF)[0]
-        if own is not None and totals.get("own", own) != own:
-            form.doubts.append(
-                f"{name} tự chấm: sổ ghi {viet(own)}, bảng ghi {viet(totals['own'])}"
-            )
-            if link := self._correction(unit, {}):
-                form.links[f"Sửa điểm tự chấm của {name}"] = link
+        now = card.sum(Layer.COUNCIL)[0]
+        if not self._is_as_sent(unit, ReadCard(card.leaves, own_total=totals.get("own"))):
+            form.waits = True
+            return
         if total is not None and total == now:
             form.read.append(f"{name}: {viet(total)} điểm, khớp với sổ")
             lines = {code: ReadLine(figure=n) for code, n in choices.figures_of(unit).items()}
@@ -176,7 +184,7 @@ class _Review:
             return
         ours, theirs = ("chưa có" if n is None else f"ghi {viet(n)}" for n in (now, total))
         self._leave(unit, f"tổng điểm sổ {ours}, bảng {theirs}; hãy ghi tiêu chí nào thay đổi")
-        form.links["Rà soát điểm"] = choices.review_sheet
+        form.links["Rà soát điểm"] = ACT
 
     def take(self, unit: str, card: ReadCard, own: ReadCard | None, paper: str) -> None:
         """Add the steps that the table shows for a unit, and say what it leaves."""
@@ -184,8 +192,9 @@ class _Review:
         name, stage = choices.names_of_units[unit], choices.card_of(unit).stage
         self.replaced += (self._rows[unit],)
         now: Mapping[str, Decimal | None] | None = choices.figures_of(unit)
+        has_own = rules.scoring.self and own is not None
         if is_new := stage in OPEN_FOR_UNIT - TAKES:
-            now = self._first_points(unit, own if rules.scoring.self else card)
+            now = self._first_points(unit, own if own and has_own else card, is_own=has_own)
         elif own and not self._is_as_sent(unit, own):
             now = None
             self.form.waits = True
@@ -198,7 +207,7 @@ class _Review:
                 accepts = "sửa sai ở phiếu điểm của đơn vị, hoặc không đọc cột đó"
                 self._table.faults.append(FileFault(self._table.file, 0, "", says, accepts=accepts))
             return
-        if stage is CardStage.SUBMITTED or (is_new and rules.scoring.self):
+        if stage is CardStage.SUBMITTED or (is_new and has_own):
             self._put(unit, opened="1")
         if lacking := self._figures(unit, card, now):
             self.form.doubts.append(f"{name}: chưa rà soát xong, còn tiêu chí {', '.join(lacking)}")
@@ -245,48 +254,51 @@ class _Review:
         self.fields |= {row + GIVEN: "unit", f"{row}unit": unit}
         self.fields |= {row + within + part: value for part, value in values.items()}
 
-    def _first_points(self, unit: str, own: ReadCard | None) -> dict[str, Decimal | None] | None:
-        """Add a unit's first points and return those that count; None if they cannot be added."""
+    def _first_points(
+        self, unit: str, card: ReadCard, *, is_own: bool
+    ) -> dict[str, Decimal | None] | None:
+        """Add a unit's first points and return those that count; None if they cannot be added.
+
+        `is_own`: they are the self-score that the table repeats, not the cluster's points.
+        """
         choices, name = self._choices, self._choices.names_of_units[unit]
-        leaves, is_own = choices.leaves_of(unit), choices.rules.scoring.self
-        lines = own.lines if own else {}
+        leaves, lines = choices.leaves_of(unit), card.lines
         values = {c: line_values(lines.get(c, ReadLine()), leaf) for c, leaf in leaves.items()}
-        is_whole = all(leaf.may_be_blank or any(values[c].values()) for c, leaf in leaves.items())
-        if not (lines and is_whole) or (is_own and choices.role is not Role.STANDING_BODY):
-            self._without_first_points(unit, has_own=bool(lines))
+        lacking = [c for c in leaves if not (leaves[c].may_be_blank or any(values[c].values()))]
+        if is_own and (lacking or choices.role is not Role.STANDING_BODY):
+            self._leave(unit, "sổ chưa có điểm tự chấm")
+            return None
+        is_unsent = choices.rules.scoring.self and not is_own
+        then = "đơn vị chưa có điểm" if lacking else "ghi điểm trong bảng là điểm cụm, khối chấm"
+        if is_unsent and not self._sent_nothing(unit, then):
+            return None
+        if lacking:
+            self._leave(unit, f"bảng chưa đủ điểm, còn tiêu chí {', '.join(lacking)}")
             return None
         for n, code in enumerate(leaves):
             self._put(unit, f"first.{n}.", criterion=code, **values[code])
-        if is_own:
+        if is_unsent:
+            self.form.read.append(f"{name} không gửi điểm tự chấm: {then}")
+            self._put(unit, unsent="1")
+        elif is_own:
             self.form.read.append(f"{name}: ghi cả điểm tự chấm theo bảng")
             label = f"Ngày {name} tự chấm, nếu trước ngày của bảng"
             self._put(unit, sent_on=self.ask(f"ngay-{unit}", label, kind="day"))
         counting = (code for code, leaf in leaves.items() if leaf.scored_by == "SELF")
         return {code: lines[code].figure if code in lines else Decimal(0) for code in counting}
 
-    def _without_first_points(self, unit: str, *, has_own: bool) -> None:
-        """Ask whether a unit sent no self-score. The cluster's points never stand in for one."""
-        choices, rules = self._choices, self._choices.rules
-        name, stage = choices.names_of_units[unit], choices.card_of(unit).stage
-        if not rules.scoring.self:
-            self._leave(unit, "bảng chưa đủ điểm")
-            return
-        clause = clause_about("score.self")
-        rule = (
-            f"theo {rules.cited(clause) if rules.cite(clause) else 'quy định'}, phải tự chấm trước"
-        )
-        if stage is CardStage.EMPTY and not has_own:
-            options = {
-                _NO: "Chờ điểm tự chấm, ghi đơn vị này sau",
-                _YES: f"Ghi nhận không gửi; đơn vị không có điểm ({rule})",
-            }
-            if self.ask(f"thieu-{unit}", f"{name} chưa có điểm tự chấm", options) == _YES:
-                self._put(unit, missing="Không có điểm tự chấm khi cụm, khối chấm điểm")
-                stage = CardStage.MISSING
-        if stage is CardStage.MISSING and not has_own:
-            self.form.read.append(f"{name} không gửi điểm tự chấm, nên không ghi điểm: {rule}")
-        else:
-            self._leave(unit, "sổ chưa có điểm tự chấm")
+    def _sent_nothing(self, unit: str, then: str) -> bool:
+        """Tell whether a unit sent no self-score; ask, unless the ledger has that already."""
+        name, stage = self._choices.names_of_units[unit], self._choices.card_of(unit).stage
+        options = {_NO: "Chờ điểm tự chấm, ghi đơn vị này sau", _YES: f"Ghi nhận không gửi; {then}"}
+        if stage is CardStage.MISSING:
+            return True
+        asked = f"thieu-{unit}", f"{name} chưa có điểm tự chấm", options
+        if stage is CardStage.EMPTY and self.ask(*asked) == _YES:
+            self._put(unit, missing="Không có điểm tự chấm khi cụm, khối chấm điểm")
+            return True
+        self._leave(unit, "sổ chưa có điểm tự chấm")
+        return False
 
     def _leave(self, unit: str, why: str) -> None:
         self.form.doubts.append(f"chưa ghi {self._choices.names_of_units[unit]}: {why}")
@@ -310,15 +322,20 @@ class _Review:
             for c, n in own.lines.items()
             if c in card.own and n.figure not in {None, card.own[c]}
         }
-        if not other:
+        both = [f"{c} sổ ghi {viet(card.own[c])}, bảng ghi {viet(other[c].figure)}" for c in other]
+        total = card.sum(Layer.SELF)[0]
+        if total is not None and own.own_total not in {None, total, sum(card.own.values())}:
+            both.append(f"tổng điểm sổ ghi {viet(total)}, bảng ghi {viet(own.own_total)}")
+        if card.leaves and not card.own and (own.lines or own.own_total is not None):
+            both.append("sổ ghi đơn vị không gửi, bảng có điểm tự chấm")
+        if not both:
             return True
-        both = (f"{c} sổ ghi {viet(card.own[c])}, bảng ghi {viet(other[c].figure)}" for c in other)
         self.form.doubts.append(f"điểm tự chấm của {name} khác với sổ: {'; '.join(both)}")
         if link := self._correction(unit, other):
             self.form.links[f"Sửa điểm tự chấm của {name}"] = link
         options = {
             _NO: "Chưa ghi đơn vị này, chờ sửa điểm tự chấm",
-            _YES: "Sổ đúng; ghi chỗ chênh là điều chỉnh",
+            _YES: "Sổ đúng; ghi điểm cụm, khối chấm theo bảng",
         }
         return self.ask(f"tu-cham-{unit}", f"Điểm tự chấm của {name}", options) == _YES
 

@@ -145,7 +145,7 @@ def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Ta
     if missing := [code for code, leaf in leaves.items() if leaf is not None and code not in seen]:
         _missing(check, At(table, rows[0], "unit"), missing, whole=whole)
     card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
-    if card.own and card.stage is not CardStage.RETURNED:
+    if card.leaves and card.stage is not CardStage.RETURNED:
         differ = len(check.faults)
         _same_card(check, card, rows, on)
         if len(check.faults) == differ or not _corrects(check, card):

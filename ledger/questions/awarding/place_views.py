@@ -70,7 +70,7 @@ def grade_of_unit(computed: GradeVerdict, facts: Facts, rules: Regulation) -> Gr
         by_rules = f"; theo quy định là {names[computed.grade]}" if differs else ""
         says = f"{names[decided]} (đã quyết định{by_rules})"
     elif computed.grade:
-        early = facts.points_provisional and not facts.no_self_score
+        early = _may_move(facts)
         says = f"{names[computed.grade]} ({'tạm tính' if early else 'chưa quyết định'})"
     elif computed.pending and computed.by_points and computed.highest:
         says = f"Chưa đủ thông tin; cao nhất là {names[computed.highest]}"
@@ -158,10 +158,15 @@ def why_outside(placing: Placing, unit: str, code: str) -> str:
     return f"{number}; đơn vị ngang điểm với đơn vị khác ở suất cuối và xếp sau {how}"
 
 
+def _may_move(facts: Facts) -> bool:
+    """Tell whether a unit's points are still to be settled; one that sent nothing may have none."""
+    return facts.points_provisional and not (facts.no_self_score and facts.points is None)
+
+
 def is_provisional(placing: Placing) -> bool:
     """Tell whether points that are not the council's, a missing fact or a tie may change places."""
     cases = (grounds.facts for grounds in placing.grounds.values())
-    return any(facts.points_provisional and not facts.no_self_score for facts in cases) or any(
+    return any(map(_may_move, cases)) or any(
         not places.settled or any(_waits(placing, unit, code) for unit in places.inside)
         for code, places in placing.awards.items()
     )

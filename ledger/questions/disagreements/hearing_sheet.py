@@ -230,7 +230,7 @@ def _head(ledger: Ledger, season: Season, row: DisputeRow, cut: Cut) -> str | No
 
 def _side_of(recorded: AnyRecorded, head: str | None) -> tuple[str, Role]:
     """Return for whom an event speaks, whoever entered it."""
-    if isinstance(recorded.facts, SelfScoreSubmitted):
+    if isinstance(recorded.facts, SelfScoreSubmitted) and not recorded.facts.unsent:
         return recorded.stream.rpartition("/")[2], Role.MEMBER
     if isinstance(recorded.facts, LineRecomputed) and head:
         return head, Role.HEAD

@@ -387,7 +387,8 @@ def _listed(ledger: Ledger, positions: Sequence[int], cut: Cut) -> tuple[ListedE
 def _view(
     recorded: AnyRecorded, voided_by: int | None, names: Mapping[tuple[str, str], str]
 ) -> ListedEvent:
-    moved = [m for m in lines_set(recorded.facts) if m.layer != "SELF" and m.before != m.after]
+    lines = () if isinstance(recorded.facts, SelfScoreSubmitted) else lines_set(recorded.facts)
+    moved = [m for m in lines if m.layer != "SELF" and m.before != m.after]
     day = recorded.first_recorded_at.astimezone(VIETNAM).date()
     return ListedEvent(
         **view_fields(recorded, voided_by),

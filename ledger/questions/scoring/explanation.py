@@ -19,6 +19,7 @@ from ledger.aggregates.reprimand import ReprimandBatchForwarded, ReprimandDocume
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     CriterionAdjusted,
+    CriterionScored,
     LineRecomputed,
     RecomputationFlagged,
     ReprimandApplied,
@@ -58,6 +59,7 @@ from ledger.rulebook.scale import NOTHING, Scale, Summing
 
 MOVED_BY_OTHERS = (LineRecomputed, RecomputationFlagged)
 """The events by which another unit's result changes a card."""
+_FIRST_POINTS = (SelfScoreSubmitted.topic, CriterionScored.topic)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -80,6 +82,11 @@ class FigureStep(EventView):
     computed: Computed | None = None
     """How the points were computed, where the criterion has a rule: the exact value and leader."""
     causes: tuple[StepCause, ...] = ()
+
+    @property
+    def is_first(self) -> bool:
+        """Tell whether it gives the line its first points, and so changes none."""
+        return self.before is None and self.topic in _FIRST_POINTS
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -246,7 +253,7 @@ def _way(counted: Iterable[_Counted]) -> Iterator[TotalStep]:
             lines = {m.criterion: m.after for m in moves}
             exact = sum(lines.values(), NOTHING)
             was, shown = shown, summing.total(lines)
-            yield _step(event, None, "SELF", was, shown)
+            yield _step(event, None, facts.layer, was, shown)
             continue
         if not lines:
             continue

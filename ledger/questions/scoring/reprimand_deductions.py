@@ -145,10 +145,11 @@ def _grounded(
         return (LineMovement(layer, criterion, full, points),)
 
     match recorded.facts:
-        case SelfScoreSubmitted(lines=lines):
-            for line in lines:
+        case SelfScoreSubmitted() as e:
+            for line in e.lines:
                 if line.evidence and line.scored_by == "SELF":
-                    yield "UNIT", first("SELF", line.criterion, line.points), line.evidence, ()
+                    moves = first(e.layer, line.criterion, line.points)
+                    yield "HEAD" if e.unsent else "UNIT", moves, line.evidence, ()
         case CriterionScored() as e:
             by: DeductedBy = "HEAD" if e.scored_by == "HEAD" else "COUNCIL"
             yield by, first("REVIEW", e.criterion, e.after), e.documents, ()

@@ -142,7 +142,8 @@ def _after_notice(read: Reckoning, season: str, cluster: str | None) -> int:
 
 def is_past(row: Standing, layer: str) -> bool:
     """Tell whether a unit's card has a layer of scoring behind it."""
-    return row.stage in _PAST[layer] and (row.figure is not None or row.own is not None)
+    has_points = row.own is not None or (layer != "SELF" and row.figure is not None)
+    return row.stage in _PAST[layer] and has_points
 
 
 def is_left_out(row: Standing) -> bool:

@@ -100,7 +100,10 @@ def _figures(card: Explanation) -> dict[str, FigureBeside]:
             steps=tuple(
                 step
                 for step in line.steps
-                if step.layer != "SELF" and step.before != step.after and not step.voided_by
+                if not step.is_first
+                and step.layer != "SELF"
+                and step.before != step.after
+                and not step.voided_by
             ),
         )
         for line in card.lines

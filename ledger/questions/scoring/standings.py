@@ -68,6 +68,11 @@ class Standing(LayerPoints):
     grade: GradeOfUnit | None = None
     place: PlaceOfUnit | None = None
 
+    @property
+    def has_points(self) -> bool:
+        """Tell whether the unit has a self-score, or the cluster's points in its place."""
+        return self.own is not None or self.out_of is not None
+
 
 class Standings(Answer):
     """The units of a cluster in a season, the first first.

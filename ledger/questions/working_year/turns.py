@@ -184,9 +184,11 @@ def _changed_points(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     card = _card_in_review(ledger, season, by)
     now = {code: card.figure(code, Layer.COUNCIL) for code in card.leaves} if card else {}
     changed = [c for c, points in now.items() if card and points not in {None, card.own.get(c)}]
+    is_unsent = card and not card.own
     if changed:
         first = first_points(rules_at_hand(ledger, season).scoring)
         says = f"Xem điểm khác điểm {first} ({len(changed)} tiêu chí), giải trình hoặc nêu ý kiến"
+        says = "Xem điểm cụm, khối đã chấm, giải trình hoặc nêu ý kiến" if is_unsent else says
         yield Turn(says=says, units=(by.body,), own_card=True)
 
 

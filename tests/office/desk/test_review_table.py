@@ -269,7 +269,65 @@ def test_a_table_without_self_scores_invents_none_and_waits_for_a_unit_left_out(
     assert "Điểm rà soát: a.xlsx" not in record(seen, MINUTES)
     seen.open(f"/events/{past(ward, B)[0].position}/correction?whole=1")
     seen.record({"corrects.reason": "Nhầm ngày", "on": "04/12/2026"})
-    assert (steps(ward, B), steps(ward, C), past(ward, B)[0].on.day) == ("missing", "missing", 4)
+    assert {steps(ward, B), steps(ward, C)} == {"missing submitted opened completed"}
+    assert [(r.on.day, getattr(r.facts, "unsent", None)) for r in past(ward, B)[:2]] == [
+        (4, None), (4, True),
+    ]  # fmt: skip
+
+
+TOTAL = "Tổng điểm tự chấm"
+ONE, TWO, OWN = f"Phường {A}", f"Phường {B}", ("Tự chấm", "Khối chấm")
+WITH_TOTALS = {
+    "down": [
+        ("TT", "Đơn vị", "Tiêu chí 1", "Tiêu chí 2", "Tổng điểm", TOTAL),
+        (1, ONE, 50, 30, 80, 80), (2, TWO, 50, 20, 70, 70),
+    ],
+    "down, bare heading": [
+        ("TT", "Đơn vị", "Tự chấm", "Tiêu chí 1", "Tiêu chí 2"),
+        (1, ONE, 80, 50, 30), (2, TWO, 70, 50, 20),
+    ],
+    "across": [
+        ("TT", "Nội dung", ONE, None, TWO, None), (None, None, *OWN, *OWN),
+        (1, "Tiêu chí 1", None, 50, None, 50), (2, "Tiêu chí 2", None, 30, None, 20),
+        (None, "Tổng cộng", 80, 80, 70, 70),
+    ],
+    "across, a row of its own": [
+        ("TT", "Nội dung", ONE, TWO), (1, "Tiêu chí 1", 50, 50), (2, "Tiêu chí 2", 30, 20),
+        (None, "Tổng cộng", 80, 70), (None, TOTAL, 80, 70),
+    ],
+    "lines": [
+        ("Đơn vị", "Mã tiêu chí", *OWN),
+        (ONE, 1, None, 50), (ONE, 2, None, 30), (ONE, "Tổng cộng", 80, 80),
+        (TWO, 1, None, 50), (TWO, 2, None, 20), (TWO, "Tổng cộng", 70, 70),
+    ],
+}  # fmt: skip
+
+
+def test_a_total_of_self_scores_without_its_lines_is_compared_in_every_layout(ward, at_desk):
+    typed_in(ward, EARLY, A, B)
+    clerk = at_desk(STANDING.person)
+    for layout, rows in WITH_TOTALS.items():
+        book = workbook(["Bảng điểm khối chấm"], *rows)
+        seen = Previewing(clerk, load(clerk, "PNV:STANDING_BODY", "cluster.adjust", book, **C1))
+        text = seen.page.main.text
+        assert f"{A} khác với sổ: tổng điểm sổ ghi 70,00, bảng ghi 80,00" in text, (layout, text)
+        assert f"{B} khác với sổ" not in text, layout
+        mend = f"/events/{past(ward, A)[0].position}/correction"
+        assert any(mend in link for link in seen.page.links), layout
+    record(seen, MINUTES)
+    assert (steps(ward, A), steps(ward, B)) == ("submitted", "submitted opened completed")
+
+
+def test_a_review_with_a_row_for_each_unit_and_criterion_is_recorded(ward, at_desk):
+    seen = dropped_rows(
+        at_desk, ("Đơn vị", "Mã tiêu chí", "Nội dung", *OWN),
+        (ONE, 1, "Tiêu chí 1", 50, 45), (ONE, 2, "Tiêu chí 2", 30, 30),
+        (TWO, 1, "Tiêu chí 1", 40, 40), (TWO, 2, "Tiêu chí 2", 20, 20),
+    )  # fmt: skip
+    record(seen, MINUTES | WHY)
+    card = ward.stand.ledger.state(Scorecard, SEASON, A)
+    assert (card.own, card.moved) == ({"1": 50, "2": 30}, {"1": 45})
+    assert steps(ward, B) == "submitted opened completed"
 
 
 @pytest.mark.parametrize("headings", [("Điểm khối chấm", "Xếp thứ"), ("Tổng điểm",)])

@@ -368,8 +368,9 @@ def _lines(draft):
     columns = [*some_of(habits, "count"), "unit", "code", *some_of(habits, "name", "max"), *layers]
     columns += some_of(habits, "note")
     called = {"unit": "Mã đơn vị"} if by_code else {}
-    called |= layers if "rival" in layers else {}
-    return [page_of(draft, "ĐIỂM TỰ CHẤM", columns, rows, {}, read=["points"], called=called)]
+    called |= layers if draft.is_review or "rival" in layers else {}
+    title, read = ("ĐIỂM THẨM ĐỊNH", "review") if draft.is_review else ("ĐIỂM TỰ CHẤM", "points")
+    return [page_of(draft, title, columns, rows, {}, read=[read], called=called)]
 
 
 def _crossed(draft, names):
@@ -483,6 +484,7 @@ TABLES = {
     "scores, lines": (_lines, (*_OF_SCORES, "blank cell")),
     **{f"scores, {n}": (f, (*_OF_SCORES, "blank cell")) for n, f in _LAYOUTS.items()},
     **{f"review, {n}": (f, _OF_SCORES) for n, f in _LAYOUTS.items()},
+    "review, lines": (_lines, _OF_SCORES),
 }
 """What lays out each kind, and its own faults."""
 

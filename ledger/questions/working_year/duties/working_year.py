@@ -382,7 +382,8 @@ def self_scores(of: Dossier) -> Iterator[Duty]:
         return
     stay = of.members_on(of.ends_on)
     for unit in dict.fromkeys([*stay, *(place.unit for place in of.members)]):
-        sent = list(of.of(SelfScoreSubmitted, Scorecard.stream_id(of.code, unit)))
+        first = of.of(SelfScoreSubmitted, Scorecard.stream_id(of.code, unit))
+        sent = [r for r in first if not r.facts.unsent]
         if unit not in stay and not any(unit in of.members_on(r.on) for r in sent):
             continue
         yield duty(

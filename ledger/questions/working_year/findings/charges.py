@@ -216,7 +216,7 @@ def _deducted(card: Scorecard, charges: Sequence[Charge]) -> Decimal:
     On a card without lines for deductions, all that was taken off the self-score counts.
     """
     start = {code: _NOTHING for code, leaf in card.leaves.items() if leaf.type == "penalty"}
-    start = start or dict(card.own)
+    start = start or dict(card.own or card.counting)
     for line in (m for one in charges if one.application for m in one.application.lines):
         if line.before is not None:
             start[line.criterion] = max(line.before, start.get(line.criterion, line.before))

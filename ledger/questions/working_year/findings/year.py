@@ -215,7 +215,7 @@ def missing_cards(of: Dossier) -> Iterator[Finding]:
     """Units that sent no self-score, as the cluster recorded it (B.II.1, R-11)."""
     for recorded in of.of(SelfScoreMissing, "scorecard") if of.self_score_clause else ():
         unit = recorded.stream.split("/")[2]
-        sent = of.of(SelfScoreSubmitted, recorded.stream)
+        sent = [r for r in of.of(SelfScoreSubmitted, recorded.stream) if not r.facts.unsent]
         yield Finding(
             code="NO_SELF_SCORE", clause=of.self_score_clause, rule="R-11",
             says=f"{unit} không gửi điểm tự chấm", unit=unit, positions=(recorded.position,),
