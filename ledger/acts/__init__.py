@@ -10,9 +10,9 @@ from pathlib import Path
 _LISTED = """
     accounts scorecards agreement awards award_procedure meetings seasons support
     awards_together calendars clusters_leadership disputes meeting_details review
-    cluster_meetings clusters year complaints conduct whole_cluster confirmations criteria
-    erasures errors evidence_bundles findings grades guidance inquiries issued_documents log
-    matters names next_season registers party persons reading_passes regulations
+    cluster_meetings clusters year complaints conduct whole_cluster verification confirmations
+    criteria erasures errors evidence_bundles findings grades guidance inquiries issued_documents
+    log matters names next_season registers party persons reading_passes regulations
     reorganisations report_sharing reprimands spellings year_work
 """
 """The order in which pages and references list acts; those of any other module follow."""

@@ -118,7 +118,7 @@ def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
         "post": "CHIEFS"
         in {*(f.who for f in rules.discipline_forms), *(t.who for t in rules.tariffs)},
         "evaluator": rules.is_shipped,
-        "all_clusters": not rules.is_shipped,
+        "all_clusters": not rules.is_shipped or act != "criteria.issue",
         "meeting": (
             (kinds != AT_PREPARATORY or has_meeting(rules, "PREPARATORY"))
             and (kinds != AT_CONFERENCE or has_meeting(rules, "YEAREND"))

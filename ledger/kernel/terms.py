@@ -192,7 +192,7 @@ SCORECARD_STAGES = {
     "REVIEW": "cụm, khối đang rà soát",
     "REVIEWED": "cụm, khối đã rà soát",
     "AGREED": "đã thống nhất tại họp trừ bị",
-    "VERIFIED": "Hội đồng đã thẩm định",
+    "VERIFIED": "đã thẩm định",
     "CLOSED": "đã đóng",
 }
 """How far a scorecard has come, as people say it."""

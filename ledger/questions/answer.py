@@ -117,6 +117,12 @@ class EventView:
         return self.corrects.first_recorded_at if self.corrects else self.recorded_at
 
     @property
+    def is_verifying(self) -> bool:
+        """Whether the standing body, and not the council, set lines of the council's layer."""
+        is_line = self.topic == "scorecard.council-score-determined.v1"
+        return is_line and self.author.role == Role.STANDING_BODY
+
+    @property
     def author(self) -> By:
         """Return the body and role whose act it is, with the person who recorded it."""
         if not (self.on_behalf_of and self.represented and self.represented_name):

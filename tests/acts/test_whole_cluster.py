@@ -165,10 +165,10 @@ def test_a_review_that_changes_nothing_is_opened_and_completed_in_one_act(office
     assert stages(office) == {A: "REVIEWED", B: "REVIEWED"}
 
 
-def test_verifying_all_clusters_names_no_units_and_needs_a_card_in_the_first(office):
+def test_verifying_all_clusters_needs_a_card_that_waits(office):
     everywhere = {"all_clusters": True, **OF_CLUSTER}
     office.refused(Refused, "cluster.verify-scores", STANDING, **everywhere)
     office.agreed(A)
-    office.refused(Refused, "cluster.verify-scores", STANDING, units=[A], **everywhere)
+    office.refused(Refused, "cluster.verify-scores", STANDING, units=[A, B], **everywhere)
     office.put("cluster.verify-scores", STANDING, **everywhere)
     assert stages(office) == {A: "VERIFIED"}

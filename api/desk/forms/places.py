@@ -15,6 +15,7 @@ from api.desk.forms.sent import PLACE
 from api.pages.rendering import ENVIRONMENT, called
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.awarding.results import ResultLine
+from ledger.acts.scoring.verification import VerifiedLine
 from ledger.acts.scoring.whole_cluster import ScoredLine
 from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.reprimand import batch_named
@@ -176,7 +177,7 @@ def _besides(action: Action) -> tuple[str, ...]:
         return ("criterion", "batch") if "batch" in fields else ("criterion",)
     if "unit" not in action.parameters and (lines := fields.get("lines")):
         item = plain((get_args(plain(lines.annotation)) or (None,))[0])
-        if item in {ScoredLine, ResultLine}:
+        if item in {ScoredLine, ResultLine, VerifiedLine}:
             return ()  # the form has rows for many units
         if isinstance(item, type) and issubclass(item, BaseModel) and "unit" in item.model_fields:
             return ("unit",)

@@ -69,6 +69,7 @@ _ANY_CHANGE, _ANY_GROUND = Milestone("pen", "Đổi điểm"), Milestone("warnin
 _UNSENT = Milestone("pen", "Chấm thay")
 """The first points of a unit that sent no self-score."""
 _CORRECTED, _UNDONE = Milestone("pen", "Đã sửa"), Milestone("pen", "Bỏ lần sửa")
+_VERIFIED = Milestone("pen", "Thẩm định")
 _MEETINGS = {
     MeetingKind.PREPARATORY: "Họp trừ bị",
     MeetingKind.YEAREND: "Tổng kết",
@@ -154,6 +155,7 @@ def rows_of(
         for move in sorted(moves_of(card, way, events), key=lambda move: max(first, move.event.on)):
             total += move.total.delta
             mark = _CHANGES.get(_kind(move.event), _ANY_CHANGE)
+            mark = _VERIFIED if move.event.is_verifying else mark
             rows.append(TimelineRow(move.event, mark, total, move))
         rows = [row._replace(voided=of_card.get(row.event.voided_by or 0)) for row in rows]
     scored = {row.event.position for row in rows}

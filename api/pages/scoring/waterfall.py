@@ -108,11 +108,14 @@ def way_of(explained: Explanation, begun: str = "Tự chấm") -> Waterfall | No
     if not explained.way:
         return None
     topics = {step.position: step.topic for line in explained.lines for step in line.steps}
+    names = {at: _SHORT.get(topic, "Thay đổi") for at, topic in topics.items()}
+    verifying = (step for line in explained.lines for step in line.steps if step.is_verifying)
+    names |= {step.position: "Thẩm định" for step in verifying}
     first, *moves = explained.way
     steps = [WaterfallRow(begun, first.total, f"/events/{first.position}", whole=True)]
     steps += [
         WaterfallRow(
-            f"{_SHORT.get(topics.get(m.position, ''), 'Thay đổi')} {m.criterion or ''}".strip(),
+            f"{names.get(m.position, 'Thay đổi')} {m.criterion or ''}".strip(),
             m.delta,
             f"/events/{m.position}",
             council=m.layer == "COUNCIL",

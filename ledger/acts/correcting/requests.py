@@ -17,7 +17,7 @@ from ledger.aggregates.cluster import MemberLeft
 from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute
 from ledger.aggregates.organisation import Dissolved, Divided
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
-from ledger.aggregates.scorecard import SelfScoreSubmitted
+from ledger.aggregates.scorecard import CouncilScoreDetermined, SelfScoreSubmitted
 from ledger.aggregates.unit import Unit
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.fields import plain
@@ -25,7 +25,7 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.directory import directory
 
 Known = dict[str, Any]
-_TABLE = "cluster.adjust"
+_TABLE, _VERIFICATION = "cluster.adjust", "cluster.verify-scores"
 _IN_TABLE = {
     "scorecard.self-score-submitted": "first",
     "scorecard.self-score-missing": "missing",
@@ -52,6 +52,8 @@ def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
         return shared, -len(act.records), is_its_kind, is_on_many == bool(events[1:])
 
     acts = sorted((a for a in ACTIONS.values() if topics[0] in a.records), key=fit, reverse=True)
+    if _is_verification(events):
+        return [ACTIONS[_VERIFICATION], *acts]
     return [ACTIONS[_TABLE], *acts] if _is_table(events) else acts
 
 
@@ -92,6 +94,9 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
                 {other: row[own] for own, other in first.facts.asked_as if own in row} | row
                 for row in (listed if has_list else _rows(item, known))
             ]
+    if action.name == _VERIFICATION:
+        clusters = {scope_of(ledger, r, r.on).cluster for r in events}
+        whole["all_clusters"] = len(clusters) > 1 or None
     if action.name == _TABLE:
         return whole | (_of_table(events) if _is_table(events) else {"table": []})
     return whole | (_of_papers(events) if action.name == "cluster.submit-scores" else {})
@@ -145,6 +150,13 @@ def _is_table(events: Sequence[AnyRecorded]) -> bool:
     is_entry = steps == ["first", "opened"] and events[0].facts.entered_by
     is_repeated = len(steps) > 1 and steps[0] in {"missing", "reprimands", "nominated", "present"}
     return (len({*steps}) > 1 or is_repeated) and None not in steps and not is_entry
+
+
+def _is_verification(events: Sequence[AnyRecorded]) -> bool:
+    """Tell whether events begin with a line that a verification changed."""
+    e = events[0].facts
+    is_line = isinstance(e, CouncilScoreDetermined) and not e.dispute
+    return is_line and bool(e.by_standing_body or events[1:])
 
 
 def _of_table(events: Sequence[AnyRecorded]) -> Known:

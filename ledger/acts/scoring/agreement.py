@@ -29,6 +29,7 @@ from ledger.aggregates.scorecard.terms import (
     WithdrawnAt,
 )
 from ledger.journal.journal import Act, Receipt
+from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
     ClusterCode,
@@ -221,6 +222,8 @@ def determine(
                 papers=[PaperCited(p.document.printed, p.places) for p in papers],
                 withdrawals=[w.withdrawal for w in answered],
                 rules=desk.scope.rules,
+                # A correction decides a line of a verification again through this act.
+                by_standing_body=desk.mandate.by.role is Role.STANDING_BODY,
             ),
             "lines",
             [("lines", n) for n in {line.criterion: n for n, line in enumerate(lines)}.values()],

@@ -19,7 +19,6 @@ from ledger.acts.lookups import cards_here, conflict, criteria_for, with_cards_h
 from ledger.acts.needed import NeededWhen
 from ledger.acts.offering import SELF_SCORING, Offering
 from ledger.acts.rights import (
-    COUNCIL,
     DEPUTY,
     HEAD,
     SCORING,
@@ -39,7 +38,6 @@ from ledger.aggregates.scorecard import (
     Scoring,
     SelfScored,
 )
-from ledger.aggregates.scorecard.stages import before_council
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called
@@ -57,7 +55,6 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Text, Value
-from ledger.questions.organising.directory import units_in_season
 from ledger.rulebook.leaf import Others
 
 Units = Annotated[
@@ -126,53 +123,6 @@ def complete_reviews(
         return card.complete_review(with_deputy=with_deputy, conflict=conflict(desk, card.code(2)))
 
     return _each(desk, season, units, _at(CardStage.REVIEW), closing)
-
-
-@act(
-    "cluster.verify-scores",
-    OF_CLUSTER + "/verifications",
-    says="Thẩm định điểm của nhiều đơn vị",
-    records="scorecard.verified",
-    about="score.council",
-    may=(COUNCIL, STANDING_BODY),
-    stages={CardStage.AGREED},
-    offer=Offering(stages=before_council),
-)
-def verify_scores(
-    desk: Desk,
-    season: SeasonCode,
-    cluster: ClusterCode,
-    *,
-    units: Units = (),
-    document: Document | None = None,
-    all_clusters: Annotated[
-        bool | None,
-        Called("Cả các cụm, khối khác", "Mọi phiếu của năm đang chờ thẩm định, theo cùng văn bản."),
-    ] = None,
-) -> Receipt:
-    """Verify the agreed figures of several cards without changing them.
-
-    With `all_clusters`, also those that wait in the season's other clusters.
-    """
-    rules = desk.scope.rules
-    if all_clusters:
-        if units:
-            raise Refused("thẩm định nhiều cụm, khối thì không nêu riêng đơn vị", field="units")
-        whole = Combined(desk)
-        for one in dict.fromkeys((cluster, *units_in_season(desk.ledger, season))):
-            with whole.part() as part:
-                scope = resolve(part.ledger, {"season": season, "cluster": one}, desk.mandate.on)
-                there = replace(part, scope=scope)
-                if one == cluster or any(c.waits_for_council(rules) for c in _cards(there, season)):
-                    verify_scores(there, season, one, document=document)
-        return whole.record()
-    return _each(
-        desk,
-        season,
-        units,
-        lambda card: card.waits_for_council(rules),
-        lambda card: card.verify(document=document, rules=rules),
-    )
 
 
 class ScoredLine(Value):
@@ -384,12 +334,17 @@ def _each(
         cards = _cards(desk, season)
         named = [(card.code(2), decision) for card in cards if waits(card)]
         if not named:
-            stages = Counter(card.stage.viet for card in cards)
-            where = "; ".join(f"{n} phiếu ở bước «{stage}»" for stage, n in stages.items())
-            raise Refused(
-                f"chưa có phiếu nào để làm việc này: {where or 'cụm, khối chưa có đơn vị'}",
-                under=clause_about("score.review"),
-                field="units",
-            )
+            raise none_waits(cards)
     acts = [Act(Scorecard, CARD.format(season=season, unit=u), decide) for u, decide in named]
     return record_with_reviews(desk, season, [u for u, _ in named], acts, cause="SCORE_MOVED")
+
+
+def none_waits(cards: Sequence[Scorecard]) -> Refused:
+    """Return the refusal of an act for which no card waits; it counts the cards by stage."""
+    stages = Counter(card.stage.viet for card in cards)
+    where = "; ".join(f"{n} phiếu ở bước «{stage}»" for stage, n in stages.items())
+    return Refused(
+        f"chưa có phiếu nào để làm việc này: {where or 'cụm, khối chưa có đơn vị'}",
+        under=clause_about("score.review"),
+        field="units",
+    )

@@ -652,9 +652,9 @@ class ScoreVerified(
     Event,
     topic="scorecard.verified.v1",
     about="score.council",
-    called="Hội đồng thẩm định, giữ nguyên",
+    called="thẩm định điểm",
 ):
-    """The council verified (thẩm định) the agreed figures without changing them."""
+    """The council or its standing body verified (thẩm định) the figures as they stood."""
 
     settles = True
     follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
@@ -672,7 +672,7 @@ class ScoreVerified(
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return f"Hội đồng thẩm định, xác nhận tổng {viet(self.total)} điểm"
+        return f"Thẩm định điểm, xác nhận tổng {viet(self.total)} điểm"
 
 
 class ReprimandCited(Value):
@@ -686,9 +686,9 @@ class CouncilScoreDetermined(
     Event,
     topic="scorecard.council-score-determined.v1",
     about="score.council",
-    called="Hội đồng quyết định điểm",
+    called="đổi điểm theo thẩm định hoặc quyết định của Hội đồng",
 ):
-    """The council determined lines by its own decision, on a document.
+    """The council determined lines on a document, or its standing body did in verifying them.
 
     `dispute` names the disagreement it decided.
     """
@@ -722,6 +722,7 @@ class CouncilScoreDetermined(
     relies_on: ReliedOn = ()
     verifies: Annotated[Literal[True] | None, Called("Giữ nguyên các tiêu chí khác")] = None
     """True where no agreement has locked the card: the decision then settles all of it."""
+    by_standing_body: Annotated[Literal[True] | None, Called("Do Thường trực thẩm định")] = None
     reason: StatedText = None
 
     def happens_under(self) -> str | None:
@@ -730,8 +731,11 @@ class CouncilScoreDetermined(
 
     def asked(self) -> dict[str, Any]:
         """Return what its act was given: documents by their codes."""
+        cited = [_cited(one.batch, one.code) for one in self.reprimands]
+        of_each = {"reason": self.reason, "reprimands": cited}
         return super().asked() | {
-            "reprimands": [_cited(one.batch, one.code) for one in self.reprimands],
+            "lines": [dict(line, points=line.after) | of_each for line in self.lines],
+            "reprimands": cited,
             "withdrawals": () if self.dispute else self.relies_on,
         }
 
@@ -740,7 +744,8 @@ class CouncilScoreDetermined(
         moves = "; ".join(
             f"{f.criterion} từ {viet(f.before)} thành {viet(f.after)}" for f in self.lines
         )
-        return f"Hội đồng quyết định theo {self.document.printed}: {moves}"
+        did = "Thường trực thẩm định" if self.by_standing_body else "Hội đồng quyết định"
+        return f"{did} theo {self.document.printed}: {moves}"
 
 
 class ScorecardClosed(

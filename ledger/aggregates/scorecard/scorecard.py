@@ -12,7 +12,8 @@
 There are four layers, and none ever overwrites another: what the unit gave itself (SELF), what the
 head with the deputy reviewed (REVIEW), what the preparatory meeting agreed (AGREED), and what the
 council verified or determined (COUNCIL). The agreement is the cluster's lock: after it only the
-council changes points. Where a criterion is scored against the cluster's best unit, a new result of
+council changes points, or the standing body's verification unless the regulation forbids that.
+Where a criterion is scored against the cluster's best unit, a new result of
 that unit changes other cards too (LineRecomputed); after the lock it is only flagged there
 (RecomputationFlagged).
 
@@ -30,7 +31,7 @@ The decisions of the unit, the meeting and the council are here, those of the he
 Stream: `scorecard/<season>/<unit>`.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Literal
@@ -66,12 +67,15 @@ from ledger.aggregates.scorecard.review import Review
 from ledger.aggregates.scorecard.stages import (
     LOCKED,
     OPEN_FOR_UNIT,
+    TAKES,
     WITH_RESULT,
     CardStage,
     Layer,
     before_agreement,
     before_council,
+    only_council_changes,
 )
+from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef
@@ -104,6 +108,24 @@ class Scorecard(
         """Tell whether the council is next; an unfinished review must have all its points."""
         is_over = self.stage in {CardStage.REVIEWED, CardStage.AGREED}
         return self.stage in before_council(rules) and (is_over or not self.sum(Layer.REVIEW)[1])
+
+    @property
+    def why_not_waiting(self) -> str:
+        """Return in Vietnamese why a card that does not wait for a verification does not."""
+        if self.stage is CardStage.VERIFIED and self.decided_by_council(self.leaves):
+            return "Hội đồng đã quyết định điểm"
+        return f"{self.stage.viet}{', chưa đến bước thẩm định' if self.stage in TAKES else ''}"
+
+    def decided_by_council(self, criteria: Iterable[str]) -> list[str]:
+        """Return those of some criteria that the council itself has determined or verified."""
+        decided = set[str]()
+        for recorded in self.past:
+            match recorded.facts:
+                case CouncilScoreDetermined(by_standing_body=None) as e:
+                    decided |= {*self.leaves} if e.verifies else {f.criterion for f in e.lines}
+                case ScoreVerified() if recorded.author.role is Role.COUNCIL:
+                    decided |= {*self.leaves}
+        return [criterion for criterion in criteria if criterion in decided]
 
     # Decisions of the unit
 
@@ -294,13 +316,17 @@ class Scorecard(
         withdrawals: Sequence[Withdrawal] = (),
         relies_on: Sequence[int] = (),
         rules: Regulation | None = None,
+        by_standing_body: bool = False,
     ) -> CouncilScoreDetermined:
         """Determine lines by the council, after the cluster's lock, even after an award (R-27).
 
         `papers` are reprimand documents that it applies to the lines. `withdrawals` are those of
         documents that cost points earlier; the decision answers them (R-28).
+        `by_standing_body`: it sets the lines in its own verification.
         """
         rules = rules or regulation()
+        if by_standing_body:
+            self._open_to_standing_body(figures, rules)
         if not self.is_determinable(rules):
             says = f"Hội đồng chỉ quyết định điểm của phiếu {_ready(rules)}; {self.stands()}"
             raise Refused(says, under=COUNCIL)
@@ -309,9 +335,8 @@ class Scorecard(
             document, "quyết định điểm của Hội đồng phải dẫn văn bản", under=COUNCIL,
             field="document",
         )  # fmt: skip
-        faults.check(
-            reason, "quyết định điểm của Hội đồng phải nêu lý do", under=COUNCIL, field="reason"
-        )
+        what = "đổi điểm khi thẩm định" if by_standing_body else "quyết định điểm của Hội đồng"
+        faults.check(reason, f"{what} phải nêu lý do", under=COUNCIL, field="reason")
         faults.check(
             figures, "quyết định điểm phải nêu ít nhất một tiêu chí", under=COUNCIL, field="lines"
         )
@@ -347,8 +372,21 @@ class Scorecard(
             ),
             relies_on=(*relies_on, *(w.position for w in withdrawals)),
             verifies=LOCKED.isdisjoint({self.stage, self.closed_from}) or None,
+            by_standing_body=by_standing_body or None,
             reason=reason,
         )
+
+    def _open_to_standing_body(self, criteria: Iterable[str], rules: Regulation) -> None:
+        """Refuse a change that only the council may make, or that comes too early or too late."""
+        way = "nếu văn bản là của Hội đồng, hãy ghi thay Hội đồng và kèm bản đã ký"
+        if only_council_changes(rules):
+            raise Refused(f"sau khi thống nhất chỉ Hội đồng được đổi điểm; {way}", under=COUNCIL)
+        if decided := self.decided_by_council(criteria):
+            says = f"điểm tiêu chí {', '.join(decided)} đã do Hội đồng quyết định; {way}"
+            raise Refused(says, under=COUNCIL)
+        if self.stage not in LOCKED | before_council(rules):
+            says = f"chỉ thẩm định được phiếu {_ready(rules)}; {self.stands()}"
+            raise Refused(says, under=COUNCIL)
 
     def close(
         self,

@@ -70,6 +70,11 @@ def before_council(rules: Regulation) -> frozenset[CardStage]:
     return frozenset({CardStage.AGREED, *earlier})
 
 
+def only_council_changes(rules: Regulation) -> bool:
+    """Tell whether a regulation forbids the standing body's verification to change points."""
+    return any(reading.rule == "R-27" for reading in rules.readings)
+
+
 def after_determination(
     stage: CardStage, closed_from: CardStage | None, *, verifies: bool | None = None
 ) -> CardStage:

@@ -163,7 +163,7 @@ class KnownPlace:
         if not self.only_enters or not (self._is_heads or len(self.entered) == 1):
             return {}
         stead = self._place.get("on_behalf_of") or next(iter(self.entered))
-        paper = last_source(self._ledger, self._by, stead.partition(":")[0])
+        paper = last_source(self._ledger, self._by, stead.partition(":")[0], self._action)
         printed, file = (paper.printed, paper.file or "") if paper else ("", "")
         return {"on_behalf_of": stead, "source.printed": printed, "source.file": file}
 
@@ -662,10 +662,17 @@ class KnownPlace:
     def open_matters(self) -> tuple[list[ReprimandView], list[DisputeRow]]:
         """Return the cluster's unapplied reprimands, and its unresolved disagreements."""
         season, cluster = self.season, self._place["cluster"]
-        papers = reprimands(self._ledger, season, cluster=cluster).papers
         rows = disputes(self._ledger, season, cluster=cluster).disputes
-        due = [p for p in papers if p.state == "UNAPPLIED" and (p.belongs_to or p.season) == season]
-        return due, [row for row in rows if row.is_unresolved]
+        return self.unapplied_reprimands(cluster=cluster), [r for r in rows if r.is_unresolved]
+
+    def unapplied_reprimands(
+        self, unit: str | None = None, cluster: str | None = None
+    ) -> list[ReprimandView]:
+        """Return the season's reprimands of a unit or a cluster that have cost no points yet."""
+        season = self.season
+        papers = reprimands(self._ledger, season, cluster=cluster).papers
+        due = (p for p in papers if p.state == "UNAPPLIED" and (p.belongs_to or p.season) == season)
+        return [paper for paper in due if unit in {None, paper.unit}]
 
     @property
     def role(self) -> Role:

@@ -7,12 +7,14 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
+from ledger.acts.act import Action
 from ledger.acts.policy import TABLE
 from ledger.acts.rights import LEADS, Right
 from ledger.acts.scope import Scope, resolve
 from ledger.acts.standing_in import OWN_PAPERS, entered_rights, rights_of
 from ledger.acts.steps import rights_in
 from ledger.aggregates.body import BodyKind
+from ledger.aggregates.scorecard import ReviewCompleted
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
@@ -21,6 +23,7 @@ from ledger.questions.organising.present_roles import leader_title
 from ledger.questions.plain_words import role_at
 
 _AT_ONE_SITTING = timedelta(hours=12)
+_CHANGES = frozenset({"scorecard.criterion-adjusted", "scorecard.reprimand-applied"})
 _LAST = "select max(at_position) from reading.event where behalf = %s and person = %s"
 
 
@@ -59,10 +62,11 @@ def _bodies(ledger: Ledger, right: Right, scope: Scope) -> Iterator[str]:
         yield from bodies_of_kinds(ledger, named or [BodyKind.OTHER])
 
 
-def last_source(ledger: Ledger, by: Actor, body: str) -> DocumentRef | None:
+def last_source(ledger: Ledger, by: Actor, body: str, act: Action) -> DocumentRef | None:
     """Return the paper from which somebody has just entered a step that has no paper of its own.
 
-    One set of minutes usually stands for several steps of a review.
+    One set of minutes usually stands for several steps of a review. Points that change after the
+    review was completed are on another paper.
     """
     with ledger.glancing() as connection:
         [(position,)] = connection.execute(_LAST, (body, by.person))
@@ -71,4 +75,6 @@ def last_source(ledger: Ledger, by: Actor, body: str) -> DocumentRef | None:
     events = ledger.journal.with_its_act(last := ledger.journal.at(position))
     is_own = any(last.source == getattr(r.facts, n, None) for r in events for n in OWN_PAPERS)
     is_recent = datetime.now(UTC) - last.recorded_at < _AT_ONE_SITTING
-    return last.source if is_recent and not is_own else None
+    is_over = any(isinstance(r.facts, ReviewCompleted) for r in events)
+    is_spent = is_own or (is_over and not _CHANGES.isdisjoint(act.records))
+    return last.source if is_recent and not is_spent else None

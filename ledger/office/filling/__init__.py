@@ -13,6 +13,7 @@ from ledger.office.filling import (
     results,
     reviews,
     self_scores,
+    verifications,
 )
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.tables.grids import IGNORED
@@ -33,4 +34,5 @@ __all__ = [
     "results",
     "reviews",
     "self_scores",
+    "verifications",
 ]

@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.scoring.criteria import without_criteria
+from ledger.acts.scoring.verification import VERIFY
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor
 from ledger.ledger import Ledger
@@ -124,7 +125,7 @@ class _Known:
     def placed(self, file: DroppedFile) -> DroppedFile:
         """Return a file with the unit and cluster that the clerk chose, or else that it names."""
         glance, place = file.glance, {"season": self.season}
-        if not self.units or glance.kind not in {criteria.ACT, MANY, ONE, reviews.ACT}:
+        if not self.units or glance.kind not in {criteria.ACT, MANY, ONE, reviews.ACT, VERIFY}:
             waits = "" if self.units or glance.kind == UNITS else HOLDS[UNITS]
             return file._replace(place=(glance.chosen or {}) | place, waits=waits)
         unit = glance.head.named(self.units) if glance.bundle or glance.kind == ONE else None

@@ -8,7 +8,15 @@ from typing import NamedTuple, Self
 
 from ledger.kernel.values import printed_day
 from ledger.office.enrolment.unit_list import UNIT_LIST
-from ledger.office.filling import criteria, proposals, ratings, reprimands, results, reviews
+from ledger.office.filling import (
+    criteria,
+    proposals,
+    ratings,
+    reprimands,
+    results,
+    reviews,
+    verifications,
+)
 from ledger.office.filling.filled_form import KINDS
 from ledger.office.filling.self_scores import MANY, ONE
 from ledger.rulebook.regulation import PARTY_LEVELS
@@ -23,7 +31,7 @@ from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
 UNITS = "unit-list"
 ORDER = (
     UNITS, criteria.ACT, results.ACT, MANY, ONE, reprimands.ACT, reviews.ACT, ratings.OF_UNITS,
-    ratings.ACT, proposals.ACT,
+    ratings.ACT, verifications.ACT, proposals.ACT,
 )  # fmt: skip
 """The kinds of files, in the order in which they can be recorded."""
 HOLDS = {act: KINDS[act].holds if act in KINDS else "danh sách đơn vị" for act in ORDER}
@@ -34,6 +42,10 @@ LETTERS = {
     "award.record-ballot": ("kết quả bỏ phiếu", "hoi dong.* bien ban .*phieu"),
     "award.decide-all": ("quyết định khen thưởng", "^quyet dinh .* tang (?:.{4} khen|danh hieu)"),
     proposals.ACT: ("tờ trình khen thưởng", "^to trinh .* (?:de nghi khen|tang .{4} khen)"),
+    verifications.ACT: (
+        "báo cáo thẩm định điểm",
+        "(?:bao cao|bien ban) (?:ve |viec |ket qua )*tham dinh (?:ket qua |cham )*(?:diem|thi dua)",
+    ),
 }
 """Papers that have no table to read, by act: what they are, and the words that tell so."""
 _TEXTS, _LETTERS = 60, 300
@@ -85,6 +97,10 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
     for sheet in sheets.visible:
         head = paper_head(sheet)
         kind = _kind(sheet, plain(" ".join([*head.lines, sheet.name, sheets.file])))
+        if not any(is_figure(cell) for row in sheet.rows for cell in row.cells or ()):
+            kind = "" if FileGlance(head=head).by_hand == verifications.ACT else kind
+        elif verifications.is_verification(sheet, head, is_review=kind == reviews.ACT):
+            kind = verifications.ACT
         head = head._replace(lines=[line[:_LETTERS] for line in head.lines[:_TEXTS]])
         unread.append(FileGlance(head=head))
         if kind and not (kind == UNITS and unread[-1].by_hand):

@@ -78,7 +78,7 @@ def test_an_authority_cancels_only_in_its_own_name_and_only_what_was_granted(off
 
 def test_an_act_on_a_cluster_is_offered_its_members_and_only_an_admission_others(office):
     office.put("unit.register", STANDING, FIRST, code="PX99", name="Phường Mới", from_day=FIRST)
-    for act, units in (("cluster.verify-scores", UNITS), ("cluster.admit", (*UNITS, "PX99"))):
+    for act, units in (("cluster.open-reviews", UNITS), ("cluster.admit", (*UNITS, "PX99"))):
         choices = Choices(office.stand.ledger, STANDING, ACTIONS[act], {"cluster": "C1"})
         assert tuple(choices.names("unit")) == units
 

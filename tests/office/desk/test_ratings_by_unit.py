@@ -176,7 +176,7 @@ def test_a_template_has_the_columns_that_its_kind_of_file_needs(act, office):
     place = {"season": "2024", "cluster": "C1"}
     table = KINDS[act].to_fill(Choices(office.stand.ledger, STANDING, ACTIONS[act], place))
     sheets = open_sheets("mau.xlsx", workbook([c.name for c in table.columns], *table.rows))
-    of_units = ("points",) if act == "cluster.adjust" else ()  # test_preview.py reads that one
+    of_units = ("points",) if act in {"cluster.adjust", "cluster.verify-scores"} else ()
     assert read_sheets(sheets, KINDS[act].columns, Answers(), {}).missing == of_units
     assert table.rows or act not in {ACT, "cluster.submit-scores"}
 

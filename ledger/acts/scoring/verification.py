@@ -1,0 +1,188 @@
+"""The verification (thẩm định) of many cards by one paper, with the lines that it changes."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from typing import Annotated
+
+from pydantic import Field
+
+from ledger.acts.act import Desk, act
+from ledger.acts.awarding.award_flags import on_card, record_with_reviews
+from ledger.acts.combined import Combined
+from ledger.acts.faults import at_places, of_part
+from ledger.acts.lookups import cards_here, with_cards_here
+from ledger.acts.needed import NeededWhen, Reason, Seen
+from ledger.acts.offering import Offering
+from ledger.acts.rights import COUNCIL, STANDING_BODY
+from ledger.acts.scope import Scope, resolve
+from ledger.acts.scoring.agreement import Cited
+from ledger.acts.scoring.reprimand_papers import paper_for
+from ledger.acts.scoring.review import OF_CLUSTER
+from ledger.acts.scoring.whole_cluster import Units, none_waits
+from ledger.aggregates.scorecard import CardStage, PaperCited, Scorecard
+from ledger.aggregates.scorecard.stages import before_council
+from ledger.journal.journal import Act, Receipt
+from ledger.kernel.actors import Role
+from ledger.kernel.events import Event
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import (
+    ClusterCode,
+    CriterionCode,
+    CriterionPoints,
+    Document,
+    SeasonCode,
+    UnitCode,
+)
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, Value
+from ledger.questions.organising.directory import names_now, units_in_season
+
+VERIFY = "cluster.verify-scores"
+
+
+class VerifiedLine(Value):
+    """The points that a verification gives on a criterion, in place of those that were `seen`."""
+
+    unit: UnitCode
+    criterion: CriterionCode
+    points: CriterionPoints
+    seen: Seen = None
+    reason: Reason = None
+    reprimands: Annotated[
+        tuple[Cited, ...], Called("Văn bản phê bình", "Nếu điểm bị trừ theo văn bản đã ghi vào sổ.")
+    ] = ()
+
+
+@act(
+    VERIFY,
+    OF_CLUSTER + "/verifications",
+    says="Thẩm định điểm của nhiều đơn vị",
+    records="scorecard.verified",
+    about="score.council",
+    may=(COUNCIL, STANDING_BODY),
+    stages={CardStage.AGREED},
+    offer=Offering(stages=before_council, outsiders=True),
+)
+def verify_scores(
+    desk: Desk,
+    season: SeasonCode,
+    cluster: ClusterCode,
+    *,
+    units: Units = (),
+    document: Annotated[Document | None, NeededWhen("khi có điểm thay đổi")] = None,
+    all_clusters: Annotated[
+        bool | None,
+        Called("Cả các cụm, khối khác", "Mọi phiếu của năm đang chờ thẩm định, theo cùng văn bản."),
+    ] = None,
+    lines: Annotated[
+        tuple[VerifiedLine, ...],
+        Called(
+            "Điểm thay đổi khi thẩm định",
+            "Tiêu chí bị trừ hoặc được cộng; ghi số điểm sau thẩm định.",
+        ),
+        Field(max_length=1_000),
+    ] = (),
+) -> Receipt:
+    """Verify several cards: `units`, or else all that wait. Notices name the others.
+
+    With `all_clusters`, these are of all the season's clusters. `lines` are set first, in the name
+    of whoever verifies; their units are verified too, and may be of any cluster.
+    """
+    faults, rules = desk.faults, desk.scope.rules
+    others = units_in_season(desk.ledger, season) if all_clusters or lines else ()
+    scopes = _scopes(desk, season, (cluster, *others))
+    within = [u for u, scope in scopes.items() if all_clusters or scope.cluster == cluster]
+    faults.once(units, field="units")
+    if not {*units} <= {*within}:
+        with_cards_here(desk, units, "units")
+    faults.once((f"{line.unit}, {line.criterion}" for line in lines), field="lines")
+    for n, line in enumerate(lines):
+        says = f"{line.unit} không có phiếu chấm điểm trong năm này"
+        faults.check(line.unit in scopes, says, path=("lines", n, "unit"))
+    faults.check(
+        document or not lines, "thẩm định có đổi điểm thì phải dẫn văn bản",
+        under=clause_about("score.council"), field="document",
+    )  # fmt: skip
+    if lines:
+        faults.refuse()
+
+    cards = desk.states(Scorecard, [Scorecard.stream_id(season, unit) for unit in within])
+    waiting = [card.code(2) for card in cards if card.waits_for_council(rules)]
+    changed = [line.unit for line in lines]
+    named = dict.fromkeys((*(units or waiting), *changed))
+    if not named:
+        raise none_waits(cards)
+    whole = Combined(desk)
+    for n, line in enumerate(lines):
+        with whole.part("lines", n) as part:
+            _set(replace(part, scope=scopes[line.unit]), season, line, document)
+    for scope in {scope.cluster: scope for scope in scopes.values()}.values():
+        with whole.part() as part:
+            acts = [
+                Act(
+                    Scorecard,
+                    Scorecard.stream_id(season, unit),
+                    of_part(
+                        lambda card: card.verify(document=document, rules=rules),
+                        *(("units", n) if unit in units else ()),
+                    ),
+                )
+                for n, unit in enumerate(named)
+                if unit in (within if unit in units else scopes) and scopes[unit] is scope
+                # Where nothing was agreed, a changed line has settled the whole card.
+                if unit not in changed
+                or part.ledger.state(Scorecard, season, unit).waits_for_council(rules)
+            ]
+            if acts:
+                theirs = [one.stream.rpartition("/")[2] for one in acts]
+                there = replace(part, scope=scope)
+                record_with_reviews(there, season, theirs, acts, cause="SCORE_MOVED")
+    receipt = whole.record()
+    left = (card for card in cards if not units and card.code(2) not in named)
+    notices = map(names_now(desk.ledger).within, _passed_over(left))
+    return receipt._replace(notices=(*receipt.notices, *notices))
+
+
+def _scopes(desk: Desk, season: str, clusters: Iterable[str]) -> Mapping[str, Scope]:
+    """Return for each unit the scope of the cluster that handles its card."""
+    scopes = (
+        desk.scope
+        if cluster == desk.scope.cluster
+        else resolve(desk.ledger, {"season": season, "cluster": cluster}, desk.mandate.on)
+        for cluster in dict.fromkeys(clusters)
+    )
+    return {unit: scope for scope in scopes for unit in cards_here(replace(desk, scope=scope))}
+
+
+def _set(desk: Desk, season: str, line: VerifiedLine, document: DocumentRef | None) -> None:
+    """Record one line with its own reason, so that a reprimand costs only what it took."""
+    papers = []
+    for n, cited in enumerate(line.reprimands):
+        with desk.faults.at("reprimands", n):
+            of = cited.batch_season or season
+            papers.append(paper_for(desk, line.unit, of, cited.batch, cited.document))
+    desk.faults.refuse()
+
+    def decision(card: Scorecard) -> Event:
+        return card.determine(
+            {line.criterion: line.points},
+            seen={line.criterion: line.seen},
+            document=document,
+            reason=line.reason,
+            papers=[PaperCited(paper.document.printed, paper.places) for paper in papers],
+            rules=desk.scope.rules,
+            by_standing_body=desk.mandate.by.role is Role.STANDING_BODY,
+        )
+
+    relies_on = {stream: n for paper in papers for stream, n in paper.relies_on.items()}
+    on_card(desk, season, line.unit, at_places(decision, "lines", [()]), relies_on=relies_on)
+
+
+def _passed_over(cards: Iterable[Scorecard]) -> Iterator[str]:
+    """Yield the units that are not verified, by the reason."""
+    units = defaultdict(list)
+    for card in cards:
+        units[card.why_not_waiting].append(card.code(2))
+    for why, codes in units.items():
+        yield f"lần này không thẩm định {', '.join(codes)}: {why}"

@@ -1,0 +1,328 @@
+"""Fill in a verification (thẩm định) from its table, which has lines or only totals."""
+
+import re
+from collections.abc import Mapping
+from copy import deepcopy
+from dataclasses import replace
+from decimal import Decimal
+from functools import cached_property
+
+from ledger.acts.scoring.verification import VERIFY
+from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
+from ledger.aggregates.scorecard.stages import only_council_changes
+from ledger.exports.workbooks.sheet import Tab
+from ledger.kernel.actors import Role
+from ledger.kernel.values import viet
+from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.form_fields import GIVEN, FormField
+from ledger.office.desk.forms import Typed
+from ledger.office.filling import reviews
+from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, read_cards
+from ledger.office.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
+from ledger.tables.candidates import NO, choose
+from ledger.tables.cells import words
+from ledger.tables.faults import FileFault
+from ledger.tables.headings import LOOKED_AT, is_figure, plain
+from ledger.tables.names import unit_named
+from ledger.tables.paper_head import TableHead
+from ledger.tables.questions import Preview
+from ledger.tables.sheets import Cell, Sheet
+from ledger.tables.summaries import cluster_summary
+from ledger.tables.table import TableReading, read_sheets
+from ledger.tables.unit_columns import REVIEWED, may_hold
+
+ACT = VERIFY
+_POINTS = "(?:cot )?(?:tong )?(?:so )?(?:diem |ket qua )?(?:do |cua |sau )?"
+_VERIFIED = re.compile(
+    _POINTS + "(?:(?:co quan )?(?:thuong truc|hoi dong|phong) [a-z ]{0,30})?tham dinh"
+)
+_OF_CLUSTER = re.compile(
+    _POINTS + "(?:(?:cum|khoi|cum khoi)(?: truong| thi dua)? "
+    "(?:cham|danh gia|de nghi|ra soat|tham dinh|thong nhat)|thong nhat|ra soat)"
+)
+_ABOVE_CLUSTERS = re.compile("(?:co quan )?thuong truc|hoi dong|(?:van )?phong|so |ban ")
+_NOTE = re.compile("ly do|ghi chu")
+_AS_SUMMARY = {"council": (_VERIFIED, "Hội đồng"), "agreed": (_OF_CLUSTER, "Thống nhất")}
+"""By layer: what a verification calls its column, and what a cluster's summary does."""
+
+
+def is_verification(sheet: Sheet, head: TableHead, *, is_review: bool) -> bool:
+    """Tell a verification from a cluster's review, which may be called «thẩm định» too.
+
+    It has the cluster's points beside its own, or comes from a body above the clusters.
+    """
+    rows = [row.cells or () for row in sheet.rows[:LOOKED_AT]]
+    filled = {at for cells in rows for at, cell in enumerate(cells) if is_figure(cell)}
+    headings = {_said(cell) for cells in rows for at, cell in enumerate(cells) if at in filled}
+    has_column = any(map(_VERIFIED.fullmatch, headings))
+    if has_column and any(_OF_CLUSTER.fullmatch(said) and "cham" in said for said in headings):
+        return True
+    is_heads = re.search("(?:cum|khoi) truong(?! hoc| mam| tieu)", plain(" ".join(head.lines)))
+    is_above = _ABOVE_CLUSTERS.match(plain(head.issuer)) and not is_heads
+    return bool(is_above) and (has_column or (is_review and "tham dinh" in plain(head.title)))
+
+
+def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+    """Return the form with the table's units, of any cluster, and the lines that differ."""
+    names = choices.named_in_season(*choices.names_of_units, *choices.names("unit"))
+    own, choices.names_of_units = choices.names_of_units, names
+    cards, before = _read(table, choices)
+    paper = _Verification(table, choices)
+    totals = {} if cards else paper.totals()
+    for unit in names:
+        if unit in cards:
+            paper.take(unit, cards[unit], before.get(unit))
+        elif unit in totals:
+            paper.take_total(unit, totals[unit])
+    form, listed = paper.form, {*cards, *totals}
+    if listed and (absent := [n for u, n in names.items() if u not in listed and choices.takes(u)]):
+        form.read.append(f"bảng không có {', '.join(absent)}; phiếu vẫn chờ thẩm định")
+    if not own.keys() >= {*paper.units}:
+        paper.fields.append(("all_clusters", "1"))
+    kept = (
+        (n, v)
+        for n, v in typed
+        if not n.startswith(("units", "lines.", "all_clusters", "on_behalf_of"))
+    )
+    form.typed = [*kept, *(("units", unit) for unit in paper.units), *paper.fields]
+    form.is_empty = not paper.units
+    form.is_known = bool(listed) and form.is_empty and not (table.faults or form.doubts)
+    return form
+
+
+def _said(cell: Cell) -> str:
+    return plain(words(cell))
+
+
+def _read(table: TableReading, choices: Choices) -> tuple[dict[str, ReadCard], dict[str, ReadCard]]:
+    """Return by unit the verified points, and the cluster's if they stand beside them."""
+    verified, repeated = _columns_meant(table, choices)
+    before = read_cards(_apart(table, repeated), choices, "", REVIEWED) if repeated else {}
+    own = table.answers
+    table.answers = own._replace(chosen=(*verified.items(), *own.chosen))
+    cards = read_cards(table, choices, "", REVIEWED)
+    if own.preview:  # nobody was asked
+        for key in verified.keys() - dict(own.chosen).keys():
+            own.preview.answered.pop(key, None)
+    for says in [says for says in table.remarks if before and says.startswith("bỏ qua cột")]:
+        headings = (plain(one.rpartition(": ")[2]) for one in re.findall("«(.*?)»", says))
+        if all(map(_OF_CLUSTER.fullmatch, headings)):
+            table.remarks.remove(says)
+    return cards, before
+
+
+def _apart(table: TableReading, answers: Mapping[str, str]) -> TableReading:
+    """Return another reading of the file, of which the preview shows nothing."""
+    sheets = tuple(replace(s, grid=deepcopy(s.grid)) for s in table.sheets.sheets)
+    chosen = (*table.answers.chosen, *answers.items())
+    given = table.answers._replace(chosen=chosen, preview=Preview())
+    return read_sheets(replace(table.sheets, sheets=sheets), COLUMNS, given, {}, table.years)
+
+
+def _columns_meant(table: TableReading, choices: Choices) -> list[dict[str, str]]:
+    """Answer which column has the points: for the verified ones, and for the cluster's.
+
+    To the reader of tables both are reviews, so it asks. If a further column could be meant, the
+    question stays a person's.
+    """
+    read_cards(reading := _apart(table, {}), choices, "", REVIEWED)
+    answered = reading.answers.preview.answered.values() if reading.answers.preview else ()
+    questions = (*reading.questions, *(fault.asked for fault in answered if fault.asked))
+    return [
+        {
+            question.key: fitting[0]
+            for question in questions
+            if REVIEWED in question.asks
+            if all(key == NO or _is_known(plain(says)) for key, says in question.choices)
+            for fitting in [[key for key, says in question.choices if meant.fullmatch(plain(says))]]
+            if len(fitting) == 1
+        }
+        for meant in (_VERIFIED, _OF_CLUSTER)
+    ]
+
+
+def _is_known(heading: str) -> bool:
+    is_layer = _VERIFIED.fullmatch(heading) or _OF_CLUSTER.fullmatch(heading)
+    return bool(is_layer) or not may_hold(heading.removeprefix("cot "), REVIEWED)
+
+
+class _Verification:
+    """Collects the units that a table verifies, and the fields of the lines that it changes."""
+
+    def __init__(self, table: TableReading, choices: Choices) -> None:
+        self._table, self._choices = table, choices
+        self.form = FilledForm(())
+        self.units: list[str] = []
+        self.fields: list[tuple[str, str]] = []
+        self._notes: dict[str | None, str] = {}
+
+    @cached_property
+    def is_councils(self) -> bool:
+        """Ask the clerk whose paper it is, once it changes points."""
+        choices = self._choices
+        if not choices.entered:
+            return choices.role is Role.COUNCIL
+        options = {code: f"{name} (kèm bản đã ký)" for code, name in choices.entered.items()}
+        if not only_council_changes(choices.rules):
+            options = {NO: Role.STANDING_BODY.called(choices.rules.names), **options}
+        if (body := self._ask("noi-tham-dinh", "Nơi đã đổi điểm", options)) != NO:
+            self.fields.append(("on_behalf_of", body))
+        return body != NO
+
+    def totals(self) -> dict[str, dict[str | None, Decimal]]:
+        """Return the totals by unit and layer, if the table has no points by criterion."""
+        table, totals = self._table, dict[str, dict[str | None, Decimal]]()
+        sheets = replace(table.sheets, sheets=tuple(map(self._as_summary, table.sheets.sheets)))
+        if not (summary := cluster_summary(sheets, table.answers, bare=True)):
+            return {}
+        doubts = [f"không đọc {places[0]}: {why}" for why, places in summary.unread.items()]
+        for name, _, layer, points, _ in (one for one in summary.figures if not one.group):
+            if not (unit := unit_named(name, self._choices.names_of_units, whole=True)):
+                doubts.append(f"không đọc «{name}»: không phải tên đơn vị trong sổ")
+            elif totals.setdefault(unit, {}).setdefault(layer, points) != points:
+                return {}  # several figures of one unit are no total
+        if totals:
+            table.faults[:], table.remarks[:] = [], summary.remarks
+            self.form.read.append("bảng chỉ có tổng điểm")
+            self.form.doubts += dict.fromkeys(doubts)
+        return totals
+
+    def _as_summary(self, sheet: Sheet) -> Sheet:
+        """Return a sheet with the headings of a summary. Its notes are taken out, and kept."""
+        rows, noted = [], None
+        for row in sheet.rows:
+            cells = [*(row.cells or ())]
+            if noted is not None and noted < len(cells):
+                names = (unit_named(words(c), self._choices.names_of_units) for c in cells[:noted])
+                self._notes[next(filter(None, names), None)] = words(cells[noted])
+                cells[noted] = ""
+            for at, said in enumerate(map(_said, cells)):
+                noted = at if noted is None and at and _NOTE.match(said) else noted
+                called = (name for is_, name in _AS_SUMMARY.values() if is_.fullmatch(said))
+                cells[at] = next(called, cells[at])
+            rows.append(row._replace(cells=row.cells and cells))
+        return replace(sheet, rows=rows)
+
+    def take_total(self, unit: str, totals: Mapping[str | None, Decimal]) -> None:
+        """Take a total. If it is not the ledger's, ask which criterion bears the difference."""
+        name, card = self._choices.names_of_units[unit], self._choices.card_of(unit)
+        now, agreed = card.sum(Layer.COUNCIL)[0], card.sum(Layer.AGREED)[0]
+        total = totals.get("council", totals.get(None))
+        if agreed is not None and totals.get("agreed", agreed) not in {agreed, now}:
+            self._differs(unit, f"sổ ghi {viet(agreed)}, bảng ghi {viet(totals['agreed'])}")
+        if total is None or now is None:
+            self._leave(unit, "bảng không có điểm thẩm định" if now else card.why_not_waiting)
+            return
+        lines, figures = {}, card.figures(Layer.COUNCIL)
+        if total != now and self._is_open(unit, card):
+            fitting = {
+                code: points
+                for code, leaf in card.leaves.items()
+                for points, (low, high) in [(figures[code] + total - now, leaf.span())]
+                if low <= points <= high and card.summing.total(figures | {code: points}) == total
+            }
+            options = {
+                code: f"{code}. {leaf.name}: từ {viet(figures[code])} thành {viet(fitting[code])}"
+                for code, leaf in self._choices.leaves_of(unit).items()
+                if code in fitting
+            }
+            differs = f"sổ ghi {viet(now)} điểm, thẩm định {viet(total)}"
+            at = FileFault(self._table.file, 0, "", f"{name}: {differs}")
+            options[NO] = "Nhiều tiêu chí, hoặc chưa rõ: ghi đơn vị này sau"
+            code = choose(self._table, at, f"{name}: {differs}. Đổi ở tiêu chí nào?", options)
+            if code is None or code == NO:
+                self._leave(unit, f"{differs}; hãy ghi từng tiêu chí ở «Thẩm định điểm»")
+                return
+            points = str(fitting[code]).replace(".", ",")
+            lines[code] = ReadLine(points, note=self._notes.get(unit, ""), figure=fitting[code])
+        elif total != now:
+            return
+        self._record(unit, card, lines, f"{viet(total)} điểm")
+
+    def take(self, unit: str, read: ReadCard, repeated: ReadCard | None) -> None:
+        """Take a unit's lines; a blank cell leaves its line as it is."""
+        card = self._choices.card_of(unit)
+        now, agreed = card.figures(Layer.COUNCIL), card.figures(Layer.AGREED)
+        for code, line in repeated.lines.items() if repeated else ():
+            if code in agreed and line.figure not in {None, agreed[code], now[code]}:
+                both = f"sổ ghi {viet(agreed[code])}, bảng ghi {viet(line.figure)}"
+                self._differs(unit, f"{code} {both}")
+        lines = {c: n for c, n in read.lines.items() if n.figure is None or n.figure != now.get(c)}
+        if any(line.figure is None for line in lines.values()):
+            self._leave(unit, "có ô không dùng được")
+        elif not lines or self._is_open(unit, card):
+            self._record(unit, card, lines, next(read.says()))
+
+    def _is_open(self, unit: str, card: Scorecard) -> bool:
+        """Tell whether a card has come far enough for a change; if not, say so."""
+        if not (is_open := card.is_determinable(self._choices.rules)):
+            self._leave(unit, card.why_not_waiting)
+        return is_open
+
+    def _record(self, unit: str, card: Scorecard, lines: Mapping[str, ReadLine], says: str) -> None:
+        choices, name = self._choices, self._choices.names_of_units[unit]
+        if lines and not self.is_councils and (decided := card.decided_by_council(lines)):
+            self._leave(unit, f"bảng khác điểm Hội đồng đã quyết định ở {', '.join(decided)}")
+        elif lines or card.waits_for_council(choices.rules):
+            self.units.append(unit)
+            self.form.read.append(f"{name}: {says}, {'khác' if lines else 'khớp'} với sổ")
+            self._put(unit, card, lines)
+        elif card.stage is CardStage.VERIFIED:
+            self.form.read.append(f"{name}: khớp với sổ, không ghi lại vì {card.why_not_waiting}")
+        else:
+            self._leave(unit, card.why_not_waiting)
+
+    def _put(self, unit: str, card: Scorecard, lines: Mapping[str, ReadLine]) -> None:
+        name, now = self._choices.names_of_units[unit], card.figures(Layer.COUNCIL)
+        cuts = {
+            code: f"{code}: từ {viet(now[code])} còn {viet(line.figure)}"
+            for code, line in lines.items()
+            if code in now and (line.figure or 0) < now[code]
+        }
+        cited = [
+            (paper, self._ask(f"tru-{unit}-{paper.batch}-{paper.code}", label, options))
+            for paper in (self._choices.unapplied_reprimands(unit) if cuts else ())
+            for label in [f"{name} bị trừ theo «{paper.document.printed}» ở"]
+            for options in [{NO: "Bảng không trừ theo văn bản này", **cuts}]
+        ]
+        for code, line in lines.items():
+            row, what = f"lines.{len(self.form.sent)}.", f"{name}, {code}"
+            self.form.sent.append(FileDifference(what, viet(now.get(code)), viet(line.figure)))
+            given = {GIVEN: "unit criterion seen", "unit": unit, "criterion": code}
+            given |= {"seen": str(now.get(code, "")), "points": line.points}
+            for n, paper in enumerate(paper for paper, at in cited if at == code):
+                parts = {"batch": paper.batch, "document": paper.code, "batch_season": paper.season}
+                given |= {f"reprimands.{n}.{part}": value for part, value in parts.items()}
+            if line.note:
+                given["reason"] = self._ask(f"ly-do-{unit}-{code}", f"Lý do ({what})", line.note)
+            if not given.get("reason"):
+                self.form.reason_in = (*self.form.reason_in, f"{row}reason")
+            self.fields += [(row + part, value) for part, value in given.items()]
+
+    def _ask(self, key: str, label: str, offered: Mapping[str, str] | str) -> str:
+        """Ask what the table does not settle; its text, or the first option, stands until then."""
+        answer = dict(self._table.answers.chosen).get(key := DEFAULT + key, "")
+        if isinstance(offered, str):
+            field = FormField(key, "line", label, sometimes=True, value=answer or offered)
+        else:
+            answer = answer if answer in offered else next(iter(offered))
+            groups = (ChoiceGroup("", offered),)
+            field = FormField(key, "radio", label, sometimes=True, value=answer, groups=groups)
+        self.form.defaults.append(field)
+        return field.value
+
+    def _differs(self, unit: str, both: str) -> None:
+        name = self._choices.names_of_units[unit]
+        self.form.doubts.append(f"điểm cụm, khối chấm cho {name} khác với sổ: {both}")
+
+    def _leave(self, unit: str, why: str) -> None:
+        self.form.doubts.append(f"chưa ghi {self._choices.names_of_units[unit]}: {why}")
+        self.form.waits = True
+
+
+def _to_verify(choices: Choices) -> Tab:
+    tab = KINDS[reviews.ACT].to_fill(choices)
+    return Tab("Thẩm định", tab.columns, tab.rows)
+
+
+KINDS[ACT] = FileKind(ACT, "điểm thẩm định", COLUMNS, fill, has_layouts=True, template=_to_verify)

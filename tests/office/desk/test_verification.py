@@ -1,0 +1,238 @@
+"""A verification is one recording, and what it changes stands in its author's name."""
+
+from datetime import date
+
+import pytest
+
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.kernel.refusals import Refused
+from ledger.office.desk.choices import Choices
+from ledger.office.filling.recognising import glance_at
+from ledger.questions.inspecting.overrides import overrides_in
+from ledger.tables.opening import open_sheets
+from tests.acts.conftest import CITY, COUNCIL, HEAD, OFFICE, PAPER, STANDING, UNITS
+from tests.office.desk.test_office_files import workbook
+from tests.office.desk.test_preview import Previewing
+from tests.regulations.test_small_seasons import C1, HUNDRED, points
+from tests.regulations.ward import SEASON, under
+
+RULES = """
+id = "xa"
+title = "Quy chế thi đua xã Mẫu"
+valid_from = 2026-01-01
+paper = { example = true, issuer = "UBND xã Mẫu", symbol = "QĐ-UBND", year = 2026, subject = "Quy chế" }
+scale = { clause = "1", total = "100.00" }
+scoring = { agreed = AGREED }
+clauses = [{ id = "1", cited = "Điều 1", about = ["award"] }]
+awards = [{ clause = "1", code = "NHAT", name = "Giải Nhất", by_place = true, places = 1 }]
+"""
+A, B, C = UNITS[2:5]
+VERIFY, DESK = "cluster.verify-scores", "/desk/PNV:STANDING_BODY"
+REVIEWED_ON = date(2026, 12, 3)
+HEAD_OF_PAPER = (
+    ("THƯỜNG TRỰC HỘI ĐỒNG THI ĐUA",), ("Số: 6/BC-TT",), ("Mẫu, ngày 16 tháng 12 năm 2026",),
+    ("BẢNG TỔNG HỢP ĐIỂM NĂM 2026",),
+)  # fmt: skip
+TOTALS = ("TT", "Đơn vị", "Điểm khối chấm", "Điểm thẩm định", "Ghi chú")
+
+
+def reviewed(stand, *, agreed=True):
+    ward = under(stand, RULES.replace("AGREED", str(agreed).lower()), HUNDRED)
+    lines = [{"unit": unit, **line} for unit in (A, B, C) for line in points("50", "30")]
+    ward.put("cluster.submit-scores", STANDING, REVIEWED_ON, lines=lines, **C1)
+    ward.put("cluster.complete-reviews", HEAD, REVIEWED_ON, opening=True, **C1)
+    if agreed:
+        cards = [{"unit": unit} for unit in (A, B, C)]
+        ward.put("cluster.agree-scores", HEAD, REVIEWED_ON, cards=cards, **C1)
+    return ward
+
+
+@pytest.fixture
+def ward(stand, office):
+    return reviewed(stand)
+
+
+def card(ward, unit):
+    return ward.stand.ledger.state(Scorecard, SEASON, unit)
+
+
+def totals(ward):
+    cards = (card(ward, unit) for unit in (A, B, C))
+    return [(one.sum(Layer.COUNCIL)[0], one.stage == "VERIFIED") for one in cards]
+
+
+def line(unit, to="28", seen="30"):
+    return {"unit": unit, "criterion": "2", "points": to, "seen": seen, "reason": "Nộp muộn"}
+
+
+def by_council(ward, unit):
+    decided = [{"criterion": "2", "points": "31", "seen": "30"}]
+    ward.put(
+        "scorecard.determine", COUNCIL, date(2026, 12, 10), lines=decided, document=PAPER,
+        reason="Đủ hồ sơ", **ward.of(unit),
+    )  # fmt: skip
+
+
+def dropped(at_desk, *rows):
+    browser = at_desk(STANDING.person)
+    book = workbook(*HEAD_OF_PAPER, *rows, sheet="Trang 1")
+    seen = Previewing(browser, browser.send(f"{DESK}/inbox", files={"files": ("a.xlsx", book)}))
+    seen.click("Điểm thẩm định: a.xlsx")
+    return seen
+
+
+def record(seen, typed=()):
+    checked = seen.press("Đưa vào phiếu", dict(typed))
+    assert checked.startswith("Kiểm tra trước khi ghi"), checked
+    assert seen.press("Ghi vào sổ").startswith("Đã ghi vào sổ")
+    return checked
+
+
+@pytest.mark.parametrize("agreed", [True, False])
+def test_a_changed_line_is_its_authors_and_cards_passed_over_are_named(stand, office, agreed):
+    ward = reviewed(stand, agreed=agreed)
+    by_council(ward, C)
+    given = {"document": PAPER, **C1}
+    assert "văn bản" in ward.refused(Refused, VERIFY, STANDING, lines=[line(A)], **C1).says
+    over = ward.refused(Refused, VERIFY, STANDING, lines=[line(C, seen="31")], **given)
+    assert "đã do Hội đồng quyết định" in over.says
+    done = ward.put(VERIFY, STANDING, lines=[line(A)], **given)
+    assert totals(ward) == [(78, True), (80, True), (81, True)]
+    assert {r.author for r in done.events} == {STANDING}
+    assert not any("Hội đồng" in r.facts.words() for r in done.events)
+    assert done.events[0].facts.words().startswith("Thường trực thẩm định")
+    assert (f"lần này không thẩm định {C}: Hội đồng đã quyết định điểm" in done.notices) != agreed
+    assert any(UNITS[0] in says and "chưa có phiếu" in says for says in done.notices)
+    again = ward.put(VERIFY, COUNCIL, lines=[line(A, "29", "28")], **given)
+    assert again.events[0].facts.words().startswith("Hội đồng quyết định")
+
+
+def test_only_the_council_changes_points_where_the_regulation_says_so(office):
+    office.agreed(A)
+    lines = [line(A, "73", "75") | {"criterion": "I.3"}]
+    given = {"lines": lines, "document": PAPER, "season": "2024", "cluster": "C1"}
+    assert "ghi thay Hội đồng" in office.refused(Refused, VERIFY, STANDING, **given).says
+    assert len(office.put(VERIFY, COUNCIL, **given).events) == 2
+
+
+def test_a_change_of_agreed_points_is_listed_as_an_override(ward):
+    changed = ward.put(VERIFY, STANDING, lines=[line(A)], document=PAPER, **C1).events[0]
+    (override,) = overrides_in(ward.stand.ledger.reckoning(), SEASON)
+    assert (override.event.position, override.kinds) == (changed.position, ("ANEW",))
+
+
+def test_a_table_of_totals_asks_for_the_criterion_and_is_corrected_in_place(ward, at_desk):
+    paper = {"code": "V1", "document": {"printed": "Công văn số 4/VP", "date": "2026-08-03"}}
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=[paper | {"kind": "NHAC_NHO", "units": [A]}],
+    )  # fmt: skip
+    rows = (1, f"Phường {A}", 80, 78, "Bị nhắc nhở 1 lần"), (2, f"Phường {B}", 79, 80)
+    seen = dropped(at_desk, TOTALS, *rows)
+    seen.answer("2. Tiêu chí 2: từ 30,00 thành 28,00")
+    text = seen.page.main.text
+    assert f"cho Phường {B} khác với sổ: sổ ghi 80,00, bảng ghi 79,00" in text
+    assert f"Bảng không có Phường {C}" in text
+    record(seen, {seen.named("V1")[0]: "2"})
+    assert totals(ward) == [(78, True), (80, True), (80, False)]
+    changed = ward.stand.journal.at(card(ward, A).past[-2].position)
+    assert (changed.author, changed.on) == (STANDING, date(2026, 12, 16))
+    assert changed.facts.document.printed == "Báo cáo số 6/BC-TT ngày 16/12/2026"
+    assert (changed.facts.reason, changed.facts.reprimands[0].code) == ("Bị nhắc nhở 1 lần", "V1")
+    assert "Thẩm định: từ 30,00 thành 28,00" in seen.open(f"/seasons/{SEASON}/units/{A}/scorecard")
+    assert "16/12/2026 Thẩm định −2,00" in seen.page.main.text
+    for whole, to in (("", 27), ("?whole=1", 26)):
+        seen.open(f"/events/{card(ward, A).past[-2].position}/correction{whole}")
+        seen.press("Kiểm tra", {"lines.0.points": str(to), "corrects.reason": "Gõ nhầm"})
+        seen.press("Ghi")
+        assert totals(ward) == [(50 + to, True), (80, True), (80, False)]
+        assert card(ward, A).past[-2].facts.by_standing_body
+
+
+def test_a_table_of_lines_needs_no_question_and_leaves_what_the_council_decided(ward, at_desk):
+    by_council(ward, C)
+    seen = dropped(
+        at_desk,
+        ("TT", "Nội dung", *(cell for unit in (A, B, C) for cell in (f"Phường {unit}", None))),
+        (None, None, *("Điểm khối chấm", "Điểm thẩm định") * 3),
+        (1, "Tiêu chí 1", 50, 51, 49, 50, 50, 50),
+        (2, "Tiêu chí 2", 30, 27, 30, 30, 30, 30),
+    )
+    text = seen.page.main.text
+    assert f"Phường {B} khác với sổ: 1 sổ ghi 50,00, bảng ghi 49,00" in text
+    assert f"Chưa ghi Phường {C}: bảng khác điểm Hội đồng đã quyết định ở 2" in text
+    assert "ỏ qua cột" not in text
+    record(seen, {"reason": "Theo hồ sơ"})
+    assert totals(ward) == [(78, True), (80, True), (81, False)]
+
+
+def test_one_table_verifies_several_clusters(ward, at_desk):
+    first, other = date(2026, 1, 1), C1 | {"cluster": "C2"}
+    ward.put("unit.register", STANDING, first, code="PX99", name="Phường Mới", from_day=first)
+    ward.put(
+        "cluster.establish", CITY, first, code="C2", name="Cụm 2", kind="CUM", council="HD",
+        from_day=first, document=PAPER,
+    )  # fmt: skip
+    ward.put(
+        "cluster.admit", CITY, first, cluster="C2", unit="PX99", from_day=first, document=PAPER
+    )
+    ward.put(
+        "cluster.assign-leadership", COUNCIL, first, cluster="C2", unit="PX99", role="HEAD",
+        from_day=first, season=SEASON,
+    )  # fmt: skip
+    head = {"on_behalf_of": "PX99", "represented": "HEAD", "source": PAPER, **other}
+    ward.put(
+        "criteria.issue", STANDING, first, group="CHUNG", criteria=HUNDRED, document=PAPER, **head
+    )
+    lines = [{"unit": "PX99", **line} for line in points("50", "30")]
+    ward.put("cluster.submit-scores", STANDING, REVIEWED_ON, lines=lines, **other)
+    ward.put("cluster.complete-reviews", STANDING, REVIEWED_ON, opening=True, **head)
+    ward.put("cluster.agree-scores", STANDING, REVIEWED_ON, cards=[{"unit": "PX99"}], **head)
+    seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 80), (2, "Phường Mới", 80, 82))
+    seen.answer("1. Tiêu chí 1: từ 50,00 thành 52,00")
+    record(seen, {"reason": "Đủ hồ sơ"})
+    assert totals(ward) == [(80, True), (80, False), (80, False)]
+    assert (card(ward, "PX99").stage, card(ward, "PX99").determined) == ("VERIFIED", {"1": 52})
+
+
+def test_the_form_takes_a_changed_line(ward, at_desk):
+    browser = at_desk(STANDING.person)
+    form = browser.read(f"{DESK}/acts/{VERIFY}?season={SEASON}&cluster=C1")
+    assert form.main.all("input", name="lines.0.points")
+    typed = {f"lines.0.{part}": value for part, value in line(A, seen="").items()}
+    typed |= {"o.season": SEASON, "o.cluster": "C1", "document.printed": "Báo cáo số 6/BC"}
+    seen = Previewing(browser, browser.send(f"{DESK}/acts/{VERIFY}", **typed))
+    seen.press("Ghi vào sổ")
+    assert totals(ward) == [(78, True), (80, True), (80, True)]
+
+
+def test_the_paper_of_a_finished_review_is_not_proposed_for_a_later_change(stand, office):
+    ward = under(stand, RULES.replace("AGREED", "false"), HUNDRED)
+    lines = [{"unit": A, **line} for line in points("50", "30")]
+    ward.put("cluster.submit-scores", STANDING, lines=lines, **C1)
+    entered = {"on_behalf_of": HEAD.body, "source": PAPER, **C1}
+    for step, is_proposed in (("open-reviews", True), ("complete-reviews", False)):
+        ward.put(f"cluster.{step}", STANDING, **entered)
+        likely = Choices(stand.ledger, STANDING, ACTIONS["cluster.adjust"], C1).likely_entry
+        assert bool(likely["source.printed"]) is is_proposed
+
+
+@pytest.mark.parametrize(
+    ("issuer", "columns", "act"),
+    [
+        ("", ("Điểm khối chấm", "Điểm thẩm định"), VERIFY),
+        ("", ("Tổng điểm khối chấm", "Tổng điểm sau thẩm định"), VERIFY),
+        ("HỘI ĐỒNG THI ĐUA XÃ MẪU", ("Tự chấm", "Thẩm định"), VERIFY),
+        ("KHỐI CÁC TRƯỜNG HỌC", ("Tự chấm", "Thẩm định"), "cluster.adjust"),
+        ("HỘI ĐỒNG THI ĐUA XÃ MẪU", ("Tự chấm", "Khối chấm"), "cluster.adjust"),
+    ],
+)
+def test_a_verification_is_told_from_a_review(issuer, columns, act):
+    book = workbook((issuer,), ("TT", "Đơn vị", *columns), (1, "Trường Hoa Sen", 80, 78))
+    assert glance_at(open_sheets("a.xlsx", book), "").kind == act
+
+
+def test_a_report_without_a_table_leads_to_the_form():
+    book = workbook(*HEAD_OF_PAPER[:3], ("BÁO CÁO",), ("Kết quả thẩm định điểm thi đua năm 2026",))
+    assert glance_at(open_sheets("a.xlsx", book), "").by_hand == VERIFY
