@@ -96,7 +96,9 @@ def test_a_table_whose_totals_name_the_layers_is_a_review_and_needs_no_question(
         "|1;Trường Hoa Sen;80;49;29;78|2;Trường Kim Đồng;60;39;19;58"
     )
     assert glance_at(table.sheets, "").kind == "cluster.adjust"
-    assert totals(table, REVIEWED, REPEATED) == [SECOND, {}]
+    assert totals(table, REVIEWED) == [SECOND]
+    own = read_cards(table, season_of(UNITS, ITEMS), "", REPEATED)
+    assert {unit: card.own_total for unit, card in own.items() if not card.lines} == FIRST
     assert not table.faults
 
 
