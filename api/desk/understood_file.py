@@ -60,9 +60,11 @@ class UnderstoodFile(FileFlow):
 
     @cached_property
     def sheets(self) -> Sheets:
+        """Return the sheets of all its files."""
         return as_one_file(self.files)
 
     def read(self, answers: Answers) -> None:
+        """Read the table, and fill the form with it."""
         ledger, hat, file = self.ledger, self.hat, self.file
         self.kind = file_kind(file.act)
         self.action: Action = action_for(hat, file.act)
@@ -98,6 +100,7 @@ class UnderstoodFile(FileFlow):
         ]
 
     def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
+        """Return each file that has errors with its own."""
         if not self.files[1:]:
             return super().faulty()
         return {
@@ -108,6 +111,7 @@ class UnderstoodFile(FileFlow):
         }
 
     def drawn(self, _request: Request) -> Mapping[str, object]:
+        """Return what the preview shows besides the table."""
         file, columns = self.file, self.kind.columns
         return {
             "place": chosen(self.ledger, file.by, self.action, file.place, whole=True).named,
@@ -182,6 +186,8 @@ class UnderstoodFile(FileFlow):
                 found += [p for name, p in parts.items() if p.kind == "upload" or name in read]
             elif one.name == DAY or (one.required and one.kind in _SINGLE):
                 found.append(one)
+            elif one.name == "on_behalf_of" and one.name in read:
+                found.append(replace(one, seldom=False))
         # What the clerk dropped is for all clusters, unless it names one.
         glance = FileGlance.of(typed[GLANCE]) if GLANCE in typed else None
         for_all = glance and not (glance.chosen or glance.head.named(self.choices.names("cluster")))

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable
 from ledger.acts.offering import AT_CONFERENCE, AT_PREPARATORY, offer_of
 from ledger.acts.policy import TABLE, councils_served
 from ledger.acts.rights import (
+    COUNCIL,
     DISTRICT,
     FOR_CITY,
     FOR_OFFICE,
@@ -29,6 +30,8 @@ from ledger.rulebook.steps import has_meeting
 
 _FOUNDERS = (DISTRICT, standing_body(BodyKind.DISTRICT, BodyKind.CITY, required=False))
 """Who founds an office's own clusters: its committee, or the standing body."""
+_ISSUERS = (standing_body(BodyKind.DISTRICT, required=False, council=True), DISTRICT, COUNCIL)
+"""Who else issues an office's criteria; the standing body does so for the head, if for no other."""
 _FOR_ITSELF_OR_OFFICE = standing_body(BodyKind.OFFICE, required=False)
 """Who records reprimands where the regulation names no office that forwards them."""
 _OTHER_SCORERS = tuple(
@@ -69,10 +72,11 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
     if SCORER in may and not rules.is_shipped:
         may = (*may, *_OTHER_SCORERS)
     if act == "criteria.issue" and not rules.is_shipped:
-        may = (*may, STANDING_BODY, DISTRICT)  # the first for the head, as in a season's files
+        may = (*may, *_ISSUERS)
     if not rules.scoring.review:
         kept = (r for r in may if r.role not in LEADS or r.of != "unit")  # nobody's in their stead
-        may = tuple(dict.fromkeys(STANDING_BODY if r.role in LEADS else r for r in kept))
+        own = next((r for r in may if r in _ISSUERS[:1]), STANDING_BODY)
+        may = tuple(dict.fromkeys(own if r.role in LEADS else r for r in kept))
     return may
 
 

@@ -12,10 +12,16 @@ ACT, FIRST = "criteria.issue", date(2026, 1, 1)
 
 
 @pytest.mark.parametrize(
-    ("document", "whose"),
-    [(None, ("UBQ", "DISTRICT")), ({"printed": "Hướng dẫn số 2/HD-HĐTĐKT"}, (None, None))],
+    ("paper", "named", "whose"),
+    [
+        (None, None, ("UBQ", "DISTRICT")),
+        ("Hướng dẫn số 2/HD-HĐTĐKT", None, ("HD", "COUNCIL")),
+        ("Nghị quyết số 2/NQ-HĐND", None, (None, None)),
+        ("Hướng dẫn số 2/HD-HĐTĐKT", "UBQ", ("UBQ", "DISTRICT")),
+        (None, "HD", ("HD", "COUNCIL")),
+    ],
 )
-def test_it_goes_to_each_cluster_without_a_table_on_behalf_of_its_head(office, document, whose):
+def test_it_goes_to_each_cluster_without_a_table_in_its_issuers_name(office, paper, named, whose):
     ward = under(office.stand, WARD, None)
     for cluster in ("C2", "C3"):
         ward.put(
@@ -36,7 +42,8 @@ def test_it_goes_to_each_cluster_without_a_table_on_behalf_of_its_head(office, d
         ward.refused(Refused, ACT, STANDING, units=UNITS[:1], **for_all)
     )
     ward.refused(Refused, ACT, STANDING, **(for_all | {"criteria": CRITERIA[:2]}))
-    events = ward.put(ACT, STANDING, document=document, **for_all).events
+    document = paper and {"printed": paper}
+    events = ward.put(ACT, STANDING, document=document, on_behalf_of=named, **for_all).events
     assert [(event.stream, event.on_behalf_of, event.represented) for event in events] == [
         (f"criteria/{SEASON}/C1/CHUNG", *whose),
         (f"criteria/{SEASON}/C2/CHUNG", *whose),

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from api.desk.forms.days import DAY, DONE_NOW, recorded_papers
 from api.desk.forms.sent import Sent
 from api.desk.hats import Hat
-from ledger.kernel.values import printed_day, viet_day
+from ledger.kernel.values import DocumentRef, printed_day, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, uploads
 from ledger.office.desk.choices import Choices
@@ -13,6 +13,7 @@ from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling import reprimands
+from ledger.questions.organising.issuers import issuer_among
 from ledger.tables.paper_head import TableHead
 
 
@@ -30,6 +31,11 @@ def from_heads(
         document = ""  # that issued the blank form, which was filled in on another day
     own = f"{title} ngày {dated}" if title and dated else title if choices.paper_needed else ""
     document = document or _only(h.paper for h in heads)
+    stead = next((code for code, n in choices.entered.items() if n == issuer), "")
+    if choices.behalf and not choices.entered:
+        cited = DocumentRef.model_construct(printed=document, issuer=issuer)
+        read = issuer_among(cited, names) or ""  # a unit of the same initials makes it unknown
+        stead = read if read in choices.names("behalf") else ""
     fields = {
         f"{paper}.printed": document or own,
         f"{paper}.issuer": document and issuer,
@@ -37,7 +43,7 @@ def from_heads(
         "as_of": dated or (viet_day(signed) if signed else ""),
         "rated_by": issuer,
         "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",
-        "on_behalf_of": next((code for code, n in choices.entered.items() if n == issuer), ""),
+        "on_behalf_of": stead,
     }
     return {name: value for name, value in fields.items() if value}
 

@@ -16,6 +16,7 @@ from ledger.exports.workbooks.sheet import XLSX
 from ledger.kernel.refusals import Conflict
 from ledger.kernel.values import viet_day
 from ledger.office.desk import forms, uploads
+from ledger.office.desk.choices import ChoiceGroup
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.office_files import remove_file
 from ledger.office.desk.paper_lines import details_in
@@ -108,9 +109,12 @@ class _UnitList(FileFlow):
             or (f"{h.title or _TITLE} ngày {viet_day(h.day)}" if h.day else "")
             for h in heads
         )
-        document = document or (signed.line if signed else "") or max(lines, key=bool, default="")
+        document = document or (signed.line if signed else "")
+        issuer = "" if document else max((h.issuer for h in heads), key=bool, default="")
+        document = document or max(lines, key=bool, default="")
         signed_on = typed_day(details_in(document).get("date", ""))
-        terms = ListTerms(day, document, certificate, signed_on, signed.sha256 if signed else None)
+        copy, appointer = signed.sha256 if signed else None, said.get("appointer", "")
+        terms = ListTerms(day, document, certificate, signed_on, copy, issuer, appointer)
         self.changes = changes = UnitChanges(
             ledger, table, file.place["season"], by=file.by, answers=answers, terms=terms
         )
@@ -125,10 +129,18 @@ class _UnitList(FileFlow):
         hint += "" if line else f" Để trống thì sổ ghi: {terms.document}."
         shared = "Văn bản xác nhận tổ chức đảng của nhiều đơn vị"
         day = viet_day(terms.from_day) if terms.from_day else ""
+        appointers = self.changes.appointers
+        appointer = FormField(
+            "appointer", "select", "Nơi phân công trưởng, phó",
+            f"Sổ sẽ ghi: {appointers[terms.appointer]}.", required=True,
+            value=self.file.answers.get("appointer", ""),
+            groups=(ChoiceGroup("", {"": "Theo văn bản", **appointers}),),
+        )  # fmt: skip
         return [
             FormField("from_day", "day", "Từ ngày", since, required=True, value=day),
             FormField("document", "line", "Văn bản chia cụm, khối", hint, value=line),
             FormField("document.upload", "upload", "Bản đã ký", value=name, values=("", read)),
+            *([appointer] if self.changes.appoints else ()),
             FormField("certificate", "line", shared, value=terms.certificate),
         ]
 

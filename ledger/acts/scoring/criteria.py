@@ -43,7 +43,13 @@ from ledger.kernel.terms import (
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef
 from ledger.ledger import Ledger
-from ledger.questions.organising.directory import bodies_of_kinds, councils_served, units_in_season
+from ledger.questions.organising.directory import (
+    bodies_of_kinds,
+    councils_served,
+    names_now,
+    units_in_season,
+)
+from ledger.questions.organising.issuers import issuer_among, issuer_initials
 from ledger.rulebook.regulation import Regulation
 
 CRITERIA = CriteriaSet.stream_template
@@ -102,9 +108,9 @@ def issue(  # noqa: PLR0913 — each is a field of the body
     in the same act (R-10: it must be explicit), unless the Head decides otherwise. Without
     `bonus_inside`, the bonus is where the regulation puts it.
 
-    Under an issued regulation the office's committee may issue a table too, and the standing body
-    may record one for the Head. With `all_clusters` it is the committee's, and also that of each
-    other cluster that has none yet.
+    Under an issued regulation the office's committee or council may issue a table too. The standing
+    body records one for either, by default for the Head. With `all_clusters` it is also that of
+    each other cluster that has none yet, and by default that of its document's issuer.
     """
     scorers = [None if c.scored_by in SCORERS else c.scored_by for c in criteria]
     kinds = ("body",) if desk.scope.rules.is_shipped else ("body", "unit")
@@ -121,15 +127,21 @@ def issue(  # noqa: PLR0913 — each is a field of the body
             reason=reason,
             keep_exemptions=keep_exemptions,
         )
-    if desk.mandate.by.role not in {Role.STANDING_BODY, Role.DISTRICT}:
+    if desk.mandate.by.role not in {Role.STANDING_BODY, Role.DISTRICT, Role.COUNCIL}:
         raise Refused(
             f"chỉ {Role.STANDING_BODY.viet} ghi cho nhiều cụm, khối", field="all_clusters"
         )
     if units:
         raise Refused("bảng dùng cho nhiều cụm, khối thì không nêu riêng đơn vị", field="units")
-    if not (document and "-HĐ" in document.printed):  # a council's paper is not the committee's
-        desk = _for_committee(desk)
-    whole, notices = Combined(desk), list[str]()
+    notices = list[str]()
+    if desk.mandate.by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of:
+        desk = _for_issuer(desk, document)
+        author = desk.mandate.on_behalf_of or desk.mandate.by.body
+        notices.append(
+            f"bộ tiêu chí đứng tên {names_now(desk.ledger).get(author, author)}; "
+            "nếu của nơi khác, hãy chọn ở «Ghi thay cơ quan khác»"
+        )
+    whole = Combined(desk)
     for one in (cluster, *without_criteria(desk.ledger, season, but=cluster)):
         with whole.part() as part:
             scope = resolve(part.ledger, {"season": season, "cluster": one}, desk.mandate.on)
@@ -148,7 +160,8 @@ def issue(  # noqa: PLR0913 — each is a field of the body
 
 def _for_head(desk: Desk, season: str, cluster: str) -> Desk:
     """Return the context in which the standing body records on behalf of a cluster's head."""
-    if desk.mandate.by.role is not Role.STANDING_BODY or not desk.scope.rules.scoring.review:
+    is_own = desk.mandate.by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of
+    if not (is_own and desk.scope.rules.scoring.review):
         return desk
     state = desk.ledger.state(Cluster, cluster)
     head = state.holder("HEAD", desk.scope.day(desk.mandate.on), season)
@@ -156,21 +169,23 @@ def _for_head(desk: Desk, season: str, cluster: str) -> Desk:
     return replace(desk, mandate=replace(desk.mandate, on_behalf_of=head, represented=role))
 
 
-def _for_committee(desk: Desk) -> Desk:
-    """Return the context in which a table for all clusters is that of the office's committee.
+def _for_issuer(desk: Desk, document: DocumentRef | None) -> Desk:
+    """Return the context in which a table for all clusters is that of its document's issuer.
 
-    Where the ledger has not exactly one, the table is the standing body's own.
+    If the document names none, that is the office's committee. If it names neither committee nor
+    council, the table stands in the standing body's name.
     """
-    ledger, on = desk.ledger, desk.mandate.on
-    own = [
-        body
-        for body in bodies_of_kinds(ledger, [BodyKind.DISTRICT])
-        if desk.scope.council in (councils_served(ledger, body, on, {}) or [desk.scope.council])
-    ]
-    if desk.mandate.by.role is not Role.STANDING_BODY or len(own) != 1:
-        return desk
-    mandate = replace(desk.mandate, on_behalf_of=own[0], represented=Role.DISTRICT)
-    return replace(desk, mandate=mandate)
+    ledger, council = desk.ledger, desk.scope.council or ""
+    committees = {
+        body: name
+        for body, name in bodies_of_kinds(ledger, [BodyKind.DISTRICT]).items()
+        if council in (councils_served(ledger, body, desk.mandate.on, {}) or [council])
+    }
+    issuer = next(iter(committees)) if len(committees) == 1 else None
+    if document and issuer_initials(document):
+        issuer = issuer_among(document, committees | {council: names_now(ledger)[council]})
+    role = Role.COUNCIL if issuer == council else Role.DISTRICT if issuer else None
+    return replace(desk, mandate=replace(desk.mandate, on_behalf_of=issuer, represented=role))
 
 
 def without_criteria(ledger: Ledger, season: str, *, but: str) -> list[str]:

@@ -42,9 +42,11 @@ from ledger.questions.organising.directory import (
     NamesView,
     bodies_of_kinds,
     body_above,
+    names_now,
     roles_of,
     short_name,
 )
+from ledger.questions.organising.issuers import issuer_among
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.leadership import VIET_LEADS, Leads, leaders_called
 from ledger.tables.candidates import NO, choose
@@ -84,6 +86,10 @@ class ListTerms(NamedTuple):
     """The day of `document`, which the changes then bear."""
     file: str | None = None
     """The SHA-256 of the signed copy of `document`."""
+    issuer: str = ""
+    """Who issued `document`, as its letterhead says."""
+    appointer: str = ""
+    """The council or the standing body, in whose name heads and deputies are appointed."""
 
 
 @dataclass
@@ -135,7 +141,7 @@ class UnitChanges:
         self.warnings: list[str] = []
         self.units: dict[str, ListedUnit] = {}
         self.new_clusters: list[str] = []
-        self.shares_party = False
+        self.shares_party = self.appoints = False
         self.new_people = 0
         self.first: int | None = None
         """The position of the first event, once it is recorded."""
@@ -147,13 +153,17 @@ class UnitChanges:
         begun = any(b.overlaps(of.starts_on, of.ends_on) for c in ours for b in c.memberships)
         self._day = day = terms.from_day or (of.within(today) if begun else of.starts_on)
         paper = terms.document or f"Danh sách đơn vị, {of.name}"
-        self.terms = terms._replace(from_day=day, document=paper)
         self._paper = DocumentRef(printed=paper, date=terms.signed_on, file=terms.file)
+        # No other body has a right to appoint, so another's paper is cited in the clerk's own name.
+        council = {of.council: names_now(ledger)[of.council]}
+        self.appointers = council | {by.body: "Nơi khác; Thường trực đứng tên ghi"}
+        read = issuer_among(self._paper.model_copy(update={"issuer": terms.issuer}), council)
+        appointer = terms.appointer if terms.appointer in self.appointers else read or by.body
+        self._appointer = appointer if appointer in council else None
+        self.terms = terms._replace(from_day=day, document=paper, appointer=appointer)
         if of.within(day) != day:
             self.faults.append(FileFault("Ô «Từ ngày»", 0, "", f"nằm ngoài {of.name}"))
             return
-        # The committee has no right to appoint here, so its paper is cited in the clerk's own name.
-        self._appointer = None if "-UBND" in paper else self._council
         self._founder = body_above(ledger) if scope.rules.is_shipped else None
 
         rows = self._identified([c for c in ours if c.to_day is None or c.to_day >= day])
@@ -172,7 +182,9 @@ class UnitChanges:
     @property
     def mark(self) -> str:
         """Return what identifies the changes as they are shown."""
-        terms = self.terms._replace(document="", signed_on=None)  # typed on the same page
+        terms = self.terms._replace(
+            document="", signed_on=None, issuer=""
+        )  # typed on the same page
         shown = (terms, self.new_clusters, self.units, self.warnings, self._rulings)
         return sha256(repr(shown).encode()).hexdigest()
 
@@ -443,6 +455,7 @@ class UnitChanges:
                     document=self._paper,
                 )
                 self._put(Cluster, cluster.stream, assigned, behalf=self._appointer)
+                self.appoints = True
                 self.units[unit].changes.append(f"Làm {self._title(cluster, lead)}")
 
     def _without_head(self, rows: Sequence["_Row"]) -> None:

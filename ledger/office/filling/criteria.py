@@ -69,10 +69,6 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     form.reason_in = ["reason"] if now and form.sent else []
     if others := choices.clusters_lacking_criteria:
         form.offers = {_ALL: f"Dùng cho cả {len(others)} cụm, khối khác chưa có bộ tiêu chí"}
-        form.read.append(
-            "bảng dùng chung được ghi là của cơ quan tổ chức thi đua; "
-            "nếu văn bản là của Hội đồng thì Thường trực đứng tên"
-        )
     form.is_empty = not rows
     form.is_known = bool(now) and not form.sent and not table.faults
     return form
