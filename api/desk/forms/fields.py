@@ -45,7 +45,8 @@ _LONG = frozenset(
 """Fields for whole sentences."""
 _SELDOM = frozenset(
     {"on_behalf_of", "source", "number", "symbol", "subject", "batch_season", "offence_unit",
-     "disputed", "organisation", "relies_on", "voters_from", "ended_on", "from_version", "ballot"}
+     "disputed", "organisation", "relies_on", "voters_from", "ended_on", "from_version", "ballot",
+     "organisation_name"}
 )  # fmt: skip
 """Fields of an act or a document that are rarely filled in; they stand in a fold."""
 SEEN = "seen"

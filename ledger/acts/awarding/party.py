@@ -33,7 +33,7 @@ from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called, CodeOf
-from ledger.kernel.terms import AsOfDay, SeasonCode, UnitCode
+from ledger.kernel.terms import AsOfDay, Name, SeasonCode, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, Value, viet_day
 from ledger.rulebook.raters import ANY_RATERS, Evaluator, Rater, rater
@@ -157,6 +157,14 @@ class RatedUnit(Value):
 
     unit: UnitCode
     level: LevelOfParty
+    organisation_name: Annotated[
+        Name | None,
+        Called(
+            "Tên tổ chức đảng",
+            "Như trong văn bản; chỉ dùng khi đơn vị chưa có tổ chức đảng trong sổ.",
+            "Chi bộ Trường Mầm non Mẫu",
+        ),
+    ] = None
     seen: Annotated[LevelSeen | None, NeededWhen("khi đã có xếp loại dự kiến: ghi mức đang có")] = (
         None
     )
@@ -193,7 +201,7 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     """Record the ratings of the organisations that cover some units, all of them or none.
 
     A unit that none covers on `as_of` gets one of its own, managed by `rated_by_body`, or else by
-    the body whose act this is.
+    the body whose act this is. Without `organisation_name` it is called after its unit.
     """
     desk.faults.once((r.unit for r in ratings), field="ratings")
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
@@ -209,7 +217,7 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
         if row.unit not in covering:
             with whole.part("ratings", n) as part:
                 from_day = as_of if row.unit in ever_covered else begins
-                covering[row.unit] = _own_organisation(part, row.unit, from_day, paper, codes)
+                covering[row.unit] = _own_organisation(part, row, from_day, paper, codes)
         if not (organisation := covering.get(row.unit)):
             continue
         other = first.setdefault(organisation, row)
@@ -227,10 +235,10 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
 
 
 def _own_organisation(
-    desk: Desk, unit: str, from_day: date, paper: RatingPaper, codes: NewCodes
+    desk: Desk, row: RatedUnit, from_day: date, paper: RatingPaper, codes: NewCodes
 ) -> str:
     """Register a party organisation for one unit, and return its code."""
-    mandate = desk.mandate
+    mandate, unit = desk.mandate, row.unit
     registered_units(desk, [unit], "unit")
     desk.faults.check(
         mandate.by.role is not Role.PARTY_INSPECTION,
@@ -239,7 +247,7 @@ def _own_organisation(
         field="unit",
     )
     desk.faults.refuse()
-    name = f"Tổ chức đảng {desk.ledger.state(Unit, unit).names.last}"
+    name = row.organisation_name or f"Tổ chức đảng {desk.ledger.state(Unit, unit).names.last}"
     code, manager = codes.of(name), paper.rated_by_body or mandate.on_behalf_of or mandate.by.body
     register_organisation(desk, code=code, name=name, managed_by=manager, from_day=from_day)
     cover(desk, code, unit=unit, from_day=from_day)

@@ -59,6 +59,7 @@ _MARK = re.compile(r"[^2-9]|có|true|x+")
 _NO_MARKS = frozenset({"", "☐", "false"})
 _OWN = re.compile(r"\btu (?:xep|danh gia|nhan|cham)\b|\bde nghi\b")
 _OF_UNIT = re.compile(r"^(?:đảng bộ|chi bộ|đảng ủy|tổ chức đảng)(?: cơ sở)?\s+", re.IGNORECASE)
+_KINDS = {"chi bo": "Chi bộ", "dang bo": "Đảng bộ"}
 
 _UNKNOWN = "không rõ là tổ chức đảng nào trong sổ"
 _NAMED = 10
@@ -72,11 +73,14 @@ def fill(
     table.parts = tuple(filter(None, [_with_one_block(table, part) for part in table.parts]))
     table.name_ignored()
     known = choices.names(by)
-    levels = _read(table, choices, by)
+    levels, new_names = _read(table, choices, by)
     filled = Filled(typed)
     rows = {filled.value(f"ratings.{n}.{by}"): n for n in filled.rows("ratings")}
     new = {f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows}
-    form = FilledForm(with_values(typed, new))
+    named = {
+        f"ratings.{rows[u]}.organisation_name": n for u, n in new_names.items() if n and u in rows
+    }
+    form = FilledForm(with_values(typed, new | named))
     form.read.append(f"{len(levels)} tổ chức đảng, {len(new)} chưa có xếp loại chính thức trong sổ")
     same = 0
     for code, level in levels.items():
@@ -160,13 +164,17 @@ def _label(part: SheetLayout, block: Mapping[str, int]) -> str:
     return f"cột {letters(first)}–{letters(last)}" + (f" «{above}»" if above else "")
 
 
-def _read(table: TableReading, choices: Choices, by: str) -> dict[str, PartyLevel]:
+def _read(
+    table: TableReading, choices: Choices, by: str
+) -> tuple[dict[str, PartyLevel], dict[str, str]]:
     """Return the level of each organisation or unit in a file; other rows are checks, or left out.
 
-    In a list `by` unit, an organisation's name stands for the units that it covers.
+    In a list `by` unit, an organisation's name stands for the units that it covers. The second
+    result has the file's names of the organisations that the ledger lacks, by unit.
     """
     names = choices.names(by)
     levels: dict[str, PartyLevel] = {}
+    new_names: dict[str, str] = {}
     for part in table.parts:
         totals, counted = [], Counter[str]()
         for row in table.rows(part):
@@ -195,11 +203,25 @@ def _read(table: TableReading, choices: Choices, by: str) -> dict[str, PartyLeve
             elif level := _only_level(row, filled):
                 levels = dict.fromkeys(others, level) | levels | {code: level}
                 counted[level] += 1
+                is_new = by == "unit" and code not in choices.organisation_of
+                new_names[code] = _name(row) if is_new else ""
                 row.records("organisation", "; ".join(names[one] for one in (code, *others)))
                 row.records(filled[0], PARTY_LEVELS[level])
         for row in totals:
             _compare(row, counted)
-    return levels
+    return levels, new_names
+
+
+def _name(row: RowReading) -> str:
+    """Return what a row calls its party organisation; empty if it only names a unit.
+
+    Under a heading such as «Tên chi bộ», a row need not repeat what kind it is.
+    """
+    header, name = row.part.header, " ".join(row.text("organisation").split())
+    if _OF_UNIT.match(name):
+        return name
+    kind = _KINDS.get(plain(header.headings[header.places["organisation"]]).removeprefix("ten "))
+    return f"{kind} {name}" if kind else ""
 
 
 def _covered(name: str, choices: Choices) -> list[str]:
