@@ -5,13 +5,13 @@ a column means is remembered for the next file of the same office.
 """
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.office.desk.forms import BESIDE_TABLE, CLEAR, Form, new_id
+from ledger.office.desk.forms import BESIDE_TABLE, CLEAR, COLUMNS, Form, new_id
 
 KEPT_DAYS = 7
 """So long after it was sent a file is removed."""
@@ -33,6 +33,10 @@ _UNRECORDED = (
     " where (person, body, role) = (%(person)s, %(body)s, %(role)s) and answers ? %(key)s"
     f" and sent > clock_timestamp() - interval '{KEPT_DAYS} days' and not exists (select from"
     f" desk.forms f where f.id = answers ->> '{TAKEN_BY}' and f.recorded is not null) order by sent"
+)
+_RECORDED_SINCE = (
+    f"select {COLUMNS} from desk.forms where person = %s and act = any(%s)"  # noqa: S608
+    " and recorded is not null and changed > (select sent from desk.office_files where id = %s)"
 )
 _TAKEN = (
     "update desk.office_files f set act = %(act)s, place = %(place)s::jsonb, meanings = (select"
@@ -113,6 +117,14 @@ def unrecorded_files(ledger: Ledger, by: Actor, key: str) -> list[tuple[str, str
     """Return id, name and `answers[key]` of somebody's unrecorded files that have this key."""
     with ledger.glancing() as connection:
         return connection.execute(_UNRECORDED, by.model_dump(mode="json") | {"key": key}).fetchall()
+
+
+def forms_recorded_since(ledger: Ledger, by: Actor, acts: Sequence[str], file: str) -> list[Form]:
+    """Return the forms of some acts that somebody has recorded since a file was sent."""
+    with ledger.glancing() as connection:
+        return [
+            Form.of(row) for row in connection.execute(_RECORDED_SINCE, (by.person, acts, file))
+        ]
 
 
 def file_at_hand(ledger: Ledger, by: Actor) -> OfficeFile | None:

@@ -27,6 +27,7 @@ from ledger.office.desk.office_files import (
     unrecorded_files,
 )
 from ledger.office.filling import criteria, reviews
+from ledger.office.filling.letters import recorded_letters
 from ledger.office.filling.recognising import HOLDS, LETTERS, ORDER, UNITS, FileGlance, glance_at
 from ledger.office.filling.self_scores import MANY, ONE
 from ledger.questions.organising.directory import names_now, units_in_season
@@ -92,7 +93,9 @@ def drop_files(ledger: Ledger, by: Actor, files: Iterable[tuple[str, bytes]]) ->
 
 def _dropped(ledger: Ledger, by: Actor) -> list[DroppedFile]:
     rows = unrecorded_files(ledger, by, GLANCE)
-    return [DroppedFile(id_, name, FileGlance.of(written)) for id_, name, written in rows]
+    glances = {id_: FileGlance.of(written) for id_, _, written in rows}
+    typed = recorded_letters(ledger, by, glances)
+    return [DroppedFile(id_, name, glances[id_]) for id_, name, _ in rows if id_ not in typed]
 
 
 def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:

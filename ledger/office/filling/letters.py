@@ -1,0 +1,49 @@
+"""Papers without a table (công văn, tờ trình), which are typed by hand: when one is recorded.
+
+The clerk may reach the act's form from the list of work as well as from the file, so a letter is
+known by the paper that the recorded events cite.
+"""
+
+from collections import Counter
+from collections.abc import Mapping
+
+from ledger.acts.act import ACTIONS
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import printed_number
+from ledger.ledger import Ledger
+from ledger.office.desk.office_files import forms_recorded_since
+from ledger.office.filling.recognising import LETTERS, FileGlance
+from ledger.projections.papers import every_paper
+
+
+def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance]) -> set[str]:
+    """Return the ids of the letters among some files that were recorded since they were dropped.
+
+    One without a number is known by its day, unless another of its kind has the same day.
+    """
+    letters = {id_: glance for id_, glance in files.items() if not (glance.kind or glance.fault)}
+    alike = Counter((glance.by_hand, glance.day) for glance in letters.values())
+    recorded = set()
+    for id_, letter in letters.items():
+        number = printed_number(letter.head.paper or letter.head.document)
+        if not (number or (letter.by_hand and alike[letter.by_hand, letter.day] == 1)):
+            continue
+        topics = [ACTIONS[act].records for act in LETTERS if letter.by_hand in {"", act}]
+        acts = [name for name, action in ACTIONS.items() if action.records in topics]
+        if any(
+            _cites(event, number) if number else event.on == letter.day
+            for form in forms_recorded_since(ledger, by, acts, id_)
+            for event in ledger.journal.of_command(by.person, form.command)
+        ):
+            recorded.add(id_)
+    return recorded
+
+
+def _cites(event: AnyRecorded, number: Mapping[str, str]) -> bool:
+    """Tell whether an event cites a paper of this number and symbol; «05» is «5»."""
+    wanted = number["number"].lstrip("0"), number["symbol"].casefold()
+    return any(
+        ((paper.number or "").lstrip("0"), (paper.symbol or "").casefold()) == wanted
+        for paper in every_paper(event.facts, event.source)
+    )
