@@ -4,6 +4,7 @@ The regulation names the share for each award, for the council and for the clust
 none and a ballot is held, more than half of all members decide.
 """
 
+from collections.abc import Mapping
 from fractions import Fraction
 from math import ceil
 
@@ -27,3 +28,12 @@ def votes_needed(
     percent = award and (award.cluster_ballot_percent if of_cluster else award.ballot_percent)
     share = Fraction(percent) if isinstance(percent, str) else Fraction(percent or 0, 100)
     return ceil(members * share) if share else members // 2 + 1
+
+
+def counts_said(counts: Mapping[str, int | None]) -> str:
+    """Return the figures of a ballot, each in its phrase, without those that were not given.
+
+    >>> counts_said({"{} đồng ý": 8, "{} không đồng ý": 0, "{} phiếu trắng": None})
+    '8 đồng ý, 0 không đồng ý'
+    """
+    return ", ".join(says.format(count) for says, count in counts.items() if count is not None)

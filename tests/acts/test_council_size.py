@@ -3,6 +3,7 @@
 from datetime import date
 
 from ledger.audit.signals.query import signals
+from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.working_year.calendar import findings_of_season
@@ -74,3 +75,17 @@ def test_a_ballot_is_in_its_feed_before_any_other_step_of_the_award(office):
     counted = vote(office, 6, 9)
     (row,) = feed(office.stand.ledger, "ballots").rows
     assert (row["event"], row["in_favour"], row["members"]) == (counted.position, 6, 9)
+
+
+def test_figures_that_a_ballots_paper_does_not_give_are_not_recorded(office):
+    of = {"season": "2024", "level": "CITY_FLAG", "members": 9, "document": PAPER}
+    too_many = [{"unit": UNITS[0], "in_favour": 10}]
+    office.refused(Refused, "award.record-ballot", STANDING, results=too_many, **of)
+    results = [{"unit": UNITS[0], "in_favour": 8}, {"unit": UNITS[1], "in_favour": 2, "against": 0}]
+    bare, fuller = office.put("award.record-ballot", STANDING, results=results, **of).events
+    assert "8 phiếu đồng ý, trên tổng số 9 thành viên; cần 8" in bare.facts.words()
+    assert "2 phiếu đồng ý, 0 không đồng ý, trên tổng số" in fuller.facts.words()
+    rows = feed(office.stand.ledger, "ballots").rows
+    unsaid = [[row[n] for n in ("present", "in_writing", "against", "blank")] for row in rows]
+    assert unsaid == [[None, None, None, None], [None, None, 0, None]]
+    assert still_open(office) == []

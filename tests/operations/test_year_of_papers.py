@@ -157,8 +157,6 @@ def enter_awards(clerk: Clerk) -> None:
     clerk.follow("bỏ phiếu của Hội đồng")
     for field in clerk.page.locator("[name=members], [name=present], [name$=in_favour]").all():
         field.fill("7")
-    for field in clerk.page.locator("[name$=against]").all():
-        field.fill("0")
     clerk.type(LINE, paper("Biên bản kiểm phiếu", "18/12"))
     clerk.record()
     clerk.was("18/12")

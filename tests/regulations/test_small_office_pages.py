@@ -1,5 +1,10 @@
 """Pages of an office with 100 points and prizes by place, which records everything on one day."""
 
+import pytest
+
+from ledger.questions.disagreements.dispute import dispute as disagreement
+from ledger.questions.working_year.calendar import findings_of_season
+from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS, member
 from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.test_small_seasons import C1, HUNDRED, send
@@ -72,3 +77,34 @@ def test_scores_that_are_agreed_at_no_special_meeting_wait_on_the_list_of_work(s
         o.attributes for o in clerk.read(way).main.all("option") if "selected" in o.attributes
     ]
     assert [one["value"] for one in chosen] == [HEAD_UNIT, *UNITS[:2]]
+
+
+@pytest.mark.parametrize("topic", ["dispute.council", "dispute.notice"])
+def test_a_decision_waits_for_its_notice_only_if_a_clause_asks_for_that(stand, topic):
+    ward = under(stand, PRIZES.replace('["award"]', f'["award", "{topic}"]'), HUNDRED)
+    send(ward, A, "54", "40")
+    ward.put("cluster.open-reviews", HEAD, **C1)
+    claim = {"kind": "SCORE", "unit": A, "criterion": "1", "claimed": "60", "reason": "Đã có"}
+    ward.put("dispute.raise", member(A), code="YK1", **claim, **C1)
+    of = {"season": SEASON, "dispute": "YK1", "document": PAPER}
+    ward.put("dispute.escalate", HEAD, reason="Chưa thống nhất", **of)
+    ballot = {"members": 9, "votes_for": 8}
+    decided = ward.put("dispute.decide", COUNCIL, reasons="Giữ nguyên", ballot=ballot, **of)
+    assert "8 đồng ý, trên 9 thành viên" in decided.events[0].facts.words()
+    flaws = " ".join(disagreement(stand.ledger, SEASON, "YK1").rounds[0].flaws)
+    assert "tất cả thành viên" not in flaws
+    found = {one.finding for one in findings_of_season(stand.ledger, SEASON).findings}
+    waits = any(turn.dispute for turn in turns(stand.ledger, SEASON, HEAD))
+    asked = topic == "dispute.notice"
+    assert (waits, "DECISION_NOT_TOLD" in found, "thông báo" in flaws) == (asked, asked, asked)
+
+
+@pytest.mark.parametrize("topic", ["meeting", "meeting.concurrence"])
+def test_a_meeting_waits_for_the_councils_word_only_if_a_clause_asks_for_that(stand, topic):
+    ward = under(stand, PRIZES.replace('["award"]', f'["award", "{topic}"]'), HUNDRED)
+    ward.put(
+        "meeting.propose", HEAD, meeting="TK", kind="YEAREND", on_day="2026-12-30",
+        content="Tổng kết", **C1,
+    )  # fmt: skip
+    acts = {turn.act for turn in turns(stand.ledger, SEASON, STANDING)}
+    assert ("meeting.concur" in acts) == (topic == "meeting.concurrence")

@@ -63,12 +63,12 @@ DOSSIER = clause_about("award.file")
 
 
 class CountedVotes(Value):
-    """How a body voted on one unit."""
+    """How a body voted on one unit; what the paper does not give is left out."""
 
     unit: UnitCode
     in_favour: InFavour
-    against: Against = 0
-    blank: Blank = 0
+    against: Against | None = None
+    blank: Blank | None = None
 
 
 Results = Annotated[
@@ -95,8 +95,8 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     *,
     level: AwardLevel,
     members: Members,
-    present: Present,
-    in_writing: Annotated[InWriting, JUDGES_OTHERS] = 0,
+    present: Present | None = None,
+    in_writing: Annotated[InWriting | None, JUDGES_OTHERS] = None,
     results: Results,
     meeting: MeetingCode | None = None,
     document: Paper = None,
@@ -136,7 +136,7 @@ def record_cluster_ballot(
     *,
     level: AwardLevel,
     meeting: MeetingCode,
-    in_writing: Annotated[InWriting, JUDGES_OTHERS] = 0,
+    in_writing: Annotated[InWriting | None, JUDGES_OTHERS] = None,
     results: Results,
     document: Paper = None,
 ) -> Receipt:
@@ -159,7 +159,7 @@ def _ballot(
     season: str,
     level: Level,
     voters: Voters,
-    count: tuple[int, int, int],
+    count: tuple[int, int | None, int | None],
     results: Sequence[CountedVotes],
     held: Meeting | None,
     document: DocumentRef | None,
@@ -170,8 +170,10 @@ def _ballot(
     if not results:
         raise Refused("phải nêu đơn vị được bỏ phiếu", under=STANDARD, field="results")
     members, present, _ = count
-    came = min(present, len(held.present)) if held else present
-    short_of = share_missed(came, members, desk.scope.rules, council=voters == "COUNCIL")
+    came = [n for n in (present, len(held.present) if held else None) if n is not None]
+    short_of = share_missed(
+        min(came, default=members), members, desk.scope.rules, council=voters == "COUNCIL"
+    )
 
     def on(n: int, result: CountedVotes) -> Act[Any]:
         votes = Votes(*count, result.in_favour, result.against, result.blank)

@@ -539,10 +539,13 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     OF_DISPUTE + "/notices",
     says="Thông báo quyết định của Hội đồng",
     records="dispute.council-decision-notified",
-    about="dispute.council",
+    about="dispute.notice",
     may=(HEAD, DELEGATED),
     stream=DISPUTE,
-    offer=Offering(when=lambda dispute: dispute.is_decided),
+    offer=Offering(
+        when=lambda dispute: dispute.is_decided,
+        asked=lambda rules: rules.asks_for("dispute.notice"),
+    ),
 )
 def notify(
     desk: Desk,

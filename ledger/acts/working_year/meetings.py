@@ -90,7 +90,11 @@ def propose(
     may=(COUNCIL, STANDING_BODY),
     stream=MEETING,
     then=("meeting.hold",),
-    offer=Offering(when=lambda meeting: meeting.proposed_for, before_meeting=True),
+    offer=Offering(
+        when=lambda meeting: meeting.proposed_for,
+        asked=lambda rules: rules.asks_for("meeting.concurrence"),
+        before_meeting=True,
+    ),
 )
 def concur(
     desk: Desk,

@@ -42,25 +42,30 @@ name_codes(FileState, FILE_STATES)
 
 
 class Votes(NamedTuple):
-    """A count of votes: all members, those present, those who voted in writing, and the votes."""
+    """A count of votes: all members, those present, those who voted in writing, and the votes.
+
+    A figure that the paper does not give is None.
+    """
 
     members: int
-    present: int
-    in_writing: int
+    present: int | None
+    in_writing: int | None
     in_favour: int
-    against: int
-    blank: int
+    against: int | None
+    blank: int | None
 
     def check(self) -> None:
         """Refuse an impossible count (B.III.1.1)."""
-        faults, voters = Faults(STANDARD), self.present + self.in_writing
+        faults, written = Faults(STANDARD), self.in_writing or 0
+        present = max(self.members - written, 0) if self.present is None else self.present
+        voters = present + written
         faults.check(
             1 <= self.members >= voters,
-            f"{self.present} có mặt và {self.in_writing} gửi ý kiến bằng văn bản không hợp với "
+            f"{present} có mặt và {written} gửi ý kiến bằng văn bản không hợp với "
             f"tổng số {self.members} thành viên",
             field="members",
         )
-        cast = self.in_favour + self.against + self.blank
+        cast = self.in_favour + (self.against or 0) + (self.blank or 0)
         faults.check(
             cast <= voters, f"{cast} phiếu nhiều hơn {voters} người bỏ phiếu", field="in_favour"
         )

@@ -30,6 +30,7 @@ from ledger.kernel.events import StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import Document, MeetingNamed, ReceivedOn
 from ledger.kernel.values import Code, Day, Position, Text, Value, viet_day
+from ledger.rulebook.ballots import counts_said
 from ledger.rulebook.quorum import too_few
 from ledger.rulebook.regulation import AwardLevel
 
@@ -44,6 +45,7 @@ class AwardBallotRecorded(
 
     `in_writing` are the members absent who gave their vote in writing. `met` tells whether
     `in_favour` is enough. `short_of` is the share that had to be present, if fewer were.
+    A figure that the paper does not give is None.
     """
 
     settles = True
@@ -53,11 +55,11 @@ class AwardBallotRecorded(
     level: AwardLevel
     voters: Annotated[Voters, Called("Nơi bỏ phiếu")]
     members: Members
-    present: Present
-    in_writing: InWriting
+    present: Present | None = None
+    in_writing: InWriting | None = None
     in_favour: InFavour
-    against: Against
-    blank: Blank
+    against: Against | None = None
+    blank: Blank | None = None
     needed: Annotated[Count, Called("Số phiếu cần")]
     met: Annotated[bool, Called("Đạt")]
     meeting: MeetingNamed | None = None
@@ -72,12 +74,20 @@ class AwardBallotRecorded(
             enough = (
                 f"{'đủ phiếu nhưng' if self.met else enough + ','} có mặt {too_few(self.short_of)}"
             )
+        votes = counts_said(
+            {
+                "{} phiếu đồng ý": self.in_favour,
+                "{} không đồng ý": self.against,
+                "{} phiếu trắng": self.blank,
+            }
+        )
+        came = counts_said(
+            {"có mặt {}": self.present, "gửi ý kiến bằng văn bản {}": self.in_writing}
+        )
         return (
-            f"{VOTERS[self.voters]} bỏ phiếu về "
-            f"{self.said.award(self.level)}{at}: {self.in_favour} phiếu "
-            f"đồng ý, {self.against} không đồng ý, {self.blank} phiếu trắng, trên tổng số "
-            f"{self.members} thành viên (có mặt {self.present}, gửi ý kiến bằng văn bản "
-            f"{self.in_writing}); cần {self.needed} phiếu, {enough}, theo {self.document.printed}"
+            f"{VOTERS[self.voters]} bỏ phiếu về {self.said.award(self.level)}{at}: {votes}, "
+            f"trên tổng số {self.members} thành viên{f' ({came})' if came else ''}; "
+            f"cần {self.needed} phiếu, {enough}, theo {self.document.printed}"
         )
 
 

@@ -39,6 +39,7 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.values import Code, Value, viet
+from ledger.rulebook.ballots import counts_said
 
 
 class Matter(Value):
@@ -75,22 +76,30 @@ class Effect(Value):
 
 
 class Ballot(Value):
-    """The council's ballot over all its members; `in_writing` of the votes came from absentees."""
+    """The council's ballot over all its members; `in_writing` of the votes came from absentees.
+
+    A figure that the paper does not give is None.
+    """
 
     members: Annotated[int, Called("Thành viên", "Tổng số thành viên Hội đồng.", 15), Field(ge=1)]
     votes_for: Annotated[int, Called("Đồng ý", "Số thành viên đồng ý.", 12), Field(ge=0)]
     votes_against: Annotated[
-        int, Called("Không đồng ý", "Số thành viên không đồng ý.", 2), Field(ge=0)
-    ] = 0
+        int | None, Called("Không đồng ý", "Số thành viên không đồng ý.", 2), Field(ge=0)
+    ] = None
     abstained: Annotated[
-        int, Called("Không có ý kiến", "Số thành viên không có ý kiến.", 1), Field(ge=0)
-    ] = 0
-    in_writing: InWriting = 0
+        int | None, Called("Không có ý kiến", "Số thành viên không có ý kiến.", 1), Field(ge=0)
+    ] = None
+    in_writing: InWriting | None = None
 
     @property
     def votes(self) -> int:
-        """Return how many members gave their opinion."""
-        return self.votes_for + self.votes_against + self.abstained
+        """Return how many members are known to have given their opinion."""
+        return self.votes_for + (self.votes_against or 0) + (self.abstained or 0)
+
+    @property
+    def most_votes(self) -> int:
+        """Return how many can have voted: all members, if only the votes in favour are given."""
+        return self.members if self.votes_against is self.abstained is None else self.votes
 
     @property
     def carried(self) -> bool:
@@ -99,9 +108,13 @@ class Ballot(Value):
 
     def words(self) -> str:
         """Return the ballot in plain Vietnamese."""
-        return (
-            f"{self.votes_for} đồng ý, {self.votes_against} không đồng ý, "
-            f"{self.abstained} không có ý kiến, trên {self.members} thành viên"
+        return counts_said(
+            {
+                "{} đồng ý": self.votes_for,
+                "{} không đồng ý": self.votes_against,
+                "{} không có ý kiến": self.abstained,
+                "trên {} thành viên": self.members,
+            }
         )
 
 
@@ -320,7 +333,7 @@ class CouncilDecisionIssued(
 class CouncilDecisionNotified(
     DisputeEvent,
     topic="dispute.council-decision-notified.v1",
-    about="dispute.council",
+    about="dispute.notice",
     called="thông báo quyết định của Hội đồng",
 ):
     """These units and bodies were notified of the decision; `told` is its position."""

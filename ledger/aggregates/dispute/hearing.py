@@ -436,7 +436,7 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
     found: list[tuple[BallotFlaw, bool]] = [
         ("NO_MEETING", session is None),
         ("NO_QUORUM", session is not None and not session.quorate),
-        ("NOT_ALL_MEMBERS", count.votes < count.members),
+        ("NOT_ALL_MEMBERS", count.most_votes < count.members),
         ("NOT_A_MEMBER", session is not None and not {*voters} <= {*session.members}),
         ("OWN_UNIT", bool(interested)),
     ]
@@ -470,7 +470,7 @@ def decision_flaws(
         ("NO_BALLOT", ballot is None and count is None),
         ("NOT_AS_VOTED", ballot is not None and ballot.is_contradicted_by(decision)),
         ("NO_MEETING", decision.meeting is None and not (ballot and ballot.meeting)),
-        ("NOT_ALL_MEMBERS", count is not None and count.votes < count.members),
+        ("NOT_ALL_MEMBERS", count is not None and count.most_votes < count.members),
         ("OWN_UNIT", bool(decision.interested)),
         ("PARTY_NOT_TOLD", not {*decision.matter.parties} <= {*notified}),
     ]
@@ -487,7 +487,7 @@ def check_ballot(ballot: Ballot) -> None:
         path=("ballot", "members"),
     )
     faults.check(
-        ballot.in_writing <= ballot.votes,
+        (ballot.in_writing or 0) <= ballot.votes,
         "số ý kiến bằng văn bản nhiều hơn số phiếu",
         under=COLLECTIVE,
         path=("ballot", "in_writing"),

@@ -150,8 +150,9 @@ def _sessions(council: ProposingCouncil, ballots: Sequence[AwardBallotRecorded])
         session = held.get(ballot.meeting or "")
         at = f" tại phiên họp ngày {viet_day(session.held_on)}" if session else ""
         written = f", {ballot.in_writing} gửi ý kiến bằng văn bản" if ballot.in_writing else ""
+        came = "" if ballot.present is None else f"có mặt {ballot.present}/"
         grounds.append(
-            f"Căn cứ kết quả bỏ phiếu của Hội đồng{at} (có mặt {ballot.present}/{ballot.members} "
+            f"Căn cứ kết quả bỏ phiếu của Hội đồng{at} ({came}{ballot.members} "
             f"thành viên{written}), theo {ballot.document.printed};"
         )
     return [*dict.fromkeys(grounds)]

@@ -239,8 +239,9 @@ def _awards(stream: str, year: CouncilYear) -> Iterator[Item]:
 
 def _voters(ballot: AwardBallotRecorded) -> str:
     writing = f", {ballot.in_writing} gửi ý kiến bằng văn bản" if ballot.in_writing else ""
+    came = "" if ballot.present is None else f"; {ballot.present} có mặt"
     return (
-        f"Hội đồng có {ballot.members} thành viên; {ballot.present} có mặt{writing}. Mỗi tập thể "
+        f"Hội đồng có {ballot.members} thành viên{came}{writing}. Mỗi tập thể "
         f"cần ít nhất {ballot.needed} phiếu đồng ý, tính trên tổng số thành viên."
     )
 
@@ -253,7 +254,8 @@ def _count(ballots: Ballots, year: CouncilYear) -> PrintedTable:
         passed = "Đủ phiếu, xem lưu ý" if year.proceedings.faults(r) else "Đạt"
         figures = (e.in_favour, e.against, e.blank, share, passed if e.met else "Không đạt")
         named = (Cell(str(n), "center"), Cell(year.name(subject(r))))
-        rows.append(PrintedRow((*named, *(Cell(str(one), "center") for one in figures))))
+        cells = (Cell("" if one is None else str(one), "center") for one in figures)
+        rows.append(PrintedRow((*named, *cells)))
     return PrintedTable(
         widths=(12, None, 19, 19, 17, 19, 25),
         head=head(

@@ -190,7 +190,8 @@ class _Clusters:
 
     def __init__(self, read: Reckoning, season: Season, on: date) -> None:
         self._read, self._season, self._on = read, season, on
-        self.has_heads = read.regulations.of(season, season.within(on)).scoring.review
+        self.rules = read.regulations.of(season, season.within(on))
+        self.has_heads = self.rules.scoring.review
         every = read.states(Cluster).values()
         self._known = {c.code(1): c for c in every if c.council == season.council}
 
@@ -244,6 +245,8 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
         return None
     cluster = clusters.of(matter.raised_by, raised.on)
     role, step = _TURNS.get(state.stage, (None, None))
+    if state.is_decided and not clusters.rules.asks_for("dispute.notice"):
+        role, step = None, None
     if role is Role.HEAD and not clusters.has_heads:
         role = Role.STANDING_BODY
     deadline = clusters.deadline(cluster, state.stage) if role else None

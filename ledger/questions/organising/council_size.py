@@ -29,7 +29,8 @@ class HeadCount(NamedTuple):
     event: AnyRecorded
     on: date
     members: int
-    present: int
+    present: int | None
+    """None if a ballot does not say."""
 
     @property
     def is_roll(self) -> bool:
@@ -55,8 +56,8 @@ def head_count(r: AnyRecorded) -> HeadCount | None:
         return HeadCount(r, r.on, e.members, e.present)
     if kind in {CouncilBallotRecorded, CouncilDecisionIssued} and e.ballot:
         # These count votes, not heads: a session knows better who came.
-        came = e.ballot.members if e.meeting else e.ballot.votes
-        return HeadCount(r, r.on, e.ballot.members, came - e.ballot.in_writing)
+        came = e.ballot.members if e.meeting else e.ballot.most_votes
+        return HeadCount(r, r.on, e.ballot.members, came - (e.ballot.in_writing or 0))
     return None
 
 
@@ -114,6 +115,8 @@ def _faults(read: Reckoning, season: str, own: Sequence[HeadCount]) -> Iterator[
             )
             yield CountFault(f"{of}_OTHER_SIZE", clause, says, (r.position, entered.event.position))
         for one in (count, at):
+            if one.present is None:
+                continue
             if share := share_missed(one.present, one.members, rules, council=True):
                 says = f"Hội đồng có mặt {one.present} trên {one.members}, {too_few(share)}"
                 yield CountFault(f"{of}_NO_QUORUM", clause, says, (r.position,))

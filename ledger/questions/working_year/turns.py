@@ -202,7 +202,8 @@ def _card_in_review(ledger: Ledger, season: str, by: Actor) -> Scorecard | None:
 
 def _meetings(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the meetings that wait for the council's word, or that their head must report again."""
-    if by.role not in {Role.STANDING_BODY, Role.HEAD}:
+    asked = rules_at_hand(ledger, season).asks_for("meeting.concurrence")
+    if by.role not in {Role.STANDING_BODY, Role.HEAD} or not asked:
         return
     clusters, wanted, says, act = _of_role(ledger, read, season, by), *_WORDS_ON_MEETINGS[by.role]
     for meeting in _not_held(read, season):

@@ -15,6 +15,8 @@ from ledger.tables.questions import CHOICE
 from tests.acts.conftest import HEAD, STANDING, member
 from tests.office.desk.test_office_files import A, load, workbook
 from tests.office.desk.test_preview import PLACE, SOUND, Previewing
+from tests.regulations.test_small_office_pages import PRIZES
+from tests.regulations.ward import under
 
 CRITERIA = "TT;Nội dung;Điểm chuẩn"
 RATED = "TT;Tên chi bộ;Xếp loại\n1;Chi bộ Phường PX01;Hoàn thành tốt nhiệm vụ"
@@ -195,3 +197,93 @@ def test_the_answer_on_a_near_name_holds_for_the_other_waiting_files(office, at_
     clerk.page = start
     assert "Sổ cần hỏi" not in (shown := clerk.click("Thành tích các năm trước: a"))
     assert "PX01X» là đơn vị nào" in shown
+
+
+def test_a_letter_leaves_the_list_when_it_is_recorded_and_another_stays(office, at_desk):
+    other = LETTER.replace("31/", "32/")
+    clerk = dropped(at_desk(STANDING.person), a=LETTER.encode(), b=other.encode())
+    clerk.click("Văn bản phê bình, nhắc nhở, điền tay: a")
+    said = {"on_behalf_of": "VP", "documents.0.kind": "NHAC_NHO", "documents.0.units": A}
+    clerk.press("Kiểm tra", said)
+    clerk.press("Ghi vào sổ")
+    (left,) = waiting(clerk)
+    assert "điền tay: b" in left
+
+
+def test_minutes_without_a_number_are_known_by_their_day_and_typed_as_they_are(office, at_desk):
+    minutes = "sep=;\nHỘI ĐỒNG TĐKT;Mẫu, ngày {} tháng 11 năm 2024\nBIÊN BẢN KIỂM PHIẾU"
+    files = {name: minutes.format(day).encode() for name, day in (("a", 18), ("b", 19))}
+    clerk = dropped(at_desk(STANDING.person), **files)
+    clerk.click("Kết quả bỏ phiếu, điền tay: a")
+    count = {
+        "level": "CITY_FLAG",
+        "members": "9",
+        "results.0.unit": "Phường PX01",
+        "results.0.in_favour": "8",
+    }
+    shown = clerk.press("Kiểm tra", count | {"document.printed": "Biên bản kiểm phiếu"})
+    assert "8 phiếu đồng ý, trên tổng số 9 thành viên;" in shown
+    clerk.press("Ghi vào sổ")
+    (left,) = waiting(clerk)
+    assert "điền tay: b" in left
+
+
+@pytest.mark.parametrize(
+    ("heading", "cell", "name"),
+    [
+        ("Đơn vị", "Chi bộ Trường Sen", "Chi bộ Trường Sen"),
+        ("Tên đảng bộ", "Trường Sen", "Đảng bộ Trường Sen"),
+        ("Tên chi bộ, đảng bộ", "Trường Sen", "Tổ chức đảng Trường Sen"),
+    ],
+)
+def test_a_new_party_organisation_has_the_name_in_the_list(office, at_desk, heading, cell, name):
+    listed = "Đơn vị;Khối\nTrường Sen;Khối Trường".encode()
+    rated = (
+        f"Đảng ủy Mẫu;;\n(Kèm theo Quyết định số 88-QĐ/ĐU ngày 08/11/2024);;\nTT;{heading};Xếp loại"
+    )
+    files = {"ds": listed, "dang": f"{rated}\n1;{cell};Hoàn thành tốt nhiệm vụ".encode()}
+    clerk = dropped(browser := at_desk(STANDING.person), **files)
+    clerk.click("Danh sách đơn vị: ds")
+    clerk.press("Ghi vào sổ")
+    clerk.click("Xếp loại tổ chức đảng: dang")
+    clerk.press("Đưa vào phiếu", {"on_behalf_of": "QU"})
+    since = browser.recorded
+    clerk.press("Ghi vào sổ")
+    assert browser.ledger.journal.at(since + 1).facts.name == name
+
+
+@pytest.mark.parametrize(
+    ("symbol", "chosen", "whose"),
+    [
+        ("HĐTĐKT", "Theo", "HD"),
+        ("HĐND", "Theo", None),
+        ("UBND", "Hội đồng", "HD"),
+        ("HĐTĐKT", "Nơi khác", None),
+    ],
+)
+def test_who_appointed_a_head_is_read_from_the_paper_and_can_be_changed(
+    office, at_desk, symbol, chosen, whose
+):
+    listed = f"Số: 5/QĐ-{symbol};;\nĐơn vị;Khối;Vai trò\nTrường Sen;Khối Trường;Trưởng"
+    clerk = dropped(browser := at_desk(STANDING.person), ds=listed.encode())
+    clerk.click("Danh sách đơn vị: ds")
+    shown = clerk.press("Đọc lại", {"appointer": chosen})
+    assert f"Sổ sẽ ghi: {'Hội đồng TĐKT quận' if whose else 'Nơi khác'}" in shown
+    clerk.press("Ghi vào sổ")
+    assigned = browser.ledger.journal.at(browser.recorded)
+    assert (assigned.facts.role, assigned.on_behalf_of) == ("HEAD", whose)
+
+
+@pytest.mark.parametrize(
+    ("chosen", "whose"), [({}, ("HD", "COUNCIL")), ({"on_behalf_of": "UBQ"}, ("UBQ", "DISTRICT"))]
+)
+def test_criteria_stand_in_the_name_of_their_papers_issuer(office, at_desk, chosen, whose):
+    under(office.stand, PRIZES, None)
+    head = "HỘI ĐỒNG THI ĐUA - KHEN THƯỞNG;;\nSố: 2/HD-HĐTĐKT;Mẫu, ngày 20 tháng 1 năm 2026;"
+    table = f"{head}\nTIÊU CHÍ NĂM 2026;;\n{CRITERIA}\n1;Thu;60\n2;Chi;40"
+    clerk = dropped(browser := at_desk(STANDING.person), a=table.encode())
+    assert "Ghi thay cho" in clerk.click("Bộ tiêu chí: a")
+    assert "ghi thay" in clerk.press("Đưa vào phiếu", chosen)
+    clerk.press("Ghi vào sổ")
+    author = browser.ledger.journal.at(browser.recorded).author
+    assert (author.body, author.role) == whose

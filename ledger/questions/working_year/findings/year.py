@@ -255,9 +255,9 @@ def disagreements(of: Dossier) -> Iterator[Finding]:
         if raised is None or not _ours(of, raised):
             continue
         code = stream.split("/")[2]
-        if of.asked("dispute.council"):
-            if held is not None:
-                yield from _not_escalated(code, raised, history, held)
+        if held is not None and of.asked("dispute.council"):
+            yield from _not_escalated(code, raised, history, held)
+        if of.asked("dispute.notice"):
             yield from _not_notified(code, history)
         yield from _flawed(of, code, history)
 
@@ -296,7 +296,7 @@ def _not_notified(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding
         if notices and notices[0].on <= decided.on:
             continue
         yield Finding(
-            code="DECISION_NOT_TOLD", clause=clause_about("dispute.council"), rule="R-04",
+            code="DECISION_NOT_TOLD", clause=clause_about("dispute.notice"), rule="R-04",
             says=f"Quyết định của Hội đồng về ý kiến khác nhau {code} chưa được thông báo tới "
             "các đơn vị",
             unit=decided.facts.matter.raised_by, positions=(decided.position,),
