@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from api.desk.forms.days import DAY, DONE_NOW, recorded_papers
 from api.desk.forms.sent import Sent
 from api.desk.hats import Hat
-from ledger.kernel.values import DocumentRef, printed_day, viet_day
+from ledger.kernel.values import printed_day, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, uploads
 from ledger.office.desk.choices import Choices
@@ -13,7 +13,7 @@ from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling import reprimands
-from ledger.questions.organising.issuers import issuer_among
+from ledger.questions.organising.issuers import issuer_among, issuer_initials
 from ledger.tables.paper_head import TableHead
 
 
@@ -33,8 +33,8 @@ def from_heads(
     document = document or _only(h.paper for h in heads)
     stead = next((code for code, n in choices.entered.items() if n == issuer), "")
     if choices.behalf and not choices.entered:
-        cited = DocumentRef.model_construct(printed=document, issuer=issuer)
-        read = issuer_among(cited, names) or ""  # a unit of the same initials makes it unknown
+        # Units are among the names: a ward has the same symbol as the committee above it.
+        read = issuer_among(issuer_initials(document, issuer), names) or ""
         stead = read if read in choices.names("behalf") else ""
     fields = {
         f"{paper}.printed": document or own,

@@ -182,8 +182,8 @@ def _for_issuer(desk: Desk, document: DocumentRef | None) -> Desk:
         if council in (councils_served(ledger, body, desk.mandate.on, {}) or [council])
     }
     issuer = next(iter(committees)) if len(committees) == 1 else None
-    if document and issuer_initials(document):
-        issuer = issuer_among(document, committees | {council: names_now(ledger)[council]})
+    if read := document and issuer_initials(document.printed, document.issuer):
+        issuer = issuer_among(read, committees | {council: names_now(ledger)[council]})
     role = Role.COUNCIL if issuer == council else Role.DISTRICT if issuer else None
     return replace(desk, mandate=replace(desk.mandate, on_behalf_of=issuer, represented=role))
 

@@ -46,7 +46,7 @@ from ledger.questions.organising.directory import (
     roles_of,
     short_name,
 )
-from ledger.questions.organising.issuers import issuer_among
+from ledger.questions.organising.issuers import issuer_among, issuer_initials
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.leadership import VIET_LEADS, Leads, leaders_called
 from ledger.tables.candidates import NO, choose
@@ -157,7 +157,7 @@ class UnitChanges:
         # No other body has a right to appoint, so another's paper is cited in the clerk's own name.
         council = {of.council: names_now(ledger)[of.council]}
         self.appointers = council | {by.body: "Nơi khác; Thường trực đứng tên ghi"}
-        read = issuer_among(self._paper.model_copy(update={"issuer": terms.issuer}), council)
+        read = issuer_among(issuer_initials(paper, terms.issuer), council)
         appointer = terms.appointer if terms.appointer in self.appointers else read or by.body
         self._appointer = appointer if appointer in council else None
         self.terms = terms._replace(from_day=day, document=paper, appointer=appointer)

@@ -7,39 +7,38 @@ import re
 from collections.abc import Mapping
 from unicodedata import normalize
 
-from ledger.kernel.values import DocumentRef, printed_number
+from ledger.kernel.values import printed_number
 
 _KIND = 3
 """The most letters of a kind of paper in a symbol, such as QĐ or TTr."""
 
 
-def issuer_initials(paper: DocumentRef) -> str:
-    """Return the initials of a paper's issuer; empty if it names none.
+def issuer_initials(line: str, letterhead: str | None = None) -> str:
+    """Return the initials of the issuer of a paper that a line cites; empty if nothing names one.
 
     A symbol has them after its kind (Nghị định 30/2020, annex I). A letterhead says more, but only
     counts if it agrees: a table may stand under another letterhead than the decision that it cites.
 
     >>> lines = ("Hướng dẫn số 2/HD-HĐTĐKT", "Công văn số 31/UBND-VP", "Quyết định số 15/QĐ")
-    >>> [issuer_initials(DocumentRef(printed=line)) for line in lines]
+    >>> [issuer_initials(line) for line in lines]
     ['HDTDKT', 'UBND', '']
+    >>> [issuer_initials(line, "UBND TỈNH MẪU") for line in lines]
+    ['HDTDKT', 'UBNDTM', 'UBNDTM']
     """
-    symbol = paper.symbol or printed_number(paper.printed).get("symbol", "")
+    symbol = printed_number(line).get("symbol", "")
     parts = re.findall(r"[A-Z]+", _capitals(symbol))
     short = next((part for n, part in enumerate(parts) if n or len(part) > _KIND), "")
-    whole = _initials(paper.issuer or "")
+    whole = _initials(letterhead or "")
     return whole if whole.startswith(short) else short
 
 
-def issuer_among(paper: DocumentRef, names: Mapping[str, str]) -> str | None:
-    """Return the code of the only one among some bodies that a paper can be of.
+def issuer_among(read: str, names: Mapping[str, str]) -> str | None:
+    """Return the code of the only one among some bodies that fits the initials which were read.
 
     >>> names = {"HD": "Hội đồng Thi đua - Khen thưởng", "UB": "Ủy ban nhân dân xã Mẫu"}
-    >>> symbols = ("QĐ-HĐTĐKT", "QĐ-UBND", "NQ-HĐND")
-    >>> [issuer_among(DocumentRef(printed=f"Số 2/{symbol}"), names) for symbol in symbols]
-    ['HD', 'UB', None]
-    >>> issuer_among(DocumentRef(printed="Số 2/QĐ-UBND", issuer="UBND TỈNH MẪU"), names)
+    >>> [issuer_among(read, names) for read in ("HDTDKT", "UBND", "HDND", "UBNDTM")]
+    ['HD', 'UB', None, None]
     """
-    read = issuer_initials(paper)
     fitting = [
         code
         for code, name in names.items()
