@@ -6,7 +6,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from ledger.kernel.values import viet
+from ledger.kernel.values import viet, viet_day
+from ledger.operations.bootstrap.opening import today
 from ledger.rulebook.regulation import SHIPPED, from_text, regulation
 from tests.cli.conftest import thidua
 from tests.conftest import template
@@ -85,8 +86,10 @@ def test_the_search_would_find_each_clause_award_and_body_of_ha_dong():
 
 @pytest.mark.rotates(among="regulations")
 def test_a_whole_season_under_an_offices_own_regulation_has_nothing_of_ha_dong(stand, thidua):
+    began = today()
     read = whole_season(Federation(stand, from_text(OWN_RULES), OWN_RULES), thidua)
-    assert not (left := found(OF_HA_DONG, read)), "\n".join(left)
+    recorded_on = [viet_day(began), viet_day(today())]  # the clock may show one of the deadlines
+    assert not (left := found(OF_HA_DONG, read, recorded_on)), "\n".join(left)
 
     def said(where: str) -> str:
         texts = [text for place, text in read.items() if where in place]

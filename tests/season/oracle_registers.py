@@ -87,8 +87,9 @@ def erase(history: list[Fact], known: list[Fact], act: Any, scope: Any, no: Any)
     if not before or not b.get("law") or not b.get("reason") or not b.get("document"):
         no(422)
     said = [b.get("law", ""), b.get("reason", ""), str(b.get("document", ""))]
-    if before and any(before.casefold() in text.casefold() for text in said):
-        no(422)  # the name would stand in the ledger
+    names = [f["name"] for f in of(history, "named") if f["person"] == person]
+    if any(name.casefold() in text.casefold() for name in names for text in said):
+        no(422)  # the name, or an earlier one, would stand in the ledger
     return [fact(f"name-register/{COUNCIL}", "name erased", person=person, name="")]
 
 
