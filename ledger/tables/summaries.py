@@ -6,17 +6,21 @@ A cell with a figure that is not read is named, with the reason.
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.tables.cells import BadCell, points, words
 from ledger.tables.damage import no_value
-from ledger.tables.faults import shown
+from ledger.tables.faults import FileFault, shown
+from ledger.tables.grids import SheetGrid
 from ledger.tables.headings import Header, find_header, plain
+from ledger.tables.meant_rows import meant_rows
+from ledger.tables.names import unit_named
+from ledger.tables.paper_head import is_signing
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, letters
-from ledger.tables.table import cell_at
+from ledger.tables.table import TableReading, cell_at
 
 SAYS = (
     "là bảng tổng hợp của cụm, khối: mỗi dòng một đơn vị, điểm theo nhóm, nên không phải là điểm "
@@ -78,6 +82,16 @@ class ClusterSummary:
     ranks: list[SummaryRank] = field(default_factory=list)
     unread: dict[str, list[str]] = field(default_factory=dict)
     remarks: list[str] = field(default_factory=list)
+    faults: list[FileFault] = field(default_factory=list)
+    cells: list[tuple[SheetGrid, int, int]] = field(default_factory=list)
+    """The grid, row and column of each figure."""
+
+    def show(self, units: Mapping[str, str]) -> None:
+        """Note for the preview that the totals of these units were read."""
+        for figure, (grid, row, column) in zip(self.figures, self.cells, strict=True):
+            if not figure.group and unit_named(figure.unit, units, whole=True):
+                grid.took(row, "line")
+                grid.records(row, column, figure.points)
 
     def leave(self, place: str, why: str) -> None:
         """Name a cell that is not compared."""
@@ -111,11 +125,36 @@ def cluster_summary(
     for sheet, columns in found:
         if columns:
             for row in sheet.rows[columns.header.last + 1 :]:
-                _read(summary, sheet, row, columns, answers)
+                if sheet.grid.ruled_rows.get(row.number, "line") == "line":
+                    _read(summary, sheet, row, columns, answers)
         elif sheet.hidden:
             summary.remarks.append(f"bỏ qua trang ẩn «{sheet.name}»")
         elif sheet.rows:
             summary.leave(f"trang «{sheet.name}»", "không thấy bảng tổng hợp")
+    return summary
+
+
+def summary_on_page(table: TableReading, sheets: Sheets) -> ClusterSummary | None:
+    """Return a summary of the rows that are meant; its `faults` ask about years and struck rows."""
+    asking = TableReading(table.layout, table.file, table.answers)
+
+    def meant(sheet: Sheet) -> Sheet:
+        if sheet.hidden or not (columns := _columns(sheet.rows, bare=True)):
+            return sheet
+        kept, first = (
+            meant_rows(asking, sheet, columns.header, table.years),
+            columns.header.last + 1,
+        )
+        body = (
+            row for row in (kept.rows[first:] if kept else ()) if not is_signing(row.cells or ())
+        )
+        return replace(sheet, rows=[*sheet.rows[:first], *body])
+
+    kept = replace(sheets, sheets=tuple(map(meant, sheets.sheets)))
+    if summary := cluster_summary(kept, table.answers, bare=True):
+        summary.faults = asking.faults
+        summary.remarks += asking.remarks
+        table.faults += [fault for fault in asking.faults if fault not in table.faults]
     return summary
 
 
@@ -172,5 +211,6 @@ def _read(
             try:
                 figure = points(text if isinstance(cell, str) else cell, answers)
                 summary.figures.append(SummaryFigure(unit, *columns.sums[n], figure, place))
+                summary.cells.append((sheet.grid, row.number, n))
             except BadCell as bad:
                 summary.leave(place, f"«{shown(text)}» {bad.says}")

@@ -16,7 +16,6 @@ from inspect import unwrap
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from ledger.kernel.values import TEXT_LENGTH
 from ledger.tables.candidates import (
     column_of,
     confirmed_unit,
@@ -38,7 +37,7 @@ from ledger.tables.cells import (
     words,
     written_day_first,
 )
-from ledger.tables.damage import damage, damage_typed, no_value
+from ledger.tables.damage import damage, no_value
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.file_table import (
     Column,
@@ -184,13 +183,9 @@ class RowReading(NamedTuple):
         return not self.ruled and is_signing(self.cells)
 
     def is_usable(self) -> bool:
-        """Tell whether the ledger could keep the text of each known cell; if not, add the error.
-
-        A row with lost letters gets an error but stays usable: they can be retyped in the form.
-        """
+        """Tell whether the ledger could keep the text of each known cell; if not, add the error."""
         cells = ((Column(c, a_text), text) for c in self.part.places if (text := self.text(c)))
-        wrong = map(self.text, self.table.row(self.number, cells, self.part.placed).broken)
-        return all(damage_typed(t) and t.isprintable() and len(t) <= TEXT_LENGTH for t in wrong)
+        return not self.table.row(self.number, cells, self.part.placed).broken
 
     def at(self, column: str, says: str, accepts: str | None = None) -> FileFault:
         """Return an error in a cell, or in the whole row, without adding it."""

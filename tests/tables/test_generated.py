@@ -3,10 +3,10 @@
 import pytest
 
 from tests.seeds import rotating
-from tests.tables.generated.verdicts import PARTS, failures, judged
+from tests.tables.generated.verdicts import FIRST_VERIFICATION, PARTS, failures, judged
 
 
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", [*range(20), *range(FIRST_VERIFICATION, FIRST_VERIFICATION + 5)])
 def test_a_generated_table_is_not_misread_in_silence(seed):
     verdict = judged(seed)
     assert not verdict.failure, str(verdict)

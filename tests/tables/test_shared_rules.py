@@ -1,12 +1,13 @@
 """What holds for every kind of table: unread columns, shorthand, unusable cells, partial names."""
 
+from decimal import Decimal
 from types import SimpleNamespace
 
 import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.office.enrolment.unit_list import read_unit_list
-from ledger.office.filling import FilledForm, reprimands, results
+from ledger.office.filling import KINDS, FilledForm, cards, ratings, reprimands, results
 from ledger.office.filling.row_limits import check_row_limits
 from ledger.office.season_files.files import UNITS
 from ledger.office.season_files.issued_criteria import (
@@ -21,6 +22,7 @@ from ledger.tables.printed_sums import is_doubt
 from ledger.tables.proposals import read_proposals
 from ledger.tables.questions import Preview
 from ledger.tables.table import ask_for_missing, read_sheets
+from tests.tables.generated.drafts import Item
 from tests.tables.generated.verdicts import season_of
 
 NAMES = {"A": "UBND phường Mẫu A", "B": "UBND phường Mẫu B"}
@@ -190,3 +192,57 @@ def test_words_added_to_a_units_name_are_a_question_on_a_page_and_a_warning_in_a
 def test_an_earlier_result_of_a_part_of_a_unit_is_not_taken_for_the_units():
     lines, (fault,) = earlier([HEAD, ("Phường Mẫu A (Công đoàn)", "2022", TITLE, FIRST)])
     assert (lines, fault.asked.choices[0][0]) == ([], "A")
+
+
+def in_form(kind, rows, *ends):
+    """Return the values of some fields that a table fills, and the cells with errors."""
+    answers = Answers(preview=Preview())
+    table = read_sheets(overruled(sheets(rows), answers), kind.columns, answers, {})
+    blank = [(f"ratings.{n}.unit", unit) for n, unit in enumerate(NAMES)]
+    typed = kind.fill(table, season_of(NAMES, ()), blank).typed
+    return [v for name, v in typed if name.endswith(ends)], [f.cell for f in table.faults]
+
+
+@pytest.mark.parametrize(("again", "kept"), [("HTXSNV", []), ("HTTNV", ["GOOD"])])
+def test_an_organisation_with_two_levels_gets_neither(again, kept):
+    rows = [("Đơn vị", "Xếp loại"), ("A", "HTTNV"), ("A", again), ("B", "HTNV")]
+    assert in_form(KINDS[ratings.OF_UNITS], rows, "level") == ([*kept, "COMPLETED"], ["A3"])
+
+
+@pytest.mark.parametrize(
+    "spoilt",
+    [
+        [("45/UBND-VP", "A; Công ty Lạ", "")],
+        [("45/UBND-VP", "A", ""), ("", "Công ty Lạ", "")],
+        [("45/UBND-VP", "A", ""), ("", "#N/A", "")],
+        [("45/UBND-VP", "A", "Ch?m n?p")],
+    ],
+)
+def test_a_reprimand_waits_as_a_whole_for_a_cell_that_cannot_be_used(spoilt):
+    rows = [("Số văn bản", "Đơn vị", "Trích yếu"), *spoilt, ("46/UBND-VP", "B", "")]
+    values, faults = in_form(KINDS[reprimands.ACT], rows, "printed", "units")
+    assert (values, len(faults)) == (["46/UBND-VP", "B"], 1)
+
+
+def test_lost_letters_stop_a_row_of_earlier_years():
+    row = ("A", "2022", TITLE, FIRST)
+    lines, (fault,) = earlier([HEAD, ("B", "2022", "Gi?y khen", FIRST), row])
+    assert (lines, fault.cell) == ([row], "C2")
+
+
+@pytest.mark.parametrize(
+    ("strays", "stopped"),
+    [
+        ([("#N/A", "II", -2)], ["A"]),
+        ([("Công ty Lạ", "II", -2)], ["A"]),
+        ([("Công ty Lạ", "I", 90), ("Công ty Lạ", "II", -2)], []),
+    ],
+)
+def test_a_score_without_a_known_unit_stops_the_units_that_it_may_belong_to(strays, stopped):
+    items = [Item((1,), "Thu", Decimal(100), "graded", None)]
+    items.append(Item((2,), "Nộp chậm", Decimal(10), "penalty", None))
+    rows = [("Đơn vị", "Mã tiêu chí", "Điểm tự chấm"), ("A", "I", 90), *strays]
+    rows += [("B", "I", 80), ("B", "II", 0)]
+    table = read_sheets(sheets(rows), cards.COLUMNS, Answers(), {})
+    read = cards.read_cards(table, season_of(NAMES, items), "")
+    assert ([*read], [unit for unit in read if read[unit].is_stopped]) == (["A", "B"], stopped)

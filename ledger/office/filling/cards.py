@@ -14,6 +14,7 @@ from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leaf import Leaf
 from ledger.tables import Column, FileRow, FileTable
 from ledger.tables.cells import a_text
+from ledger.tables.damage import damage
 from ledger.tables.faults import FileFault
 from ledger.tables.issued import Issued
 from ledger.tables.meant_points import meant
@@ -118,7 +119,7 @@ def read_cards(
             says = "không phải là tiêu chí chấm điểm của đơn vị này"
             faults.append(found.fault(row, "code", says, code))
     table.faults += faults
-    stopped = _units_at([*found.faults, *faults], found.rows, alone)
+    stopped = _units_at([*found.faults, *faults], found.rows, alone) | _possible_owners(found)
     cards = _with_own_totals(cards, found, choices)
     return {of: replace(card, is_stopped=of in stopped) for of, card in cards.items()}
 
@@ -141,6 +142,28 @@ def _units_at(faults: Iterable[FileFault], rows: Iterable[FileRow], alone: str) 
             places = product([fault.sheet], (fault.line, 0), (fault.cell.rstrip(digits), ""))
             units |= next(filter(None, map(owners.get, places)), set())
     return units
+
+
+def _possible_owners(found: FileTable) -> set[str]:
+    """Return the units to which rows without a known unit may belong: those that lack their lines.
+
+    Rows under one readable name go together, so a stranger's whole card stops nobody.
+    """
+    wrong = {(f.sheet, f.line): f for f in found.faults if f.column == "unit" and not f.question}
+    lines = defaultdict[tuple[str, str], set[str]](set)
+    strays = defaultdict[tuple[str, str | int], set[str]](set)
+    for row in found.rows:
+        sheet = row.part.sheet
+        if row["unit"]:
+            lines[sheet, row["unit"]].add(row["code"])
+        elif row["code"] and (fault := wrong.get((sheet, row.line))):
+            name = fault.found if fault.found and not damage(fault.found) else row.line
+            strays[sheet, name].add(row["code"])
+    return {
+        unit
+        for ((sheet, unit), codes), ((at, _), stray) in product(lines.items(), strays.items())
+        if sheet == at and codes.isdisjoint(stray)
+    }
 
 
 def _with_own_totals(

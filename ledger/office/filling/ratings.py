@@ -78,7 +78,9 @@ def fill(
     rows = {filled.value(f"ratings.{n}.{by}"): n for n in filled.rows("ratings")}
     new = {f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows}
     named = {
-        f"ratings.{rows[u]}.organisation_name": n for u, n in new_names.items() if n and u in rows
+        f"ratings.{rows[u]}.organisation_name": n
+        for u in levels
+        if (n := new_names.get(u)) and u in rows
     }
     form = FilledForm(with_values(typed, new | named))
     form.read.append(f"{len(levels)} tổ chức đảng, {len(new)} chưa có xếp loại chính thức trong sổ")
@@ -102,7 +104,7 @@ def fill(
             )
     if same:
         form.read.append(f"{same} tổ chức đảng sổ đã có đúng mức này, không ghi lại")
-    if left := [known[code] for code in rows if code and code not in levels]:
+    if left := [known[code] for code in rows if code and code not in {*levels, *new_names}]:
         more = f" và {len(left) - _NAMED} tổ chức đảng khác" if len(left) > _NAMED else ""
         form.read.append(f"tệp không có {', '.join(left[:_NAMED])}{more}")
     form.is_empty = not new
@@ -175,6 +177,7 @@ def _read(
     names = choices.names(by)
     levels: dict[str, PartyLevel] = {}
     new_names: dict[str, str] = {}
+    unclear: set[str] = set()
     for part in table.parts:
         totals, counted = [], Counter[str]()
         for row in table.rows(part):
@@ -200,6 +203,8 @@ def _read(
                 continue
             elif code in levels:
                 table.fault(row, "organisation", "ghi hai lần")
+                is_same = {_level(row, column) for column in filled} == {levels[code]}
+                unclear.update(() if is_same else (code, *others))
             elif level := _only_level(row, filled):
                 levels = dict.fromkeys(others, level) | levels | {code: level}
                 counted[level] += 1
@@ -209,7 +214,8 @@ def _read(
                 row.records(filled[0], PARTY_LEVELS[level])
         for row in totals:
             _compare(row, counted)
-    return levels, new_names
+    table.remarks += [f"chưa ghi {names[c]}: có hai mức khác nhau" for c in levels if c in unclear]
+    return {code: level for code, level in levels.items() if code not in unclear}, new_names
 
 
 def _name(row: RowReading) -> str:

@@ -8,11 +8,11 @@ from ledger.kernel.values import viet_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed, with_values
-from ledger.office.filling.filled_form import KINDS, FileKind, FilledForm
+from ledger.office.filling.filled_form import KINDS, STOPPED, FileKind, FilledForm
 from ledger.tables import Column
 from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import a_day, a_text
-from ledger.tables.damage import damage
+from ledger.tables.faults import shown
 from ledger.tables.headings import is_foot, is_total, plain
 from ledger.tables.names import unit_named
 from ledger.tables.table import RowReading, TableReading
@@ -52,6 +52,8 @@ class _Paper:
 
     row: RowReading
     units: dict[str, None] = field(default_factory=dict)
+    is_stopped: bool = False
+    """One of its rows has an error. It waits as a whole: no unit can be added to it later."""
 
 
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
@@ -61,6 +63,9 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     known = {plain(printed): units for printed, units in choices.units_reprimanded.items()}
     form, papers, again = FilledForm(typed), {}, []
     for printed, paper in _papers(table, names).items():
+        if paper.is_stopped:
+            form.doubts.append(f"chưa ghi văn bản {shown(printed)}: {STOPPED}")
+            continue
         if plain(printed) not in known:
             papers[printed] = paper
             continue
@@ -90,6 +95,7 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
         printed = ""
         for row in table.walk(part):
             if not row.is_usable():
+                _stop(papers, row, printed)
                 printed = ""
                 continue
             own, units = row.text("printed"), list(_units(row.said("units"), names))
@@ -98,6 +104,7 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
                 printed = ""
                 continue
             if row.fails("date"):
+                _stop(papers, row, printed)
                 printed = ""
                 continue
             printed = row.said("printed") if own else printed
@@ -112,12 +119,20 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
                 printed = ""
             elif other:
                 table.fault(row, other[0], f"khác với dòng {paper.row.number} của cùng văn bản")
-            codes = dict.fromkeys(_codes(row, units, names))
+            found = [*_codes(row, units, names)]
+            codes = dict.fromkeys(filter(None, found))
             row.records("units", "; ".join(names[code] for code in codes) or None)
             row.records("printed", printed)
-            if paper and not other:
+            if paper and printed:
                 paper.units |= codes
+                paper.is_stopped |= bool(other) or None in found
     return papers
+
+
+def _stop(papers: dict[str, _Paper], row: RowReading, above: str) -> None:
+    """Stop the document of a row that cannot be used; without a number, it is the one above."""
+    if row.text("units") and (printed := row.said("printed") or above):
+        papers.setdefault(printed, _Paper(row)).is_stopped = True
 
 
 def _is_a_paper(row: RowReading, units: Sequence[tuple[str, str | None]]) -> bool:
@@ -139,18 +154,17 @@ def _said(row: RowReading, column: str) -> object:
 
 def _codes(
     row: RowReading, units: Sequence[tuple[str, str | None]], names: Mapping[str, str]
-) -> Iterator[str]:
-    """Yield the units of a row; an unknown name is a question or an error."""
+) -> Iterator[str | None]:
+    """Yield the units of a row; None for an unknown name, which is a question or an error."""
     if not units:
         row.table.fault(row, "units", "để trống")
     for name, code in units:
         if code:
             yield code
-        elif not damage(name):  # the table has named that already
+        else:
             which = "" if name == row.text("units") else f"«{name}» "
             at = row.at("units", f"không rõ {which}là đơn vị nào")
-            if near := confirmed_unit(row.table, at, name, names):
-                yield near
+            yield confirmed_unit(row.table, at, name, names)
 
 
 def _of_their_month(form: FilledForm, papers: Iterable[_Paper], choices: Choices) -> None:

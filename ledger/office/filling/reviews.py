@@ -29,7 +29,7 @@ from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
 from ledger.tables.names import unit_named
 from ledger.tables.paper_head import paper_head
-from ledger.tables.summaries import SAYS, cluster_summary
+from ledger.tables.summaries import SAYS, summary_on_page
 from ledger.tables.table import TableReading
 from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED, layers_in
 
@@ -145,7 +145,7 @@ class _Review:
     def totals(self) -> dict[str, dict[str | None, Decimal]]:
         """Return the totals by unit and layer, if the table has no points by criterion."""
         table, totals = self._table, dict[str, dict[str | None, Decimal]]()
-        summary = cluster_summary(table.sheets, table.answers, bare=True)
+        summary = summary_on_page(table, table.sheets)
         if not summary or (summary.unread and all(f.says != SAYS for f in table.faults)):
             return {}
         doubts = [f"không đọc {places[0]}: {why}" for why, places in summary.unread.items()]
@@ -156,7 +156,8 @@ class _Review:
             elif totals.setdefault(unit, {}).setdefault(layer or titled, points) != points:
                 return {}  # several figures of one unit are no total
         if totals:
-            table.faults[:], table.remarks[:] = [], summary.remarks
+            table.faults[:], table.remarks[:] = summary.faults, summary.remarks
+            summary.show(self._choices.names_of_units)
             self.form.read.append("bảng không có điểm từng tiêu chí; chỉ so tổng điểm với sổ")
             self.form.doubts += dict.fromkeys(doubts)
         return totals

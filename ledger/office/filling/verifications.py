@@ -18,7 +18,14 @@ from ledger.office.desk.form_fields import GIVEN, FormField
 from ledger.office.desk.forms import Typed
 from ledger.office.filling import reviews
 from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, read_cards
-from ledger.office.filling.filled_form import DEFAULT, KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling.filled_form import (
+    DEFAULT,
+    KINDS,
+    STOPPED,
+    FileDifference,
+    FileKind,
+    FilledForm,
+)
 from ledger.tables.candidates import NO, choose
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
@@ -27,7 +34,7 @@ from ledger.tables.names import unit_named
 from ledger.tables.paper_head import TableHead
 from ledger.tables.questions import Preview
 from ledger.tables.sheets import Cell, Sheet
-from ledger.tables.summaries import cluster_summary
+from ledger.tables.summaries import summary_on_page
 from ledger.tables.table import TableReading, read_sheets
 from ledger.tables.unit_columns import REVIEWED, may_hold
 
@@ -173,7 +180,7 @@ class _Verification:
         """Return the totals by unit and layer, if the table has no points by criterion."""
         table, totals = self._table, dict[str, dict[str | None, Decimal]]()
         sheets = replace(table.sheets, sheets=tuple(map(self._as_summary, table.sheets.sheets)))
-        if not (summary := cluster_summary(sheets, table.answers, bare=True)):
+        if not (summary := summary_on_page(table, sheets)):
             return {}
         doubts = [f"không đọc {places[0]}: {why}" for why, places in summary.unread.items()]
         for name, _, layer, points, _ in (one for one in summary.figures if not one.group):
@@ -182,7 +189,8 @@ class _Verification:
             elif totals.setdefault(unit, {}).setdefault(layer, points) != points:
                 return {}  # several figures of one unit are no total
         if totals:
-            table.faults[:], table.remarks[:] = [], summary.remarks
+            table.faults[:], table.remarks[:] = summary.faults, summary.remarks
+            summary.show(self._choices.names_of_units)
             self.form.read.append("bảng chỉ có tổng điểm")
             self.form.doubts += dict.fromkeys(doubts)
         return totals
@@ -248,8 +256,8 @@ class _Verification:
                 both = f"sổ ghi {viet(agreed[code])}, bảng ghi {viet(line.figure)}"
                 self._differs(unit, f"{code} {both}")
         lines = {c: n for c, n in read.lines.items() if n.figure is None or n.figure != now.get(c)}
-        if any(line.figure is None for line in lines.values()):
-            self._leave(unit, "có ô không dùng được")
+        if read.is_stopped or any(line.figure is None for line in lines.values()):
+            self._leave(unit, STOPPED)
         elif not lines or self._is_open(unit, card):
             self._record(unit, card, lines, next(read.says()))
 

@@ -341,6 +341,9 @@ def test_a_document_may_name_several_units_and_what_is_not_read_is_said(at_desk)
     assert "không rõ" not in page.main.text
     assert "Bỏ qua cột «STT», «Người ký»" in page.main.text
     assert "ô E2: «Ch?m n?p» mất chữ có dấu" in page.main.text
+    assert not page.main.all("button", value="fill")
+    (cell,) = (i.attributes["name"] for i in page.main.all("input", **{"aria-label": "Sửa ô E2"}))
+    page = clerk.send(page.response.url.path, **{cell: "Chậm nộp"})
     form = into_form(clerk, page).main
     marked = {i.attributes["value"] for i in form.all("input") if "checked" in i.attributes}
     assert {"PX01", "PX04", "PX05"} <= marked

@@ -20,7 +20,7 @@ def judge_all():
     verdicts = [verdict for part in parts for verdict in part]
     failed = [failure for part in parts for failure in failures(part)]
     print(*failed, sep="\n")
-    line = "{:16}{:>8}{:>8}{:>14}{:>8}{:>8}{:>8}".format
+    line = "{:22}{:>8}{:>8}{:>14}{:>8}{:>8}{:>8}".format
     print(line("", "tables", "sound", "read at once", "spoilt", "asked", "failed"))
     for kind in (*KINDS, "all"):
         own = [v for v in verdicts if kind in {v.draft.kind, "all"}]

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, field
 from decimal import Decimal
+from functools import partial
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -56,6 +57,10 @@ _STRANGE = {
     "name": "Phần việc", "max": "Định mức", "points": "Cơ sở đề xuất", "unit": "Nơi dự thi",
     "code": "Ký hiệu", "members": "Gồm có", "cluster": "Sinh hoạt tại",
 }  # fmt: skip
+_OF_VERIFICATIONS = (
+    ("Điểm khối chấm", "Điểm thẩm định"), ("Cụm chấm", "Thẩm định"),
+    ("Điểm thống nhất", "Thường trực thẩm định"), ("Khối đề nghị", "Điểm sau thẩm định"),
+)  # fmt: skip
 _NOTES = ("Chậm một ngày trừ 0,5 điểm", "Tổng điểm trừ không quá 2 điểm", "Văn phòng kiểm tra")
 
 
@@ -97,10 +102,16 @@ class Draft:
     raw: bytes = b""
     answer: str = ""
     """Words of the answer that its author gives, if asked."""
+    agreed: dict = field(default_factory=dict)
+    """The points that the ledger has before a verification, by unit and criterion."""
+
+    @property
+    def is_verification(self):
+        return self.kind.startswith("verification")
 
     @property
     def is_review(self):
-        return self.kind.startswith("review")
+        return self.is_verification or self.kind.startswith("review")
 
     @property
     def file(self):
@@ -185,6 +196,8 @@ def _layers(draft, *, several):
     """Return the headings of the layers that a table has."""
     habits, wanted = draft.habits, "review" if draft.is_review else "points"
     names = habits.pick("layers", ("Tự chấm", "Thẩm định"), ("Điểm tự chấm", "Khối chấm"), ("ĐTC", "TĐ1", "TĐ2"))  # fmt: skip
+    if draft.is_verification:
+        names = habits.pick("verified", *_OF_VERIFICATIONS)
     layers = dict(zip(("points", "review", "agreed")[: 3 - draft.is_review], names, strict=False))
     layers = layers if several else {wanted: layers[wanted]}
     if draft.fault == RIVAL:
@@ -487,6 +500,50 @@ TABLES = {
     "review, lines": (_lines, _OF_SCORES),
 }
 """What lays out each kind, and its own faults."""
+
+
+def _verified(laid_out, draft):
+    """Lay out a review as a verification. It means its units, and their lines that differ."""
+    pages, written = laid_out(draft), draft.truth
+    draft.agreed = {
+        unit: {
+            leaf.code: written.get(("points", unit, leaf.code), leaf.max * (leaf.type == "graded"))
+            for leaf in draft.leaves
+        }
+        for unit in draft.units
+    }
+    verified = {key[1:]: figure for key, figure in written.items() if key[0] == "review"}
+    draft.truth = {(unit, None): True for unit, _ in verified}
+    draft.truth |= {(u, code): n for (u, code), n in verified.items() if n != draft.agreed[u][code]}
+    return pages
+
+
+def _verified_totals(draft):
+    """Return one row for each unit. Asked where a total lost points, its author names one line."""
+    _invent_criteria(draft)
+    habits, rows = draft.habits, []
+    called = _layers(draft, several=habits.has("both layers", 0.7))
+    cut = max(draft.leaves, key=lambda leaf: leaf.max * (leaf.type == "graded"))
+    draft.answer = f"{cut.code}. {cut.name}: từ"
+    for n, unit in enumerate(draft.units, 1):
+        draft.agreed[unit] = {i.code: i.max * (i.type == "graded") for i in draft.leaves}
+        lost = Decimal(habits.choice(("0", "0.5", "2")))
+        draft.truth |= {(unit, None): True} | ({(unit, cut.code): cut.max - lost} if lost else {})
+        row = {"count": str(n), "rank": str(n), "item": cut, "note": "Nộp chậm" * bool(lost)}
+        row |= dict.fromkeys(("unit", "label"), unit_written(draft, unit))
+        rows.append(row | {"points": draft.scale, "review": draft.scale - lost})
+    columns = [*some_of(habits, "count"), "unit", *called, *some_of(habits, "rank", "note")]
+    title = "BẢNG TỔNG HỢP KẾT QUẢ THẨM ĐỊNH"
+    return [page_of(draft, title, columns, rows, {}, read=["review"], called=called)]
+
+
+VERIFICATIONS = {
+    **{
+        f"verification, {name}": (partial(_verified, laid_out), _OF_SCORES)
+        for name, laid_out in (_LAYOUTS | {"lines": _lines}).items()
+    },
+    "verification, totals": (_verified_totals, (*_OF_FIGURES[4:], "another unit")),
+}
 
 
 def as_above(draft, rows, column):

@@ -7,12 +7,15 @@ from typing import NamedTuple
 from unicodedata import normalize
 
 from ledger.aggregates.criteria import Criterion
+from ledger.aggregates.scorecard import CardStage, Scorecard
+from ledger.kernel.actors import Role
 from ledger.office import filling
 from ledger.office.desk.form_fields import Filled
 from ledger.office.enrolment.unit_list import read_unit_list
-from ledger.office.filling import cards
+from ledger.office.filling import cards, verifications
 from ledger.office.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.regulation import regulation
 from ledger.tables import Answers, UnreadableFile, open_sheets
 from ledger.tables.arithmetic import AS_WRITTEN
 from ledger.tables.faults import FileFault, questions_of
@@ -24,11 +27,22 @@ from ledger.tables.questions import Preview
 from ledger.tables.sheets import letters
 from ledger.tables.table import ask_for_missing, cell_at, read_sheets
 from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED
-from tests.tables.generated.drafts import MISTYPED, TABLES, UNKNOWN, UNUSABLE, YEAR, Draft, begun
+from tests.tables.generated.drafts import (
+    MISTYPED,
+    TABLES,
+    UNKNOWN,
+    UNUSABLE,
+    VERIFICATIONS,
+    YEAR,
+    Draft,
+    begun,
+)
 from tests.tables.generated.lists import AWARDS, LISTS
 from tests.tables.generated.papers import saved
 
-KINDS = TABLES | LISTS
+KINDS = TABLES | LISTS | VERIFICATIONS
+FIRST_VERIFICATION = 2000
+"""The seeds from this one on give verifications; those before it, the other kinds."""
 _FORMS = {
     "ratings": ("party-rating.record-units", "ratings", "unit level"),
     "proposals": ("award.propose-all", "lines", "unit level"),
@@ -36,7 +50,7 @@ _FORMS = {
     "earlier years": ("results.record", "lines", "unit year kind name document.printed"),
 }
 """The act that each list is sent for, the rows of its form, and the fields that are compared."""
-PARTS = [range(first, first + 250) for first in range(0, 2000, 250)]
+PARTS = [range(first, first + 250) for first in range(0, 2250, 250)]
 
 
 class Verdict(NamedTuple):
@@ -52,7 +66,8 @@ class Verdict(NamedTuple):
 
 
 def drafted(seed, *, sound=False):
-    kind = [*KINDS][seed % len(KINDS)]
+    kinds = [*(TABLES | LISTS if seed < FIRST_VERIFICATION else VERIFICATIONS)]
+    kind = kinds[seed % len(kinds)]
     laid_out, faults = KINDS[kind]
     draft = begun(seed, kind, faults, sound=sound)
     draft.raw = saved(laid_out(draft), draft.habits)
@@ -97,6 +112,7 @@ def _judged(draft):
         (q, key) for q, key, says in choices if spelling(draft.answer) in spelling(says)
     ):
         figures, faults = _read(draft, answers._replace(preview=Preview(), chosen=chosen))
+        verdict = verdict if draft.fault else verdict._replace(faults=faults)  # a question was due
     is_stopped = draft.fault in UNUSABLE and not questions_of(faults)
     has_rows = draft.kind not in {"units", "criteria"}  # these are taken only without errors
     if is_stopped and has_rows and (false := figures.items() - draft.truth.items()):
@@ -146,6 +162,8 @@ def _read(draft, answers):
         ask_for_missing(table)
     if not table.parts or (draft.kind == "criteria" and table.missing):
         return {}, table.faults or [FileFault(draft.file, 0, "", "no table was found")]
+    if draft.is_verification:
+        return _verification(draft, table)
     return (_criteria if draft.kind == "criteria" else _scores)(draft, table), table.faults
 
 
@@ -195,6 +213,7 @@ def season_of(units, items):
         names=lambda kind: {"unit": units, "award": AWARDS}.get(kind, {}),
         named_in_season=lambda *_: units,
         proposed_levels={},
+        organisation_of={},
         units_reprimanded={},
         rules=SimpleNamespace(titles=("TITLE",)),
         new_code=lambda _, nth: f"VB{nth}",
@@ -217,3 +236,25 @@ def _scores(draft, table):
         if not card.is_stopped
         for code, line in card.lines.items()
     }
+
+
+def _verification(draft, table):
+    """Return the units and changed lines in the form. What it doubts is not passed in silence."""
+    season = season_of(draft.units, draft.items)
+    vars(season).update(
+        rules=regulation(),
+        role=Role.COUNCIL,
+        entered={},
+        takes=lambda _: True,
+        unapplied_reprimands=lambda _: [],
+        card_of=lambda unit: Scorecard.folded(Scorecard.stream_id(season.season, unit), ()).but(
+            stage=CardStage.AGREED, leaves=season.leaves_of(unit), counting=draft.agreed[unit]
+        ),
+    )
+    form = verifications.fill(table, season, [])
+    filled = Filled(form.typed)
+    figures = {(unit, None): True for unit in filled.typed.get("units", ())}
+    for n in filled.rows("lines"):
+        unit, code, to = (filled.value(f"lines.{n}.{of}") for of in ("unit", "criterion", "points"))
+        figures |= {(unit, code): Decimal(to.replace(",", "."))} if unit else {}
+    return figures, [*table.faults, *(FileFault(draft.file, 0, "", says) for says in form.doubts)]
