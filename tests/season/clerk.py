@@ -18,6 +18,7 @@ from api.desk.forms.proposals import proposed
 from api.desk.forms.trying import place_for, tried
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.steps import present_scopes, rights_among
+from ledger.aggregates.scorecard.stages import only_council_changes
 from ledger.kernel.actors import Actor
 from ledger.kernel.fields import example_of
 from ledger.kernel.refusals import LedgerError
@@ -144,7 +145,8 @@ class Clerk:
         where = {name: place.codes[name] for name in action.parameters}
         choices = Choices(self.ledger, by, action, place.codes)
         typed, faults = proposed(action, choices, place.codes), {}
-        if action.name == "cluster.adjust" and (table := self._a_table(by, where, choices)):
+        tables = {"cluster.adjust": self._a_table, "cluster.verify-scores": self._a_cut}
+        if action.name in tables and (table := tables[action.name](by, where, choices)):
             return table
         head = self.ledger.journal.head()[0]
         for _ in range(TRIES):
@@ -200,6 +202,21 @@ class Clerk:
         is_own = head.role == "STANDING_BODY"
         body |= {"documents": [paper]} if is_own else {"on_behalf_of": head.body, "source": paper}
         return Put("cluster.adjust", where, body, (by.person, by.body, by.role.value), None)
+
+    def _a_cut(self, by: Actor, where: dict[str, str], choices: Choices) -> Put | None:
+        """Return a verification that takes a point from a card, where the regulation lets it."""
+        lines = [
+            {"unit": unit, "criterion": code, "seen": now, "points": now - 1, "reason": "Thiếu"}
+            for unit in choices.names_of_units
+            if choices.card_of(unit).waits_for_council(choices.rules)
+            for code, now in choices.figures_of(unit).items()
+            if now >= 1
+        ]
+        if not (self.tables and lines) or only_council_changes(choices.rules):
+            return None
+        paper = {"printed": f"Báo cáo số {self.ledger.journal.head()[0]}/BC"}
+        body = {"lines": [self.rng.choice(lines)], "document": paper}
+        return Put("cluster.verify-scores", where, body, (by.person, by.body, by.role.value), None)
 
     def _one_of(self, field: FormField) -> str:
         known = [code for code in field.choices if code]

@@ -135,5 +135,8 @@ def ballot(s: Any) -> Put | None:
         "level": s.one("GOV_FLAG", "CITY_FLAG", "CITY_MERIT"), "meeting": code,
         "in_writing": s.one(0, 0, 1), "results": results, "document": s.paper(),
     }  # fmt: skip
+    if len(s.history) % 3 == 0:  # the paper gives only the votes in favour
+        del body["in_writing"]
+        body["results"] = [{name: one[name] for name in ("unit", "in_favour")} for one in results]
     path = {"season": SEASON, "cluster": cluster}
     return Put("cluster.record-ballot", path, body, s.chair(cluster), s.day)

@@ -152,7 +152,7 @@ def ballot(_h: Any, known: list[Fact], act: Any, _scope: Any, no: Any) -> list[F
             no(422, "B.III.1.1")
     if any(not of(known, "unit registered", unit=r["unit"]) for r in b["results"]):
         no(422)
-    return counted(act, (b["members"], b["present"]), "COUNCIL", no)
+    return counted(act, (b["members"], b.get("present", b["members"])), "COUNCIL", no)
 
 
 def of_cluster(_h: Any, known: list[Fact], act: Any, _scope: Any, no: Any) -> list[Fact]:
