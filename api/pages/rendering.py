@@ -87,7 +87,7 @@ from ledger.questions.organising.present_roles import at_work
 from ledger.questions.plain_words import for_officials, item_named, plainly, role_at, with_titles
 from ledger.questions.scoring.explanation import Explanation
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
-from ledger.rulebook.steps import layer_names, stages_under
+from ledger.rulebook.steps import layer_names, stages_under, with_last_layer
 from ledger.rulebook.validity import out_of_date
 
 
@@ -380,7 +380,7 @@ def reports_lacking(season: str, page: Page) -> list[tuple[PaperKind, str | None
 
 def layer_said(code: str | None) -> str:
     """Return the name of a layer of figures under the regulation of the page."""
-    return said(code, layer_names(rules_of().scoring))
+    return said(code, with_last_layer(layer_names(rules_of().scoring), rules_of()))
 
 
 def stage_said(code: str | None) -> str:

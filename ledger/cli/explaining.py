@@ -34,7 +34,7 @@ from ledger.questions.inspecting.attribution import attribution, with_objections
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
 from ledger.questions.scoring.explanation import Explanation, explanation
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.steps import layer_names
+from ledger.rulebook.steps import layer_names, with_last_layer
 
 LAYERS = names_of(Layer)
 _UNREGISTERED = names_of(Authority)
@@ -48,7 +48,7 @@ def register(app: typer.Typer) -> None:
 
 def layer_said(layer: str, rules: Regulation) -> str:
     """Return what a layer of figures is called under a regulation."""
-    return LAYERS[layer] if rules.is_shipped else layer_names(rules.scoring)[layer]
+    return with_last_layer(LAYERS if rules.is_shipped else layer_names(rules.scoring), rules)[layer]
 
 
 def explain_command(

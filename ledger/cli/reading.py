@@ -60,7 +60,7 @@ from ledger.questions.working_year.year import LISTS, MeetingView, year
 from ledger.rulebook.assessments import assess_input
 from ledger.rulebook.eligibility import effects_under
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, regulation
-from ledger.rulebook.steps import layers_under, stages_under
+from ledger.rulebook.steps import layers_under, stages_under, with_last_layer
 
 
 def register(app: typer.Typer) -> None:
@@ -96,7 +96,7 @@ def scorecard_command(
 def _say_card(answer: ScorecardView, rules: Regulation, cut_by: Regulation) -> None:
     """Print a card's lines and totals, in the layers that its regulation has."""
     reviewed = any(line.review not in {None, line.own} for line in answer.lines)
-    layers = layers_under(rules.scoring, reviewed=reviewed)
+    layers = with_last_layer(layers_under(rules.scoring, reviewed=reviewed), rules)
     layers |= {"REVIEW": "Cụm"} if rules.scoring.review else {}
     widths = {layer: max(len(name) + 2, 10) for layer, name in layers.items()}
 

@@ -143,6 +143,11 @@ class Event(Value):
             }
             cls.erasable_part = create_model(f"{cls.__name__}Erasable", __base__=Value, **fields)
 
+    @property
+    def called_in_short(self) -> str:
+        """Return what this very event is called in Vietnamese; mostly what its kind is."""
+        return self.viet_name
+
     def words(self) -> str:
         """Return what happened in plain Vietnamese, for history, pages and exports."""
         raise NotImplementedError(type(self).__name__)

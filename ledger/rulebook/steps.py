@@ -4,6 +4,7 @@ Without a cluster head (`review = false`) the standing body does the head's work
 a step that a card may go through, and need not.
 """
 
+from collections.abc import Mapping
 from typing import Literal
 
 from ledger.kernel.terms import SCORECARD_STAGES
@@ -33,6 +34,12 @@ def layer_names(scoring: ScoringSteps) -> dict[str, str]:
         "AGREED": "Thống nhất",
         "COUNCIL": "Hội đồng",
     }
+
+
+def with_last_layer(names: Mapping[str, str], rules: Regulation) -> dict[str, str]:
+    """Return names of layers; in an office's own regulation the last is the standing body's too."""
+    own = {} if rules.is_shipped else {"COUNCIL": "Sau thẩm định"}
+    return {code: own.get(code, name) for code, name in names.items()}
 
 
 def first_points(scoring: ScoringSteps) -> str:

@@ -89,3 +89,11 @@ def test_figures_that_a_ballots_paper_does_not_give_are_not_recorded(office):
     unsaid = [[row[n] for n in ("present", "in_writing", "against", "blank")] for row in rows]
     assert unsaid == [[None, None, None, None], [None, None, 0, None]]
     assert still_open(office) == []
+
+
+def test_too_few_present_are_found_though_other_figures_are_left_out(office):
+    of = {"season": "2024", "level": "CITY_MERIT", "members": 9, "present": 5, "document": PAPER}
+    results = [{"unit": UNITS[0], "in_favour": 5}]
+    (counted,) = office.put("award.record-ballot", STANDING, results=results, **of).events
+    assert "trên tổng số 9 thành viên (có mặt 5)" in counted.facts.words()
+    assert "BALLOT_NO_QUORUM" in str(still_open(office))

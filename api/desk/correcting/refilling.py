@@ -19,6 +19,7 @@ from ledger.acts.correcting.requests import (
     row_model,
     typed_into,
 )
+from ledger.acts.rights import LEADS
 from ledger.acts.standing_in import OWN_PAPERS
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
@@ -62,6 +63,7 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
     own = [r for r in events if not isinstance(r.facts, DERIVED)]
     whole, first = request_of(ledger, action, own), leading(own)
     is_asked = any(r.behalf for r in hat.rights(action.name) if r.role is hat.actor.role)
+    is_asked = is_asked and first.represented not in LEADS  # a head without a paper was not named
     whole["on_behalf_of"] = first.on_behalf_of if is_asked or first.source else None
     is_own_paper = first.source in [
         whole.get(n) for n in OWN_PAPERS if n in action.body.model_fields

@@ -80,7 +80,7 @@ class Line(SelfScored):
     points: CriterionPoints
     type: Annotated[Code, Called("Loại")]
     max: MaxPoints
-    scored_by: Scorer
+    scored_by: Annotated[Code, Called("Người chấm theo bộ tiêu chí"), CodeOf("scorer")]
     rule: Rule | None = None
     computed: ComputedPoints | None = None
     full_marks: Annotated[Literal[True] | None, Called("Không áp dụng, tính trọn điểm")] = None
@@ -160,6 +160,11 @@ class SelfScoreSubmitted(
     def layer(self) -> Literal["SELF", "REVIEW"]:
         """Return the layer in which its points stand."""
         return "REVIEW" if self.unsent else "SELF"
+
+    @property
+    def called_in_short(self) -> str:
+        """Return what it is called; points that another body gave are no self-score."""
+        return "chấm điểm ban đầu" if self.entered_by else self.viet_name
 
     def summing(self) -> Summing:
         """Return how the card's lines become its total."""

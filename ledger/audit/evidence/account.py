@@ -16,7 +16,8 @@ from ledger.audit.evidence.findings import ERASED, SOUND, BundleFindings
 from ledger.audit.evidence.phrases import REGISTERS, Glossary, Phrases, day_said
 
 _DECLARED, _OBJECTED = "fact.entered-in-error.v1", "objection.raised.v1"
-_LAYER_NAMES = ("tự chấm", "sau rà soát", "thống nhất", "Hội đồng")
+_LAYER_NAMES = ("tự chấm", "sau rà soát", "thống nhất", "sau thẩm định")
+_FIRST_POINTS = "scorecard.self-score-submitted.v1"
 _OUTCOMES = (
     "ballot-recorded",
     "decided",
@@ -110,6 +111,7 @@ class _Account:
         outcome = [
             f"Điểm {name}: {say.value(card.total(layer), 'number') or 'chưa đủ'}"
             for layer, name in zip(LAYERS[: card.reached], _LAYER_NAMES, strict=False)
+            if layer != "SELF" or not card.unsent
         ]
         heard = [e for s in self.whole if s.startswith("dispute/") for e in self.streams[s]]
         for e in filter(self.is_step, [*heard, *self.streams[f"award/{season}/{self.unit}"]]):
@@ -139,6 +141,8 @@ class _Account:
     def cited(self, position: int) -> str:
         e = self.at.get(position)
         called = self.words["topics"].get(e.topic, e.topic) if e else "không có trong gói"
+        if e and e.topic == _FIRST_POINTS and e.facts.get("entered_by"):
+            called = "chấm điểm ban đầu"
         return f"sự kiện số {position} ({called})"
 
     def summed_up(self, e: Shown, *facts: str) -> str:

@@ -198,7 +198,7 @@ def _through(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> 
     if type(last.facts) is EnteredInError:
         return ", do một việc bị tuyên bố ghi nhầm"
     if type(last.facts) not in {CriterionScored, CriterionAdjusted}:
-        return f", qua việc «{last.facts.viet_name}»"
+        return f", qua việc «{last.facts.called_in_short}»"
     scored = Scorecard.part(last.stream, "unit")
     return "" if scored == unit else f", do đổi điểm của {record.names[scored]}"
 

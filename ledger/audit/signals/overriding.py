@@ -135,7 +135,7 @@ def override_said(override: Override) -> str:
     kind, event, earlier, rested = override.links[0]
     if earlier and type(earlier.facts) is EnteredInError:
         return "khôi phục một việc đã bỏ"
-    new, old = (f"việc «{r.facts.viet_name}»" for r in (event, earlier or event))
+    new, old = (f"việc «{r.facts.called_in_short}»" for r in (event, earlier or event))
     if kind == "BACKDATED" and rested:
         return f"ghi lùi ngày {new} khi đã có quyết định ngày {viet_day(rested.on)}"
     if type(event.facts) is EnteredInError:
@@ -153,7 +153,7 @@ def override_said(override: Override) -> str:
         did = f"{'ghi thay' if event.entered_for else 'ghi'} {new}{again}"
     if kind == "OTHERS":
         return f"{did} của nơi khác"
-    return f"{did} sau «{rested.facts.viet_name}»" if rested and rested != earlier else did
+    return f"{did} sau «{rested.facts.called_in_short}»" if rested and rested != earlier else did
 
 
 def _sentence(read: Reckoning, override: Override, units: Sequence[str]) -> str:

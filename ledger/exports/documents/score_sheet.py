@@ -29,7 +29,7 @@ from ledger.kernel.values import viet
 from ledger.questions.organising.directory import short_name
 from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.scoring.scorecard import LAYER_FIELDS
-from ledger.rulebook.steps import layers_under
+from ledger.rulebook.steps import layers_under, with_last_layer
 
 LAYERS: Mapping[str, str] = {
     "SELF": "Tự chấm", "REVIEW": "{} chấm", "AGREED": "Thống nhất", "COUNCIL": "Hội đồng",
@@ -95,7 +95,7 @@ def layer_headings(cards: Collection[Explanation], known: ClusterNames) -> dict[
     exist = layers_under(scoring, reviewed=reviewed)
     who = known.kind if scoring.review else "Thường trực"
     layers = [layer for layer in reached(cards) if layer in exist]
-    return {layer: LAYERS[layer].format(who) for layer in layers}
+    return with_last_layer({layer: LAYERS[layer].format(who) for layer in layers}, known.rules)
 
 
 def in_bold_where_changed(figures: Sequence[Decimal | None]) -> list[Cell]:

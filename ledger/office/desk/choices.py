@@ -50,6 +50,7 @@ from ledger.office.desk.known_place import STREAMS, KnownPlace, Names
 from ledger.office.desk.long_lists import under_headings
 from ledger.office.desk.meetings import kinds_for
 from ledger.office.desk.open_matters import open_within, takes
+from ledger.office.desk.represented import represented
 from ledger.questions.answer import reason_of
 from ledger.questions.disagreements.dispute_list import arose_on
 from ledger.questions.inspecting.entries import entered_for
@@ -295,7 +296,7 @@ class Choices(KnownPlace):
             for recorded in self._ledger.journal.chosen([int(position) for position in events]):
                 kind, *codes = recorded.stream.split("/")
                 unit = units.get(codes[1]) if kind in _OF_UNITS else None
-                called = unit or recorded.facts.viet_name
+                called = unit or recorded.facts.called_in_short
                 found[str(recorded.position)] = called[:1].upper() + called[1:]
             return found
 
@@ -469,7 +470,10 @@ class Choices(KnownPlace):
         kinds = self.behalf.kinds or tuple(BodyKind)
         found = bodies_of_kinds(self._ledger, kinds)
         with_council = self.behalf.council or not self.behalf.kinds
-        return found | (self._councils_named if with_council else {})
+        found |= self._councils_named if with_council else {}
+        if self._is_heads and self._own_paper:  # the act of a head or a deputy needs their paper
+            found = represented(self._ledger, self._by, self._action.name, self._place) | found
+        return found
 
     def _entries(self) -> Names:
         """Return the acts that were entered for the body or override it, unless it has objected."""

@@ -95,7 +95,7 @@ def _called(ledger: Ledger, entry: AnyRecorded) -> str:
     while isinstance(entry.facts, EnteredInError):
         entry = ledger.journal.at(entry.facts.position)
         verb = "khôi phục " if verb == "bỏ việc " else "bỏ việc "
-    return f"{verb}{entry.facts.viet_name}"
+    return f"{verb}{entry.facts.called_in_short}"
 
 
 def respelt_since(

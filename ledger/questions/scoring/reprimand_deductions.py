@@ -25,11 +25,12 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, fold_marks
 
-DeductedBy = Literal["UNIT", "HEAD", "COUNCIL"]
+DeductedBy = Literal["UNIT", "HEAD", "COUNCIL", "STANDING_BODY"]
 DEDUCTED_BY: dict[DeductedBy, str] = {
     "UNIT": "đơn vị tự chấm",
     "HEAD": "cụm trưởng, khối trưởng",
     "COUNCIL": "Hội đồng",
+    "STANDING_BODY": "Thường trực thẩm định",
 }
 name_codes(DeductedBy, DEDUCTED_BY)
 
@@ -159,6 +160,7 @@ def _grounded(
             yield "HEAD", (*lines_set(e),), (e.document,), ((e.reprimand, e.reprimand_code),)
         case CouncilScoreDetermined() as e:
             named = [(cited.batch, cited.code) for cited in e.reprimands]
-            yield "COUNCIL", (*lines_set(e),), (e.document,), named
+            by = "STANDING_BODY" if e.by_standing_body else "COUNCIL"
+            yield by, (*lines_set(e),), (e.document,), named
         case _:
             pass

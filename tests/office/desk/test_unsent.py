@@ -108,3 +108,11 @@ def test_only_a_unit_recorded_as_having_sent_nothing_is_scored_in_its_place(stan
     ward.put("scorecard.miss", HEAD, date(2026, 12, 1), reason="Quá hạn", **ward.of(A))
     sent, _ = ward.put("scorecard.enter", HEAD, **given, **ward.of(A)).events
     assert "chấm điểm đơn vị không gửi điểm tự chấm" in sent.facts.words()
+
+
+def test_the_events_page_does_not_call_the_clusters_points_a_self_score(stand, office, at_desk):
+    first = next(r for r in card(scored(stand), A).past if getattr(r.facts, "unsent", None))
+    page = at_desk(STANDING.person).read(f"/events/{first.position}").main.text
+    assert first.facts.called_in_short == "chấm điểm ban đầu"
+    assert "Người chấm theo bộ tiêu chí" in page
+    assert "Gửi điểm tự chấm" not in page

@@ -7,12 +7,14 @@ import pytest
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.kernel.refusals import Refused
+from ledger.kernel.values import DocumentRef
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.recognising import glance_at
 from ledger.questions.inspecting.overrides import overrides_in
+from ledger.questions.scoring.reprimand_deductions import deductions
 from ledger.tables.opening import open_sheets
 from tests.acts.conftest import CITY, COUNCIL, HEAD, OFFICE, PAPER, STANDING, UNITS
-from tests.office.desk.test_office_files import workbook
+from tests.office.desk.test_office_files import load, workbook
 from tests.office.desk.test_preview import Previewing
 from tests.regulations.test_small_seasons import C1, HUNDRED, points
 from tests.regulations.ward import SEASON, under
@@ -236,3 +238,42 @@ def test_a_verification_is_told_from_a_review(issuer, columns, act):
 def test_a_report_without_a_table_leads_to_the_form():
     book = workbook(*HEAD_OF_PAPER[:3], ("BÁO CÁO",), ("Kết quả thẩm định điểm thi đua năm 2026",))
     assert glance_at(open_sheets("a.xlsx", book), "").by_hand == VERIFY
+
+
+def test_the_standing_bodys_change_is_nowhere_called_the_councils(ward, at_desk):
+    ward.put(VERIFY, STANDING, lines=[line(A)], document=PAPER, **C1)
+    page = at_desk(STANDING.person).read(f"/seasons/{SEASON}/units/{A}/scorecard").main
+    headings = {heading.text for heading in page.all("th")}
+    assert ("Sau thẩm định" in headings, "Hội đồng" in headings) == (True, False)
+    cited = DocumentRef.model_validate(PAPER)
+    assert [one.by for one in deductions(card(ward, A), cited, ())] == ["STANDING_BODY"]
+
+
+def test_a_table_of_totals_shows_its_rows_and_can_be_the_councils(ward, at_desk):
+    seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78), (2, f"Phường {B}", 80, 80))
+    assert "đọc 2 dòng" in seen.page.main.text
+    seen.answer("2. Tiêu chí 2: từ 30,00 thành 28,00")
+    (council,) = seen.page.main.all("input", type="radio", value=COUNCIL.body)
+    seen.press("Đọc lại", {council.attributes["name"]: COUNCIL.body})
+    unsigned = seen.press("Đưa vào phiếu", {"reason": "Theo hồ sơ"})
+    assert "ghi thay việc của hội đồng thì phải kèm bản đã ký" in unsigned.lower()
+    assert totals(ward) == [(80, False)] * 3
+
+
+def test_a_cell_that_cannot_be_used_keeps_its_unit_from_being_verified(ward, at_desk):
+    seen = dropped(
+        at_desk,
+        ("TT", "Nội dung", *(cell for unit in (A, B) for cell in (f"Phường {unit}", None))),
+        (None, None, *("Điểm khối chấm", "Điểm thẩm định") * 2),
+        (1, "Tiêu chí 1", 50, 500, 50, 50),
+        (2, "Tiêu chí 2", 30, 30, 30, 30),
+    )
+    assert f"Chưa ghi Phường {A}: còn ô không dùng được" in seen.page.main.text
+
+
+def test_totals_of_another_year_are_asked_about(ward, at_desk):
+    title = ("KẾT QUẢ THẨM ĐỊNH NĂM 2025",)
+    book = workbook(title, TOTALS, (1, f"Phường {A}", 80, 80))
+    page = load(at_desk(STANDING.person), "PNV:STANDING_BODY", VERIFY, book, **C1)
+    assert any("2025" in question.text for question in page.main.all("legend"))
+    assert not page.main.all("button", value="fill")
