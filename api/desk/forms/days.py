@@ -35,7 +35,9 @@ DONE_NOW = frozenset(
 """Acts that are done in the ledger itself; their paper is only what allows them."""
 _OWN_DAYS = ("sent_on", "held_on", "adopted_on", "registered_on", "received_on")
 """Fields that say when a duty was met."""
-_BATCH, _ROLL = "reprimand.forward", "meeting.hold"
+_BATCH, _ROLL, _REVIEW = "reprimand.forward", "meeting.hold", "cluster.adjust"
+_MINUTES = re.compile(r"(?i)biên bản (?!.*(?:kiểm tra|thanh tra|vi phạm|làm việc))")
+"""Among the papers that a review cites, the minutes of its own meeting."""
 _VOTES = frozenset({"award.record-ballot", "cluster.record-ballot", "dispute.record-ballot"})
 
 
@@ -65,7 +67,9 @@ def recorded_papers(act: str) -> tuple[str, ...]:
 def paper_day(act: str, body: BaseModel) -> PaperDay | None:
     """Return the day of the paper that an act records; of a batch of papers, the last one's."""
     papers: list[DocumentRef | None] = [getattr(body, name) for name in recorded_papers(act)]
-    papers += dict(body)["documents"][:1] if getattr(body, "table", None) else ()
+    if act == _REVIEW:
+        cited, has_table = dict(body)["documents"], dict(body)["table"]
+        papers += cited[:1] if has_table else [p for p in cited if _MINUTES.match(p.printed)]
     rows = dict(body).get("documents" if act == _BATCH else "papers", ())
     if all(batch := [one.document for one in rows]):
         batch.sort(key=lambda paper: paper.date or date.min, reverse=True)

@@ -24,6 +24,7 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
+from ledger.office.filling.totals import TotalsTable
 from ledger.rulebook.steps import has_meeting
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
@@ -42,6 +43,11 @@ _PAPERS = {
     "tong-ket": "Biên bản hội nghị tổng kết",
 }
 _RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE = _PAPERS
+_NEEDS_LINES = (
+    "bảng chỉ có tổng {total} điểm, mà sổ cần điểm từng tiêu chí. Đừng tự chia điểm: hãy đề nghị "
+    "cụm, khối gửi bảng chấm từng tiêu chí của đơn vị này, rồi nạp bảng đó. Trong khi chờ, đơn vị "
+    "chưa có điểm và thứ hạng; các đơn vị khác vẫn ghi được"
+)
 _OF_UNIT = re.compile(r"table\.\d+\.unit")
 _OF_MINUTES = re.compile(r"table\.\d+\.(?:at_|agreed|unsettled|nominated|points_before)")
 """What another file has left of these in the draft, this paper does not bear out."""
@@ -68,7 +74,8 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         review.minutes(paper)
     fields = review.fields
     is_own = fields and not choices.only_enters  # an entry has its paper in `source`
-    if is_own and (line := review.ask("van-ban", "Văn bản: loại, số và ngày", kind="line")):
+    asked = "van-ban", "Văn bản: loại, số và ngày"
+    if is_own and (line := review.ask(*asked, kind="line", first=review.printed)):
         fields["documents.0.printed"] = line
     kept = ((n, v) for n, v in typed if n not in fields and not n.startswith(review.replaced))
     kept = ((n, v) for n, v in kept if not _OF_MINUTES.match(n))
@@ -106,7 +113,11 @@ class _Review:
         drafted = {(value(f"{row}unit"), value(f"{row}criterion")): row for row in rows}
         self._line = LineNames(drafted, [*choices.leaves])
         self._rows = {unit: f"table.{n}." for n, unit in enumerate(choices.names_of_units)}
-        self._head = [plain(line) for s in table.sheets.visible for line in paper_head(s).lines]
+        self._totals = TotalsTable(table, choices, self.form)
+        heads = [paper_head(sheet) for sheet in table.sheets.visible]
+        self._head = [plain(line) for head in heads for line in head.lines]
+        papers = {head.paper for head in heads} - {""}
+        self.printed = papers.pop() if len(papers) == 1 else ""
 
     def ask(
         self,
@@ -145,7 +156,7 @@ class _Review:
     def totals(self) -> dict[str, dict[str | None, Decimal]]:
         """Return the totals by unit and layer, if the table has no points by criterion."""
         table, totals = self._table, dict[str, dict[str | None, Decimal]]()
-        summary = summary_on_page(table, table.sheets)
+        summary = summary_on_page(table, self._totals.sheets())
         if not summary or (summary.unread and all(f.says != SAYS for f in table.faults)):
             return {}
         doubts = [f"không đọc {places[0]}: {why}" for why, places in summary.unread.items()]
@@ -158,34 +169,41 @@ class _Review:
         if totals:
             table.faults[:], table.remarks[:] = summary.faults, summary.remarks
             summary.show(self._choices.names_of_units)
-            self.form.read.append("bảng không có điểm từng tiêu chí; chỉ so tổng điểm với sổ")
+            self.form.read.append("bảng chỉ có tổng điểm")
             self.form.doubts += dict.fromkeys(doubts)
         return totals
 
     def take_total(self, unit: str, totals: Mapping[str | None, Decimal], paper: str) -> None:
-        """Take a total that equals the ledger's as confirming the lines; another changes none."""
+        """Take a total as confirming the lines; if it differs, ask which of them has changed."""
         choices, form = self._choices, self.form
         name, card = choices.names_of_units[unit], choices.card_of(unit)
         self.replaced += (self._rows[unit],)
-        if card.stage in OPEN_FOR_UNIT - TAKES:
-            if "own" in totals or not choices.rules.scoring.self:
-                self._leave(unit, "sổ và bảng chưa có điểm từng tiêu chí")
-            elif self._sent_nothing(unit, "đơn vị chưa có điểm"):
-                form.read.append(f"{name} không gửi điểm tự chấm; bảng không có điểm từng tiêu chí")
-            return
         total = next((totals[key] for key in ("agreed", "review", None) if key in totals), None)
+        if card.stage in OPEN_FOR_UNIT - TAKES:
+            self._await_lines(unit, total, has_own="own" in totals)
+            return
         now = card.sum(Layer.COUNCIL)[0]
         if not self._is_as_sent(unit, ReadCard(card.leaves, own_total=totals.get("own"))):
             form.waits = True
             return
-        if total is not None and total == now:
-            form.read.append(f"{name}: {viet(total)} điểm, khớp với sổ")
+        changed = {}
+        if total is not None and now not in {None, total} and card.stage in TAKES:
+            changed = self._totals.changed_line(unit, now or Decimal(0), total)
+        if changed or (total is not None and total == now):
+            form.read.append(f"{name}: {viet(total)} điểm, {'khác' if changed else 'khớp'} với sổ")
             lines = {code: ReadLine(figure=n) for code, n in choices.figures_of(unit).items()}
-            self.take(unit, ReadCard(card.leaves, lines), None, paper)
+            self.take(unit, ReadCard(card.leaves, lines | changed), None, paper)
             return
         ours, theirs = ("chưa có" if n is None else f"ghi {viet(n)}" for n in (now, total))
         self._leave(unit, f"tổng điểm sổ {ours}, bảng {theirs}; hãy ghi tiêu chí nào thay đổi")
         form.links["Rà soát điểm"] = ACT
+
+    def _await_lines(self, unit: str, total: Decimal | None, *, has_own: bool) -> None:
+        """Leave the total of a unit that has no lines yet: a card's total is the sum of lines."""
+        if has_own or total is None or not self._choices.rules.scoring.self:
+            self._leave(unit, "sổ và bảng chưa có điểm từng tiêu chí")
+        elif self._sent_nothing(unit, "chờ cụm, khối gửi điểm từng tiêu chí"):
+            self._leave(unit, _NEEDS_LINES.format(total=viet(total)))
 
     def take(self, unit: str, card: ReadCard, own: ReadCard | None, paper: str) -> None:
         """Add the steps that the table shows for a unit, and say what it leaves."""
@@ -233,7 +251,9 @@ class _Review:
         rules = choices.rules
         prepares, confers = has_meeting(rules, "PREPARATORY"), has_meeting(rules, "YEAREND")
         awards = choices.names("requestable-award") if confers or rules.scoring.agreed else {}
-        options = {_YES: "Dự họp", _NO: "Vắng"} if prepares or confers else {_YES: "Không suy tôn"}
+        options = (
+            {_YES: "Dự họp", _NO: "Vắng"} if prepares or confers else {_YES: "Chưa ghi suy tôn"}
+        )
         options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
         for unit, name in choices.names_of_units.items() if len(options) > 1 else ():
             answer = self.ask(f"hop-{unit}", name, options, "select")
@@ -244,7 +264,7 @@ class _Review:
             if answer[0] == "+" and not choices.is_nominated(unit, answer[1:]):
                 self._put(unit, nominated=answer[1:])
         if parts := tuple(defaults[first:]):
-            label = "Biên bản ghi ai được suy tôn"
+            label = "Sổ không đọc phần lời của biên bản. Hãy chọn ai được suy tôn"
             label += ", ai vắng (không chọn là dự đủ)" if _NO in options else ""
             is_open = paper in {_AGREEMENT, _CONFERENCE} or any(p.value != _YES for p in parts)
             kind = "fold" if is_open else "preset"

@@ -26,9 +26,9 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
-from ledger.tables.candidates import NO, choose
+from ledger.office.filling.totals import TotalsTable
+from ledger.tables.candidates import NO
 from ledger.tables.cells import words
-from ledger.tables.faults import FileFault
 from ledger.tables.headings import LOOKED_AT, is_figure, plain
 from ledger.tables.names import unit_named
 from ledger.tables.paper_head import TableHead
@@ -48,9 +48,8 @@ _OF_CLUSTER = re.compile(
     "(?:cham|danh gia|de nghi|ra soat|tham dinh|thong nhat)|thong nhat|ra soat)"
 )
 _ABOVE_CLUSTERS = re.compile("(?:co quan )?thuong truc|hoi dong|(?:van )?phong|so |ban ")
-_NOTE = re.compile("ly do|ghi chu")
-_AS_SUMMARY = {"council": (_VERIFIED, "Hội đồng"), "agreed": (_OF_CLUSTER, "Thống nhất")}
-"""By layer: what a verification calls its column, and what a cluster's summary does."""
+_AS_SUMMARY = {_VERIFIED: "Hội đồng", _OF_CLUSTER: "Thống nhất"}
+"""What a cluster's summary calls the columns of a verification."""
 
 
 def is_verification(sheet: Sheet, head: TableHead, *, is_review: bool) -> bool:
@@ -161,7 +160,7 @@ class _Verification:
         self.form = FilledForm(())
         self.units: list[str] = []
         self.fields: list[tuple[str, str]] = []
-        self._notes: dict[str | None, str] = {}
+        self._totals = TotalsTable(table, choices, self.form)
 
     @cached_property
     def is_councils(self) -> bool:
@@ -179,7 +178,7 @@ class _Verification:
     def totals(self) -> dict[str, dict[str | None, Decimal]]:
         """Return the totals by unit and layer, if the table has no points by criterion."""
         table, totals = self._table, dict[str, dict[str | None, Decimal]]()
-        sheets = replace(table.sheets, sheets=tuple(map(self._as_summary, table.sheets.sheets)))
+        sheets = self._totals.sheets(_AS_SUMMARY)
         if not (summary := summary_on_page(table, sheets)):
             return {}
         doubts = [f"không đọc {places[0]}: {why}" for why, places in summary.unread.items()]
@@ -195,25 +194,9 @@ class _Verification:
             self.form.doubts += dict.fromkeys(doubts)
         return totals
 
-    def _as_summary(self, sheet: Sheet) -> Sheet:
-        """Return a sheet with the headings of a summary. Its notes are taken out, and kept."""
-        rows, noted = [], None
-        for row in sheet.rows:
-            cells = [*(row.cells or ())]
-            if noted is not None and noted < len(cells):
-                names = (unit_named(words(c), self._choices.names_of_units) for c in cells[:noted])
-                self._notes[next(filter(None, names), None)] = words(cells[noted])
-                cells[noted] = ""
-            for at, said in enumerate(map(_said, cells)):
-                noted = at if noted is None and at and _NOTE.match(said) else noted
-                called = (name for is_, name in _AS_SUMMARY.values() if is_.fullmatch(said))
-                cells[at] = next(called, cells[at])
-            rows.append(row._replace(cells=row.cells and cells))
-        return replace(sheet, rows=rows)
-
     def take_total(self, unit: str, totals: Mapping[str | None, Decimal]) -> None:
         """Take a total. If it is not the ledger's, ask which criterion bears the difference."""
-        name, card = self._choices.names_of_units[unit], self._choices.card_of(unit)
+        card = self._choices.card_of(unit)
         now, agreed = card.sum(Layer.COUNCIL)[0], card.sum(Layer.AGREED)[0]
         total = totals.get("council", totals.get(None))
         if agreed is not None and totals.get("agreed", agreed) not in {agreed, now}:
@@ -221,28 +204,12 @@ class _Verification:
         if total is None or now is None:
             self._leave(unit, "bảng không có điểm thẩm định" if now else card.why_not_waiting)
             return
-        lines, figures = {}, card.figures(Layer.COUNCIL)
+        lines = {}
         if total != now and self._is_open(unit, card):
-            fitting = {
-                code: points
-                for code, leaf in card.leaves.items()
-                for points, (low, high) in [(figures[code] + total - now, leaf.span())]
-                if low <= points <= high and card.summing.total(figures | {code: points}) == total
-            }
-            options = {
-                code: f"{code}. {leaf.name}: từ {viet(figures[code])} thành {viet(fitting[code])}"
-                for code, leaf in self._choices.leaves_of(unit).items()
-                if code in fitting
-            }
-            differs = f"sổ ghi {viet(now)} điểm, thẩm định {viet(total)}"
-            at = FileFault(self._table.file, 0, "", f"{name}: {differs}")
-            options[NO] = "Nhiều tiêu chí, hoặc chưa rõ: ghi đơn vị này sau"
-            code = choose(self._table, at, f"{name}: {differs}. Đổi ở tiêu chí nào?", options)
-            if code is None or code == NO:
+            if not (lines := self._totals.changed_line(unit, now, total)):
+                differs = f"sổ ghi {viet(now)} điểm, thẩm định {viet(total)}"
                 self._leave(unit, f"{differs}; hãy ghi từng tiêu chí ở «Thẩm định điểm»")
                 return
-            points = str(fitting[code]).replace(".", ",")
-            lines[code] = ReadLine(points, note=self._notes.get(unit, ""), figure=fitting[code])
         elif total != now:
             return
         self._record(unit, card, lines, f"{viet(total)} điểm")

@@ -4,10 +4,13 @@ from datetime import date
 from io import BytesIO
 
 import pytest
+from docx import Document
 from openpyxl import Workbook
 
+from api.desk.forms.days import with_paper_day
 from api.pages.rendering import PageCut
 from api.pages.scoring.unit_course import course_of
+from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.scoring.card_page import card_page
@@ -340,6 +343,7 @@ def test_minutes_with_totals_only_settle_the_cards_that_have_those_totals(ward, 
     clerk = at_desk(STANDING.person)
     seen = Previewing(clerk, load(clerk, "PNV:STANDING_BODY", "cluster.adjust", book, **C1))
     preview = seen.page.response.url.path
+    seen.answer("Nhiều tiêu chí, hoặc chưa rõ")
     assert "sổ ghi 70,00, bảng ghi 65,00" in seen.page.main.text
     assert "Rà soát" in seen.click("Mở «Rà soát điểm»")
     seen.open(preview)
@@ -351,3 +355,58 @@ def test_minutes_with_totals_only_settle_the_cards_that_have_those_totals(ward, 
     seen.open(preview)
     record(seen, MINUTES)
     assert steps(ward, B).endswith("completed agreed")
+
+
+def word_minutes(at_desk, *rows):
+    """Drop minutes as an office types them: a letterhead, a table of totals, and a conclusion."""
+    paper, content = Document(), BytesIO()
+    letterhead = [
+        ("UBND XÃ MẪU\nKHỐI THI ĐUA", "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM"),
+        ("Số: 01/BB-KTH", "Mẫu, ngày 24 tháng 11 năm 2026"),
+    ]
+    totals = [("STT", "Đơn vị", "Điểm tự chấm", "Điểm khối chấm", "Lý do"), *rows]
+    for cells, below in ((letterhead, "BIÊN BẢN tổng kết"), (totals, f"Khối suy tôn {ONE}.")):
+        table = paper.add_table(len(cells), len(cells[0]))
+        for r, row in enumerate(cells):
+            for c, cell in enumerate(row):
+                table.cell(r, c).text = str(cell)
+        paper.add_paragraph(below)
+    paper.save(content)
+    browser, files = at_desk(STANDING.person), {"files": ("a.docx", content.getvalue())}
+    seen = Previewing(browser, browser.send("/desk/PNV:STANDING_BODY/inbox", files=files))
+    seen.click("Điểm rà soát: a.docx")
+    return seen
+
+
+def test_minutes_with_totals_and_reasons_are_one_recording_that_invents_no_line(ward, at_desk):
+    other, why = UNITS[5], "Trừ 3 điểm tiêu chí 2: nộp chậm 2 báo cáo"
+    typed_in(ward, EARLY, A, B, other)
+    seen = word_minutes(
+        at_desk, (1, ONE, 70, 67, why), (2, TWO, 70, 69, "Thiếu hồ sơ"),
+        (3, f"Phường {C}", "Không gửi", 80, ""), (4, f"Phường {other}", 70, 68, "Theo mục 2"),
+    )  # fmt: skip
+    seen.answer("1. Tiêu chí 1: từ 50,00 thành 49,00")
+    seen.press("Đọc lại", {seen.named(f"thieu-{C}")[0]: "co"})
+    text = seen.page.main.text
+    assert "Sổ không đọc phần lời" in text
+    assert f"Chưa ghi Phường {C}: bảng chỉ có tổng 80,00 điểm, mà sổ cần điểm từng" in text
+    assert "Điểm rà soát: a.docx" in record(seen, {}, **{f"tieu_chi_{other}": "1"})
+    moved = [ward.stand.ledger.state(Scorecard, SEASON, unit).moved for unit in (A, B, other)]
+    assert moved == [{"2": 17}, {"1": 49}, {"1": 48}]
+    assert (steps(ward, A), steps(ward, C)) == (
+        "submitted opened adjusted completed agreed",
+        "missing",
+    )
+    cut = ward.stand.journal.at(past(ward, A)[2].position)
+    assert (cut.facts.reason, cut.on) == (why, date(2026, 11, 24))
+    assert cut.source.printed == "Biên bản số 01/BB-KTH ngày 24/11/2026"
+
+
+@pytest.mark.parametrize(
+    ("kind", "day"), [("Biên bản", date(2026, 11, 24)), ("Biên bản kiểm tra", None)]
+)
+def test_adjustments_take_the_day_of_the_minutes_but_not_that_of_evidence(kind, day):
+    cited = {"printed": f"{kind} số 1/BB ngày 24/11/2026", "date": "2026-11-24"}
+    lines = [{"unit": A, "criterion": "1", "points": "45", "seen": "50"}]
+    body = ACTIONS["cluster.adjust"].body(lines=lines, documents=[cited])
+    assert with_paper_day("cluster.adjust", body).on == day

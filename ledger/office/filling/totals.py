@@ -1,0 +1,109 @@
+"""Read a table that has a total for each unit, and find the criterion of a total that differs."""
+
+import re
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from decimal import Decimal
+
+from ledger.aggregates.scorecard import Layer
+from ledger.kernel.values import viet
+from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.form_fields import FormField
+from ledger.office.filling.cards import ReadLine
+from ledger.office.filling.filled_form import DEFAULT, FilledForm
+from ledger.tables.candidates import NO, choose
+from ledger.tables.cells import words
+from ledger.tables.faults import FileFault
+from ledger.tables.headings import plain
+from ledger.tables.names import unit_named
+from ledger.tables.sheets import Sheet, Sheets
+from ledger.tables.table import TableReading
+
+_NOTE = re.compile("ly do|ghi chu")
+_CODE = r"\w+(?:\.\w+)*"
+_CRITERIA = re.compile(
+    rf"(?i)\b(?:tiêu chí|mục|tc)(?: số)? ?({_CODE}(?:(?:, | và ){_CODE})*)|\b([a-z]+(?:\.\w+)+)"
+)
+_POINTS = re.compile(r"(?i)(?<![\w.,])(\d{1,6}(?:[.,]\d\d?)?) ?(?:điểm|đ)\b")
+
+
+def criterion_named(note: str, codes: Collection[str], figures: Collection[Decimal]) -> str:
+    """Return the only criterion that a reason names, if all points in it are among `figures`.
+
+    >>> criterion_named("Trừ 1,5 điểm tiêu chí I.2: chậm 1 lần", ["I.2", "1"], [Decimal("1.5")])
+    'I.2'
+    >>> criterion_named("Trừ ở tiêu chí 1 và 2", ["1", "2"], [])
+    ''
+    >>> criterion_named("Trừ 2 điểm mục 1, và 1 điểm vì nộp muộn", ["1"], [Decimal(3)])
+    ''
+    """
+    said = {code for found in _CRITERIA.findall(note) for code in re.findall(_CODE, "".join(found))}
+    named = said.intersection(codes)
+    agrees = all(Decimal(n.replace(",", ".")) in figures for n in _POINTS.findall(note))
+    return named.pop() if len(named) == 1 and agrees else ""
+
+
+class TotalsTable:
+    """A table of totals, with the reason that it gives beside each unit."""
+
+    def __init__(self, table: TableReading, choices: Choices, form: FilledForm) -> None:
+        """Keep the table, and the form that takes its doubts and questions."""
+        self._table, self._choices, self._form = table, choices, form
+        self._notes: dict[str | None, str] = {}
+
+    def sheets(self, renamed: Mapping[re.Pattern[str], str] = {}) -> Sheets:
+        """Return the sheets without the reasons, which are kept, and with some headings renamed."""
+        sheets = self._table.sheets
+        return replace(sheets, sheets=tuple(self._as_summary(s, renamed) for s in sheets.sheets))
+
+    def _as_summary(self, sheet: Sheet, renamed: Mapping[re.Pattern[str], str]) -> Sheet:
+        rows, noted = [], None
+        for row in sheet.rows:
+            cells = [*(row.cells or ())]
+            if noted is not None and noted < len(cells):
+                names = (unit_named(words(c), self._choices.names_of_units) for c in cells[:noted])
+                self._notes[next(filter(None, names), None)] = words(cells[noted])
+                cells[noted] = ""
+            for at, said in enumerate(plain(words(cell)) for cell in cells):
+                noted = at if noted is None and at and _NOTE.match(said) else noted
+                called = (name for heading, name in renamed.items() if heading.fullmatch(said))
+                cells[at] = next(called, cells[at])
+            rows.append(row._replace(cells=row.cells and cells))
+        return replace(sheet, rows=rows)
+
+    def changed_line(self, unit: str, now: Decimal, total: Decimal) -> dict[str, ReadLine]:
+        """Ask which criterion takes a card from `now` to `total`; empty until one is chosen.
+
+        A criterion that the table's reason names stands as the answer until it is changed.
+        """
+        card, name = self._choices.card_of(unit), self._choices.names_of_units[unit]
+        figures, note = card.figures(Layer.COUNCIL), self._notes.get(unit, "")
+        fitting = {
+            code: points
+            for code, leaf in card.leaves.items()
+            for points, (low, high) in [(figures[code] + total - now, leaf.span())]
+            if low <= points <= high and card.summing.total(figures | {code: points}) == total
+        }
+        options = {
+            code: f"{code}. {leaf.name}: từ {viet(figures[code])} thành {viet(fitting[code])}"
+            for code, leaf in self._choices.leaves_of(unit).items()
+            if code in fitting
+        }
+        options[NO] = "Nhiều tiêu chí, hoặc chưa rõ: ghi đơn vị này sau"
+        differs = f"{name}: sổ ghi {viet(now)} điểm, bảng ghi {viet(total)}"
+        asks = f"{differs}. Đổi ở tiêu chí nào?"
+        code: str | None = criterion_named(note, card.leaves, {abs(total - now), now, total})
+        if code in fitting:
+            key = f"{DEFAULT}tieu-chi-{unit}"
+            answer = dict(self._table.answers.chosen).get(key)
+            code = answer if answer in options else code
+            hint, groups = "Chọn sẵn theo lý do trong bảng.", (ChoiceGroup("", options),)
+            self._form.defaults.append(
+                FormField(key, "select", asks, hint, sometimes=True, value=code, groups=groups)
+            )
+        else:
+            code = choose(self._table, FileFault(self._table.file, 0, "", differs), asks, options)
+        if code not in fitting:
+            return {}
+        points = str(fitting[code]).replace(".", ",")
+        return {code: ReadLine(points, note=note, figure=fitting[code])}
