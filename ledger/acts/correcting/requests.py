@@ -25,7 +25,7 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.directory import directory
 
 Known = dict[str, Any]
-_TABLE, _VERIFICATION = "cluster.adjust", "cluster.verify-scores"
+_TABLE, _VERIFICATION, _ENTRY = "cluster.adjust", "cluster.verify-scores", "scorecard.enter"
 _IN_TABLE = {
     "scorecard.self-score-submitted": "first",
     "scorecard.self-score-missing": "missing",
@@ -52,6 +52,8 @@ def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
         return shared, -len(act.records), is_its_kind, is_on_many == bool(events[1:])
 
     acts = sorted((a for a in ACTIONS.values() if topics[0] in a.records), key=fit, reverse=True)
+    if not getattr(events[0].facts, "entered_by", None):  # a unit's own points
+        acts = [act for act in acts if act.name != _ENTRY]
     if _is_verification(events):
         return [ACTIONS[_VERIFICATION], *acts]
     return [ACTIONS[_TABLE], *acts] if _is_table(events) else acts
