@@ -73,6 +73,11 @@ _A_TITLE = re.compile(
 _A_REMARK = re.compile(
     r"\W*(?:ghi chú|lưu ý|tổng (?:số|cộng)|danh sách (?:này |trên )?(?:có|gồm))\b", re.IGNORECASE
 )
+_SIGNS = re.compile(
+    r"(?:tm|kt|tl) .*|da ky|(?:pho )?(?:truong (?:phong|ban)|chanh van phong|giam doc|hieu truong"
+    r"|chu tich|bi thu|nguoi lap(?: bieu| danh sach)?)(?: da ky.*)?"
+)
+"""A cell of the signatures, without accents."""
 _PARTY = re.compile(r"(?:chi|đảng) bộ ", re.IGNORECASE)
 _GROUP = re.compile(r"(?:(?:[IVX]+|[A-Z]|\d+)\s*[.)/-]\s*)?((?i:cụm|khối)\b.*)")
 _COUNT = re.compile(r"\s*[(,:–-]?\s*(?:gồm )?\d+(?:/\d+)? đơn vị\)?$", re.IGNORECASE)
@@ -200,6 +205,8 @@ class _Listing:
     part: TablePart
     cluster: str = ""
     signed: bool = False
+    ruled_out: tuple[SheetRow, str] | None = None
+    """A row that was taken out, and its cluster; that is read only if a later row needs it."""
 
     def read(self) -> None:
         sheet, header = self.sheet, self.header
@@ -214,7 +221,7 @@ class _Listing:
             cells = _cells(row, header)
             role = ruled or self._role(row, cells, has_numbers=has_numbers)
             if role == "out" and ruled and cells["cluster"]:
-                self._begin_cluster(row, "cluster", cells["cluster"])
+                self.ruled_out = row, cells["cluster"]
             elif role == "group" or (role == "heading" and _names_a_cluster(cells)):
                 self._group_row(row, cells)
             elif role == "line":
@@ -250,7 +257,10 @@ class _Listing:
         is_filled = any(cells[name] for name in cells.keys() - {"number", "note"})
         if any(is_total(one) or _A_REMARK.match(one) for one in (text, own, cells["number"])):
             return "out"
-        if is_counted or (own and cells["unit"] and not is_foot([cells["number"]])):
+        said = [*filter(None, map(plain, row.cells or ()))]
+        self.signed = self.signed or (bool(said) and all(map(_SIGNS.fullmatch, said)))
+        is_below = is_foot([cells["number"]]) or (self.signed and has_numbers)
+        if is_counted or (own and cells["unit"] and not is_below):
             return "line" if is_filled else "out"
         self.signed = self.signed or is_foot(row.cells or ())
         if self.signed or not (is_filled or plain(text)):
@@ -279,15 +289,19 @@ class _Listing:
 
     def _title_row(self, row: SheetRow) -> None:
         """Begin a cluster with the words of a row that does not follow the table's columns."""
+        self.ruled_out = None
         title = number_and_words("", _one_line(row_words(row)))[1]
         self.cluster = without_remarks(_COUNT.sub("", title), self._ask(row, ""), {})[0]
         self.sheet.grid.took(row.number, "group", self.cluster)
 
     def _begin_cluster(self, row: SheetRow, column: str, written: str) -> None:
+        self.ruled_out = None
         name = _cluster(_NAMED_LEAD.sub("", written), self.part.headings["cluster"])
         self.cluster = without_remarks(name, self._ask(row, column), {})[0]
 
     def _line(self, row: SheetRow, cells: dict[str, str]) -> None:
+        if self.ruled_out and not cells["cluster"]:
+            self._begin_cluster(self.ruled_out[0], "cluster", self.ruled_out[1])
         if cells["cluster"]:
             self._begin_cluster(row, "cluster", cells["cluster"])
         elif not self.cluster:

@@ -176,3 +176,14 @@ def test_a_title_that_is_ruled_a_group_names_the_cluster_down_to_the_next_title(
     assert [grid.role(n)[1] for n in (3, 5)] == ["Ven sông", "Ven núi"]
     table = read_unit_list("tệp", text.encode(), answered({f"{grid.key}1": "group"}, Preview()))
     assert [(fault.line, "chọn «Nhóm»" in str(fault)) for fault in table.faults] == [(5, True)]
+
+
+NUMBERED = "STT;Tên đơn vị;Khối thi đua\n1;Trường Sen;Khối Một\n"
+
+
+@pytest.mark.parametrize(
+    "signatures",
+    [";;TRƯỞNG PHÒNG\n;;(Đã ký)\n;;Lê Thị Mẫu\n", ";NGƯỜI LẬP;KT. CHỦ TỊCH\n;Lê Mẫu;Trần Thử\n"],
+)
+def test_signatures_under_the_clusters_are_no_units(signatures):
+    assert read((NUMBERED + signatures).encode()) == ([("Trường Sen", "Khối Một", None)], [])
