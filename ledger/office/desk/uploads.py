@@ -1,10 +1,14 @@
 """Uploads (tệp gửi kèm): files that stay with a form until it is recorded or they are removed."""
 
+from functools import partial
 from hashlib import sha256
 from typing import NamedTuple
 
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
+from ledger.tables.opening import open_sheets
+from ledger.tables.paper_head import paper_head
+from ledger.tables.sheets import UnreadableFile
 
 _CHANGED = (
     "update desk.forms set version = version + 1 where id = %s and recorded is null returning id"
@@ -25,6 +29,8 @@ _LISTED = (
     "select field, name, media_type, sha256, octet_length(body) from desk.uploads"
     " where form = %s order by field"
 )
+_BODY = "select body from desk.uploads where form = %s and sha256 = %s"
+_MOST_ROWS = 20_000
 
 
 class Upload(NamedTuple):
@@ -36,7 +42,7 @@ class Upload(NamedTuple):
     sha256: str
     bytes: int
     line: str = ""
-    """Kind, number and day of the paper, as read from page 1 of a PDF."""
+    """Kind, number and day of the paper, as read from page 1 of a PDF or a Word file."""
 
 
 def keep(ledger: Ledger, form: Form, field: str, name: str, media_type: str, body: bytes) -> bool:
@@ -66,7 +72,22 @@ def listed(ledger: Ledger, form: Form) -> list[Upload]:
         files = [Upload(*row) for row in connection.execute(_LISTED, (form.id,))]
     reports = ledger.certificates.reports(file.sha256 for file in files)
     lines = {file: report.head.line for file, report in reports.items()}
+    for file in files:
+        if file.name.lower().endswith(".docx"):
+            read = partial(_word_line, ledger, form, file)
+            lines[file.sha256] = ledger.kept.answer(set(), ("paper line", file.sha256), read)
     return [file._replace(line=lines.get(file.sha256, "")) for file in files]
+
+
+def _word_line(ledger: Ledger, form: Form, file: Upload) -> str:
+    """Return kind, number and day from the head of a Word file; empty if it has none."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_BODY, (form.id, file.sha256), binary=True).fetchone()
+    try:
+        sheets = open_sheets(file.name, row[0], most_rows=_MOST_ROWS).visible if row else ()
+    except UnreadableFile:
+        return ""
+    return next((paper_head(sheet).paper for sheet in sheets), "")
 
 
 def remove(ledger: Ledger, form: Form, field: str) -> None:

@@ -1,6 +1,9 @@
 """The paper fills in the form, and the administrator says whom to trust."""
 
 from hashlib import sha256
+from io import BytesIO
+
+from docx import Document
 
 from tests.acts.conftest import ADMIN, STANDING
 from tests.office.desk.test_recording import DESK, NEW, confirm
@@ -79,3 +82,14 @@ def test_a_list_is_said_to_serve_signatures_only_up_to_its_issue(office, at_desk
     listed = revocations(authority().issuer, issued=AT)
     page = at_desk(ADMIN.person).send(TRUST, files=[("files", ("a.crl", listed.der))])
     assert "Dùng cho chữ ký đến ngày 05/12/2024" in page.main.text
+
+
+def test_a_blank_line_is_read_from_a_word_file(office, at_desk):
+    letter, saved = Document(), BytesIO()
+    number, day = letter.add_table(1, 2).rows[0].cells
+    number.text, day.text = "Số: 412/UBND-VP", "Mẫu, ngày 18 tháng 01 năm 2024"
+    letter.add_paragraph("V/v thành lập đơn vị")
+    letter.save(saved)
+    files = {"document.upload": ("cv.docx", saved.getvalue())}
+    page = at_desk(STANDING.person).send(f"{DESK}/acts/unit.register", files=files, **NEW)
+    assert "sổ đọc ra: Công văn số 412/UBND-VP ngày 18/01/2024" in page.main.text
