@@ -36,7 +36,8 @@ from api.pages.starting.up_next import up_next
 from ledger.acts.days import out_of_order
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import record_as_seen
-from ledger.acts.scope import Scope, named_by_stream
+from ledger.acts.scope import Scope, named_by_stream, scope_of
+from ledger.acts.scoring.verification import VERIFY
 from ledger.acts.steps import is_asked
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
@@ -393,9 +394,11 @@ def _place_of(
         place["batch"] = "; ".join(batch_named(stream.rpartition("/")[2]) for stream in batches)
     said = dict(names)
     sets = (e.facts.criteria for e in events if isinstance(e.facts, SelfScoreSubmitted))
-    if "cluster" in place and (
-        clusters := dict.fromkeys(CriteriaSet.part(s, "cluster") for s in sets)
-    ):
+    clusters = dict.fromkeys(CriteriaSet.part(s, "cluster") for s in sets)
+    if form.act == VERIFY:
+        cards = (e for e in events if Scorecard.owns(e.stream))
+        clusters = dict.fromkeys(filter(None, (scope_of(ledger, e, e.on).cluster for e in cards)))
+    if "cluster" in place and clusters:
         said[place["cluster"]] = ", ".join(called(code, names) for code in clusters)
     if season := place.get("season"):
         said[season] = season_in_words(ledger, season, "").strip().removeprefix("học ")

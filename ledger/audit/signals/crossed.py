@@ -49,6 +49,7 @@ NEAR = 2
 LEAST_RAISE = 5
 _OF_ONE_LINE = (CriterionAdjusted, CriterionScored, ReprimandApplied)
 _AFTER_NOTICE = "sau khi đã thông báo kết quả"
+_AFTER_AGREEMENT = "sau khi đã thống nhất điểm"
 _WHEN: Mapping[Weight, str] = {
     "INTERESTED": _AFTER_NOTICE, "MEETING": "tại cuộc họp", "OTHER": _AFTER_NOTICE,
     "SENT_AGAIN": "so với lần gửi đầu",
@@ -176,7 +177,11 @@ def _caused(
     else:
         totals = before, after
         figures += totals_around(code, before, after)
-    when = _WHEN[weight] + _through(record, code, own or steps)
+    when = _WHEN[weight]
+    if when == _AFTER_NOTICE and not any(step.late for step in steps):
+        agreed = history.baseline("AGREEMENT")
+        when = _AFTER_AGREEMENT if agreed and agreed.position < steps[-1].position else when
+    when += _through(record, code, own or steps)
     return CROSSED.seen(
         _sentence(record.names[code], points, when, totals, stake),
         cluster=record.code,

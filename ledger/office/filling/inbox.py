@@ -141,6 +141,9 @@ class _Known:
             )
         place = {"unit": unit or "", "cluster": cluster or ""} | (glance.chosen or {}) | place
         whose = self.units.get(place["unit"]) or self.clusters.get(place["cluster"])
+        if glance.kind == VERIFY and not glance.chosen:
+            units = filter(None, (unit_named(label, self.units) for label in glance.labels))
+            whose = "nhiều cụm, khối" if len({*map(self.cluster_of.get, units)}) > 1 else whose
         if glance.kind == criteria.ACT and not whose and self.lacking:
             place["cluster"], whose = self.lacking[0], "các cụm, khối chưa có bộ tiêu chí"
         lacks = glance.kind != criteria.ACT and place["cluster"] in self.lacking

@@ -12,7 +12,7 @@ from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
 from ledger.aggregates.scorecard.stages import only_council_changes
 from ledger.exports.workbooks.sheet import Tab
 from ledger.kernel.actors import Role
-from ledger.kernel.values import viet
+from ledger.kernel.values import printed_number, viet
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, FormField
 from ledger.office.desk.forms import Typed
@@ -83,7 +83,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     form, listed = paper.form, {*cards, *totals}
     if listed and (absent := [n for u, n in names.items() if u not in listed and choices.takes(u)]):
         form.read.append(f"bảng không có {', '.join(absent)}; phiếu vẫn chờ thẩm định")
-    if not own.keys() >= {*paper.units}:
+    if not own.keys() >= listed:
         paper.fields.append(("all_clusters", "1"))
     kept = (
         (n, v)
@@ -258,7 +258,8 @@ class _Verification:
             (paper, self._ask(f"tru-{unit}-{paper.batch}-{paper.code}", label, options))
             for paper in (self._choices.unapplied_reprimands(unit) if cuts else ())
             for label in [f"{name} bị trừ theo «{paper.document.printed}» ở"]
-            for options in [{NO: "Bảng không trừ theo văn bản này", **cuts}]
+            for named in [{c: cuts[c] for c in cuts if _cites(lines[c], paper.document.printed)}]
+            for options in [{**named, NO: "Bảng không trừ theo văn bản này", **cuts}]
         ]
         for code, line in lines.items():
             row, what = f"lines.{len(self.form.sent)}.", f"{name}, {code}"
@@ -293,6 +294,12 @@ class _Verification:
     def _leave(self, unit: str, why: str) -> None:
         self.form.doubts.append(f"chưa ghi {self._choices.names_of_units[unit]}: {why}")
         self.form.waits = True
+
+
+def _cites(line: ReadLine, paper: str) -> bool:
+    """Tell whether the reason of a line has the number of a paper."""
+    number = printed_number(paper)
+    return bool(number) and number in map(printed_number, re.split("[;,]| và ", line.note))
 
 
 def _to_verify(choices: Choices) -> Tab:

@@ -192,8 +192,11 @@ def test_one_table_verifies_several_clusters(ward, at_desk):
     ward.put("cluster.complete-reviews", STANDING, REVIEWED_ON, opening=True, **head)
     ward.put("cluster.agree-scores", STANDING, REVIEWED_ON, cards=[{"unit": "PX99"}], **head)
     seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 80), (2, "Phường Mới", 80, 82))
+    assert "Cụm" not in seen.page.main.all("p", **{"class": "lead"})[0].text
+    assert "nhiều cụm, khối" in at_desk(STANDING.person).read("/").main.text
     seen.answer("1. Tiêu chí 1: từ 50,00 thành 52,00")
     record(seen, {"reason": "Đủ hồ sơ"})
+    assert "Cụm 2, Cụm thi đua số 1" in seen.page.main.text
     assert totals(ward) == [(80, True), (80, False), (80, False)]
     assert (card(ward, "PX99").stage, card(ward, "PX99").determined) == ("VERIFIED", {"1": 52})
 
@@ -277,3 +280,18 @@ def test_totals_of_another_year_are_asked_about(ward, at_desk):
     page = load(at_desk(STANDING.person), "PNV:STANDING_BODY", VERIFY, book, **C1)
     assert any("2025" in question.text for question in page.main.all("legend"))
     assert not page.main.all("button", value="fill")
+
+
+def test_a_reason_that_cites_a_reprimand_chooses_it(ward, at_desk):
+    papers = [
+        {"code": f"V{n}", "document": {"printed": f"Công văn số {n}/VP", "date": "2026-08-03"}}
+        for n in (4, 14)
+    ]
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=[paper | {"kind": "NHAC_NHO", "units": [A]} for paper in papers],
+    )  # fmt: skip
+    seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78, "Theo Công văn số 14/VP"))
+    seen.answer("2. Tiêu chí 2: từ 30,00 thành 28,00")
+    record(seen)
+    assert [one.code for one in card(ward, A).past[-2].facts.reprimands] == ["V14"]
