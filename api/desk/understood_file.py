@@ -30,13 +30,21 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled, FormField, every
 from ledger.office.desk.forms import Form, Typed, with_values
 from ledger.office.desk.office_files import TAKEN_BY, explain
-from ledger.office.filling import IGNORED, KINDS, FileKind, FilledForm, TableReading, read_sheets
+from ledger.office.filling import (
+    IGNORED,
+    KINDS,
+    FileKind,
+    FilledForm,
+    TableReading,
+    read_sheets,
+    reviews,
+)
 from ledger.office.filling.inbox import GLANCE, as_one_file
 from ledger.office.filling.recognising import FileGlance
 from ledger.office.filling.refilling import rows_changed, without_changes
 from ledger.office.filling.row_limits import check_row_limits
 from ledger.questions.organising.directory import names_now
-from ledger.tables.candidates import years_of
+from ledger.tables.candidates import YES, choose, years_of
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
 from ledger.tables.overruling import overruled, rulings_said
@@ -63,6 +71,21 @@ class UnderstoodFile(FileFlow):
         """Return the sheets of all its files."""
         return as_one_file(self.files)
 
+    @property
+    def headless(self) -> str:
+        """Return the regulation's id if this is a cluster's review, and that has no heads."""
+        rules = self.choices.rules
+        is_clusters = any(plain(head.issuer).startswith(("cum ", "khoi ")) for head in self.heads)
+        is_review = self.file.act == reviews.ACT
+        return rules.id if is_review and is_clusters and not rules.scoring.review else ""
+
+    def _ask_without_heads(self) -> None:
+        """Ask before a cluster's points are recorded as the standing body's."""
+        if self.headless:
+            at = FileFault(self.table.file, 0, "", "quy định đã ghi không có cụm, khối trưởng")
+            asks = "Đây là văn bản của cụm, khối. Sửa quy định trước, hay vẫn ghi?"
+            choose(self.table, at, asks, {YES: "Vẫn ghi, đứng tên Thường trực Hội đồng"})
+
     def read(self, answers: Answers) -> None:
         """Read the table, and fill the form with it."""
         ledger, hat, file = self.ledger, self.hat, self.file
@@ -88,6 +111,7 @@ class UnderstoodFile(FileFlow):
             self.form = self.kind.fill(self.table, self.choices, self.before.typed)
             check_row_limits(self.table, self.form, self.action)
             self.table.name_left_out()
+            self._ask_without_heads()
             differing = [says for says in self.table.remarks if is_doubt(says)]
             self.form.doubts = [*differing, *self.form.doubts]
             self.table.remarks = [r for r in self.table.remarks if r not in differing]

@@ -195,7 +195,12 @@ SCALE = _rule(
 _SCORING = _plain(
     "scoring", "Các bước chấm điểm",
     RuleEntry("scoring.self", "Đơn vị tự chấm điểm", "check", means=_UNLESS),
-    RuleEntry("scoring.review", "Cụm trưởng, khối trưởng rà soát", "check", means=_UNLESS),
+    RuleEntry(
+        "scoring.review", "Cụm, khối có trưởng và chấm điểm các đơn vị", "check",
+        "Dù chấm khi rà soát hay chỉ trong cuộc họp. Bỏ đánh dấu thì sổ không ghi trưởng, phó, "
+        "và điểm chấm lại đứng tên Thường trực Hội đồng.",
+        means=_UNLESS,
+    ),
     RuleEntry("scoring.agreed", "Cụm, khối họp thống nhất điểm", "check", means=_UNLESS),
     _citing("score.self", "Điều khoản về tự chấm"),
     _citing("score.review", "Điều khoản về rà soát"),

@@ -49,7 +49,7 @@ from ledger.questions.organising.directory import (
 from ledger.questions.organising.issuers import issuer_among, issuer_initials
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.leadership import VIET_LEADS, Leads, leaders_called
-from ledger.tables.candidates import NO, choose
+from ledger.tables.candidates import NO, YES, choose
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.file_table import FileRow, FileTable
 from ledger.tables.headings import plain
@@ -142,6 +142,8 @@ class UnitChanges:
         self.units: dict[str, ListedUnit] = {}
         self.new_clusters: list[str] = []
         self.shares_party = self.appoints = False
+        self.headless = ""
+        """The id of the regulation, if the list has heads and that has none."""
         self.new_people = 0
         self.first: int | None = None
         """The position of the first event, once it is recorded."""
@@ -427,6 +429,15 @@ class UnitChanges:
                 self._put(Cluster, cluster.stream, admitted, behalf=self._founder)
                 self.units[unit].changes.append(f"Vào {cluster.names.last}")
 
+    def _without_leaders(self, row: FileRow) -> None:
+        """Leave out heads that the regulation does not have; a page asks first."""
+        self.headless = self._scope.rules.id
+        at = self._table.fault(row, "lead", "quy định đã ghi không có cụm, khối trưởng, phó", None)
+        asks = "Danh sách có trưởng, phó. Sửa quy định trước, hay vẫn ghi?"
+        anyway = {YES: "Vẫn ghi, bỏ qua trưởng, phó"}
+        if not self.answers.preview or choose(self, at, asks, anyway):
+            self.warnings.append("Quy định không có cụm, khối trưởng, phó, nên không ghi cột đó.")
+
     def _leaders(self, rows: Sequence["_Row"]) -> None:
         wanted: dict[tuple[str, Leads], _Row] = {}
         for one in rows:
@@ -436,7 +447,7 @@ class UnitChanges:
                     says = f"cụm, khối này đã có {VIET_LEADS[lead]} ở dòng {before.cells.line}"
                     self._fault(one.cells, "lead", says)
         if wanted and not self._scope.rules.scoring.review:
-            self.warnings.append("Quy định không có cụm, khối trưởng, phó, nên không ghi cột đó.")
+            self._without_leaders(next(iter(wanted.values())).cells)
             return
         for (code, lead), (row, unit, _) in wanted.items():
             if self._cluster(code).holder(lead, self._day, self._season) == unit:
