@@ -43,6 +43,8 @@ class Offering(NamedTuple):
 
     By default a meeting always does, and another matter until it has ended.
     """
+    when_under: Callable[[Any, Regulation], object] | None = None
+    """In place of `when`, if the answer depends on the regulation too."""
     done_by: Callable[[Any], Collection[str]] | None = None
     """The bodies that have done it on that matter, if each may do so only once."""
     levels: Callable[[Award, Level], object] | None = None

@@ -26,6 +26,11 @@ def asks_for_award_files(rules: Regulation) -> bool:
     return rules.asks_for("award.file") or any(day.code == "FILE" for day in rules.deadlines)
 
 
+def asks_for_report(rules: Regulation) -> bool:
+    """Tell whether a disagreement must be reported before the council decides it."""
+    return rules.asks_for("dispute.council")
+
+
 def layer_names(scoring: ScoringSteps) -> dict[str, str]:
     """Return the names of all four layers of figures, by code."""
     return {

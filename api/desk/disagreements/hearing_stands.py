@@ -87,7 +87,7 @@ def cautions(
 ) -> Iterator[Caution]:
     """Yield what speaks for another look while the council has not decided, the gravest first."""
     matter = sheet.matter
-    if not sheet.decidable:
+    if not (sheet.decidable and sheet.votable):
         return
     if sheet.ballot and not sheet.ballot.ballot.carried:
         yield Caution("Chưa được quá nửa đồng ý", "Có thể biểu quyết một phương án khác.")

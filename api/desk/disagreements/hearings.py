@@ -122,7 +122,9 @@ def hearing_page(
         and next_matter(ledger, voter, season, dispute, voted.meeting, names),
         tried=tried,
         fault=fault,
-        steps=_steps(ledger, caller.person, answer) if now else (),
+        steps=[*_steps(ledger, caller.person, answer), *_unreported(hats[DECISION], answer)]
+        if now
+        else (),
         voting=hats[BALLOT],
         deciding=hats[DECISION],
         typed={BALLOT: vote, DECISION: decision},
@@ -171,6 +173,14 @@ def _steps(ledger: Ledger, person: str, answer: HearingSheet) -> list[tuple[str,
         for act in acts
         if clerk
     ]
+
+
+def _unreported(hat: Hat | None, answer: HearingSheet) -> list[tuple[str, str]]:
+    """Return the way to a decision that needs no report before it, for a role that records it."""
+    if hat is None or answer.matter.stage != DisputeStage.RAISED:
+        return []
+    says = ("" if hat.may(DECISION) else "Ghi thay: ") + ACTIONS[DECISION].says
+    return [(says, hat.form_of(DECISION, season=answer.season, dispute=answer.dispute))]
 
 
 def _read(typed: str) -> tuple[Decimal | None, str | None]:

@@ -13,6 +13,7 @@ from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import CardStage
 from ledger.ledger import Ledger
+from ledger.office.desk.open_matters import takes
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.working_year.turns import council_ballots
@@ -45,7 +46,9 @@ def after_act(
         elif hat.may(DECISION) or hat.enters(DECISION):
             steps.append(("Ghi quyết định về ý kiến này", f"{_sheet(season, heard)}#decide"))
     if act == DECISION and not ballot and hat.enters(DECISION):  # typed from the minutes
-        for row in disputes(ledger, season, turn="COUNCIL").disputes[:1]:
+        rows = disputes(ledger, season, state="OPEN").disputes
+        waiting = [r for r in rows if takes(ledger, act, {"season": season, "dispute": r.dispute})]
+        for row in waiting[:1]:
             form = hat.form_of(DECISION, season=season, dispute=row.dispute)
             steps.append((f"Ghi quyết định về ý kiến của {called(row.raised_by, names)}", form))
     return [*steps, next_matter(ledger, hat, season, heard, meeting, names)]

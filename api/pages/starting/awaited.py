@@ -29,6 +29,7 @@ from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.questions.working_year.board import LEADS, boards
 from ledger.questions.working_year.calendar import clusters_of
 from ledger.questions.working_year.turns import UPWARD, before_council, turns
+from ledger.rulebook.steps import asks_for_report
 
 _OFFICES = (
     BodyKind.OFFICE, BodyKind.PARTY_COMMITTEE, BodyKind.PARTY_ORG_COMMITTEE, BodyKind.DISTRICT,
@@ -174,14 +175,19 @@ def _steps_of_review(
 def _steps_of_dispute(
     ledger: Ledger, hat: Hat, by: Actor, season: str, dispute: str
 ) -> tuple[tuple[str, str], ...]:
-    """Return the forms for a head's two answers to a disagreement, and for having none."""
+    """Return the forms for a head's two answers to a disagreement, and for going on without."""
     form = partial(hat.form_of, season=season, dispute=dispute, on_behalf_of=by.body)
     ways = (
         ("đã thống nhất", form("dispute.settle")),
         ("đã báo cáo", form("dispute.escalate")),
         ("không có báo cáo, Thường trực tự trình", form("dispute.escalate", on_behalf_of="")),
     )
-    return ways if ledger.state(Dispute, season, dispute).is_with_cluster else ()
+    if not ledger.state(Dispute, season, dispute).is_with_cluster:
+        return ()
+    if asks_for_report(rules_at_hand(ledger, season)):
+        return ways
+    decided = hat.form_of("dispute.decide", season=season, dispute=dispute)
+    return (*ways[:2], ("Hội đồng đã quyết định", decided))
 
 
 def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:

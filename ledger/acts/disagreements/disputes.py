@@ -69,6 +69,7 @@ from ledger.kernel.values import Code, Value, viet, viet_day
 from ledger.questions.disagreements.dispute_list import arose_on
 from ledger.questions.disagreements.hearing import prepared, procedure_heard
 from ledger.questions.working_year.dossier import Upto
+from ledger.rulebook.steps import asks_for_report
 
 DISPUTE = Dispute.stream_template
 OF_DISPUTE = "seasons/{season}/disputes/{dispute}"
@@ -460,7 +461,10 @@ class Decided(Value):
         "định khác của Hội đồng thay được."
     ),
     then=("dispute.notify",),
-    offer=Offering(when=lambda dispute: dispute.is_with_council, meetings=IN_SESSION),
+    offer=Offering(
+        when_under=lambda dispute, rules: dispute.is_decidable(needs_report=asks_for_report(rules)),
+        meetings=IN_SESSION,
+    ),
 )
 def decide(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -511,6 +515,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
             dissent=dissent,
             meeting=held.stream if held else None,
             voters_from=voters_from,
+            needs_report=asks_for_report(desk.scope.rules),
         ),
     )
 

@@ -115,6 +115,10 @@ class Dispute(
         """Tell whether it waits for the council's decision."""
         return self.stage is DisputeStage.ESCALATED
 
+    def is_decidable(self, *, needs_report: bool) -> bool:
+        """Tell whether the council can decide it; not every regulation asks for a report first."""
+        return self.is_with_council or (self.is_with_cluster and not needs_report)
+
     @property
     def is_decided(self) -> bool:
         """Tell whether the council has decided it."""
@@ -280,7 +284,7 @@ class Dispute(
             return ()
         return decision_flaws(self.decision, self.ballot, self.notified)
 
-    def decide(
+    def decide(  # noqa: PLR0913 — each is a fact of the decision, or its one rule
         self,
         effects: Sequence[Effect],
         *,
@@ -291,16 +295,17 @@ class Dispute(
         dissent: str | None = None,
         meeting: str | None = None,
         voters_from: Sequence[str] = (),
+        needs_report: bool = True,
     ) -> CouncilDecisionIssued:
         """Decide the disagreement with the effect on each line; without effects, the figure stays.
 
         Without `outcome`, it is derived from the effects. `voters_from` are the units and bodies
         whose members voted; it is shown if a party is among them.
         """
-        if self.matter is None or not self.is_with_council:
+        if self.matter is None or not self.is_decidable(needs_report=needs_report):
+            which = "đã được báo cáo" if needs_report else "chưa thống nhất"
             raise Refused(
-                "Hội đồng chỉ quyết định ý kiến đã được báo cáo và chưa quyết định",
-                under=COLLECTIVE,
+                f"Hội đồng chỉ quyết định ý kiến {which} và chưa quyết định", under=COLLECTIVE
             )
         faults = Faults(COLLECTIVE)
         paper = faults.paper(document, "quyết định của Hội đồng")

@@ -119,6 +119,8 @@ def _standing(
     ended = bool(_KINDS[name].is_ended(matter))
     if usual and name == "meeting" and not offered(act, matter):
         return False, ended
+    if when_under := ACTIONS[act].offer.when_under:
+        return bool(when_under(matter, rules_at_hand(ledger, place["season"]))), ended
     when = ACTIONS[act].offer.when
     return bool(when(matter)) if when else name == "meeting" or not ended, ended
 

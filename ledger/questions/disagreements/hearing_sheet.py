@@ -16,7 +16,6 @@ from ledger.aggregates.dispute import (
     DisagreementEscalated,
     DisagreementRaised,
     Dispute,
-    DisputeStage,
     OpinionReserved,
     PositionStated,
 )
@@ -42,6 +41,7 @@ from ledger.questions.disagreements.like_cases import LikeCase, like_cases
 from ledger.questions.organising.council_size import ballot_notes, council_size
 from ledger.questions.scoring.scorecard import LineView, scorecard
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import asks_for_report
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -203,7 +203,7 @@ def sheet_in(
         sessions=sessions,
         council_size=council_size(read, season, valid_on or ledger.today()),
         votable=state.votable,
-        decidable=state.stage is DisputeStage.ESCALATED,
+        decidable=state.is_decidable(needs_report=asks_for_report(rules)),
         waits_for=hindrances(ledger, year, row, scored, cut),
     )
 

@@ -10,7 +10,7 @@ from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute_list import DisputeRow, reviewer
 from ledger.questions.working_year.calendar import OwedBy
-from ledger.rulebook.steps import has_meeting
+from ledger.rulebook.steps import asks_for_report, has_meeting
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -43,7 +43,7 @@ def hindrances(
         if rules.scoring.agreed:
             at = " tại họp trừ bị" if has_meeting(rules, "PREPARATORY") else ""
             steps.append(Hindrance(says=f"thống nhất điểm của đơn vị{at}", owed_by=head))
-    if row.turn.role != Role.COUNCIL:
+    if row.turn.role != Role.COUNCIL and asks_for_report(rules):
         steps.append(Hindrance(says="báo cáo Hội đồng", owed_by=row.turn))
     return tuple(steps)
 
