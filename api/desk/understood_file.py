@@ -210,7 +210,7 @@ class UnderstoodFile(FileFlow):
                 found += [p for name, p in parts.items() if p.kind == "upload" or name in read]
             elif one.name == DAY or (one.required and one.kind in _SINGLE):
                 found.append(one)
-            elif one.name == "on_behalf_of" and one.name in read:
+            elif one.name == "on_behalf_of" and (one.name in read or not one.seldom):
                 found.append(replace(one, seldom=False))
         # What the clerk dropped is for all clusters, unless it names one.
         glance = FileGlance.of(typed[GLANCE]) if GLANCE in typed else None

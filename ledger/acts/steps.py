@@ -32,6 +32,8 @@ _FOUNDERS = (DISTRICT, standing_body(BodyKind.DISTRICT, BodyKind.CITY, required=
 """Who founds an office's own clusters: its committee, or the standing body."""
 _ISSUERS = (standing_body(BodyKind.DISTRICT, required=False, council=True), DISTRICT, COUNCIL)
 """Who else issues an office's criteria; the standing body does so for the head, if for no other."""
+_PROPOSING = frozenset({"award.propose", "award.propose-all"})
+"""In an office, the standing body may submit the Tờ trình in its own name."""
 _FOR_ITSELF_OR_OFFICE = standing_body(BodyKind.OFFICE, required=False)
 """Who records reprimands where the regulation names no office that forwards them."""
 _OTHER_SCORERS = tuple(
@@ -71,6 +73,8 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
         may = tuple(_FOR_ITSELF_OR_OFFICE if right == FOR_OFFICE else right for right in may)
     if SCORER in may and not rules.is_shipped:
         may = (*may, *_OTHER_SCORERS)
+    if act in _PROPOSING and not rules.is_shipped:
+        may = tuple(_ISSUERS[0] if right.behalf else right for right in may)
     if act == "criteria.issue" and not rules.is_shipped:
         may = (*may, *_ISSUERS)
     if not rules.scoring.review:

@@ -30,6 +30,15 @@ def votes_needed(
     return ceil(members * share) if share else members // 2 + 1
 
 
+def is_unregulated(level: str, rules: Regulation | None, *, of_cluster: bool = False) -> bool:
+    """Tell whether an office's own regulation neither asks for a ballot nor names its share."""
+    if rules is None or rules.is_shipped or not (award := rules.award(level)):
+        return False
+    if of_cluster:
+        return not award.cluster_ballot_percent
+    return not award.ballot_percent and "BALLOT" not in award.before
+
+
 def counts_said(counts: Mapping[str, int | None]) -> str:
     """Return the figures of a ballot, each in its phrase, without those that were not given.
 

@@ -10,13 +10,20 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from ledger.rulebook.regulation import AWARDS
-from ledger.tables.candidates import NO, choose, confirmed_unit, with_chosen_columns
+from ledger.tables.candidates import (
+    NO,
+    choose,
+    confirmed_unit,
+    with_chosen_columns,
+    with_named_columns,
+)
 from ledger.tables.cells import a_text, words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import Column
 from ledger.tables.headings import find_header, plain
 from ledger.tables.names import is_collective, suggestion
 from ledger.tables.names import unit_named as unit_named  # noqa: PLC0414 — programs import it here
+from ledger.tables.paper_head import paper_head
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheets
 from ledger.tables.shorthand import AWARD_BEGINS, is_none, several
@@ -45,7 +52,7 @@ _KIND = re.compile(
 """What kind of body it is, or whose party organisation: offices write it or leave it out."""
 _NEEDED = frozenset(("name", "award"))
 COLUMNS = tuple(
-    Column(name, a_text, name not in _NEEDED, headings=tuple(headings))
+    Column(name, a_text, name not in _NEEDED, headings=tuple(headings), above=name == "award")
     for name, headings in HEADINGS.items()
 )
 _NAME_HEADINGS = frozenset(map(plain, HEADINGS["name"]))
@@ -55,6 +62,7 @@ _SECTION = re.compile(
 _AN_AWARD = re.compile(r"\b(?:co thi dua|(?:bang|giay) khen|danh hieu|chien si|huan chuong)\b")
 _DENIED = re.compile(r"\b(?:khong|chua) (?:duoc |de nghi|xet|tang|dat|du )")
 _GIVER = re.compile(r"\b(?:khen|thi dua) cua\b")
+_GIVES = re.compile(r"(?i).*\btặng (?:thưởng )?(.+?)(?: (?:cho|đối với|vì) .*|[:.])?")
 _COUNTED = re.compile(r"tong (?:cong |so )?([0-9]{1,4}) tap the")
 _COMMITTEE = re.compile(r"\b(?:ubnd|uy ban nhan dan)\b.*")
 _AROUND = re.compile(
@@ -105,6 +113,10 @@ def settle_awards(table: TableReading) -> None:
     parts = []
     for part in table.parts:
         header, rivals = part.header, part.header.rivals.get("award", ())
+        if "award" not in header.places and not _award_of_paper(part):
+            header = with_named_columns(table, part.sheet, header, {"award"})
+            if "award" not in header.places:
+                continue
         headings = [plain(header.heading(at)).removesuffix(" thi dua") for at in rivals]
         if sorted(headings) == ["danh hieu", "hinh thuc khen thuong"]:
             header = header.with_place("title", rivals[headings.index("danh hieu")])
@@ -112,6 +124,13 @@ def settle_awards(table: TableReading) -> None:
         if chosen := with_chosen_columns(table, part.sheet, header, ["award"]):
             parts.append(part.with_header(chosen))
     table.parts = tuple(parts)
+
+
+def _award_of_paper(part: SheetLayout) -> str:
+    """Return the award that the text above a table without a column of awards names last."""
+    lines = () if "award" in part.places else paper_head(part.sheet, part.header).lines
+    gives = next(filter(None, (_GIVES.fullmatch(line[:500]) for line in lines[::-1])), None)
+    return gives[1] if gives and not _DENIED.search(plain(gives[0])) else ""
 
 
 def proposals_in(
@@ -122,7 +141,7 @@ def proposals_in(
     for whole in table.parts:
         collectives: set[str] = set()
         for part in _tables(whole):
-            listing = _List(table, units, result, awards, collectives)
+            listing = _List(table, units, result, awards, collectives, _award_of_paper(part))
             for row in table.walk(part, sums=True, is_note=RowReading.is_signing):
                 listing.read(row)
     table.name_left_out()
@@ -154,6 +173,8 @@ class _List:
     result: ProposalList
     awards: Mapping[str, str]
     collectives: set[str]
+    of_paper: str
+    """The award of all rows for which the table names none."""
     section: str = ""
     """«tap the» or «ca nhan», if a heading has said so."""
     award_above: str = ""
@@ -228,6 +249,9 @@ class _List:
             says = "không rõ là tập thể hay cá nhân"
             self.table.fault(row, "name", says, suggestion(name, self.units))
         each = [award] if _DENIED.search(plain(award)) else several(award, AWARD_BEGINS)
+        if not each and self.of_paper and not self._names_award(self.award_above):
+            each = [self.of_paper]
+            self.table.remark(f"khen thưởng của cả bảng: {self.of_paper}")
         levels = [level for one in each or [self.award_above] if (level := self._level(row, one))]
         row.records("name", self.units.get(unit or ""))
         row.records("award", "; ".join(self.awards[level] for level in levels) or None)

@@ -1,5 +1,6 @@
 """A season at a glance: its heading, its chart of totals, and the list of its units."""
 
+from dataclasses import replace
 from decimal import Decimal
 from itertools import combinations
 
@@ -118,3 +119,9 @@ def test_before_any_unit_has_scored_itself_the_next_deadline_is_shown_instead(vi
     assert "chưa gửi điểm tự chấm" not in urgent.text
     for link in urgent.all("a"):
         visit.read(link.attributes["href"])
+
+
+def test_a_unit_that_was_scored_without_a_self_score_has_a_result():
+    scored = replace(unit("A", "80", stage="VERIFIED"), own=None)
+    clusters = [ClusterOverview(cluster=code, kind="CUM", rows=(scored,)) for code in "AB"]
+    assert heading(clusters, steps_of(RULES)) == "Cả hai cụm đã có kết quả"

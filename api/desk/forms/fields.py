@@ -64,6 +64,7 @@ _RADIOS = 6
 _PRINTED = "Loại, số và ngày"
 """What a document is called within its own field."""
 _BEHALF = "Nơi đã làm việc này."
+_BEHALF_OR_OWN = f"{_BEHALF} Để trống nếu là chính cơ quan anh/chị."
 _MONTH = "month"
 """A batch of reprimands takes it from its papers, so a form does not require it."""
 _OF_EVERY_ACT = {"on": "Ngày của việc", "on_behalf_of": "Ghi thay cho"}
@@ -314,7 +315,9 @@ class _Drawing:
         if name == "on_behalf_of" and self._choices:
             behalf = self._choices.behalf
             given["required"] = bool(behalf and behalf.required)
-            given |= {"seldom": not given["required"], "hint": _BEHALF, "sometimes": False}
+            is_usual = bool(behalf and (behalf.required or behalf.council))
+            hint = _BEHALF if given["required"] or not is_usual else _BEHALF_OR_OWN
+            given |= {"seldom": not is_usual, "hint": hint, "sometimes": False}
             if behalf is None:
                 return FormField(kind="hidden", value=value, **given)
         # An empty box could not tell «no» from «not said».

@@ -39,9 +39,13 @@ def awards_said(awards: Sequence[AwardProgress], at_fault: int) -> str:
     if not awards:
         return "Chưa có đơn vị nào được suy tôn, đề nghị"
     wrong = f"; {at_fault} đề nghị chưa đúng quy định" if at_fault else ""
+    if not (proposed := sum(bool(award.proposed_by or award.authority) for award in awards)):
+        return (
+            f"{len({award.unit for award in awards})} đơn vị đang được xét, chưa trình khen{wrong}"
+        )
     if granted := sum(award.status == "GRANTED" for award in awards):
-        return f"Đã tặng {granted} trên {len(awards)} đề nghị{wrong}"
-    return f"{len(awards)} đề nghị khen thưởng, chưa tặng{wrong}"
+        return f"Đã tặng {granted} trên {proposed} đề nghị{wrong}"
+    return f"{proposed} đề nghị khen thưởng, chưa tặng{wrong}"
 
 
 def _faults(award: AwardProgress, ends: list[LooseEnd]) -> list[str]:

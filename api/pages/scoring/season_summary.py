@@ -62,7 +62,8 @@ def step_reached(
     clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep]
 ) -> ScoringStep | None:
     """Return the first step that some unit has not taken; None once all have a result."""
-    return next((s for s in steps if len({*progress(clusters, s.layer)}) > 1), None)
+    behind = [s for s in steps if len({*progress(clusters, s.layer)}) > 1]
+    return behind[0] if steps[-1] in behind else None  # a unit that sent nothing may have a result
 
 
 def slowest_first(

@@ -176,6 +176,7 @@ def propose(
         lambda a: a.propose(
             level,
             proposer(desk),
+            submitted_by=submitter(desk),
             document=document,
             verdict=verdict,
             reason=reason,
@@ -190,6 +191,12 @@ def proposer(desk: Desk) -> CouncilOrDistrict:
     stead = desk.mandate.on_behalf_of or desk.scope.council
     of_district = desk.mandate.by.role is Role.DISTRICT or stead != desk.scope.council
     return "DISTRICT" if of_district else "COUNCIL"
+
+
+def submitter(desk: Desk) -> str | None:
+    """Return the standing body if it proposes in its own name."""
+    by = desk.mandate.by
+    return by.body if by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of else None
 
 
 @act(

@@ -24,6 +24,7 @@ from ledger.acts.awarding.awards import (
     decider,
     must_be_awards,
     proposer,
+    submitter,
 )
 from ledger.acts.lookups import of_cluster
 from ledger.acts.needed import NeededWhen, Paper
@@ -256,6 +257,7 @@ def propose_all(
         return award.propose(
             line.level,
             proposer(desk),
+            submitted_by=submitter(desk),
             document=document,
             verdict=verdict,
             reason=line.reason,

@@ -264,13 +264,16 @@ class Award(
         verdict: Verdict,
         reason: str | None = None,
         rules: Regulation | None = None,
+        submitted_by: str | None = None,
     ) -> AwardProposed:
         """Propose the unit to the next authority; council and district do so once a level."""
         said = Wording.of(rules)
         faults = Faults(PROPOSAL)
         paper = faults.paper(document, "đề nghị khen thưởng")
         if self._not_granted(level, faults, said):
-            says = f"{said.body(proposed_by)} đã đề nghị {said.award(level)}"
+            last = (r.facts for r in self.judged(level)[::-1] if type(r.facts) is AwardProposed)
+            who = next((e.submitted_by for e in last if e.proposed_by == proposed_by), None)
+            says = f"{who or said.body(proposed_by)} đã đề nghị {said.award(level)}"
             faults.check((proposed_by, level) not in self.proposals, says, field="level")
         faults.refuse()
         return AwardProposed(
@@ -282,6 +285,7 @@ class Award(
             contradicts=contradicts(level, verdict, rules),
             reason=reason,
             wording=said.stored(level, self.nominated, *verdict.awards, proposed_by),
+            submitted_by=submitted_by,
         )
 
     def return_proposal(
@@ -326,7 +330,7 @@ class Award(
         rules: Regulation | None = None,
     ) -> AwardDecided:
         """Record the authority's decision, even against the rules; a level is granted only once."""
-        said = Wording.of(rules)
+        said = Wording.of(rules, deciding=True)
         faults = Faults(PROPOSAL)
         paper = faults.paper(document, "quyết định khen thưởng")
         self._not_granted(level, faults, said)
@@ -399,7 +403,7 @@ class Award(
         rules: Regulation | None = None,
     ) -> AwardCancelled:
         """Cancel a granted award, by the authority that granted it, on a ground of the law."""
-        said = Wording.of(rules)
+        said = Wording.of(rules, deciding=True)
         decision = self._granted(level, said)
         if authority != decision.authority:
             granted_by = said.body(decision.authority)

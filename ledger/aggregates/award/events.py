@@ -23,7 +23,7 @@ from ledger.kernel.events import StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import BecauseOf, Conflicted, DecidedAt, Document, Layer, MeetingNamed
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Points, Position, Text, Value, viet
+from ledger.kernel.values import Code, Points, Position, Text, Value, viet
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, Headline
 from ledger.rulebook.regulation import AWARDS, AwardLevel
 
@@ -139,7 +139,10 @@ class AwardNominated(
 class AwardProposed(
     EventOnAwards, topic="award.proposed.v1", about="award.propose", called="đề nghị khen thưởng"
 ):
-    """The council or the district proposed the unit; `nominated` is the cluster's nomination."""
+    """The council or the district proposed the unit; `nominated` is the cluster's nomination.
+
+    `submitted_by` is the standing body, if it took the council's step in its own name.
+    """
 
     identity = ("level", "proposed_by")
     rests_on = (*steps("award.proposal-returned"),)
@@ -152,6 +155,7 @@ class AwardProposed(
     verdict: VerdictThen
     contradicts: AgainstRules
     reason: StatedText = None
+    submitted_by: Annotated[Code | None, Called("Cơ quan trình")] = None
 
     @property
     def against_rules(self) -> bool:
@@ -165,8 +169,9 @@ class AwardProposed(
             if self.nominated
             else "chưa suy tôn"
         )
+        who = self.submitted_by or self.said.body(self.proposed_by)
         return (
-            f"{self.said.body(self.proposed_by)} đề nghị {self.said.award(self.level)} ({asked}), "
+            f"{who} đề nghị {self.said.award(self.level)} ({asked}), "
             f"theo {self.document.printed}{_against(self)}"
         )
 

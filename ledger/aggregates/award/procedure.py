@@ -25,7 +25,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Faults, Refused, resting_on
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef
-from ledger.rulebook.ballots import votes_needed
+from ledger.rulebook.ballots import is_unregulated, votes_needed
 from ledger.rulebook.binding import in_order
 from ledger.rulebook.regulation import Regulation
 
@@ -141,6 +141,7 @@ class Procedure:
             needed=needed,
             met=votes.in_favour >= needed,
             short_of=short_of,
+            by_default=is_unregulated(level, rules, of_cluster=voters == "CLUSTER") or None,
             meeting=meeting,
             document=minutes,
         )

@@ -45,12 +45,14 @@ class AwardBallotRecorded(
 
     `in_writing` are the members absent who gave their vote in writing. `met` tells whether
     `in_favour` is enough. `short_of` is the share that had to be present, if fewer were.
-    A figure that the paper does not give is None.
+    A figure that the paper does not give is None. `by_default`: the office's regulation has no
+    rule on this ballot, so that more than half decide under no clause.
     """
 
     settles = True
     identity = ("level", "voters")
     rests_on = (AT_ITS_MEETING,)
+    as_known = ("by_default",)
 
     level: AwardLevel
     voters: Annotated[Voters, Called("Nơi bỏ phiếu")]
@@ -65,6 +67,11 @@ class AwardBallotRecorded(
     meeting: MeetingNamed | None = None
     document: Document
     short_of: Annotated[tuple[int, int] | None, Called("Thiếu so với tỷ lệ phải có mặt")] = None
+    by_default: Annotated[bool | None, Called("Quy định không nêu số phiếu cần")] = None
+
+    def happens_under(self) -> str | None:
+        """Return the clause; none for a default."""
+        return None if self.by_default else super().happens_under()
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
@@ -84,10 +91,11 @@ class AwardBallotRecorded(
         came = counts_said(
             {"có mặt {}": self.present, "gửi ý kiến bằng văn bản {}": self.in_writing}
         )
+        why = " (quá nửa, vì quy định không nêu tỷ lệ)" if self.by_default else ""
         return (
             f"{VOTERS[self.voters]} bỏ phiếu về {self.said.award(self.level)}{at}: {votes}, "
             f"trên tổng số {self.members} thành viên{f' ({came})' if came else ''}; "
-            f"cần {self.needed} phiếu, {enough}, theo {self.document.printed}"
+            f"cần {self.needed} phiếu{why}, {enough}, theo {self.document.printed}"
         )
 
 

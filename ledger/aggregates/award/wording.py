@@ -24,13 +24,18 @@ class Wording(Value):
     bodies: Annotated[tuple[NamedCode, ...], Called("Cơ quan")] = ()
 
     @staticmethod
-    def of(rules: Regulation | None) -> "Wording":
-        """Return all names of a regulation; for None, those of the shipped ones."""
+    def of(rules: Regulation | None, *, deciding: bool = False) -> "Wording":
+        """Return all names of a regulation; for None, those of the shipped ones.
+
+        `deciding`: the office is named by whoever signs its decisions on awards.
+        """
         if rules is None or rules.is_shipped:
             return SHIPPED_WORDING
+        names = {code: body_name(code, rules) for code in AUTHORITIES}
+        names |= {"DISTRICT": rules.grantor_name("DISTRICT")} if deciding else {}
         return Wording(
             awards=tuple(NamedCode(code=a.code, name=a.name) for a in rules.awards),
-            bodies=tuple(NamedCode(code=code, name=body_name(code, rules)) for code in AUTHORITIES),
+            bodies=tuple(NamedCode(code=code, name=name) for code, name in names.items()),
         )
 
     def stored(self, *codes: str | None) -> Self | None:

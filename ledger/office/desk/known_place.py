@@ -18,6 +18,7 @@ from ledger.acts.scoring.criteria import without_criteria
 from ledger.acts.standing_in import OWN_PAPERS, entered_rights
 from ledger.acts.steps import needless_fields, rights_among, scopes_of, stages_in
 from ledger.aggregates.award import Award, Level
+from ledger.aggregates.award.procedure_events import AwardBallotRecorded
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.complaint import Complaint
 from ledger.aggregates.criteria import CriteriaSet, Criterion
@@ -493,6 +494,16 @@ class KnownPlace:
             for unit, award in self._awards.items()
             if award.proposals
         }
+
+    def has_ballot(self, unit: str, level: Level, in_favour: int | None) -> bool:
+        """Tell whether the council's last ballot on a unit's award had so many votes in favour."""
+        events = (r.facts for r in (self._awards[unit].past if unit in self._awards else ()))
+        ballots = (e for e in events if isinstance(e, AwardBallotRecorded) and e.level == level)
+        return [e.in_favour for e in ballots if e.voters == "COUNCIL"][-1:] == [in_favour]
+
+    def is_granted(self, unit: str, level: Level) -> bool:
+        """Tell whether a unit has an award of the season."""
+        return unit in self._awards and self._awards[unit].granted(level)
 
     @property
     def last_rating(self) -> Rating | None:

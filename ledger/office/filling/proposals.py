@@ -1,26 +1,51 @@
-"""Fill in proposals for awards (đề nghị khen thưởng) from the list that goes with a letter."""
+"""Fill in a ballot, proposals or decisions on awards from the list in their paper."""
+
+import re
 
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from ledger.tables.proposals import COLUMNS, proposals_in, settle_awards
+from ledger.tables.headings import plain
+from ledger.tables.paper_head import paper_head
+from ledger.tables.proposals import COLUMNS, Proposal, ProposalList, proposals_in, settle_awards
 from ledger.tables.table import TableReading
 
-ACT = "award.propose-all"
+BALLOT, ACT, DECISION = "award.record-ballot", "award.propose-all", "award.decide-all"
+_CAME = re.compile(r"\bco mat (\d{1,3}) (?:tren )?(?:tong so )?(\d{1,3}) (?:thanh|uy) vien")
+
+
+def _read(table: TableReading, choices: Choices) -> tuple[ProposalList, list[Proposal]]:
+    """Return what a file has, and each award of a unit once."""
+    settle_awards(table)
+    table.name_ignored()
+    names = choices.named_in_season(*choices.names("unit"))
+    read = proposals_in(table, names, choices.names("award"))
+    listed = list({(one.unit, one.level): one for one in read.proposals}.values())
+    if twice := [str(one.line) for one in read.proposals if one not in listed]:
+        table.remarks.append(f"bỏ qua dòng {', '.join(twice)}: đề nghị này được ghi lại ở dưới")
+    return read, listed
+
+
+def _told(
+    form: FilledForm, read: ProposalList, listed: list[Proposal], new: list[Proposal], what: str
+) -> FilledForm:
+    """Return a form that says what is left out of it; `what` is the ledger's word for a row."""
+    if same := len(listed) - len(new):
+        form.read.append(f"{same} đơn vị sổ đã có đúng {what} này, không ghi lại")
+    if read.left_out:
+        form.read.append(f"cá nhân không ghi vào sổ này: {', '.join(read.left_out)}")
+    form.is_empty = not new
+    form.is_known = bool(listed) and not new and not read.faults
+    return form
 
 
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of many proposals with the units in a file, without those known already."""
-    settle_awards(table)
-    table.name_ignored()
+    read, listed = _read(table, choices)
     names, proposed = choices.named_in_season(*choices.names("unit")), choices.proposed_levels
     form = FilledForm(typed)
     awards = choices.names("award")
-    read = proposals_in(table, names, awards)
-    listed = list({(one.unit, one.level): one for one in read.proposals}.values())
-    if twice := [str(one.line) for one in read.proposals if one not in listed]:
-        table.remarks.append(f"bỏ qua dòng {', '.join(twice)}: đề nghị này được ghi lại ở dưới")
     if any(one.in_favour is not None for one in listed):
         table.remarks.append("số phiếu trong tệp không đưa vào phiếu này")
     new = [one for one in listed if one.level not in proposed.get(one.unit, ())]
@@ -41,13 +66,57 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     form.typed = with_values(typed, fields)
     form.reason_in = reasons
     form.read.append(f"{len({one.unit for one in listed})} đơn vị được đề nghị khen thưởng")
-    if same := len(listed) - len(new):
-        form.read.append(f"{same} đơn vị sổ đã có đúng đề nghị này, không ghi lại")
-    if read.left_out:
-        form.read.append(f"cá nhân không ghi vào sổ này: {', '.join(read.left_out)}")
-    form.is_empty = not new
-    form.is_known = bool(read.proposals) and not new and not table.faults
-    return form
+    return _told(form, read, listed, new, "đề nghị")
 
 
+def fill_ballot(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+    """Return the form of the council's ballot on one award; a file with more waits for the next."""
+    read, listed = _read(table, choices)
+    new = [one for one in listed if not choices.has_ballot(one.unit, one.level, one.in_favour)]
+    form = FilledForm([field for field in typed if not field[0].startswith("results.")])
+    if not new:
+        return _told(form, read, listed, new, "số phiếu")
+    fields = {"level": new[0].level}
+    counted = [one for one in new if one.level == new[0].level]
+    for n, one in enumerate(counted):
+        votes = "" if one.in_favour is None else str(one.in_favour)
+        row = {GIVEN: "unit", "unit": one.unit, "in_favour": votes}
+        fields |= {f"results.{n}.{part}": value for part, value in row.items()}
+    form.read.append(f"{len(counted)} đơn vị được bỏ phiếu {choices.names('award')[new[0].level]}")
+    above = (line for part in table.parts for line in paper_head(part.sheet, part.header).lines)
+    voters = {one.voters for one in counted if one.voters}
+    if came := _CAME.search(plain(" ".join(above))):
+        fields |= {"present": came[1], "members": came[2]}
+        form.read.append(f"có mặt {came[1]} trên {came[2]} thành viên")
+    elif len(voters) == 1 and not dict(typed).get("members"):
+        fields["members"] = str(*voters)
+        form.doubts.append(f"lấy số sau dấu «/», {fields['members']}, làm tổng số thành viên")
+    form.waits = counted != new
+    if form.waits:
+        form.read.append("các mức khen thưởng khác: ghi xong mức này, hãy mở lại tệp")
+    form.typed = with_values(form.typed, fields)
+    return _told(form, read, listed, new, "số phiếu")
+
+
+def fill_decision(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+    """Return the form of many decisions, in which the awards in a file are granted."""
+    read, listed = _read(table, choices)
+    new = [one for one in listed if not choices.is_granted(one.unit, one.level)]
+    present, fields = Filled(typed), dict[str, str]()
+    rows = {
+        (present.value(f"lines.{n}.unit"), present.value(f"lines.{n}.level")): n
+        for n in present.rows("lines")
+    }
+    for n, one in enumerate(new, max(rows.values()) + 1):
+        row = {GIVEN: "unit about level", "unit": one.unit, "outcome": "GRANTED"}
+        row |= {"about": one.level, "level": one.level}
+        at = rows.get((one.unit, one.level), n)
+        fields |= {f"lines.{at}.{part}": value for part, value in row.items()}
+    form = FilledForm(with_values(typed, fields))
+    form.read.append(f"{len({one.unit for one in listed})} đơn vị được tặng")
+    return _told(form, read, listed, new, "quyết định")
+
+
+KINDS[BALLOT] = FileKind(BALLOT, "kết quả bỏ phiếu", COLUMNS, fill_ballot)
 KINDS[ACT] = FileKind(ACT, "đề nghị khen thưởng", COLUMNS, fill)
+KINDS[DECISION] = FileKind(DECISION, "quyết định khen thưởng", COLUMNS, fill_decision)

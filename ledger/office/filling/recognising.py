@@ -22,8 +22,9 @@ from ledger.office.filling.self_scores import MANY, ONE
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.tables.cells import words
 from ledger.tables.file_table import whole_header
-from ledger.tables.headings import Header, is_figure, plain
+from ledger.tables.headings import Header, header_of, is_figure, plain
 from ledger.tables.paper_head import TableHead, paper_head
+from ledger.tables.proposals import HEADINGS
 from ledger.tables.sheets import Sheet, Sheets
 from ledger.tables.summaries import read_summary
 from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
@@ -31,7 +32,7 @@ from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
 UNITS = "unit-list"
 ORDER = (
     UNITS, criteria.ACT, results.ACT, MANY, ONE, reprimands.ACT, reviews.ACT, ratings.OF_UNITS,
-    ratings.ACT, verifications.ACT, proposals.ACT,
+    ratings.ACT, verifications.ACT, proposals.BALLOT, proposals.ACT, proposals.DECISION,
 )  # fmt: skip
 """The kinds of files, in the order in which they can be recorded."""
 HOLDS = {act: KINDS[act].holds if act in KINDS else "danh sách đơn vị" for act in ORDER}
@@ -39,8 +40,8 @@ HOLDS |= {MANY: "điểm tự chấm", ONE: "điểm tự chấm của riêng m�
 HOLDS[ratings.ACT] += ", theo tên tổ chức đảng trong sổ"
 LETTERS = {
     reprimands.ACT: ("văn bản phê bình, nhắc nhở", "(?:v v|ve viec) (?:phe binh|nhac nho)"),
-    "award.record-ballot": ("kết quả bỏ phiếu", "hoi dong.* bien ban .*phieu"),
-    "award.decide-all": ("quyết định khen thưởng", "^quyet dinh .* tang (?:.{4} khen|danh hieu)"),
+    proposals.BALLOT: ("kết quả bỏ phiếu", "hoi dong.* bien ban .*phieu"),
+    proposals.DECISION: ("quyết định khen thưởng", "^quyet dinh .* tang (?:.{4} khen|danh hieu)"),
     proposals.ACT: ("tờ trình khen thưởng", "^to trinh .* (?:de nghi khen|tang .{4} khen)"),
     verifications.ACT: (
         "báo cáo thẩm định điểm",
@@ -101,6 +102,8 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
             kind = "" if FileGlance(head=head).by_hand == verifications.ACT else kind
         elif verifications.is_verification(sheet, head, is_review=kind == reviews.ACT):
             kind = verifications.ACT
+        if kind in {"", UNITS, proposals.ACT}:
+            kind = _step_to_award(sheet, head) or kind
         head = head._replace(lines=[line[:_LETTERS] for line in head.lines[:_TEXTS]])
         unread.append(FileGlance(head=head))
         if kind and not (kind == UNITS and unread[-1].by_hand):
@@ -113,6 +116,16 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
                 drop if kind == ONE else "",
             )
     return unread[0] if unread else FileGlance()
+
+
+def _step_to_award(sheet: Sheet, head: TableHead) -> str:
+    """Return the act of a ballot's minutes, a Tờ trình or a decision that lists its units."""
+    act = FileGlance(head=head).by_hand
+    needed = {proposals.BALLOT: {"votes"}, proposals.ACT: {"name"}, proposals.DECISION: {"name"}}
+    if act not in needed or re.search("huy (?:bo|quyet)|thu hoi", plain(" ".join(head.lines))):
+        return ""
+    header = header_of(sheet, HEADINGS, frozenset({"name"}), guess=True)
+    return act if header and needed[act] <= header.places.keys() else ""
 
 
 def _kind(sheet: Sheet, above: str) -> str:

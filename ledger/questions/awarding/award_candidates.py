@@ -52,15 +52,19 @@ class AwardCandidate:
     by_place: tuple[str, ...] = ()
 
     def suggested(self, rules: Regulation) -> str | None:
-        """Return the award to fill in: by its nomination, but no higher than its place gives."""
+        """Return the award to fill in: by its nomination as far as its place gives, or a ballot."""
         ladder = [award for award in self.awards if not award.beside]
         if not self.nominated:
             settled = any(award.proposed_by or award.authority for award in ladder)
-            return None if settled else _on_ladder(self.by_place, rules)
+            voted = (award.level for award in ladder if award.ballot_met)
+            return None if settled else _on_ladder((*voted, *self.by_place), rules)
         level = self.allowed and self.awaited
         breaches = (c.code for one in ladder if one.level == level for c in one.contradictions)
         if self.place and "OUTSIDE_PLACES" in breaches:
             return _on_ladder(self.place.awards, rules)
+        if any(one.passed_over and one.level == level for one in ladder):
+            lower = self.place.awards if self.place else ()
+            return _on_ladder((code for code in lower if code != level), rules)
         return level
 
 

@@ -7,7 +7,7 @@ contradictions, and the verdict of the rules then and now.
 """
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from datetime import date
 from operator import attrgetter
@@ -160,6 +160,8 @@ class AwardProgress:
     """Set if every step kept the conditions, the award is still on, and today they are unmet."""
     ballots: tuple[AwardReason, ...] = ()
     """The council's ballots in order, each with its count and result; the last one holds."""
+    passed_over: bool = False
+    """Whether it is only nominated, and the council gave all its cluster's places to others."""
 
     @property
     def allowed_now(self) -> str | None:
@@ -398,7 +400,9 @@ class _ClusterRegister:
         quota, inside = self.structure.get(level, (None, frozenset()))
         case = case_of_award(award, level, self._listed.guidance, over=quota.over if quota else 0)
         case = case._replace(void=self._void(award, level))
-        if self._placing:
+        awards = (one.award for one in self._listed.staying)
+        passed_over = bool(self._placing and is_passed_over(award, level, awards, self._placing))
+        if self._placing and not passed_over:
             case = case._replace(outside=outside_places(self._placing, rules, member.unit, level))
         cited = (d for r in award.past if r.facts.level == level for d in documents_of(r.facts))
         row = AwardProgress(
@@ -411,6 +415,7 @@ class _ClusterRegister:
             granted_by=rules.grantor(level) if level in rules.rank else None,
             steps=steps_asked(rules, level),
             beside=level in rules.titles,
+            passed_over=passed_over,
             within_quota=member.unit in inside if quota and quota.quota is not None else None,
             papers=fates(cited, noted_in(self._read)),
             contradictions=tuple(
@@ -441,6 +446,20 @@ class _ClusterRegister:
         streams = sorted({r.stream for r in self._read.chosen(grounds)})
         gone = set[int]().union(*map(mistaken, self._read.histories(streams).values()))
         return tuple(position for position in grounds if position in gone)
+
+
+def is_passed_over(award: Award, level: Level, cluster: Iterable[Award], placing: Placing) -> bool:
+    """Tell whether a nominee's places are all taken by units that came further than it did."""
+
+    def is_chosen(one: Award) -> bool:
+        ballot = one.procedure.of(level).ballots.get("COUNCIL")
+        has_passed = bool(ballot and ballot[0]) and level not in one.decisions
+        return has_passed or bool(one.stages(level) - {"NOMINATED"})
+
+    number = placing.awards[level].number if level in placing.awards else None
+    if not number or award.status(level) != "NOMINATED" or is_chosen(award):
+        return False
+    return sum(map(is_chosen, cluster)) >= number
 
 
 def _with_procedure(row: AwardProgress, award: Award, case: AwardCase) -> AwardProgress:

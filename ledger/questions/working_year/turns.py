@@ -406,8 +406,8 @@ def before_council(
 ) -> list[AwardProgress]:
     """Return the awards that wait for the council's proposal.
 
-    They are the nominations that can still lead to an award, and the awards that need none, in
-    each cluster whose sent cards the council has verified.
+    They are the nominations that can still lead to an award, what passed a ballot without one, and
+    the awards that need none, in each cluster whose sent cards the council has verified.
     """
     rules, read = rules_at_hand(ledger, season), ledger.reckoning()
     awards = (register or award_register(ledger, season)).awards
@@ -417,12 +417,16 @@ def before_council(
     settled = {
         a.unit for a in awards if not a.beside and (a.nominated or a.proposed_by or a.authority)
     }
+    waiting = [award for award in waiting if not award.passed_over]
+    waiting += (
+        a for a in awards if a.status == "PREPARED" and a.ballot_met and a.unit not in settled
+    )
     for cluster in () if rules.is_shipped else rosters(read, season, None):
         if {*stages_in(read, season, cluster).values()} <= _TO_GRADE | _UNSENT:
             waiting += (
                 award
                 for award in placed_awards(ledger, season, cluster, awards)
-                if not award.authority
+                if not (award.authority or award in waiting)
                 and (award.level in rules.titles or award.unit not in settled)
             )
     return waiting

@@ -4,6 +4,7 @@ For steps and quotas the events of each award are checked in order. A finding be
 that breaks a rule, and is cured by the event after which the rule is met again (R-25, R-26).
 """
 
+from collections import Counter
 from collections.abc import Iterator, Mapping
 
 from ledger.aggregates.award import (
@@ -21,7 +22,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet
-from ledger.questions.awarding.award_register import case_of_award
+from ledger.questions.awarding.award_register import case_of_award, is_passed_over
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
@@ -112,8 +113,8 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
         unit = Award.part(recorded.stream, "unit")
         states[unit] = states[unit].after(recorded)
         for level, quota in quotas.items():
-            up = [u for u, state in states.items() if state.stages(level)]
-            if len(up) > quota:
+            at_stage = Counter(stage for state in states.values() for stage in state.stages(level))
+            if max(at_stage.values(), default=0) > quota:
                 since.setdefault(level, recorded)
             elif first := since.pop(level, None):
                 yield _over(of, level, quota, first, recorded)
@@ -123,9 +124,13 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
 
 def _outside(of: Dossier, placing: Placing) -> Iterator[Finding]:
     """Yield the awards that a unit is up for although its present place does not give them."""
-    for unit, history in _awards(of).items():
-        state = Award.folded(Award.stream_id(of.code, unit), history)
+    histories = _awards(of)
+    states = {u: Award.folded(Award.stream_id(of.code, u), h) for u, h in histories.items()}
+    for unit, history in histories.items():
+        state = states[unit]
         for award in of.rules.awards:
+            if is_passed_over(state, award.code, states.values(), placing):
+                continue
             if state.stages(award.code) and (
                 says := outside_places(placing, of.rules, unit, award.code)
             ):
