@@ -28,9 +28,8 @@ from ledger.office.filling.totals import TotalsTable
 from ledger.rulebook.steps import has_meeting
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
-from ledger.tables.names import unit_named
 from ledger.tables.paper_head import paper_head
-from ledger.tables.summaries import SAYS, summary_on_page
+from ledger.tables.summaries import SAYS
 from ledger.tables.table import TableReading
 from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED, layers_in
 
@@ -155,23 +154,9 @@ class _Review:
 
     def totals(self) -> dict[str, dict[str | None, Decimal]]:
         """Return the totals by unit and layer, if the table has no points by criterion."""
-        table, totals = self._table, dict[str, dict[str | None, Decimal]]()
-        summary = summary_on_page(table, self._totals.sheets())
-        if not summary or (summary.unread and all(f.says != SAYS for f in table.faults)):
-            return {}
-        doubts = [f"không đọc {places[0]}: {why}" for why, places in summary.unread.items()]
         titled = "own" if layers_in(" ".join(self._head)) == {OWN} else None
-        for name, _, layer, points, _ in (one for one in summary.figures if not one.group):
-            if not (unit := unit_named(name, self._choices.names_of_units, whole=True)):
-                doubts.append(f"không đọc «{name}»: không phải tên đơn vị của cụm, khối")
-            elif totals.setdefault(unit, {}).setdefault(layer or titled, points) != points:
-                return {}  # several figures of one unit are no total
-        if totals:
-            table.faults[:], table.remarks[:] = summary.faults, summary.remarks
-            summary.show(self._choices.names_of_units)
-            self.form.read.append("bảng chỉ có tổng điểm")
-            self.form.doubts += dict.fromkeys(doubts)
-        return totals
+        is_sure = any(fault.says == SAYS for fault in self._table.faults)
+        return self._totals.read(titled=titled, is_sure=is_sure)
 
     def take_total(self, unit: str, totals: Mapping[str | None, Decimal], paper: str) -> None:
         """Take a total as confirming the lines; if it differs, ask which of them has changed."""
@@ -195,7 +180,11 @@ class _Review:
             self.take(unit, ReadCard(card.leaves, lines | changed), None, paper)
             return
         ours, theirs = ("chưa có" if n is None else f"ghi {viet(n)}" for n in (now, total))
-        self._leave(unit, f"tổng điểm sổ {ours}, bảng {theirs}; hãy ghi tiêu chí nào thay đổi")
+        then = "ghi tiêu chí nào thay đổi"
+        if card.stage is CardStage.SUBMITTED and total is not None:
+            self._put(unit, opened="1")  # the paper bears that out, and gives its day
+            then = f"ghi bảng này để mở rà soát, rồi {then}"
+        self._leave(unit, f"tổng điểm sổ {ours}, bảng {theirs}; hãy {then}")
         form.links["Rà soát điểm"] = ACT
 
     def _await_lines(self, unit: str, total: Decimal | None, *, has_own: bool) -> None:

@@ -16,7 +16,8 @@ from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
 from ledger.tables.names import unit_named
-from ledger.tables.sheets import Sheet, Sheets
+from ledger.tables.sheets import Sheet
+from ledger.tables.summaries import summary_on_page
 from ledger.tables.table import TableReading
 
 _NOTE = re.compile("ly do|ghi chu")
@@ -51,12 +52,39 @@ class TotalsTable:
         self._table, self._choices, self._form = table, choices, form
         self._notes: dict[str | None, str] = {}
 
-    def sheets(self, renamed: Mapping[re.Pattern[str], str] = {}) -> Sheets:
-        """Return the sheets without the reasons, which are kept, and with some headings renamed."""
-        sheets = self._table.sheets
-        return replace(sheets, sheets=tuple(self._as_summary(s, renamed) for s in sheets.sheets))
+    def read(
+        self,
+        renamed: Mapping[re.Pattern[str], str] = {},
+        *,
+        titled: str | None = None,
+        is_sure: bool = True,
+    ) -> dict[str, dict[str | None, Decimal]]:
+        """Return the totals by unit and layer; empty if it is no table of totals.
+
+        `renamed` gives headings the words of a summary, and `titled` is the layer of a total whose
+        heading names none. Unless it `is_sure`, a figure that is not read makes it another table.
+        """
+        table, names = self._table, self._choices.names_of_units
+        sheets = tuple(self._as_summary(sheet, renamed) for sheet in table.sheets.sheets)
+        summary = summary_on_page(table, replace(table.sheets, sheets=sheets))
+        if not summary or (summary.unread and not is_sure):
+            return {}
+        totals = dict[str, dict[str | None, Decimal]]()
+        doubts = [f"không đọc {places[0]}: {why}" for why, places in summary.unread.items()]
+        for name, _, layer, points, _ in (one for one in summary.figures if not one.group):
+            if not (unit := unit_named(name, names, whole=True)):
+                doubts.append(f"không đọc «{name}»: không phải tên đơn vị nào ở đây")
+            elif totals.setdefault(unit, {}).setdefault(layer or titled, points) != points:
+                return {}  # several figures of one unit are no total
+        if totals:
+            table.faults[:], table.remarks[:] = summary.faults, summary.remarks
+            summary.show(names)
+            self._form.read.append("bảng chỉ có tổng điểm")
+            self._form.doubts += dict.fromkeys(doubts)
+        return totals
 
     def _as_summary(self, sheet: Sheet, renamed: Mapping[re.Pattern[str], str]) -> Sheet:
+        """Return a sheet with the headings of a summary. Its reasons are taken out, and kept."""
         rows, noted = [], None
         for row in sheet.rows:
             cells = [*(row.cells or ())]

@@ -30,11 +30,9 @@ from ledger.office.filling.totals import TotalsTable
 from ledger.tables.candidates import NO
 from ledger.tables.cells import words
 from ledger.tables.headings import LOOKED_AT, is_figure, plain
-from ledger.tables.names import unit_named
 from ledger.tables.paper_head import TableHead
 from ledger.tables.questions import Preview
 from ledger.tables.sheets import Cell, Sheet
-from ledger.tables.summaries import summary_on_page
 from ledger.tables.table import TableReading, read_sheets
 from ledger.tables.unit_columns import REVIEWED, may_hold
 
@@ -74,7 +72,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     own, choices.names_of_units = choices.names_of_units, names
     cards, before = _read(table, choices)
     paper = _Verification(table, choices)
-    totals = {} if cards else paper.totals()
+    totals = {} if cards else paper.totals.read(_AS_SUMMARY)
     for unit in names:
         if unit in cards:
             paper.take(unit, cards[unit], before.get(unit))
@@ -160,7 +158,7 @@ class _Verification:
         self.form = FilledForm(())
         self.units: list[str] = []
         self.fields: list[tuple[str, str]] = []
-        self._totals = TotalsTable(table, choices, self.form)
+        self.totals = TotalsTable(table, choices, self.form)
 
     @cached_property
     def is_councils(self) -> bool:
@@ -175,25 +173,6 @@ class _Verification:
             self.fields.append(("on_behalf_of", body))
         return body != NO
 
-    def totals(self) -> dict[str, dict[str | None, Decimal]]:
-        """Return the totals by unit and layer, if the table has no points by criterion."""
-        table, totals = self._table, dict[str, dict[str | None, Decimal]]()
-        sheets = self._totals.sheets(_AS_SUMMARY)
-        if not (summary := summary_on_page(table, sheets)):
-            return {}
-        doubts = [f"không đọc {places[0]}: {why}" for why, places in summary.unread.items()]
-        for name, _, layer, points, _ in (one for one in summary.figures if not one.group):
-            if not (unit := unit_named(name, self._choices.names_of_units, whole=True)):
-                doubts.append(f"không đọc «{name}»: không phải tên đơn vị trong sổ")
-            elif totals.setdefault(unit, {}).setdefault(layer, points) != points:
-                return {}  # several figures of one unit are no total
-        if totals:
-            table.faults[:], table.remarks[:] = summary.faults, summary.remarks
-            summary.show(self._choices.names_of_units)
-            self.form.read.append("bảng chỉ có tổng điểm")
-            self.form.doubts += dict.fromkeys(doubts)
-        return totals
-
     def take_total(self, unit: str, totals: Mapping[str | None, Decimal]) -> None:
         """Take a total. If it is not the ledger's, ask which criterion bears the difference."""
         card = self._choices.card_of(unit)
@@ -206,7 +185,7 @@ class _Verification:
             return
         lines = {}
         if total != now and self._is_open(unit, card):
-            if not (lines := self._totals.changed_line(unit, now, total)):
+            if not (lines := self.totals.changed_line(unit, now, total)):
                 differs = f"sổ ghi {viet(now)} điểm, thẩm định {viet(total)}"
                 self._leave(unit, f"{differs}; hãy ghi từng tiêu chí ở «Thẩm định điểm»")
                 return

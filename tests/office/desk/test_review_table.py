@@ -348,10 +348,10 @@ def test_minutes_with_totals_only_settle_the_cards_that_have_those_totals(ward, 
     assert "Rà soát" in seen.click("Mở «Rà soát điểm»")
     seen.open(preview)
     record(seen, MINUTES, **{f"hop_{A}": "Được suy tôn"})
-    assert (steps(ward, A), steps(ward, B)) == ("submitted opened completed agreed", "submitted")
+    assert steps(ward, A) == "submitted opened completed agreed"
+    assert (steps(ward, B), past(ward, B)[1].on) == ("submitted opened", date(2026, 12, 3))
     cut = {"unit": B, "criterion": "1", "points": "45", "seen": "50"}
-    ward.put("cluster.open-reviews", HEAD, EARLY, units=[B], **C1)
-    ward.put("cluster.adjust", HEAD, EARLY, lines=[cut], documents=[PAPER], **WHY, **C1)
+    ward.put("cluster.adjust", HEAD, date(2026, 12, 3), lines=[cut], documents=[PAPER], **WHY, **C1)
     seen.open(preview)
     record(seen, MINUTES)
     assert steps(ward, B).endswith("completed agreed")
