@@ -1,6 +1,7 @@
 """A verification is one recording, and what it changes stands in its author's name."""
 
 from datetime import date
+from random import Random
 
 import pytest
 
@@ -18,6 +19,7 @@ from tests.office.desk.test_office_files import load, workbook
 from tests.office.desk.test_preview import Previewing
 from tests.regulations.test_small_seasons import C1, HUNDRED, points
 from tests.regulations.ward import SEASON, under
+from tests.season.clerk import Clerk
 
 RULES = """
 id = "xa"
@@ -295,3 +297,11 @@ def test_a_reason_that_cites_a_reprimand_chooses_it(ward, at_desk):
     seen.answer("2. Tiêu chí 2: từ 30,00 thành 28,00")
     record(seen)
     assert [one.code for one in card(ward, A).past[-2].facts.reprimands] == ["V14"]
+
+
+def test_the_clerk_of_the_walks_changes_a_line(ward):
+    clerk = Clerk(Random(0), ward.stand.ledger, frozenset())  # noqa: S311 — must repeat
+    clerk.tables = True
+    put = clerk.fills_in(STANDING, VERIFY, ("C1", SEASON))
+    ward.put(VERIFY, STANDING, **put.path, **put.body)
+    assert sorted(totals(ward)) == [(79, True), (80, True), (80, True)]
