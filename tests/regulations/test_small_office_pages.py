@@ -96,7 +96,7 @@ def test_a_decision_waits_for_its_notice_only_if_a_clause_asks_for_that(stand, t
     found = {one.finding for one in findings_of_season(stand.ledger, SEASON).findings}
     waits = any(turn.dispute for turn in turns(stand.ledger, SEASON, HEAD))
     asked = topic == "dispute.notice"
-    assert (waits, "DECISION_NOT_TOLD" in found, "thông báo" in flaws) == (asked, asked, asked)
+    assert (waits, "DECISION_NOT_TOLD" in found, "thông báo" in flaws) == (asked, asked, True)
 
 
 @pytest.mark.parametrize("topic", ["meeting", "meeting.concurrence"])

@@ -402,6 +402,8 @@ class _Drawing:
         left_out = (
             self._left_out(about[-1].value) if "key" in item.model_fields else _FOLLOWING_THE_ROW
         )
+        if item is RatedUnit and self._choices and about[-1].value in self._choices.organisation_of:
+            left_out |= {"organisation_name"}
         shown = tuple(
             FormField(f.name, "hidden", f.label, value=f.value)
             if f.name in known and not f.faults

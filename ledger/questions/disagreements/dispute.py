@@ -24,11 +24,9 @@ from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
 from ledger.questions.disagreements.hearing import as_frozen, papers, prepared, reproduced
 from ledger.questions.inspecting.corrected import as_corrected
-from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.working_year.dossier import Upto
 from ledger.questions.working_year.findings import READING
 from ledger.rulebook.quorum import too_few
-from ledger.rulebook.regulation import Regulation
 
 NOT_REPORTED = "Ý kiến chưa được báo cáo Hội đồng nên chưa có hồ sơ giải quyết."
 NOT_FROZEN = (
@@ -115,14 +113,11 @@ def dispute(
         claimed=state.claimed,
         stage=state.stage.value,
         stage_name=state.stage.viet,
-        rounds=_rounds(ledger, stream, as_corrected(history), rules_at_hand(ledger, season)),
+        rounds=_rounds(ledger, stream, as_corrected(history)),
     )
 
 
-def _rounds(
-    ledger: Ledger, stream: str, history: Sequence[AnyRecorded], rules: Regulation
-) -> tuple[RoundView, ...]:
-    unasked = () if rules.asks_for("dispute.notice") else ("PARTY_NOT_TOLD",)
+def _rounds(ledger: Ledger, stream: str, history: Sequence[AnyRecorded]) -> tuple[RoundView, ...]:
     gone, by = voided(history), voiders(history)
     begins = [
         n
@@ -138,7 +133,7 @@ def _rounds(
         flaws = [
             *(flaw_words(flaw, state.ballot) for flaw in of_ballot),
             *_without_quorum(ledger, state),
-            *(flaw_words(flaw, state.ballot) for flaw in state.flaws if flaw not in unasked),
+            *(flaw_words(flaw, state.ballot) for flaw in state.flaws),
         ]
         found.append(
             RoundView(
