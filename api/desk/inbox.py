@@ -5,7 +5,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.desk.file_flow import Id, expect_clerk, upload_address
-from api.desk.forms.beside_tables import hand_form
+from api.desk.forms.beside_tables import from_heads, hand_form
 from api.desk.forms.places import chosen
 from api.desk.forms.sent import SentForm
 from api.desk.hats import Worn
@@ -13,6 +13,7 @@ from api.desk.office_files import Received
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.kernel.refusals import Invalid, Unknown
+from ledger.office.desk.choices import Choices
 from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
 from ledger.office.filling import proposals
 from ledger.office.filling.inbox import GLANCE, drop_files, waiting_files
@@ -43,7 +44,11 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         raise Unknown(_GONE)
     by_hand = {act: hand_form(hat, act, file.place, file.glance.head) for act in LETTERS}
     if file.glance.by_hand and "choose" not in request.query_params:
-        return RedirectResponse(by_hand[file.glance.by_hand], 303)
+        act, head = file.glance.by_hand, file.glance.head
+        choices = Choices(ledger, hat.actor, ACTIONS[act], file.place)
+        issuer = from_heads([head], act, choices, names_now(ledger)).get("on_behalf_of", "")
+        filled = {**file.place, "on_behalf_of": issuer}
+        return RedirectResponse(hand_form(hat, act, filled, head), 303)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)
     }

@@ -85,3 +85,11 @@ def test_what_passed_the_ballot_is_proposed_and_its_default_cites_no_clause(stan
     )
     assert levels(sheet) == [(A, "GK"), (C, "GK")]
     assert "Để trống nếu là chính cơ quan" in sheet.main.text
+
+
+def test_the_councils_proposal_without_a_table_is_entered_in_its_name(stand, at_desk):  # noqa: F811
+    under(stand, RULES, None)
+    letter = "sep=;\nSố: 7/TTr-HĐTĐKT;Mẫu, ngày 16 tháng 12 năm 2026\nĐề nghị tặng Giấy khen"
+    clerk = dropped(at_desk(STANDING.person), a=letter.encode())
+    clerk.click("Tờ trình khen thưởng, điền tay: a")
+    assert 'value="HD" selected' in clerk.page.response.text
