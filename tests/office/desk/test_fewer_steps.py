@@ -8,7 +8,7 @@ from ledger.audit.signals.query import signals
 from ledger.kernel.refusals import Refused
 from ledger.office.desk.open_matters import takes
 from ledger.questions.working_year.calendar import findings_of_cluster
-from tests.acts.conftest import COUNCIL, PAPER, STANDING, UNITS, member
+from tests.acts.conftest import ADMIN, COUNCIL, PAPER, STANDING, UNITS, member
 from tests.office.desk.test_office_files import workbook
 from tests.office.desk.test_preview import Previewing
 from tests.office.desk.test_verification import DESK, RULES, line, reviewed
@@ -40,13 +40,25 @@ def disagree(ward):
 
 
 def test_a_list_with_heads_asks_and_leads_to_the_regulation(stand, office, at_desk):
-    under(stand, HEADLESS, HUNDRED)
+    ward = under(stand, HEADLESS, HUNDRED)
     listed = "Tên đơn vị;Khối;Vai trò\nTrường Sen;Khối Trường học;Khối trưởng\n".encode()
     seen = opened(at_desk, f"{DESK}/unit-list?season={SEASON}", files={"file": ("a.csv", listed)})
     assert seen.address("mở quy định") == "/regulations/xa"
     assert not seen.page.main.all("button", value="record")
     assert "không ghi cột đó" in seen.answer("Vẫn ghi")
     assert seen.page.main.all("button", value="record")
+
+    mended = HEADLESS.replace("false", "true").replace('id = "xa"', 'id = "xa2"\nreplaces = "xa"')
+    ward.put("regulation.issue", ADMIN, text=mended, document=PAPER)
+    again = {"season": SEASON, "regulation": "xa2", "from_day": date(2026, 1, 2)}
+    ward.put("season.adopt-regulation", STANDING, **again)
+    assert "Làm khối trưởng" in seen.press("Đọc lại")
+
+
+def test_the_regulations_form_says_what_having_no_heads_means(stand, office, at_desk):
+    seen = opened(at_desk, f"{DESK}/regulations", _blank="1")
+    steps = (seen.press("Lưu và tiếp tục") for _ in range(3))
+    assert any("điểm chấm lại đứng tên Thường trực" in text for text in steps)
 
 
 def test_a_row_that_is_taken_out_of_a_list_asks_nothing(stand, office, at_desk):
