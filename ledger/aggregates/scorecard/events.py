@@ -657,7 +657,7 @@ class ScoreVerified(
     Event,
     topic="scorecard.verified.v1",
     about="score.council",
-    called="thẩm định điểm",
+    called="Hội đồng thẩm định, giữ nguyên",
 ):
     """The council or its standing body verified (thẩm định) the figures as they stood."""
 
@@ -675,6 +675,11 @@ class ScoreVerified(
     lacking: Lacking = ()
     document: Document | None = None
 
+    @property
+    def called_in_short(self) -> str:
+        """Return what it is called, whichever of the two verified."""
+        return "thẩm định điểm"
+
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         return f"Thẩm định điểm, xác nhận tổng {viet(self.total)} điểm"
@@ -691,7 +696,7 @@ class CouncilScoreDetermined(
     Event,
     topic="scorecard.council-score-determined.v1",
     about="score.council",
-    called="đổi điểm theo thẩm định hoặc quyết định của Hội đồng",
+    called="Hội đồng quyết định điểm",
 ):
     """The council determined lines on a document, or its standing body did in verifying them.
 
@@ -733,6 +738,11 @@ class CouncilScoreDetermined(
     def happens_under(self) -> str | None:
         """Return the clause: where a disagreement was decided, that of disagreements."""
         return clause_about("dispute.council") if self.dispute else super().happens_under()
+
+    @property
+    def called_in_short(self) -> str:
+        """Return what it is called; the standing body's change is no decision of the council."""
+        return "đổi điểm khi thẩm định" if self.by_standing_body else self.viet_name
 
     def asked(self) -> dict[str, Any]:
         """Return what its act was given: documents by their codes."""
