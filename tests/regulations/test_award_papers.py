@@ -2,6 +2,7 @@
 
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.working_year.calendar import findings_of_cluster
+from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import PAPER, STANDING, A
 from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.office.desk.test_inbox import dropped
@@ -64,6 +65,12 @@ def test_three_dropped_papers_fill_their_forms_and_name_their_authors(stand, at_
 
     page = browser.read(f"/seasons/{SEASON}/awards")
     assert page.main.one("h1").text == "Đã tặng 2 trên 2 đề nghị"
+    assert page.main.one(class_="chips").all("a")[0].text == "Tất cả"
+    season = browser.read(f"/seasons/{SEASON}").main
+    assert "2/2khenthưởngđãtặng" in season.text.replace(" ", "")
+    assert season.one(class_="stages").all("td")[-1].text == "2/2"
+    assert not season.one(class_="pipeline").all(class_="step-todo")
+    assert "/3" not in browser.read(f"/seasons/{SEASON}/reports").main.one(class_="figures").text
     found = {one.finding for one in findings_of_cluster(stand.ledger, SEASON, "C1").findings}
     assert not found & {"OVER_QUOTA", "OUTSIDE_PLACES"}
     assert "award.propose-all" not in waiting(ward)
@@ -85,6 +92,8 @@ def test_what_passed_the_ballot_is_proposed_and_its_default_cites_no_clause(stan
     )
     assert levels(sheet) == [(A, "GK"), (C, "GK")]
     assert "Để trống nếu là chính cơ quan" in sheet.main.text
+    (turn,) = (t for t in turns(stand.ledger, SEASON, STANDING) if t.act == "award.propose-all")
+    assert "on_behalf_of" not in turn.asked
 
 
 def test_the_councils_proposal_without_a_table_is_entered_in_its_name(stand, at_desk):  # noqa: F811

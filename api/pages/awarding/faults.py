@@ -39,7 +39,7 @@ def awards_said(awards: Sequence[AwardProgress], at_fault: int) -> str:
     if not awards:
         return "Chưa có đơn vị nào được suy tôn, đề nghị"
     wrong = f"; {at_fault} đề nghị chưa đúng quy định" if at_fault else ""
-    if not (proposed := sum(bool(award.proposed_by or award.authority) for award in awards)):
+    if not (proposed := sum(award.is_proposal for award in awards)):
         return (
             f"{len({award.unit for award in awards})} đơn vị đang được xét, chưa trình khen{wrong}"
         )

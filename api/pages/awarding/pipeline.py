@@ -88,7 +88,7 @@ def marks_of(award: AwardProgress, rules: Regulation, *, files: bool) -> dict[st
     ahead = {*(rule.before if rule else ()), "CONDITIONS", "PROPOSED", "GRANTED"}
     if files:
         ahead.add("FILE")
-    if award.status not in {"PREPARED", "NOMINATED", "PROPOSED", "DEFERRED"}:
+    if award.passed_over or award.status not in {"PREPARED", "NOMINATED", "PROPOSED", "DEFERRED"}:
         ahead = set()
     elif proposed:
         ahead.discard("NOMINATED")

@@ -169,6 +169,11 @@ class AwardProgress:
         return self.verdict_now.allowed if self.verdict_now else None
 
     @property
+    def is_proposal(self) -> bool:
+        """Whether it was proposed or decided; pages count these, and no mere nomination."""
+        return bool(self.proposed_by or self.authority)
+
+    @property
     def goes_upward(self) -> bool:
         """Whether it is proposed, granted from above, and not yet passed on by the office."""
         is_above = self.granted_by not in {None, "DISTRICT"}

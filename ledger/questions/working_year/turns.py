@@ -390,7 +390,8 @@ def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
             yield from _on_the_way(nominated, rules, files=asks_for_files(register, rules))
         if units := tuple(dict.fromkeys(a.unit for a in nominated if a.ballot_met is not False)):
             council = ledger.state(Season, season).council
-            asked = {} if by.role is Role.COUNCIL else {"on_behalf_of": council}
+            may_be_own = by.role is Role.COUNCIL or not rules.is_shipped
+            asked = {} if may_be_own else {"on_behalf_of": council}
             yield Turn(
                 says="Đề nghị khen thưởng", units=units, act="award.propose-all", asked=asked
             )
