@@ -321,7 +321,7 @@ class _Review:
         if sent.by.role is not self._choices.role or sent.facts.entered_by:
             return ""
         offered = {f"points.{code}": line.points for code, line in lines.items()}
-        query = urlencode({**offered, "reason": "Nhập nhầm điểm tự chấm"})
+        query = urlencode({**offered, "reason": "Bảng chấm điểm ghi điểm tự chấm khác với sổ"})
         return f"/events/{sent.position}/correction?{query}"
 
     def _is_as_sent(self, unit: str, own: ReadCard) -> bool:

@@ -147,6 +147,7 @@ def test_a_self_score_that_the_table_has_otherwise_is_corrected_and_no_rise(ward
     assert not seen.page.main.all("button", value="fill")
     preview = seen.page.response.url.path
     seen.open(next(link for link in seen.page.links if "/correction?" in link))
+    assert 'value="Bảng chấm điểm ghi điểm tự chấm khác với sổ"' in seen.page.response.text
     seen.record()
     seen.click("Điểm rà soát: a.xlsx" if dropped else "Trở lại bảng")
     assert seen.page.response.url.path == preview
