@@ -84,7 +84,14 @@ from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.organising.directory import NamesView, names_over_time, season_in_words
 from ledger.questions.organising.officials import official_apart, official_called
 from ledger.questions.organising.present_roles import at_work
-from ledger.questions.plain_words import for_officials, item_named, plainly, role_at, with_titles
+from ledger.questions.plain_words import (
+    for_officials,
+    item_named,
+    plainly,
+    role_at,
+    with_titles,
+    without_meeting,
+)
 from ledger.questions.scoring.explanation import Explanation
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 from ledger.rulebook.steps import layer_names, stages_under, with_last_layer
@@ -506,6 +513,7 @@ def with_names(text: str, names: Mapping[str, str], on: date | None = None) -> s
 
     With a day, they are the names that were effective on that day.
     """
+    text = without_meeting(text)
     if not isinstance(names, NamesView):
         return plainly(text)
     return for_officials(text, names, on, about=_DRAWN.get().about if _DRAWN.get(None) else ())

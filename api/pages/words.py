@@ -71,6 +71,8 @@ def attributed(event: EventView) -> str:
     """Return an event's sentence, without naming the head for what others did."""
     if event.topic == SelfScoreMissing.topic and event.author.role == "STANDING_BODY":
         return event.says.replace("Cụm trưởng", event.author.role_name)
+    if event.says.startswith("Cụm trưởng "):  # `for_officials` chooses between the two titles
+        return event.says.replace("Cụm trưởng", "Cụm, khối trưởng", 1)
     return event.says.replace(" tự suy tôn)", ")") if _is_clusters_choice(event) else event.says
 
 

@@ -43,7 +43,7 @@ def layer_names(scoring: ScoringSteps) -> dict[str, str]:
 
 def with_last_layer(names: Mapping[str, str], rules: Regulation) -> dict[str, str]:
     """Return names of layers; in an office's own regulation the last is the standing body's too."""
-    own = {} if rules.is_shipped else {"COUNCIL": "Sau thẩm định"}
+    own = {} if rules.is_shipped else {"COUNCIL": "Điểm sau cùng"}
     return {code: own.get(code, name) for code, name in names.items()}
 
 

@@ -231,6 +231,8 @@ def test_without_head_or_conference_the_standing_body_does_their_work(stand, at_
     assert "Báo cáo Hội đồng" in clerk.read(f"/seasons/{SEASON}/disputes/YK/hearing").main.text
     matter = {"season": SEASON, "dispute": "YK"}
     ward.put("dispute.escalate", STANDING, reason="Chưa thống nhất", **matter)
+    file = clerk.read(f"/seasons/{SEASON}/disputes/YK/hearing-file").main
+    assert file.one("table", class_="grid").one("thead").all("th")[-1].text == "Điểm sau cùng"
     effects = [{"unit": B, "criterion": "1", "points": "72", "seen": "70"}]
     ward.put("dispute.decide", COUNCIL, effects=effects, document=PAPER, reasons="Đúng", **matter)
     ward.put("dispute.notify", STANDING, addressees=[B], **matter)

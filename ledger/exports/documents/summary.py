@@ -50,7 +50,7 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     graded = (_GRADE,) if scores.places.rules.grades else ()
     layers = _fitting(groups, tuple(names), sum(graded))
     short = _SHORT if scores.places.rules.scoring.review else _SHORT | {"REVIEW": "TT"}
-    short = short if scores.places.rules.is_shipped else short | {"COUNCIL": "TĐ"}
+    short = short if scores.places.rules.is_shipped else short | {"COUNCIL": "SC"}
     figures = [group.width for group in groups for _ in layers] + [_TOTAL] * len(layers)
     over = [
         Cell(f"{group.code}\n{group.most}", "center", bold=True, across=len(layers))

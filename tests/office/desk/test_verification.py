@@ -5,6 +5,7 @@ from random import Random
 
 import pytest
 
+from api.pages.rendering import with_names
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.kernel.refusals import Refused
@@ -249,9 +250,51 @@ def test_the_standing_bodys_change_is_nowhere_called_the_councils(ward, at_desk)
     ward.put(VERIFY, STANDING, lines=[line(A)], document=PAPER, **C1)
     page = at_desk(STANDING.person).read(f"/seasons/{SEASON}/units/{A}/scorecard").main
     headings = {heading.text for heading in page.all("th")}
-    assert ("Sau thẩm định" in headings, "Hội đồng" in headings) == (True, False)
+    assert ("Điểm sau cùng" in headings, "Hội đồng" in headings) == (True, False)
     cited = DocumentRef.model_validate(PAPER)
     assert [one.by for one in deductions(card(ward, A), cited, ())] == ["STANDING_BODY"]
+
+
+def test_a_cut_goes_over_the_agreed_score_and_pages_name_no_meeting(ward, at_desk):
+    ward.put(VERIFY, STANDING, lines=[line(A)], document=PAPER, **C1)
+    browser = at_desk(STANDING.person)
+    row = browser.read(f"/seasons/{SEASON}/overrides").main.one(class_="override")
+    assert row.one("h2").text.endswith("sau «thống nhất điểm»")
+    assert f"đè lên việc của Phường {HEAD.body}" in row.text
+    assert "Trước Cụm, khối thống nhất tổng 80,00 điểm" in row.text
+    assert with_names("sau «thống nhất điểm tại họp trừ bị»", {}) == "sau «thống nhất điểm»"
+
+
+def test_the_head_of_a_block_is_called_so_on_a_card(stand, office, at_desk):
+    ward, first = under(stand, RULES.replace("AGREED", "true"), HUNDRED), date(2026, 1, 1)
+    since = {"from_day": first, "document": PAPER}
+    ward.put(
+        "cluster.establish",
+        STANDING,
+        first,
+        code="K",
+        name="Khối",
+        kind="KHOI",
+        council="HD",
+        **since,
+    )
+    ward.put("unit.register", STANDING, first, code="T5", name="Tổ 5", from_day=first)
+    ward.put("cluster.admit", STANDING, first, cluster="K", unit="T5", **since)
+    ward.put(
+        "cluster.assign-leadership", COUNCIL, first, cluster="K", unit="T5", role="HEAD",
+        from_day=first, season=SEASON,
+    )  # fmt: skip
+    ward.put(
+        "scorecard.miss",
+        STANDING,
+        season=SEASON,
+        unit="T5",
+        on_behalf_of="T5",
+        source=PAPER,
+        reason="Không gửi",
+    )
+    page = at_desk(STANDING.person).read(f"/seasons/{SEASON}/units/T5/scorecard").main
+    assert "Khối trưởng ghi nhận đơn vị không gửi" in page.text
 
 
 def test_a_table_of_totals_shows_its_rows_and_can_be_the_councils(ward, at_desk):
