@@ -47,7 +47,7 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         act, head = file.glance.by_hand, file.glance.head
         choices = Choices(ledger, hat.actor, ACTIONS[act], file.place)
         issuer = from_heads([head], act, choices, names_now(ledger)).get("on_behalf_of", "")
-        filled = {**file.place, "on_behalf_of": issuer}
+        filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
         return RedirectResponse(hand_form(hat, act, filled, head), 303)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)

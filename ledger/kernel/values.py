@@ -392,6 +392,16 @@ def printed_number(title: str) -> dict[str, str]:
     return numbers[0].groupdict() if len(numbers) == 1 else {}
 
 
+def numbers_cited(text: str) -> list[str]:
+    """Return the numbers of the documents that a text names.
+
+    >>> numbers_cited("Trừ 5 điểm: Công văn 04/UBND-VP ngày 18/9/2026 và số 7/TB")
+    ['4/UBND-VP', '7/TB']
+    """
+    numbers = filter(None, map(printed_number, re.split("[;,]| và ", text)))
+    return [f"{one['number'].lstrip('0')}/{one['symbol'].upper()}" for one in numbers]
+
+
 def printed_day(title: str) -> date | None:
     """Return the day in a document's title, if exactly one stands before the subject.
 

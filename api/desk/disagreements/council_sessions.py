@@ -123,6 +123,7 @@ def _session(
         sessions=roll_calls(ledger, season, to, Cut(answer.as_of.position, valid_on)),
         attendance=ATTENDANCE,
         sitting=next(iter(hats), None),
+        clerk=clerk,
         roll=_roll(request, ledger, clerk, season, council, to) if clerk else None,
         hat=worn,
     )

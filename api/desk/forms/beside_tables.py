@@ -13,6 +13,7 @@ from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling import reprimands
+from ledger.office.filling.recognising import DISAGREEMENT
 from ledger.questions.organising.issuers import issuer_among, issuer_initials
 from ledger.tables.paper_head import TableHead
 
@@ -50,7 +51,7 @@ def from_heads(
 
 def hand_form(hat: Hat, act: str, place: Mapping[str, str], head: TableHead) -> str:
     """Return the address of an act's own form, with the paper and the day of a file's head."""
-    paper = "documents.0.document" if act == reprimands.ACT else "document"
+    paper = {reprimands.ACT: "documents.0.document", DISAGREEMENT: "source"}.get(act, "document")
     given = {f"{paper}.printed": head.paper or head.document, DAY: head.day and viet_day(head.day)}
     return hat.form_of(act, **{**place, **given})
 

@@ -82,6 +82,7 @@ Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 _FOUNDING = frozenset({"cluster.establish", "unit.register", "unit.reorganise"})
 """The acts that make units or clusters."""
 _BATCHES = ReprimandBatch.stream_prefix()
+_APPLY = "scorecard.apply-reprimand"
 
 
 @router.post("/acts/{act}")
@@ -495,6 +496,8 @@ def _next_steps(ledger: Ledger, hat: Hat, form: Form, listed: Sequence[str]) -> 
     for name in dict.fromkeys(acts_after(form.act, hat.scopes)):
         action = action_of(name)
         mine = hat.may(name) or hat.enters(name)
+        if mine and name == _APPLY and not _can_be_applied(ledger, hat, form):
+            continue
         known = {n: form.place[n] for n in action.parameters if n in form.place}
         query = f"?{urlencode(known)}" if known else ""
         who = "; ".join(dict.fromkeys(right.viet for right in hat.rights(name)))
@@ -504,6 +507,13 @@ def _next_steps(ledger: Ledger, hat: Hat, form: Form, listed: Sequence[str]) -> 
         fuller = [one for one in listed if one.startswith(f"{path}&on_behalf_of=")]
         found.append(_Next(says, who, (fuller[0] if len(fuller) == 1 else path) if mine else None))
     return found
+
+
+def _can_be_applied(ledger: Ledger, hat: Hat, form: Form) -> bool:
+    """Tell whether a form has brought a reprimand that its unit's card can take as it stands."""
+    choices = Choices(ledger, hat.actor, action_of(_APPLY), {"season": form.place["season"]})
+    own = {event.position for event in ledger.journal.of_command(form.by.person, form.command)}
+    return any(p.forwarded in own and choices.takes(p.unit) for p in choices.unapplied_reprimands())
 
 
 def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[str, str]]:

@@ -35,7 +35,7 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import DocumentRef, Value
+from ledger.kernel.values import DocumentRef, Value, numbers_cited
 from ledger.questions.organising.directory import names_now, units_in_season
 
 VERIFY = "cluster.verify-scores"
@@ -50,7 +50,12 @@ class VerifiedLine(Value):
     seen: Seen = None
     reason: Reason = None
     reprimands: Annotated[
-        tuple[Cited, ...], Called("Văn bản phê bình", "Nếu điểm bị trừ theo văn bản đã ghi vào sổ.")
+        tuple[Cited, ...],
+        Called(
+            "Văn bản phê bình",
+            "Nếu điểm bị trừ theo văn bản đã ghi vào sổ. Văn bản ghi vào sổ sau thì chỉ cần nêu "
+            "số, ký hiệu trong lý do.",
+        ),
     ] = ()
 
 
@@ -173,6 +178,7 @@ def _set(desk: Desk, season: str, line: VerifiedLine, document: DocumentRef | No
             papers=[PaperCited(paper.document.printed, paper.places) for paper in papers],
             rules=desk.scope.rules,
             by_standing_body=desk.mandate.by.role is Role.STANDING_BODY,
+            cited_numbers=() if papers else numbers_cited(line.reason or ""),
         )
 
     relies_on = {stream: n for paper in papers for stream, n in paper.relies_on.items()}

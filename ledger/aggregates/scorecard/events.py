@@ -733,6 +733,8 @@ class CouncilScoreDetermined(
     verifies: Annotated[Literal[True] | None, Called("Giữ nguyên các tiêu chí khác")] = None
     """True where no agreement has locked the card: the decision then settles all of it."""
     by_standing_body: Annotated[Literal[True] | None, Called("Do Thường trực thẩm định")] = None
+    cited_numbers: Annotated[tuple[Text, ...] | None, Called("Số văn bản nêu trong lý do")] = None
+    """Of a verified line; kept apart from the reason, which may be erased."""
     reason: StatedText = None
 
     def happens_under(self) -> str | None:

@@ -317,6 +317,7 @@ class Scorecard(
         relies_on: Sequence[int] = (),
         rules: Regulation | None = None,
         by_standing_body: bool = False,
+        cited_numbers: Sequence[str] = (),
     ) -> CouncilScoreDetermined:
         """Determine lines by the council, after the cluster's lock, even after an award (R-27).
 
@@ -373,6 +374,7 @@ class Scorecard(
             relies_on=(*relies_on, *(w.position for w in withdrawals)),
             verifies=LOCKED.isdisjoint({self.stage, self.closed_from}) or None,
             by_standing_body=by_standing_body or None,
+            cited_numbers=tuple(cited_numbers) or None,
             reason=reason,
         )
 

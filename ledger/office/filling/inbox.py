@@ -28,7 +28,14 @@ from ledger.office.desk.office_files import (
 )
 from ledger.office.filling import criteria, reviews
 from ledger.office.filling.letters import recorded_letters
-from ledger.office.filling.recognising import HOLDS, LETTERS, ORDER, UNITS, FileGlance, glance_at
+from ledger.office.filling.recognising import (
+    DISAGREEMENT,
+    HOLDS,
+    LETTERS,
+    UNITS,
+    FileGlance,
+    glance_at,
+)
 from ledger.office.filling.self_scores import MANY, ONE
 from ledger.questions.organising.directory import names_now, units_in_season
 from ledger.questions.organising.season_names import season_names
@@ -106,7 +113,7 @@ def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
     seasons = {code: ledger.state(Season, code) for code in choices.names("season")}
     years = {c: {day.year for day in (s.starts_on, s.ends_on) if day} for c, s in seasons.items()}
     bundles: dict[str, list[DroppedFile]] = {}
-    for file in sorted(files, key=lambda file: (*ORDER, "").index(file.glance.kind)):
+    for file in sorted(files, key=lambda file: file.glance.turn):
         named = (code for code in years if years[code] == {*file.glance.head.years})
         season = (file.glance.chosen or {}).get("season", "")
         season = season if season in seasons else next(named, choices.season)
@@ -128,6 +135,11 @@ class _Known:
     def placed(self, file: DroppedFile) -> DroppedFile:
         """Return a file with the unit and cluster that the clerk chose, or else that it names."""
         glance, place = file.glance, {"season": self.season}
+        if glance.by_hand == DISAGREEMENT and (
+            author := unit_named(glance.head.issuer, self.units, whole=True)
+        ):
+            place |= {"cluster": self.cluster_of[author], "unit": author}
+            return file._replace(place=place, whose=self.units[author])
         if not self.units or glance.kind not in {criteria.ACT, MANY, ONE, reviews.ACT, VERIFY}:
             waits = "" if self.units or glance.kind == UNITS else HOLDS[UNITS]
             return file._replace(place=(glance.chosen or {}) | place, waits=waits)

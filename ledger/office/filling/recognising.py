@@ -29,7 +29,7 @@ from ledger.tables.sheets import Sheet, Sheets
 from ledger.tables.summaries import read_summary
 from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
 
-UNITS = "unit-list"
+UNITS, DISAGREEMENT = "unit-list", "dispute.raise"
 ORDER = (
     UNITS, criteria.ACT, results.ACT, MANY, ONE, reprimands.ACT, reviews.ACT, ratings.OF_UNITS,
     ratings.ACT, verifications.ACT, proposals.BALLOT, proposals.ACT, proposals.DECISION,
@@ -46,6 +46,10 @@ LETTERS = {
     verifications.ACT: (
         "báo cáo thẩm định điểm",
         "(?:bao cao|bien ban) (?:ve |viec |ket qua )*tham dinh (?:ket qua |cham )*(?:diem|thi dua)",
+    ),
+    DISAGREEMENT: (
+        "kiến nghị về điểm",
+        r"(?:v v|ve viec|^don) kien nghi (?:\w+ ){0,5}(?:cham diem|diem (?:thi dua|cham|tieu chi))",
     ),
 }
 """Papers that have no table to read, by act: what they are, and the words that tell so."""
@@ -77,6 +81,18 @@ class FileGlance(NamedTuple):
         """Return the act whose form is filled in by hand for it; empty if none is known."""
         says = "" if self.kind else plain(" ".join([self.head.paper, *self.head.lines]))
         return next((act for act, (_, told) in LETTERS.items() if re.search(told, says)), "")
+
+    @property
+    def turn(self) -> tuple[int, date, bool]:
+        """Return its place in the order of recording; a letter has that of its act.
+
+        Letters go by their days. A disagreement follows the reviews of its day and before.
+        """
+        act = self.kind or self.by_hand
+        step = (*ORDER, "").index(reviews.ACT if act == DISAGREEMENT else act)
+        if self.by_hand:
+            return step, self.day or date.max, True
+        return step, (self.day if act == reviews.ACT else None) or date.min, False
 
     @property
     def written(self) -> str:

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ledger.kernel.values import viet_day
+from ledger.kernel.values import numbers_cited, viet_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed, with_values
@@ -86,6 +86,18 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     form.is_empty = not papers
     form.is_known = bool(again) and not (papers or table.faults or form.doubts)
     return form
+
+
+def lacking_reprimands(choices: Choices, unit: str, reasons: Iterable[str]) -> Iterator[str]:
+    """Yield a warning for each reason of a cut that cites a reprimand which the ledger lacks."""
+    for reason in filter(_kinds, dict.fromkeys(reasons)):
+        known = (printed for printed, units in choices.units_reprimanded.items() if unit in units)
+        numbers = {number for printed in known for number in numbers_cited(printed)}
+        if (cited := numbers_cited(reason)) and numbers.isdisjoint(cited):
+            yield (
+                f"{choices.names_of_units[unit]} bị trừ theo văn bản số {', '.join(cited)}, mà sổ "
+                "chưa có văn bản phê bình, nhắc nhở đó của đơn vị; nên ghi văn bản trước bảng này"
+            )
 
 
 def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:

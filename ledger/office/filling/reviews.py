@@ -24,6 +24,7 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
+from ledger.office.filling.reprimands import lacking_reprimands
 from ledger.office.filling.totals import TotalsTable
 from ledger.rulebook.steps import has_meeting
 from ledger.tables.faults import FileFault
@@ -357,6 +358,7 @@ class _Review:
             for c, n in card.lines.items()
             if (was := now.get(c)) is not None and n.figure is not None and n.figure < was
         }
+        form.doubts += lacking_reprimands(self._choices, unit, (card.lines[c].note for c in cuts))
         papers = dict[str, Any]()
         for paper in (p for p in self._reprimands if p.unit == unit and cuts):
             key = f"tru-{unit}-{paper.batch}-{paper.code}"

@@ -12,7 +12,7 @@ from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
 from ledger.aggregates.scorecard.stages import only_council_changes
 from ledger.exports.workbooks.sheet import Tab
 from ledger.kernel.actors import Role
-from ledger.kernel.values import printed_number, viet
+from ledger.kernel.values import numbers_cited, viet
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, FormField
 from ledger.office.desk.forms import Typed
@@ -26,6 +26,7 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
+from ledger.office.filling.reprimands import lacking_reprimands
 from ledger.office.filling.totals import TotalsTable
 from ledger.tables.candidates import NO
 from ledger.tables.cells import words
@@ -233,6 +234,7 @@ class _Verification:
             for code, line in lines.items()
             if code in now and (line.figure or 0) < now[code]
         }
+        self.form.doubts += lacking_reprimands(self._choices, unit, (lines[c].note for c in cuts))
         cited = [
             (paper, self._ask(f"tru-{unit}-{paper.batch}-{paper.code}", label, options))
             for paper in (self._choices.unapplied_reprimands(unit) if cuts else ())
@@ -277,8 +279,7 @@ class _Verification:
 
 def _cites(line: ReadLine, paper: str) -> bool:
     """Tell whether the reason of a line has the number of a paper."""
-    number = printed_number(paper)
-    return bool(number) and number in map(printed_number, re.split("[;,]| và ", line.note))
+    return any(number in numbers_cited(line.note) for number in numbers_cited(paper)[:1])
 
 
 def _to_verify(choices: Choices) -> Tab:

@@ -210,6 +210,50 @@ def test_a_letter_leaves_the_list_when_it_is_recorded_and_another_stays(office, 
     assert "điền tay: b" in left
 
 
+COMPLAINT = "sep=;\nUBND PHƯỜNG PX01;\nSố: 61/CV-UBND;Mẫu, ngày 27 tháng 11 năm 2024\nV/v kiến nghị điểm thi đua"
+
+
+def test_letters_wait_where_they_have_to_be_recorded(office, at_desk):
+    review = (
+        "sep=;\nMẫu, ngày {} tháng 11 năm 2024\nBIÊN BẢN;;\nĐơn vị;Tiêu chí 1;Tiêu chí 2\nSen;3;2"
+    )
+    files = {
+        "e": RATED,
+        "d": review.format(28),
+        "c": COMPLAINT,
+        "b": review.format(27),
+        "a": LETTER,
+    }
+    clerk = dropped(at_desk(STANDING.person), **{n: text.encode() for n, text in files.items()})
+    assert [re.search(r": (\w)", one)[1] for one in waiting(clerk)] == [*"abcde"]
+
+
+def test_a_complaint_about_points_is_recorded_as_its_units_disagreement(office, at_desk):
+    office.agreed(A)
+    clerk = dropped(browser := at_desk(STANDING.person), a=COMPLAINT.encode(), b=LETTER.encode())
+    clerk.click("Kiến nghị về điểm, điền tay: a")
+    clerk.press("Kiểm tra", {"kind": "SCORE", "criterion": "I.3", "claimed": "74", "reason": "Sai"})
+    clerk.press("Ghi vào sổ")
+    raised = browser.ledger.journal.at(browser.recorded)
+    assert (raised.on_behalf_of, raised.on, raised.source.number) == (A, date(2024, 11, 27), "61")
+    (left,) = waiting(clerk)
+    assert "điền tay: b" in left
+    clerk.open("/seasons/2024/disputes")
+    assert "Nêu ý kiến khác nhau" in clerk.click("Ghi ý kiến, kiến nghị của một đơn vị")
+
+
+@pytest.mark.parametrize(("stage", "is_offered"), [("reviewing", True), ("agreed", False)])
+def test_applying_a_reprimand_is_offered_only_for_an_open_card(office, at_desk, stage, is_offered):
+    getattr(office, stage)(A)
+    clerk = dropped(at_desk(STANDING.person), a=LETTER.encode())
+    clerk.click("Văn bản phê bình, nhắc nhở, điền tay: a")
+    said = {"on_behalf_of": "VP", "documents.0.kind": "NHAC_NHO", "documents.0.units": A}
+    clerk.press("Kiểm tra", said)
+    clerk.press("Ghi vào sổ")
+    links = [one.attributes["href"] for one in clerk.page.main.all("a")]
+    assert any(link.endswith("apply-reprimand?season=2024") for link in links) is is_offered
+
+
 def test_minutes_without_a_number_are_known_by_their_day_and_typed_as_they_are(office, at_desk):
     minutes = "sep=;\nHỘI ĐỒNG TĐKT;Mẫu, ngày {} tháng 11 năm 2024\nBIÊN BẢN KIỂM PHIẾU"
     files = {name: minutes.format(day).encode() for name, day in (("a", 18), ("b", 19))}

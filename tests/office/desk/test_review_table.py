@@ -258,6 +258,15 @@ def dropped_rows(at_desk, *rows):
     return seen
 
 
+def test_a_cut_for_a_reprimand_that_the_ledger_lacks_is_told_at_the_preview(ward, at_desk):
+    typed_in(ward, EARLY, A)
+    seen = dropped_rows(
+        at_desk, ["Bảng điểm khối chấm"], ("TT", "Đơn vị", "Tiêu chí 1", "Tiêu chí 2", "Ghi chú"),
+        (1, f"Phường {A}", 45, 20, "Bị phê bình tại Công văn 412/UBND-VP"),
+    )  # fmt: skip
+    assert "theo văn bản số 412/UBND-VP, mà sổ chưa có" in seen.page.main.text
+
+
 def test_a_table_without_self_scores_invents_none_and_waits_for_a_unit_left_out(ward, at_desk):
     typed_in(ward, EARLY, A)
     seen = dropped_rows(

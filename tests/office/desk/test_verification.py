@@ -14,6 +14,7 @@ from ledger.office.desk.choices import Choices
 from ledger.office.filling.recognising import glance_at
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.reprimand_deductions import deductions
+from ledger.questions.scoring.reprimands import reprimands
 from ledger.tables.opening import open_sheets
 from tests.acts.conftest import CITY, COUNCIL, HEAD, OFFICE, PAPER, STANDING, UNITS
 from tests.office.desk.test_office_files import load, workbook
@@ -336,10 +337,24 @@ def test_a_reason_that_cites_a_reprimand_chooses_it(ward, at_desk):
         "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
         documents=[paper | {"kind": "NHAC_NHO", "units": [A]} for paper in papers],
     )  # fmt: skip
-    seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78, "Theo Công văn số 14/VP"))
-    seen.answer("2. Tiêu chí 2: từ 30,00 thành 28,00")
+    seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78, "Nhắc nhở ở văn bản 14/VP"))
+    assert "mà sổ chưa có" not in seen.answer("2. Tiêu chí 2: từ 30,00 thành 28,00")
     record(seen)
     assert [one.code for one in card(ward, A).past[-2].facts.reprimands] == ["V14"]
+
+
+@pytest.mark.parametrize(("number", "state"), [("14", "APPLIED"), ("4", "UNAPPLIED")])
+def test_a_reason_ties_a_reprimand_that_is_recorded_later(ward, at_desk, number, state):
+    reason = "Trừ 2 điểm tiêu chí 2: bị phê bình tại Công văn số 14/VP ngày 3/8/2026"
+    seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78, reason))
+    assert "theo văn bản số 14/VP, mà sổ chưa có" in seen.page.main.text
+    record(seen)
+    paper = {"printed": f"Công văn số {number}/VP", "date": "2026-08-03"}
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=[{"code": "V1", "document": paper, "kind": "PHE_BINH", "units": [A]}],
+    )  # fmt: skip
+    assert [one.state for one in reprimands(ward.stand.ledger, SEASON).papers] == [state]
 
 
 def test_the_clerk_of_the_walks_changes_a_line(ward):
