@@ -150,5 +150,5 @@ def test_the_terminal_shows_only_the_layers_that_exist(stand, thidua):  # noqa: 
     ward = under(stand, PROVINCE.replace("[scoring]", "[scoring]\nself = false"), HUNDRED)
     ward.put("scorecard.enter", HEAD, lines=points("58", "39"), **ward.of(A))
     heading = thidua(ward, "scorecard", SEASON, A)[1].splitlines()[1]
-    assert heading.split() == ["Tiêu", "chí", "Tối", "đa", "Cụm", "Sau", "thẩm", "định"]
+    assert heading.split() == ["Tiêu", "chí", "Tối", "đa", "Cụm", "Điểm", "sau", "cùng"]
     assert "97,00  Cụm, khối chấm" in thidua(ward, "standings", SEASON, "C1")[1]
