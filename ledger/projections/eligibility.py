@@ -232,7 +232,7 @@ class KnownFacts(NamedTuple):
     moved: int
     facts: Sequence[tuple[str, int]]
     scale: Decimal | None = None
-    zero: bool = False
+    zero: bool | None = False
     own: Decimal | None = None
     """The total of the self-score."""
 
@@ -411,7 +411,7 @@ def known_of(row: Sequence[Any] | None, facts: Sequence[tuple[str, int]]) -> Kno
     card = SCORE.by_name(row)
     return KnownFacts(
         card["figure"], card["layer"], card["rests_on"], card["position"], facts, card["scale"],
-        bool(card["zero"]), card["self"],
+        card["zero"], card["self"],
     )  # fmt: skip
 
 
@@ -463,7 +463,7 @@ def known_now(
         if contents is not None:
             facts.setdefault(unit, []).append((contents, moved))
         elif unit is not None:
-            cards[unit] = (figure, layer, rests_on, moved, scale, bool(zero), own)
+            cards[unit] = (figure, layer, rests_on, moved, scale, zero, own)
         if rests_on or contents not in {None, NOTHING_SAID}:
             said.add(unit)
     of_season = facts.pop(SEASON_ITSELF, [])

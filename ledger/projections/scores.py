@@ -5,7 +5,7 @@ totals. A layer is None until the card has reached it, and where a figure is mis
 ranked by `whole_sum`: the sum of `whole_layer`, the last complete layer, before it is limited to
 the scale. A criterion that the card no longer has keeps an empty row, so that clients of the feed
 learn of its removal. `scale` is the card's points in all; `zero` says that a criterion other than
-bonus or deduction has no points in the layer that stands.
+bonus or deduction has no points in the layer that stands; it is None where a card has only a total.
 """
 
 from collections.abc import Callable, Mapping
@@ -37,6 +37,7 @@ from ledger.projections.projection import Projection, RowBuilder, Rows, Table
 from ledger.rulebook.leaf import OUTSIDE_BASE
 from ledger.rulebook.scale import NOTHING as _NO_POINTS
 from ledger.rulebook.scale import Summing
+from ledger.rulebook.total_line import is_total_only
 
 SCORE_LINE = Table(
     "score_line",
@@ -286,10 +287,12 @@ class CardDraft(RowBuilder):
             if points is not None
         }
 
-    def has_zero(self) -> bool:
+    def has_zero(self) -> bool | None:
         """Tell whether a criterion, bonus and deductions aside, has 0 in the layer that stands."""
         at = _SELF + max(self.reached - 1, 0)
         without_points = [row for row in self.lines.values() if not row[at]]
+        if is_total_only(self.unsent) and not without_points:
+            return None
         return any(row[at] is not None and row[_TYPE] not in OUTSIDE_BASE for row in without_points)
 
     def standing(self, sums: list[Decimal | None]) -> tuple[Decimal | None, str | None]:

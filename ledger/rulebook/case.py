@@ -99,7 +99,8 @@ class Facts(NamedTuple):
     `points_provisional` while it is not the council's. `party_rating` is None while there is none;
     `rated_by` is None if only the level is known.
 
-    `scale` is the card's, None for the regulation's own. `zero`: a criterion has no points.
+    `scale` is the card's, None for the regulation's own. `zero`: a criterion has no points;
+    None if the card has only a total.
     `confirmed` are the answers on conditions; one without an answer is an open question if
     `must_confirm`, and otherwise does not apply. `grade` is the decided one, None while the rules
     alone give it. `holds` names titles that were granted, `lacks` those that were refused or for
@@ -119,7 +120,7 @@ class Facts(NamedTuple):
     rated_by: Rater | None = None
     matters: tuple[VerifiedMatter, ...] = ()
     scale: Decimal | None = None
-    zero: bool = False
+    zero: bool | None = False
     no_self_score: bool = False
     confirmed: tuple[Confirmation, ...] = ()
     grade: str | None = None

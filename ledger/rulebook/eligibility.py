@@ -255,6 +255,7 @@ class _Limits(NamedTuple):
     grade: int = 0
     steps: int = 0
     excluded: bool = False
+    zero: bool = False
 
     def together(self, other: "_Limits") -> "_Limits":
         """Return the stricter of each limit; so several grounds lower only once."""
@@ -265,6 +266,7 @@ class _Limits(NamedTuple):
             max(self.grade, other.grade),
             max(self.steps, other.steps),
             self.excluded or other.excluded,
+            self.zero or other.zero,
         )
 
 
@@ -294,6 +296,8 @@ class UnitGrounds:
         self._deferred = False
         self._rater: str | None = None
         self._limits = self._points()
+        if facts.zero is None:
+            self._unknown_zero()
         # Most units have none of these facts, and every question on eligibility passes here.
         if facts.shortcomings or facts.inspections or facts.matters:
             self._shortcomings()
@@ -417,9 +421,10 @@ class UnitGrounds:
         grades, alone = self.rules.grades, not self.rules.awards
         if alone and limits.excluded:
             return None
+        zero = self.facts.zero or limits.zero
         for n in range(limits.grade, len(grades)):
             grade = grades[n]
-            if self._reaches(grade, limits.points) and not (grade.no_zero and self.facts.zero):
+            if self._reaches(grade, limits.points) and not (grade.no_zero and zero):
                 return min(n + limits.steps, len(grades) - 1) if alone else n
         return None
 
@@ -619,6 +624,13 @@ class UnitGrounds:
         self._missing.append(_Ground(finding, _Limits(Decimal(0))))
         self._scale = self._scale or Decimal(100)  # on any scale, no points reach no share
         return _NO_LIMITS
+
+    def _unknown_zero(self) -> None:
+        """Note that a total does not tell whether a criterion has no points, if a grade asks."""
+        if grade := next((one for one in self.rules.grades if one.no_zero), None):
+            says = "Phiếu chỉ có tổng điểm, chưa biết có tiêu chí nào bị 0 điểm không"
+            finding = self._about_points(grade.clause, "PENDING", says, "zero")
+            self._missing.append(_Ground(finding._replace(ground="GRADE"), _Limits(zero=True)))
 
     def _shortcomings(self) -> None:
         """Find what lowers: each is a ground, all together lower once (B.III.1.2-3, R-20)."""

@@ -51,6 +51,10 @@ _WHOLE, _RANK = {*map(plain, _TOTALS)}, {*map(plain, _KNOWN["rank"])}
 _NUMBERING = frozenset(map(plain, ("STT", "TT", "Số TT", "Số thứ tự", "Mã", "Mã đơn vị")))
 _A_RANK = re.compile(r"(?:thu |hang )?([0-9]{1,4})(?: 0{1,2})?")
 _BY_WORDS = {plain(name): layer for layer, names in LAYERS.items() for name in names}
+_READ_AS = {
+    "own": "Tổng tự chấm", "review": "Tổng cụm, khối chấm", "agreed": "Tổng cụm, khối chấm",
+    "council": "Tổng thẩm định", None: "Tổng điểm",
+}  # fmt: skip
 
 
 class SummaryFigure(NamedTuple):
@@ -92,6 +96,7 @@ class ClusterSummary:
             if not figure.group and unit_named(figure.unit, units, whole=True):
                 grid.took(row, "line")
                 grid.records(row, column, figure.points)
+                grid.meanings[column] = _READ_AS[figure.layer]
 
     def leave(self, place: str, why: str) -> None:
         """Name a cell that is not compared."""

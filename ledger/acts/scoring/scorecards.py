@@ -39,6 +39,7 @@ from ledger.kernel.fields import Called
 from ledger.kernel.terms import CriterionCode, Document, Documents, ReasonText, SeasonCode, UnitCode
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.deadlines import due_in_season, yearly_day
+from ledger.rulebook.total_line import is_total_only, total_leaves
 
 CARD = Scorecard.stream_template
 OF_UNIT = "seasons/{season}/units/{unit}/scorecard"
@@ -107,7 +108,8 @@ def enter(
 ) -> Receipt:
     """Give a unit its first points; this opens the review.
 
-    Where units score themselves, the unit must be recorded as having sent nothing.
+    Where units score themselves, the unit must be recorded as having sent nothing. If its
+    paper has only a total, that is the one line, with the criterion `TONG-DIEM`.
     The points on a line that another body scores are a proposal, and count only once it has scored.
     """
     return _first_points(desk, season, unit, lines, (), document, scorer_of(desk.mandate.by))
@@ -123,6 +125,9 @@ def _first_points(
     entered_by: str | None = None,
 ) -> Receipt:
     criteria, leaves = criteria_for(desk, season, unit)
+    unsent, rescaling = bool(entered_by) and desk.scope.rules.scoring.self, criteria.rescaling(unit)
+    if unsent and is_total_only([line.criterion for line in lines]):
+        leaves, rescaling = total_leaves(criteria.scale()), None  # a total is on the scale already
     compared = any(leaf.compares for leaf in leaves.values())
     others, versions = others_of(desk, season, unit, criteria.stream) if compared else ({}, {})
 
@@ -132,13 +137,13 @@ def _first_points(
             leaves,
             criteria=criteria.stream,
             criteria_version=criteria.latest,
-            rescaling=criteria.rescaling(unit),
+            rescaling=rescaling,
             scale=criteria.scale(),
             others=others,
             notes=notes,
             document=document,
             entered_by=entered_by,
-            unsent=bool(entered_by) and desk.scope.rules.scoring.self,
+            unsent=unsent,
         )
         return (sent, ReviewOpened(submission=sent.submission)) if entered_by else sent
 

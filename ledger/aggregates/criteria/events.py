@@ -23,6 +23,7 @@ from ledger.kernel.terms import (
 from ledger.kernel.values import Code, Points, Text, Value, viet
 from ledger.rulebook.formulas import LeafType, Rule
 from ledger.rulebook.scale import Scale
+from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 
 Treatment = Literal["FULL_MARKS", "ZERO", "RESCALE"]
 """What a unit gets for a criterion that does not apply: full marks, nothing, or rescaling."""
@@ -230,3 +231,8 @@ class CriterionMarkedNotApplicable(
     def concerns(self) -> tuple[str, ...]:
         """Return the unit."""
         return (self.unit,)
+
+
+def line_names(issued: CriteriaSetIssued | None) -> dict[str, str]:
+    """Return by code the name of each line that a card scored under a set can have."""
+    return {TOTAL_LINE: TOTAL_NAME} | {c.code: c.name for c in (issued.criteria if issued else ())}

@@ -52,6 +52,7 @@ from ledger.kernel.values import Code, DocumentRef, Points, Position, Text, Valu
 from ledger.rulebook.formulas import LevelCode, MeasuredValue, Rule, highest_points
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
+from ledger.rulebook.total_line import is_total_only
 
 
 class SelfScored(Value):
@@ -162,6 +163,11 @@ class SelfScoreSubmitted(
         return "REVIEW" if self.unsent else "SELF"
 
     @property
+    def is_total_only(self) -> bool:
+        """Return whether its paper gives a total and no points by criterion."""
+        return bool(self.unsent) and is_total_only([line.criterion for line in self.lines])
+
+    @property
     def called_in_short(self) -> str:
         """Return what it is called; points that another body gave are no self-score."""
         return "chấm điểm ban đầu" if self.entered_by else self.viet_name
@@ -202,7 +208,8 @@ class SelfScoreSubmitted(
         if self.entered_by:
             did = f"{_SCORERS.get(self.entered_by, self.entered_by)} chấm điểm đơn vị"
             did += " không gửi điểm tự chấm" if self.unsent else ""
-        return f"{did}{again}: {len(self.lines)} tiêu chí, tổng {viet(self.total)} điểm{of}{scaled}"
+        many = "không ghi từng tiêu chí" if self.is_total_only else f"{len(self.lines)} tiêu chí"
+        return f"{did}{again}: {many}, tổng {viet(self.total)} điểm{of}{scaled}"
 
 
 ON_THE_SELF_SCORE = needs(SelfScoreSubmitted, why="trên điểm tự chấm gửi tại sự kiện số {}")

@@ -45,6 +45,7 @@ from ledger.rulebook.formulas import Computed
 from ledger.rulebook.leaf import Leaf, no_leaf
 from ledger.rulebook.regulation import SHIPPED
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
+from ledger.rulebook.total_line import is_total_only
 
 SELF_SCORE_FIRST = clause_about("score.self")
 REVIEW = clause_about("score.review")
@@ -136,6 +137,11 @@ class Figures(State):
     def summing(self) -> Summing:
         """Return how the card's lines become its total."""
         return Summing(self.scale, self.rescaling, self.leaves)
+
+    @property
+    def is_total_only(self) -> bool:
+        """Return whether the card has a total and no points by criterion."""
+        return not self.own and is_total_only(self.leaves)
 
     def figures(self, layer: Layer) -> dict[str, Decimal]:
         """Return the known points of a layer, at any stage of the card.

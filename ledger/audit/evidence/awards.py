@@ -108,7 +108,7 @@ class ReplayedCase:
     replacements: dict[str, Ground] = field(default_factory=dict)
     matters: dict[str, Ground] = field(default_factory=dict)
     scale: Decimal | None = None
-    zero: bool = False
+    zero: bool | None = False
     no_self_score: bool = False
     confirmed: dict[str, bool] = field(default_factory=dict)
     """Whether a condition applies, of those that the person in charge has answered."""
@@ -235,6 +235,7 @@ class _Bar(NamedTuple):
     party: int = 0
     steps: int = 0
     no_points: int = 0
+    zero: int = 0
 
 
 def _all_of(*bars: _Bar) -> _Bar:
@@ -251,6 +252,8 @@ class _Judge:
         self.rung = {award["code"]: n for n, award in enumerate(self.awards)}
         self.rank = {grade["code"]: n for n, grade in enumerate(self.grades)}
         self.missing = [_Bar(no_points=1)] if case.points is None else []
+        if case.zero is None and any(grade.get("no_zero") for grade in self.grades):
+            self.missing.append(_Bar(zero=1))
         self.known = _all_of(*self._party(), *self._conduct(), *self._conditions())
 
     def lowered_only(self, award: Ground) -> bool:
@@ -335,7 +338,7 @@ class _Judge:
             for n, grade in enumerate(self.grades)
             if n >= bar.grade
             and self._reaches(grade, bar)
-            and not (grade.get("no_zero") and self.case.zero)
+            and not (grade.get("no_zero") and (self.case.zero or bar.zero))
         )
         return next(earned, len(self.grades))
 

@@ -19,6 +19,8 @@ from typing import Any
 from ledger.audit.evidence.events import Shown
 
 LAYERS = ("SELF", "REVIEW", "AGREED", "COUNCIL")
+TOTAL_LINE = "TONG-DIEM"
+"""The only line of a card whose paper gives a total and no points by criterion."""
 
 _ERROR = "fact.entered-in-error.v1"
 _STAGES = {
@@ -99,9 +101,11 @@ class ReplayedCard:
             return None
         return self.summed({code: known[code] for code in self.lines})
 
-    def has_zero(self, layer: str) -> bool:
-        """Tell whether a criterion other than bonus or deduction has 0 in a layer."""
+    def has_zero(self, layer: str) -> bool | None:
+        """Tell whether a criterion other than bonus or deduction has 0; None: nobody knows."""
         known = self.figures(layer)
+        if self.unsent and [*self.lines] == [TOTAL_LINE] and known.get(TOTAL_LINE):
+            return None
         ordinary = (code for code, line in self.lines.items() if line.get("type") not in _APART)
         return any(known.get(code) == 0 for code in ordinary)
 
@@ -199,7 +203,8 @@ class ReplayedCard:
         for layer in LAYERS[: self.reached] if self.lines else ():
             known, total = self.figures(layer), self.total(layer)
             lines = {code: str(known[code]) for code in self.lines if code in known}
-            layers[layer] = {"lines": lines} | ({} if total is None else {"total": str(total)})
+            if lines:  # a unit that sent nothing has no layer of its own
+                layers[layer] = {"lines": lines} | ({} if total is None else {"total": str(total)})
         return {"layers": layers, "stage": self.stage}
 
 

@@ -171,7 +171,7 @@ def _homes(read: Reckoning, season: str, on: date) -> Mapping[str, str]:
 
 def _tables(read: Reckoning, units: Iterable[UnitRecord]) -> Iterator[ScoredTable]:
     users: dict[tuple[str, int], list[UnitRecord]] = defaultdict(list)
-    for unit in units:
+    for unit in (one for one in units if not one.card.is_total_only):
         users[unit.card.criteria, unit.card.criteria_version].append(unit)
     for (stream, version), scored in users.items():
         if issued := CriteriaSet.folded(stream, read.histories([stream])[stream]).sets.get(version):

@@ -56,7 +56,7 @@ def losses(
         latest, unit = draft.latest(), draft.unit
         for line in card.lines:
             code, points = line.criterion, latest.get(line.criterion)
-            if points is None or line.full_marks:
+            if points is None or line.full_marks or card.is_total_only:
                 continue
             if (lost := lost_on(line.type, line.max, points)) is not None:
                 key = card.criteria, code, called.get(code, ""), line.max, scale

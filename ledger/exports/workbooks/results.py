@@ -35,6 +35,7 @@ from ledger.questions.scoring.scorecard import LAYER_FIELDS
 from ledger.questions.scoring.standings import Standing, Standings, standings
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layer_names, layers_under, stages_under
+from ledger.rulebook.total_line import is_total_only
 
 CLUSTER = TabColumn("Cụm, khối", 22)
 STANDINGS = (
@@ -272,7 +273,7 @@ def _by_criteria(cards: Sequence[tuple[str, CardResult]]) -> list[list[tuple[str
     """Group cards that fit into one table.
 
     Groups of units have criteria of their own, and a set that was issued anew may have changed them
-    after some units had sent their self-scores.
+    after some units had sent their self-scores. Cards with only a total stand apart.
     """
     tables: list[tuple[dict[str, object], list[tuple[str, CardResult]]]] = []
     for name, of in cards:
@@ -281,7 +282,8 @@ def _by_criteria(cards: Sequence[tuple[str, CardResult]]) -> list[list[tuple[str
             for line in of.card.lines
         }
         for known, alike in tables:
-            if all(known.get(code, criterion) == criterion for code, criterion in own.items()):
+            fits = all(known.get(code, criterion) == criterion for code, criterion in own.items())
+            if fits and is_total_only(known) == is_total_only(own):
                 known.update(own)
                 alike.append((name, of))
                 break

@@ -56,6 +56,7 @@ from ledger.questions.working_year.turns import before_council
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import Summing
+from ledger.rulebook.total_line import total_leaves
 
 _Counts = Callable[[AnyRecorded], bool]
 Names = Mapping[str, str]
@@ -642,12 +643,18 @@ class KnownPlace:
     def leaves(self) -> Mapping[str, Leaf]:
         """Return the criteria on which the unit or the cluster of the place is scored."""
         if self._scored:
-            return self.leaves_of(self._scored)
+            return self._total_leaves(self._scored) or self.leaves_of(self._scored)
         units = (*self._cluster_units, self.unit_meant) if self._is_on_cards else ()
         sent = self._sent_under(*filter(None, units))
         used = {one.stream for one, _ in sent}
         issues = [*((one, one.latest) for one in self._sets if one.stream not in used), *sent]
-        return {c: leaf for one, n in issues for c, leaf in one.leaves(None, n).items()}
+        leaves = {c: leaf for one, n in issues for c, leaf in one.leaves(None, n).items()}
+        return leaves | self._total_leaves(*filter(None, units))
+
+    def _total_leaves(self, *units: str) -> dict[str, Leaf]:
+        """Return the line of those of some cards that have only a total; empty if none has."""
+        cards = map(self.card_of, units if self._is_on_cards else ())
+        return next((total_leaves(card.scale) for card in cards if card.is_total_only), {})
 
     @cached_property
     def other_meanings(self) -> Mapping[str, Mapping[str, Sequence[str]]]:

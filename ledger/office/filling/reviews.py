@@ -25,8 +25,9 @@ from ledger.office.filling.filled_form import (
     FilledForm,
 )
 from ledger.office.filling.reprimands import lacking_reprimands
-from ledger.office.filling.totals import TotalsTable
+from ledger.office.filling.totals import TotalsTable, line_of
 from ledger.rulebook.steps import has_meeting
+from ledger.rulebook.total_line import TOTAL_LINE, total_leaves
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
 from ledger.tables.paper_head import paper_head
@@ -43,11 +44,6 @@ _PAPERS = {
     "tong-ket": "Biên bản hội nghị tổng kết",
 }
 _RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE = _PAPERS
-_NEEDS_LINES = (
-    "bảng chỉ có tổng {total} điểm, mà sổ cần điểm từng tiêu chí. Đừng tự chia điểm: hãy đề nghị "
-    "cụm, khối gửi bảng chấm từng tiêu chí của đơn vị này, rồi nạp bảng đó. Trong khi chờ, đơn vị "
-    "chưa có điểm và thứ hạng; các đơn vị khác vẫn ghi được"
-)
 _OF_UNIT = re.compile(r"table\.\d+\.unit")
 _OF_MINUTES = re.compile(r"table\.\d+\.(?:at_|agreed|unsettled|nominated|points_before)")
 """What another file has left of these in the draft, this paper does not bear out."""
@@ -63,6 +59,8 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     for unit, name in choices.names_of_units.items():
         if unit in cards and any(of[unit].is_stopped for of in (cards, repeated) if unit in of):
             review.stop(unit, cards[unit])
+        elif unit in cards and choices.card_of(unit).is_total_only:
+            review.take_sum(unit, cards[unit], paper)
         elif unit in cards:
             form.read.append(f"{name}: {next(cards[unit].says())}")
             review.take(unit, cards[unit], repeated.get(unit), paper)
@@ -166,7 +164,7 @@ class _Review:
         self.replaced += (self._rows[unit],)
         total = next((totals[key] for key in ("agreed", "review", None) if key in totals), None)
         if card.stage in OPEN_FOR_UNIT - TAKES:
-            self._await_lines(unit, total, has_own="own" in totals)
+            self._first_total(unit, None if "own" in totals else total, paper)
             return
         now = card.sum(Layer.COUNCIL)[0]
         if not self._is_as_sent(unit, ReadCard(card.leaves, own_total=totals.get("own"))):
@@ -188,12 +186,23 @@ class _Review:
         self._leave(unit, f"tổng điểm sổ {ours}, bảng {theirs}; hãy {then}")
         form.links["Rà soát điểm"] = ACT
 
-    def _await_lines(self, unit: str, total: Decimal | None, *, has_own: bool) -> None:
-        """Leave the total of a unit that has no lines yet: a card's total is the sum of lines."""
-        if has_own or total is None or not self._choices.rules.scoring.self:
+    def _first_total(self, unit: str, total: Decimal | None, paper: str) -> None:
+        """Take the total of a unit that sent no self-score as the only line of its card."""
+        summing = self._choices.summing_of(unit)
+        if total is None or summing is None or not self._choices.rules.scoring.self:
             self._leave(unit, "sổ và bảng chưa có điểm từng tiêu chí")
-        elif self._sent_nothing(unit, "chờ cụm, khối gửi điểm từng tiêu chí"):
-            self._leave(unit, _NEEDS_LINES.format(total=viet(total)))
+        elif not 0 <= total <= (top := summing.scale.top):
+            self._leave(unit, f"{viet(total)} điểm nằm ngoài khoảng từ 0 đến {viet(top)}")
+        else:
+            self.form.read.append(f"{self._choices.names_of_units[unit]}: {viet(total)} điểm")
+            card = ReadCard(total_leaves(summing.scale), {TOTAL_LINE: line_of(total)})
+            self.take(unit, card, None, paper)
+
+    def take_sum(self, unit: str, card: ReadCard, paper: str) -> None:
+        """Take the sum of a unit's lines, for a card that has only a total."""
+        self.take_total(
+            unit, {} if (n := self._totals.of_lines(unit, card)) is None else {None: n}, paper
+        )
 
     def take(self, unit: str, card: ReadCard, own: ReadCard | None, paper: str) -> None:
         """Add the steps that the table shows for a unit, and say what it leaves."""
@@ -273,7 +282,7 @@ class _Review:
         `is_own`: they are the self-score that the table repeats, not the cluster's points.
         """
         choices, name = self._choices, self._choices.names_of_units[unit]
-        leaves, lines = choices.leaves_of(unit), card.lines
+        leaves, lines = card.leaves, card.lines
         values = {c: line_values(lines.get(c, ReadLine()), leaf) for c, leaf in leaves.items()}
         lacking = [c for c in leaves if not (leaves[c].may_be_blank or any(values[c].values()))]
         if is_own and (lacking or choices.role is not Role.STANDING_BODY):
@@ -414,6 +423,7 @@ def _to_review(choices: Choices) -> Tab:
     rows = [
         (code, leaf.name, leaf.max, *(figures.get(code) for figures in units.values()))
         for code, leaf in choices.leaves.items()
+        if code != TOTAL_LINE
     ]
     return Tab("Rà soát", columns, rows)
 

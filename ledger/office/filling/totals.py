@@ -9,8 +9,9 @@ from ledger.aggregates.scorecard import Layer
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import FormField
-from ledger.office.filling.cards import ReadLine
+from ledger.office.filling.cards import ReadCard, ReadLine
 from ledger.office.filling.filled_form import DEFAULT, FilledForm
+from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.candidates import NO, choose
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
@@ -42,6 +43,11 @@ def criterion_named(note: str, codes: Collection[str], figures: Collection[Decim
     named = said.intersection(codes)
     agrees = all(Decimal(n.replace(",", ".")) in figures for n in _POINTS.findall(note))
     return named.pop() if len(named) == 1 and agrees else ""
+
+
+def line_of(points: Decimal, note: str = "") -> ReadLine:
+    """Return points as a line of a table."""
+    return ReadLine(str(points).replace(".", ","), note=note, figure=points)
 
 
 class TotalsTable:
@@ -112,6 +118,8 @@ class TotalsTable:
             for points, (low, high) in [(figures[code] + total - now, leaf.span())]
             if low <= points <= high and card.summing.total(figures | {code: points}) == total
         }
+        if card.is_total_only and fitting:
+            return {TOTAL_LINE: line_of(total, note)}
         options = {
             code: f"{code}. {leaf.name}: từ {viet(figures[code])} thành {viet(fitting[code])}"
             for code, leaf in self._choices.leaves_of(unit).items()
@@ -131,7 +139,18 @@ class TotalsTable:
             )
         else:
             code = choose(self._table, FileFault(self._table.file, 0, "", differs), asks, options)
-        if code not in fitting:
-            return {}
-        points = str(fitting[code]).replace(".", ",")
-        return {code: ReadLine(points, note=note, figure=fitting[code])}
+        return {code: line_of(fitting[code], note)} if code in fitting else {}
+
+    def of_lines(self, unit: str, read: ReadCard) -> Decimal | None:
+        """Return what a table's lines give a card that has only a total; None if one is lacking."""
+        name, summing = self._choices.names_of_units[unit], self._choices.summing_of(unit)
+        figures = {code: Decimal(0) for code, leaf in read.leaves.items() if leaf.may_be_blank}
+        figures |= {code: n.figure for code, n in read.lines.items() if n.figure is not None}
+        self._form.doubts.append(
+            f"phiếu của {name} chỉ có tổng điểm, nên sổ chỉ lấy tổng của bảng. Muốn ghi từng tiêu "
+            "chí, hãy bỏ việc chấm tổng điểm ở «Sửa sai», rồi nạp bảng của cụm, khối"
+        )
+        at = self._choices.card_of(unit).submitted_at
+        self._form.links[f"Tổng điểm của {name}"] = f"/events/{at}"
+        is_whole = figures.keys() == read.leaves.keys() and not read.is_stopped
+        return summing.total(figures) if summing and is_whole else None

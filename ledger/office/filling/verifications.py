@@ -102,10 +102,16 @@ def _said(cell: Cell) -> str:
 def _read(table: TableReading, choices: Choices) -> tuple[dict[str, ReadCard], dict[str, ReadCard]]:
     """Return by unit the verified points, and the cluster's if they stand beside them."""
     verified, repeated = _columns_meant(table, choices)
-    before = read_cards(_apart(table, repeated), choices, "", REVIEWED) if repeated else {}
+    beside = _apart(table, repeated)
+    before = read_cards(beside, choices, "", REVIEWED) if repeated else {}
     own = table.answers
     table.answers = own._replace(chosen=(*verified.items(), *own.chosen))
     cards = read_cards(table, choices, "", REVIEWED)
+    for sheet, other in (
+        zip(table.sheets.sheets, beside.sheets.sheets, strict=True) if before else ()
+    ):
+        compared = dict.fromkeys(other.grid.meanings, "Điểm cụm, khối chấm")
+        sheet.grid.meanings = compared | sheet.grid.meanings
     if own.preview:  # nobody was asked
         for key in verified.keys() - dict(own.chosen).keys():
             own.preview.answered.pop(key, None)
@@ -197,6 +203,10 @@ class _Verification:
     def take(self, unit: str, read: ReadCard, repeated: ReadCard | None) -> None:
         """Take a unit's lines; a blank cell leaves its line as it is."""
         card = self._choices.card_of(unit)
+        if card.is_total_only:
+            total = self.totals.of_lines(unit, read)
+            self.take_total(unit, {} if total is None else {None: total})
+            return
         now, agreed = card.figures(Layer.COUNCIL), card.figures(Layer.AGREED)
         for code, line in repeated.lines.items() if repeated else ():
             if code in agreed and line.figure not in {None, agreed[code], now[code]}:

@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from functools import partial
 
+from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.dispute import (
     CouncilBallotRecorded,
     DisagreementEscalated,
@@ -252,7 +253,7 @@ def _criteria(ledger: Ledger, file: HearingFile | None, before: int) -> dict[str
     if card is None or card.criteria is None or card.criteria_version is None:
         return {}
     issued = ledger.issued(card.criteria, card.criteria_version, before)
-    return {c.code: c.name for c in issued.criteria} if issued else {}
+    return line_names(issued)
 
 
 def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[EventView, ...]:

@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 from datetime import date
 
+from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.dispute import Dispute, Matter
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
@@ -91,6 +92,6 @@ def _criterion(ledger: Ledger, dispute: str, matter: Matter, cut: Cut) -> str:
         facts = recorded.facts
         if isinstance(facts, SelfScoreSubmitted):
             issued = ledger.issued(facts.criteria, facts.criteria_version, recorded.position)
-            names = {c.code: c.name for c in issued.criteria} if issued else {}
+            names = line_names(issued)
             return names.get(matter.criterion or "", matter.criterion or "").casefold()
     return (matter.criterion or "").casefold()

@@ -12,6 +12,7 @@ from typing import Any, Literal, NamedTuple
 
 from psycopg import Connection
 
+from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.scorecard import CriterionScored, ResultNotified, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set
@@ -416,5 +417,5 @@ def _criterion_names(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[tupl
             continue
         facts = sent[-1].facts
         if issued := ledger.issued(facts.criteria, facts.criteria_version, sent[-1].position):
-            names.update({(stream, c.code): c.name for c in issued.criteria})
+            names.update({(stream, code): name for code, name in line_names(issued).items()})
     return names

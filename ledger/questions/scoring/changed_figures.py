@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from decimal import Decimal
 from typing import NamedTuple
 
+from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.journal import Cut
@@ -61,7 +62,7 @@ def _changed(
     if not moved:
         return
     issued = ledger.issued(now.criteria, now.criteria_version, now.submitted_at)
-    names = {c.code: c.name for c in issued.criteria} if issued else {}
+    names = line_names(issued)
     for criterion in moved:
         yield ChangedFigure(
             criterion, names.get(criterion, ""), before.get(criterion), figures.get(criterion)

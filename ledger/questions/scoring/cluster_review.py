@@ -27,6 +27,7 @@ from ledger.questions.scoring.charges import charges_of
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.calendar import duties_of_cluster
 from ledger.rulebook.leadership import VIET_LEADS
+from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 
 _NOT_SENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
 _Table = Mapping[str, Criterion]
@@ -182,6 +183,10 @@ def _tables(
             for code, row in tables.get(n, {}).items():
                 if code not in found or (found[code].type is None and row.type is not None):
                     found[code] = row
+    for card in (card for card in cards.values() if card.is_total_only):
+        found[TOTAL_LINE] = Criterion(
+            code=TOTAL_LINE, name=TOTAL_NAME, max=card.scale.top, type="graded", scored_by="HEAD"
+        )
     return found, on_cards
 
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
@@ -161,7 +162,7 @@ def _names(ledger: Ledger, card: Scorecard) -> Mapping[str, str]:
     if not card.criteria:
         return {}
     (issued,) = ledger.states_of(CriteriaSet, [card.criteria])
-    return {code: leaf.name for code, leaf in issued.leaves(version=card.criteria_version).items()}
+    return line_names(issued.sets.get(card.criteria_version))
 
 
 def own_lines(

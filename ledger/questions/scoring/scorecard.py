@@ -28,6 +28,7 @@ from ledger.projections.scores import CardDraft
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import NOTHING, Rescaling, Scale, Summing, Tally
+from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 
 LAYER_FIELDS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "council"}
 """The field of an answer that holds a layer's points, by the code of the layer."""
@@ -255,7 +256,7 @@ def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | Non
         _, kind, most, scored_by, own, review, agreed, council, position = row
         if kind is None:  # the card no longer has it
             continue
-        name, parent = names.get(code, ("", None))
+        name, parent = names.get(code, (TOTAL_NAME if code == TOTAL_LINE else "", None))
         lines[code] = LineView(
             criterion=code, type=kind, max=most, scored_by=scored_by, own=own, review=review,
             agreed=agreed, council=council, position=position, name=name, parent=parent,
@@ -316,8 +317,11 @@ def _limits(tally: Tally) -> tuple[str, ...]:
 
 
 def _parts(lines: dict[str, LineView], sent: SelfScoreSubmitted) -> TotalParts | None:
-    """Return the parts of the last complete layer's total; None on the shipped scale."""
-    if sent.scale is None and not sent.gives_surplus:
+    """Return the parts of the last complete layer's total; None on the shipped scale.
+
+    A card with only a total has no known parts.
+    """
+    if sent.is_total_only or (sent.scale is None and not sent.gives_surplus):
         return None
     if not (whole := _whole_layers(lines)):
         return None
@@ -355,7 +359,7 @@ def _lacking(lines: dict[str, LineView], layer: str | None) -> tuple[str, ...]:
 def _in_tree(lines: dict[str, LineView], of: CardHistory) -> tuple[LineView, ...]:
     """Return the lines in the order and under the headings of their criteria set."""
     issued = of.issued
-    if issued is None:
+    if issued is None or (of.sent and of.sent.is_total_only):
         return tuple(lines.values())
     ordered: list[LineView] = []
     for criterion in issued.criteria:

@@ -34,6 +34,7 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     scorer,
 )
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 
 WHOLE = (
     "case s.whole_layer when 'SELF' then s.self when 'REVIEW' then s.review"
@@ -77,10 +78,12 @@ SCORES = declare(
     select=f"""{sql.CARDS}
       select l.season, l.unit, l.criterion, l.type, l.max, l.scored_by, l.self, l.review, l.agreed,
         l.council, greatest(l.position, p.moved, b.moved) as position, {sql.OF_UNIT},
-        {sql.of_set("p")}, c.name as criterion_name, {scorer("l.scored_by")}, {_STANDS} as points,
+        {sql.of_set("p")}, {scorer("l.scored_by")}, {_STANDS} as points,
+        coalesce(c.name, case l.criterion when '{TOTAL_LINE}' then '{TOTAL_NAME}' end)
+          as criterion_name,
         case when l.council is not null then 'COUNCIL' when l.agreed is not null then 'AGREED'
           when l.review is not null then 'REVIEW' else 'SELF' end as layer,
-        case when l.type = 'bonus' or not {_APPLIES} then null
+        case when l.type = 'bonus' or l.criterion = '{TOTAL_LINE}' or not {_APPLIES} then null
           when l.type = 'penalty' then -{_STANDS} else greatest(l.max - {_STANDS}, 0) end as lost,
         {_APPLIES} as applies
       from {{at}}score_line l left join cards p on p.season = l.season and p.unit = l.unit

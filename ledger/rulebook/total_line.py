@@ -1,0 +1,22 @@
+"""The only line of a card whose paper gives a total and no points by criterion.
+
+Only a unit that sent no self-score can have such a card. The line is in no criteria set.
+"""
+
+from collections.abc import Collection
+
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.scale import Scale
+
+TOTAL_LINE = "TONG-DIEM"
+TOTAL_NAME = "Tổng điểm (bảng không ghi từng tiêu chí)"
+
+
+def total_leaves(scale: Scale) -> dict[str, Leaf]:
+    """Return the leaves of such a card: one for the whole scale, whose first points count."""
+    return {TOTAL_LINE: Leaf("graded", scale.top, "SELF", TOTAL_NAME)}
+
+
+def is_total_only(codes: Collection[str]) -> bool:
+    """Tell whether the codes of a card's lines are those of such a card."""
+    return len(codes) == 1 and TOTAL_LINE in codes
