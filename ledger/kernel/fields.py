@@ -96,6 +96,7 @@ BASIS = _Mark("a document that the event rests on")
 NEW_CODE = _Mark("a code that the act gives to something new")
 ORDERED = _Mark("a list whose order says something")
 NUMBER = _Mark("a number that is written as text")
+BLANK_IS_NULL = _Mark("a count that is 0 if a program leaves it out, and null if its box is blank")
 FOR_PROGRAMS = _Mark("an identifier for programs, which pages leave out")
 
 M = TypeVar("M")
@@ -105,6 +106,12 @@ def marks_of(field: FieldInfo, kind: type[M]) -> Iterator[M]:
     """Yield the marks of a kind on a field, the last one first, then those on its type."""
     yield from (mark for mark in reversed(field.metadata) if isinstance(mark, kind))
     yield from marks_in(field.annotation, kind)
+
+
+def blank_counts(model: type[BaseModel]) -> dict[str, None]:
+    """Return a null for each count of a model that would be taken as 0 if it were left out."""
+    fields = model.model_fields.items()
+    return {name: None for name, field in fields if BLANK_IS_NULL in marks_of(field, _Mark)}
 
 
 def names_something(field: FieldInfo) -> CodeOf | None:

@@ -2,8 +2,11 @@
 
 from datetime import date
 
+from api.desk.forms.filled import read_as
+from ledger.acts.act import ACTIONS
 from ledger.audit.signals.query import signals
 from ledger.kernel.refusals import Refused
+from ledger.office.desk.form_fields import Filled
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.working_year.calendar import findings_of_season
@@ -81,7 +84,9 @@ def test_figures_that_a_ballots_paper_does_not_give_are_not_recorded(office):
     of = {"season": "2024", "level": "CITY_FLAG", "members": 9, "document": PAPER}
     too_many = [{"unit": UNITS[0], "in_favour": 10}]
     office.refused(Refused, "award.record-ballot", STANDING, results=too_many, **of)
-    results = [{"unit": UNITS[0], "in_favour": 8}, {"unit": UNITS[1], "in_favour": 2, "against": 0}]
+    only = {"unit": UNITS[0], "in_favour": 8, "against": None, "blank": None}
+    results = [only, {"unit": UNITS[1], "in_favour": 2, "blank": None}]  # left out, a count is 0
+    of["in_writing"] = None
     bare, fuller = office.put("award.record-ballot", STANDING, results=results, **of).events
     assert "8 phiếu đồng ý, trên tổng số 9 thành viên; cần 8" in bare.facts.words()
     assert "2 phiếu đồng ý, 0 không đồng ý, trên tổng số" in fuller.facts.words()
@@ -93,7 +98,17 @@ def test_figures_that_a_ballots_paper_does_not_give_are_not_recorded(office):
 
 def test_too_few_present_are_found_though_other_figures_are_left_out(office):
     of = {"season": "2024", "level": "CITY_MERIT", "members": 9, "present": 5, "document": PAPER}
-    results = [{"unit": UNITS[0], "in_favour": 5}]
+    results = [{"unit": UNITS[0], "in_favour": 5, "against": None, "blank": None}]
+    of["in_writing"] = None
     (counted,) = office.put("award.record-ballot", STANDING, results=results, **of).events
     assert "trên tổng số 9 thành viên (có mặt 5)" in counted.facts.words()
     assert "BALLOT_NO_QUORUM" in str(still_open(office))
+
+
+def test_a_count_is_0_if_a_program_leaves_it_out_and_unknown_if_its_box_is_blank():
+    body = ACTIONS["dispute.record-ballot"].body
+    typed = [("ballot.members", "9"), ("ballot.votes_for", "8")]
+    of_form, _ = read_as(body, Filled(typed))
+    of_program = body.model_validate({"ballot": {"members": 9, "votes_for": 8}})
+    assert (of_form.ballot.votes_against, of_program.ballot.votes_against) == (None, 0)
+    assert read_as(body, Filled([]))[0].ballot is None

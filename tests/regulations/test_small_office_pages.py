@@ -88,7 +88,7 @@ def test_a_decision_waits_for_its_notice_only_if_a_clause_asks_for_that(stand, t
     ward.put("dispute.raise", member(A), code="YK1", **claim, **C1)
     of = {"season": SEASON, "dispute": "YK1", "document": PAPER}
     ward.put("dispute.escalate", HEAD, reason="Chưa thống nhất", **of)
-    ballot = {"members": 9, "votes_for": 8}
+    ballot = {"members": 9, "votes_for": 8, "votes_against": None, "abstained": None}
     decided = ward.put("dispute.decide", COUNCIL, reasons="Giữ nguyên", ballot=ballot, **of)
     assert "8 đồng ý, trên 9 thành viên" in decided.events[0].facts.words()
     flaws = " ".join(disagreement(stand.ledger, SEASON, "YK1").rounds[0].flaws)

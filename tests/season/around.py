@@ -271,7 +271,7 @@ def dispute(s: Any) -> Put:  # noqa: C901, PLR0912 — one case per step
         by = s.one(actor("HD"), actor("PNV"))
         body = {"ballot": {"members": 3, "votes_for": s.one(1, 2, 3), "votes_against": s.one(0, 1)}}
         if len(s.history) % 3 == 0:  # the paper gives only the votes in favour
-            del body["ballot"]["votes_against"]
+            body["ballot"] |= {"votes_against": None, "abstained": None}
         body |= {"motion": motion(s, d)} if len(s.history) % 4 else {}
         if (meetings := of(s.known, "meeting held")) and s.rng.random() < 0.3:
             body["meeting"] = s.rng.choice([*meetings])["meeting"]

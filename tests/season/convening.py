@@ -136,7 +136,7 @@ def ballot(s: Any) -> Put | None:
         "in_writing": s.one(0, 0, 1), "results": results, "document": s.paper(),
     }  # fmt: skip
     if len(s.history) % 3 == 0:  # the paper gives only the votes in favour
-        del body["in_writing"]
-        body["results"] = [{name: one[name] for name in ("unit", "in_favour")} for one in results]
+        body["in_writing"] = None
+        body["results"] = [one | {"against": None, "blank": None} for one in results]
     path = {"season": SEASON, "cluster": cluster}
     return Put("cluster.record-ballot", path, body, s.chair(cluster), s.day)

@@ -126,7 +126,7 @@ def vote(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact
     if not count:
         no(422, A_I_3)
         return [fact(code, "ballot recorded", d.matter)]
-    if count["votes_for"] + count.get("votes_against", 0) > count["members"]:
+    if count["votes_for"] + (count.get("votes_against") or 0) > count["members"]:
         no(422, A_I_3)
     if b.get("meeting"):
         session = held(known, b["meeting"])

@@ -171,14 +171,14 @@ def counted(act: Any, there: tuple[int, int], voters: str, no: Any) -> list[Fact
     """Return the votes on each unit, objecting to what no count can give."""
     b, (members, present) = act.body, there
     units = [r["unit"] for r in b["results"]]
-    voting = present + b.get("in_writing", 0)
+    voting = present + (b.get("in_writing") or 0)
     if not b.get("document") or not units or members < 1 or voting > members:
         no(422, "B.III.1.1")
     if len(set(units)) < len(units):
         no(422)
     made = []
     for result in b["results"]:
-        if result["in_favour"] + result.get("against", 0) > voting:
+        if result["in_favour"] + (result.get("against") or 0) > voting:
             no(422, "B.III.1.1")
         stream = f"award/{SEASON}/{result['unit']}"
         told = {"level": b["level"], "members": members, "in_favour": result["in_favour"]}

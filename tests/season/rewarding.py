@@ -112,7 +112,8 @@ def ballot(s: Any) -> Put:
         body |= {"meeting": s.rng.choice(sessions), "members": s.one(2, 2, 3), "present": 2}
         result |= {"in_favour": s.one(1, 2, 2), "against": 0}
     if len(s.history) % 3 == 0:  # the paper says only «8/9»
-        del result["against"], body["in_writing"], body["present"]
+        del body["present"]
+        result["against"] = result["blank"] = body["in_writing"] = None
     path = {"season": SEASON}
     return Put("award.record-ballot", path, body, actor(s.one("HD", "PNV")), s.day)
 

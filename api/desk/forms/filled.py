@@ -14,7 +14,7 @@ from pydantic.fields import FieldInfo
 from api.bodies import strict_json
 from api.desk.forms.fields import variants
 from ledger.kernel.code_names import names_of
-from ledger.kernel.fields import NUMBER, marks_of, plain, words_of
+from ledger.kernel.fields import NUMBER, blank_counts, marks_of, plain, words_of
 from ledger.kernel.json_input import in_vietnamese
 from ledger.kernel.refusals import Path
 from ledger.kernel.values import DayMark, viet_day, with_point
@@ -27,7 +27,7 @@ _MONTH = re.compile(r"(\d{1,2})\s*[/.-]\s*(\d{4})")
 
 
 def body_of(model: type[BaseModel], filled: Filled, within: str = "") -> dict[str, Any]:
-    """Return the JSON value of a body; what was left empty is left out.
+    """Return the JSON value of a body; what was left empty is left out, or null.
 
     Nothing is judged here: what cannot be read goes on as it was typed, and the act refuses it in
     its own words.
@@ -46,7 +46,7 @@ def body_of(model: type[BaseModel], filled: Filled, within: str = "") -> dict[st
             found[name] = value
     if "represented" in model.model_fields and ":" in found.get("on_behalf_of", ""):
         found["on_behalf_of"], _, found["represented"] = found["on_behalf_of"].partition(":")
-    return found
+    return found and {**blank_counts(model), **found}
 
 
 def read_as(model: type[M], filled: Filled) -> tuple[M | None, dict[str, list[str]]]:

@@ -63,12 +63,12 @@ DOSSIER = clause_about("award.file")
 
 
 class CountedVotes(Value):
-    """How a body voted on one unit; what the paper does not give is left out."""
+    """How a body voted on one unit; what the paper does not give is null."""
 
     unit: UnitCode
     in_favour: InFavour
-    against: Against | None = None
-    blank: Blank | None = None
+    against: Against | None = 0
+    blank: Blank | None = 0
 
 
 Results = Annotated[
@@ -96,7 +96,7 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     level: AwardLevel,
     members: Members,
     present: Present | None = None,
-    in_writing: Annotated[InWriting | None, JUDGES_OTHERS] = None,
+    in_writing: Annotated[InWriting | None, JUDGES_OTHERS] = 0,
     results: Results,
     meeting: MeetingCode | None = None,
     document: Paper = None,
@@ -136,7 +136,7 @@ def record_cluster_ballot(
     *,
     level: AwardLevel,
     meeting: MeetingCode,
-    in_writing: Annotated[InWriting | None, JUDGES_OTHERS] = None,
+    in_writing: Annotated[InWriting | None, JUDGES_OTHERS] = 0,
     results: Results,
     document: Paper = None,
 ) -> Receipt:
@@ -304,7 +304,7 @@ def receive_file(  # noqa: PLR0913 — each is a field of the body
     items: FileItems,
     received_on: ReceivedOn | None = None,
     women: Annotated[Women | None, NeededWhen("khi ghi tổng số người")] = None,
-    people: Annotated[People | None, NeededWhen("khi ghi số nữ"), JUDGES_OTHERS] = None,
+    people: Annotated[People | None, NeededWhen("khi ghi số nữ"), JUDGES_OTHERS] = 0,
     document: Document | None = None,
 ) -> Receipt:
     """Record an award file as received, checked against the current annual guidance (B.III.3)."""

@@ -20,7 +20,7 @@ from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CouncilScoreDetermined, SelfScoreSubmitted
 from ledger.aggregates.unit import Unit
 from ledger.kernel.events import STREAMS, AnyRecorded
-from ledger.kernel.fields import plain
+from ledger.kernel.fields import blank_counts, plain
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import directory
 
@@ -106,7 +106,7 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
 
 def typed_into(model: type[BaseModel], known: Known) -> Known:
     """Return the fields of a model that are known; points that are computed were never typed."""
-    typed = {}
+    typed: Known = {**blank_counts(model)}
     for name, field in model.model_fields.items():
         is_computed = name == "points" and known.get("computed") and not field.is_required()
         if (value := known.get(name)) is not None and not is_computed:

@@ -6,6 +6,8 @@ from decimal import Decimal
 from functools import partial
 from typing import Annotated
 
+from pydantic import BeforeValidator
+
 from ledger.acts.act import Desk, act
 from ledger.acts.awarding.award_flags import record_with_reviews
 from ledger.acts.faults import at_places
@@ -22,6 +24,7 @@ from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, MEMBER, STANDING_BODY
 from ledger.acts.scoring.scorecards import CARD
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import (
+    Ballot,
     CouncilBallot,
     CouncilBallotRecorded,
     CouncilDecisionIssued,
@@ -49,7 +52,7 @@ from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
 from ledger.kernel.actors import Role
 from ledger.kernel.events import Event
-from ledger.kernel.fields import Called
+from ledger.kernel.fields import Called, blank_counts
 from ledger.kernel.refusals import Moved, Refused
 from ledger.kernel.terms import (
     Addressees,
@@ -74,6 +77,14 @@ from ledger.rulebook.steps import asks_for_report
 DISPUTE = Dispute.stream_template
 OF_DISPUTE = "seasons/{season}/disputes/{dispute}"
 COLLECTIVE = clause_about("dispute.council")
+
+
+def _with_noughts(given: object) -> object:
+    """Take a count that a request leaves out as 0; in a stored ballot it would be unknown."""
+    return dict.fromkeys(blank_counts(Ballot), 0) | given if isinstance(given, dict) else given
+
+
+GivenBallot = Annotated[CouncilBallot, BeforeValidator(_with_noughts)]
 
 
 @act(
@@ -351,7 +362,7 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     motion: CouncilMotion | None = None,
     votes: MembersVotes = (),
     ballot: Annotated[
-        CouncilBallot | None, NeededWhen("khi không ghi ý kiến của từng thành viên")
+        GivenBallot | None, NeededWhen("khi không ghi ý kiến của từng thành viên")
     ] = None,
     meeting: MeetingCode | None = None,
     document: Document | None = None,
@@ -478,7 +489,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     outcome: CouncilOutcome | None = None,
     document: Paper = None,
     reasons: Reason = None,
-    ballot: CouncilBallot | None = None,
+    ballot: GivenBallot | None = None,
     dissent: Dissent | None = None,
     meeting: MeetingCode | None = None,
     voters_from: Annotated[

@@ -91,8 +91,8 @@ class Elected(Value):
     unit: UnitCode
     level: NominatedLevel
     in_favour: InFavour | None = None
-    against: Against | None = None
-    blank: Blank | None = None
+    against: Against | None = 0
+    blank: Blank | None = 0
     nominated: Annotated[
         bool, Called("Suy tôn", "Hội nghị có suy tôn đơn vị ở mức này hay không.")
     ] = True

@@ -5,7 +5,7 @@ from typing import Annotated, Literal, get_args
 from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.fields import BLANK_IS_NULL, Called, CodeOf
 from ledger.kernel.terms import CouncilOrDistrict
 from ledger.kernel.values import Code, Text
 from ledger.rulebook.regulation import BODIES, AnyAward, Grantor, Regulation, regulation
@@ -77,10 +77,11 @@ Present = Annotated[Count, Called("Có mặt", "Số thành viên có mặt.", 1
 InWriting = Annotated[
     Count,
     Called("Gửi ý kiến bằng văn bản", "Số thành viên vắng mặt gửi ý kiến bằng văn bản.", 2),
+    BLANK_IS_NULL,
 ]
 InFavour = Annotated[Count, Called("Đồng ý", "Số phiếu đồng ý.", 14)]
-Against = Annotated[Count, Called("Không đồng ý", "Số phiếu không đồng ý.", 1)]
-Blank = Annotated[Count, Called("Phiếu trắng", "Số phiếu không ghi ý kiến.", 0)]
+Against = Annotated[Count, Called("Không đồng ý", "Số phiếu không đồng ý.", 1), BLANK_IS_NULL]
+Blank = Annotated[Count, Called("Phiếu trắng", "Số phiếu không ghi ý kiến.", 0), BLANK_IS_NULL]
 
 Place = Annotated[
     Text,

@@ -24,7 +24,7 @@ from ledger.aggregates.dispute.terms import (
 )
 from ledger.kernel.dependence import AT_ITS_MEETING, cites, needs, steps
 from ledger.kernel.events import ERASABLE, Event, StatedText
-from ledger.kernel.fields import STATED, Called, CodeOf, Link
+from ledger.kernel.fields import BLANK_IS_NULL, STATED, Called, CodeOf, Link
 from ledger.kernel.terms import (
     Addressees,
     Conflicted,
@@ -84,12 +84,18 @@ class Ballot(Value):
     members: Annotated[int, Called("Thành viên", "Tổng số thành viên Hội đồng.", 15), Field(ge=1)]
     votes_for: Annotated[int, Called("Đồng ý", "Số thành viên đồng ý.", 12), Field(ge=0)]
     votes_against: Annotated[
-        int | None, Called("Không đồng ý", "Số thành viên không đồng ý.", 2), Field(ge=0)
+        int | None,
+        Called("Không đồng ý", "Số thành viên không đồng ý.", 2),
+        Field(ge=0),
+        BLANK_IS_NULL,
     ] = None
     abstained: Annotated[
-        int | None, Called("Không có ý kiến", "Số thành viên không có ý kiến.", 1), Field(ge=0)
+        int | None,
+        Called("Không có ý kiến", "Số thành viên không có ý kiến.", 1),
+        Field(ge=0),
+        BLANK_IS_NULL,
     ] = None
-    in_writing: InWriting | None = None
+    in_writing: Annotated[InWriting | None, BLANK_IS_NULL] = None
 
     @property
     def votes(self) -> int:
