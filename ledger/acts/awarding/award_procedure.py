@@ -304,7 +304,7 @@ def receive_file(  # noqa: PLR0913 — each is a field of the body
     items: FileItems,
     received_on: ReceivedOn | None = None,
     women: Annotated[Women | None, NeededWhen("khi ghi tổng số người")] = None,
-    people: Annotated[People | None, NeededWhen("khi ghi số nữ"), JUDGES_OTHERS] = 0,
+    people: Annotated[People | None, NeededWhen("khi ghi số nữ"), JUDGES_OTHERS] = None,
     document: Document | None = None,
 ) -> Receipt:
     """Record an award file as received, checked against the current annual guidance (B.III.3)."""

@@ -257,7 +257,7 @@ def test_issued_minutes_keep_the_names(ward):
 def test_the_count_has_each_units_votes_and_who_has_enough(ward):
     ballot(ward)
     assert [row[2:] for row in cells(drawn(ward, COUNT))] == [
-        ["4", "", "", "100%", "Đạt"], ["2", "1", "1", "50%", "Không đạt"],
+        ["4", "0", "0", "100%", "Đạt"], ["2", "1", "1", "50%", "Không đạt"],
     ]  # fmt: skip
     assert "Có 01 tập thể đủ số phiếu đồng ý" in said(ward, COUNT)
 
