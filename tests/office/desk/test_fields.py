@@ -18,7 +18,18 @@ from ledger.office.desk.paper_lines import details_in
 def test_what_is_typed_becomes_the_body_that_the_interface_takes(act):
     model = ACTIONS[act].body
     body = {n: ex for n, f in model.model_fields.items() if (ex := example_of(f)) is not None}
-    assert body_of(model, Filled([*typed(body)])) == body
+    assert without_blank_counts(body_of(model, Filled([*typed(body)]))) == body
+
+
+def without_blank_counts(value):
+    """Return a body without the nulls that the blank boxes of a ballot send."""
+    if isinstance(value, list):
+        return [*map(without_blank_counts, value)]
+    if not isinstance(value, dict):
+        return value
+    counts = {"against", "blank", "votes_against", "abstained", "in_writing"}
+    blank = {name for name in counts & value.keys() if value[name] is None}
+    return {name: without_blank_counts(one) for name, one in value.items() if name not in blank}
 
 
 def typed(value, name=""):
