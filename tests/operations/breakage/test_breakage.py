@@ -62,14 +62,23 @@ def record_and_publish(installation):
 
 def expect_published(installation, since):
     """Each ledger has all that it acknowledged, and within the limit all it has is published."""
+
+    def read(name, position):
+        # Each worker finds out for itself that a primary is gone, by a request that gets 503.
+        while (answer := installation.get(name, f"/v1/events/{position}")).status_code == 503:
+            assert time.monotonic() - since <= LIMIT_SECONDS, answer.text
+            time.sleep(0.2)
+        assert answer.status_code == 200, answer.text
+        return answer.json()
+
     for name, events in installation.acknowledged.items():
-        head = installation.get(name, "/v1/events/1").json()["as_of"]["position"]
+        head = read(name, 1)["as_of"]["position"]
         while (size := installation.published(name)) < head:
             late = time.monotonic() - since > LIMIT_SECONDS
             assert not late, f"ledger «{name}» has published {size} of its {head} events"
             time.sleep(0.2)
         for event in events:
-            stored = installation.get(name, f"/v1/events/{event['position']}").json()
+            stored = read(name, event["position"])
             for field in ("stream", "version", "recorded_at"):
                 assert stored["event"][field] == event[field], stored
 
