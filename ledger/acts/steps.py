@@ -30,7 +30,8 @@ from ledger.rulebook.steps import has_meeting
 
 _FOUNDERS = (DISTRICT, standing_body(BodyKind.DISTRICT, BodyKind.CITY, required=False))
 """Who founds an office's own clusters: its committee, or the standing body."""
-_ISSUERS = (standing_body(BodyKind.DISTRICT, required=False, council=True), DISTRICT, COUNCIL)
+_FOR_ANY = standing_body(BodyKind.DISTRICT, required=False, council=True)
+_ISSUERS = (_FOR_ANY, DISTRICT, COUNCIL)
 """Who else issues an office's criteria; the standing body does so for the head, if for no other."""
 _PROPOSING = frozenset({"award.propose", "award.propose-all"})
 """In an office, the standing body may submit the Tờ trình in its own name."""
@@ -74,12 +75,12 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
     if SCORER in may and not rules.is_shipped:
         may = (*may, *_OTHER_SCORERS)
     if act in _PROPOSING and not rules.is_shipped:
-        may = tuple(_ISSUERS[0] if right.behalf else right for right in may)
+        may = tuple(_FOR_ANY if right.behalf else right for right in may)
     if act == "criteria.issue" and not rules.is_shipped:
         may = (*may, *_ISSUERS)
     if not rules.scoring.review:
         kept = (r for r in may if r.role not in LEADS or r.of != "unit")  # nobody's in their stead
-        own = next((r for r in may if r in _ISSUERS[:1]), STANDING_BODY)
+        own = _FOR_ANY if _FOR_ANY in may else STANDING_BODY
         may = tuple(dict.fromkeys(own if r.role in LEADS else r for r in kept))
     return may
 

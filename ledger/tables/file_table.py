@@ -4,14 +4,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
-from ledger.tables.cells import (
-    Reader,
-)
+from ledger.tables.cells import Reader
 from ledger.tables.faults import FileFault, questions_of
-from ledger.tables.headings import (
-    Header,
-    header_of,
-)
+from ledger.tables.headings import Header, header_of
 from ledger.tables.questions import FileQuestion
 from ledger.tables.sheets import Sheet, UnreadableFile, letters
 

@@ -5,9 +5,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
 from ledger.rulebook.scale import Summing
-from ledger.tables.unit_columns import (
-    OWN,
-)
+from ledger.tables.unit_columns import OWN
 
 
 class Issued(NamedTuple):

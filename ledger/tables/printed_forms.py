@@ -20,13 +20,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
 from ledger.kernel.values import viet
-from ledger.tables.candidates import (
-    NO,
-    YES,
-    at_header,
-    choose,
-    with_chosen_columns,
-)
+from ledger.tables.candidates import NO, YES, at_header, choose, with_chosen_columns
 from ledger.tables.cells import words
 from ledger.tables.damage import UNCOMPUTED, no_value
 from ledger.tables.faults import FileFault, shown
@@ -59,10 +53,7 @@ from ledger.tables.score_columns import (
 from ledger.tables.self_scores import SELF_SCORES
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.table import RowReading, SheetLayout, TableReading, cell_at, split_by_comma
-from ledger.tables.unit_columns import (
-    OWN,
-    asked_unit,
-)
+from ledger.tables.unit_columns import OWN, asked_unit
 
 MARKS = "thidua"
 """The name of the hidden sheet in our own form."""
@@ -78,6 +69,9 @@ class FormMarks(NamedTuple):
 
     values: Mapping[str, str]
     levels: Mapping[tuple[str, str], str]
+
+
+_NO_MARKS = FormMarks({}, {})
 
 
 def form_marks(sheets: Sheets) -> FormMarks:
@@ -102,8 +96,8 @@ class PrintedForm:
     sheet: Sheet
     header: Header
     issued: Issued
-    marks: FormMarks
-    alone: bool
+    marks: FormMarks = _NO_MARKS
+    alone: bool = False
     unit: str = ""
     is_column: bool = False
     """Its column of points is settled, as a unit's in a summary is."""

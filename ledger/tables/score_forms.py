@@ -13,27 +13,17 @@ from collections.abc import Container, Sequence
 from dataclasses import replace
 from functools import partial
 
-from ledger.tables.candidates import (
-    column_of,
-    with_named_columns,
-)
+from ledger.tables.candidates import column_of, with_named_columns
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileTable
 from ledger.tables.grids import IGNORED
-from ledger.tables.headings import (
-    Header,
-    header_of,
-    is_figure,
-    is_number,
-    numbered,
-    show_header,
-)
+from ledger.tables.headings import Header, header_of, is_figure, is_number, numbered, show_header
 from ledger.tables.issued import Issued
 from ledger.tables.left_out import sheets_left_out
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.names import unit_named
-from ledger.tables.printed_forms import MARKS, FormMarks, PrintedForm, form_marks
+from ledger.tables.printed_forms import MARKS, PrintedForm, form_marks
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.score_lines import read_lines
 from ledger.tables.score_rows import UnitRows, read_unit_rows, unit_rows
@@ -194,16 +184,7 @@ def _summaries(
                 h if n in own.places.values() else IGNORED for n, h in enumerate(own.headings)
             ]
             own = own._replace(headings=headings)
-            PrintedForm(
-                reading,
-                sheet,
-                own,
-                issued,
-                FormMarks({}, {}),
-                alone=False,
-                unit=unit,
-                is_column=True,
-            ).read()
+            PrintedForm(reading, sheet, own, issued, unit=unit, is_column=True).read()
         show_header(sheet, header)
         sheet.grid.meanings |= {at: issued.units[unit] for unit, at in columns.items()}
     return _finished(reading, sheets, {sheet.name for sheet, _ in wide}, issued.layer)

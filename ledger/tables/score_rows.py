@@ -79,9 +79,9 @@ def unit_rows(sheet: Sheet, issued: Issued) -> UnitRows | None:
         for text in said:
             if named := _criterion(text, group, criteria):
                 code, group = named.code, group if named.type else named.code
-                rest += layers_in(text) - layers_in(named.name)
+                rest += sorted(layers_in(text) - layers_in(named.name))
             elif _is_a_total(text, is_alone=len(said) == 1):
-                code, rest = code or _TOTAL, [*rest, *layers_in(text)]
+                code, rest = code or _TOTAL, [*rest, *sorted(layers_in(text))]
             elif not is_figure(text.strip("()")):
                 code, rest = "" if code == group and not layers_in(text) else code, [*rest, text]
         columns[at] = code, " ".join(rest)

@@ -2,14 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 
-from ledger.tables.cells import (
-    a_code,
-    a_criterion,
-    a_day,
-    a_text,
-    entered,
-    scored,
-)
+from ledger.tables.cells import a_code, a_criterion, a_day, a_text, entered, scored
 from ledger.tables.file_table import Column, Layout, spare
 
 MAXIMUM = (

@@ -115,9 +115,8 @@ def asked_unit(
 ) -> str | None:
     """Ask whose figures these are; return the unit, or NO. A page first offers the near names."""
     about_name, near = which_unit(name.upper(), units)  # one answer, also for a letterhead
-    chosen = (
-        choose(reading, at, about_name, near) if reading.answers.preview and len(near) > 1 else NO
-    )
+    has_near = reading.answers.preview and len(near) > 1
+    chosen = choose(reading, at, about_name, near) if has_near else NO
     return choose(reading, at, asks, {**units, NO: skip}) if chosen == NO else chosen
 
 

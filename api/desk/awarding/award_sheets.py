@@ -30,7 +30,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled, FormField, every
-from ledger.office.desk.forms import Form, kept_until
+from ledger.office.desk.forms import Form, kept_until, with_values
 from ledger.office.desk.line_names import LineNames
 from ledger.questions.awarding.award_candidates import AwardCandidate, candidates
 from ledger.questions.awarding.award_register import (
@@ -148,7 +148,7 @@ def page(
     if not form.id:
         known = {_FOR, UPWARD, "document.printed", "on"}
         named = {n: v for n, v in request.query_params.items() if v and n in known}
-        form = form._replace(typed=[*(t for t in form.typed if t[0] not in named), *named.items()])
+        form = form._replace(typed=with_values(form.typed, named))
     return draw(step, request, ledger, hat, form, as_stored(ledger, form))
 
 

@@ -131,7 +131,7 @@ def show(
         return slip(request, ledger, hat, form, Filled(form.typed))
     is_part = ("whole" in asked or named.causation) and not named.corrects
     likely: Along = "ACT" if is_part or isinstance(named.facts, EnteredInError) else "DEPENDENT"
-    filled = Filled([("name", request.query_params.get("name", ""))])
+    filled = Filled([("name", asked.get("name", ""))])
     return _page(request, ledger, hat, named, along or likely, filled)
 
 

@@ -6,7 +6,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Typed
+from ledger.office.desk.forms import Typed, with_values
 from ledger.office.desk.known_documents import known_documents
 from ledger.office.desk.uploads import Upload
 
@@ -40,7 +40,7 @@ def with_details(ledger: Ledger, by: Actor, typed: Typed, uploads: Mapping[str, 
                 value = _written(known.get(address), detail)
             if value:
                 added[begins + detail] = value
-    return [*((name, value) for name, value in typed if name not in added), *added.items()]
+    return with_values(typed, added)
 
 
 def _written(document: DocumentRef | None, detail: str) -> str:

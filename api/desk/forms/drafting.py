@@ -15,7 +15,7 @@ from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, uploads
 from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form
+from ledger.office.desk.forms import Form, with_values
 from ledger.office.desk.paper_drafts import STAND_IN, Drafted, drafted, paper_field
 
 ENVIRONMENT.globals["paper_field"] = paper_field
@@ -34,9 +34,8 @@ def draft_of(ledger: Ledger, form: Form, day: date | None = None) -> Drafted | F
     if typed.value(f"{field}.printed").strip():
         paper = {f"{field}.file": paper[f"{field}.file"]}
     lacking = {name: value for name, value in paper.items() if not typed.value(name).strip()}
-    whole = [*((n, v) for n, v in form.typed if n not in lacking), *lacking.items()]
     ahead = ledger.expecting([str(STAND_IN.file), *(file.sha256 for file in files)])
-    found = tried(ahead, form._replace(typed=whole), files)
+    found = tried(ahead, form._replace(typed=with_values(form.typed, lacking)), files)
     if found.faults or found.body is None:
         return Filled(form.typed, found.faults, files)
     try:

@@ -17,7 +17,7 @@ from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled, FormField, FormRow
-from ledger.office.desk.forms import Form, Typed
+from ledger.office.desk.forms import Form, Typed, with_values
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.directory import directory
 
@@ -107,7 +107,7 @@ def with_code(ledger: Ledger, act: str, typed: Typed) -> Typed:
         code = _season_code(ledger, given.get("starts_on", ""))
     else:
         code = NewCodes(ledger).of(given.get("name", ""))
-    return [*((name, value) for name, value in typed if name != "code"), ("code", code)]
+    return with_values(typed, {"code": code})
 
 
 def _season_code(ledger: Ledger, starts_on: str) -> str:
@@ -123,13 +123,13 @@ def _season_code(ledger: Ledger, starts_on: str) -> str:
 
 def renumbered(ledger: Ledger, form: Form) -> Form:
     """Return a form with free numbers in place of those that the desk gave it unseen."""
-    choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
-    offer = ACTIONS[form.act].offer
+    action = ACTIONS[form.act]
+    choices, offer = Choices(ledger, form.by, action, form.place), action.offer
     if offer.holds_meeting and any(typed_rows(Filled(form.typed))):  # a council's roll
         council = ledger.state(Season, form.place["season"]).council
         place = {**form.place, "meeting": choices.new_code("meeting")}
         return form._replace(place=place, typed=with_free_members(ledger, council, form.typed))
-    if offer.holds_meeting and "meeting" not in ACTIONS[form.act].parameters:
+    if offer.holds_meeting and "meeting" not in action.parameters:
         taken = ledger.state(Meeting, form.place["season"], dict(form.typed).get("meeting"))
         is_anothers = taken.past and taken.cluster != form.place["cluster"]
         new = {"meeting": choices.new_code("meeting")} if is_anothers else {}

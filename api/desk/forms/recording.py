@@ -55,7 +55,7 @@ from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.corrected import net_effect
 from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form
+from ledger.office.desk.forms import Form, with_values
 from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.paper_lines import details_read, lines_read
 from ledger.office.desk.papers import departures, outdated_among
@@ -340,18 +340,13 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     waiting = up_next(ledger, hat, form.place.get("season"), form.place.get("cluster"))
     work = (one for items in waiting.values() for one in items)
     listed = [path for one in work for path in (one.path, *dict(one.ways).values())]
-    made = (
-        named_by_stream(events[0].stream) if events and action_of(form.act).offer.numbered else {}
-    )
-    done = form._replace(place={**made, **form.place})
-    stages = action_of(form.act).offer.then_at
+    offer = action_of(form.act).offer
+    made = named_by_stream(events[0].stream) if events and offer.numbered else {}
+    done, stages = form._replace(place={**made, **form.place}), offer.then_at
     cards = sorted({event.stream for event in events if Scorecard.owns(event.stream)})
     is_past = stages and not any(c.stage in stages for c in ledger.states_of(Scorecard, cards))
-    following = (
-        []
-        if adopted or is_past or form.act in IN_SESSION
-        else _next_steps(ledger, hat, done, listed)
-    )
+    is_last = adopted or is_past or form.act in IN_SESSION
+    following = [] if is_last else _next_steps(ledger, hat, done, listed)
     return render(
         request,
         "desk/receipt.html",
@@ -569,8 +564,7 @@ def _back(ledger: Ledger, hat: Hat, form: Form, why: str, query: str) -> Respons
     """Lead back to the check page, which still has the reason that was typed there."""
     now = opened_form(ledger, hat, form.id) if why else form
     if now.recorded is None and why != dict(now.typed).get(WHY, ""):
-        others = [(name, value) for name, value in now.typed if name != WHY]
-        _retyped(ledger, now, [*others, (WHY, why.replace("\0", " "))], now.opened)
+        _retyped(ledger, now, with_values(now.typed, {WHY: why.replace("\0", " ")}), now.opened)
     return _to(hat, form, query)
 
 

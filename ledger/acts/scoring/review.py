@@ -244,11 +244,7 @@ def adjust_all(  # noqa: PLR0913 — each is a field of the body
     """
     if table:
         documents = documents or tuple(filter(None, [desk.mandate.source]))
-        grounds: dict[str, Any] = {
-            "reason": reason,
-            "documents": documents,
-            "with_deputy": with_deputy,
-        }
+        grounds = dict[str, Any](reason=reason, documents=documents, with_deputy=with_deputy)
         alone = partial(
             adjust_all, season=season, cluster=cluster, lines=lines, meeting=meeting, **grounds
         )

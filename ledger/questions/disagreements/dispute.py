@@ -252,8 +252,7 @@ def _criteria(ledger: Ledger, file: HearingFile | None, before: int) -> dict[str
     card = file.card if file else None
     if card is None or card.criteria is None or card.criteria_version is None:
         return {}
-    issued = ledger.issued(card.criteria, card.criteria_version, before)
-    return line_names(issued)
+    return line_names(ledger.issued(card.criteria, card.criteria_version, before))
 
 
 def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[EventView, ...]:

@@ -5,9 +5,8 @@ This is a reading, not a fact: whoever records by it must show it and let it be 
 
 import re
 from collections.abc import Mapping
-from unicodedata import normalize
 
-from ledger.kernel.values import printed_number
+from ledger.kernel.values import fold_marks, printed_number
 
 _KIND = 3
 """The most letters of a kind of paper in a symbol, such as QĐ or TTr."""
@@ -26,8 +25,7 @@ def issuer_initials(line: str, letterhead: str | None = None) -> str:
     ['HDTDKT', 'UBNDTM', 'UBNDTM']
     """
     symbol = printed_number(line).get("symbol", "")
-    parts = re.findall(r"[A-Z]+", _capitals(symbol))
-    short = next((part for n, part in enumerate(parts) if n or len(part) > _KIND), "")
+    short = next((part for n, part in enumerate(_words(symbol)) if n or len(part) > _KIND), "")
     whole = _initials(letterhead or "")
     return whole if whole.startswith(short) else short
 
@@ -49,9 +47,8 @@ def issuer_among(read: str, names: Mapping[str, str]) -> str | None:
 
 def _initials(name: str) -> str:
     """Return the first letter of each word, and the whole of an abbreviation such as UBND."""
-    words = re.findall(r"[A-Z]+", _capitals(name))
-    return "".join(w if w == "UBND" or not re.search("[AEIOUY]", w) else w[0] for w in words)
+    return "".join(w if w == "UBND" or not re.search("[AEIOUY]", w) else w[0] for w in _words(name))
 
 
-def _capitals(text: str) -> str:
-    return re.sub("[\u0300-\u036f]", "", normalize("NFD", text.upper().replace("Đ", "D")))
+def _words(text: str) -> list[str]:
+    return re.findall("[A-Z]+", fold_marks(text).upper())

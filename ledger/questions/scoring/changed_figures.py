@@ -61,8 +61,7 @@ def _changed(
     moved = [c for c in now.leaves if c in by_others and before.get(c) != figures.get(c)]
     if not moved:
         return
-    issued = ledger.issued(now.criteria, now.criteria_version, now.submitted_at)
-    names = line_names(issued)
+    names = line_names(ledger.issued(now.criteria, now.criteria_version, now.submitted_at))
     for criterion in moved:
         yield ChangedFigure(
             criterion, names.get(criterion, ""), before.get(criterion), figures.get(criterion)

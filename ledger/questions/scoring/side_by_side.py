@@ -100,10 +100,8 @@ def _figures(card: Explanation) -> dict[str, FigureBeside]:
             steps=tuple(
                 step
                 for step in line.steps
-                if not step.is_first
-                and step.layer != "SELF"
-                and step.before != step.after
-                and not step.voided_by
+                if step.layer != "SELF" and step.before != step.after
+                if not (step.is_first or step.voided_by)
             ),
         )
         for line in card.lines
