@@ -5,7 +5,6 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.scorecard import CouncilScoreDetermined, ScoresAgreed, SelfScoreSubmitted
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.audit.signals.overriding import EffectKind, effects_of, is_strong, override_said
@@ -30,7 +29,6 @@ from ledger.questions.plain_words import without_meeting
 from ledger.questions.supposing.foreseen import before_and_after
 
 _LATELY = timedelta(days=60)
-_AFTER_AGREEMENT = [SelfScoreSubmitted.topic, ScoresAgreed.topic, CouncilScoreDetermined.topic]
 
 
 class OverrideStep(Value):
@@ -40,12 +38,6 @@ class OverrideStep(Value):
     event: EventView
     earlier: EventView | None = None
     rested: EventView | None = None
-
-    @property
-    def before(self) -> EventView | None:
-        """What the event changed: a self-score that was agreed has become the cluster's score."""
-        topics = [one and one.topic for one in (self.earlier, self.rested, self.event)]
-        return self.rested if topics == _AFTER_AGREEMENT else self.earlier
 
 
 class OverrideChange(Value):
@@ -77,14 +69,6 @@ class OverrideView(Value):
         is_own = all(s.earlier.by.body == self.by.body for s in self.steps if s.earlier)
         says = without_meeting(self.says)
         return says.replace("của nơi khác", "mình đã ghi thay nơi khác") if is_own else says
-
-    @property
-    def over_on_pages(self) -> tuple[str, ...]:
-        """The other bodies whose acts it changed; an agreed score is not the unit's act."""
-        changed = [s.before.author.body for s in self.steps if s.before and s.before != s.earlier]
-        if len(changed) < len(self.steps):
-            return self.over
-        return tuple(body for body in dict.fromkeys(changed) if body != self.by.body)
 
 
 class OverridesView(Answer):

@@ -6,6 +6,7 @@ from typing import Literal
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
     CriterionAdjusted,
     ReprimandReversed,
     Scorecard,
@@ -23,7 +24,8 @@ from ledger.questions.awarding.outcomes import Baseline, OutcomeHistory, Outcome
 Weight = Literal["INTERESTED", "MEETING", "OTHER", "SENT_AGAIN"]
 """Why an act may raise a signal. All but the last came after the notice.
 
-INTERESTED: by a reviewer or a unit, or the standing body corrected a card.
+INTERESTED: by a reviewer or a unit, or the standing body corrected a card, or verified one in
+a cluster in which it competes itself.
 MEETING: recorded for a cluster's meeting. OTHER: by anybody else, and not an ordinary act.
 SENT_AGAIN: a self-score was replaced before any notice.
 """
@@ -80,8 +82,9 @@ def _weight(record: ClusterRecord, step: OutcomeStep, ordinary: Collection[int])
     """Return the weight of an act after the notice; None if it raises no signal."""
     role, facts = step.author.role, [r.facts for r in step.events]
     voids = step.corrector or any(type(one) is EnteredInError for one in facts)
-    if role in _DECIDING:
-        return None
+    if role in _DECIDING or (not voids and CouncilScoreDetermined in map(type, facts)):
+        competes = role is Role.STANDING_BODY and step.author.body in record.units
+        return "INTERESTED" if competes else None
     if not voids:
         if all(
             record.present(r) in ordinary or type(r.facts) is ReprimandReversed for r in step.events

@@ -436,8 +436,6 @@ def _things(r: AnyRecorded) -> Sequence[object]:
         return [r.subject, *((stream, "REVIEW", line.criterion) for line in facts.lines)]
     if type(facts) is AwardNominated and not facts.beside:  # it replaces one for any other award
         return [(stream, r.topic)]
-    if getattr(facts, "by_standing_body", None):  # it has no layer of its own
-        return [(stream, at, f.criterion) for f in facts.lines for at in ("AGREED", "REVIEW")]
     if Scorecard.owns(stream):
         return [(stream, line.layer, line.criterion) for line in lines_set(facts)]
     return [stream if PartyRating.owns(stream) and not facts.identity else r.subject]
