@@ -42,13 +42,14 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     file, bundle = next(((f, of) for of in waiting for f in of if f.id == id), (None, []))
     if file is None or file.glance.fault:
         raise Unknown(_GONE)
-    by_hand = {act: hand_form(hat, act, file.place, file.glance.head) for act in LETTERS}
+    names = names_now(ledger)
+    by_hand = {act: hand_form(hat, act, file.place, file.glance.head, names) for act in LETTERS}
     if file.glance.by_hand and "choose" not in request.query_params:
         act, head = file.glance.by_hand, file.glance.head
         choices = Choices(ledger, hat.actor, ACTIONS[act], file.place)
-        issuer = from_heads([head], act, choices, names_now(ledger)).get("on_behalf_of", "")
+        issuer = from_heads([head], act, choices, names).get("on_behalf_of", "")
         filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
-        return RedirectResponse(hand_form(hat, act, filled, head), 303)
+        return RedirectResponse(hand_form(hat, act, filled, head, names), 303)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)
     }
@@ -63,7 +64,7 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         take_file_as(ledger, id, act, place.codes)
         return RedirectResponse(upload_address(hat, act, f"/{id}"), 303)
     return render(
-        request, "desk/taken_for.html", Page(f"Tệp {file.name}"), hat=hat, names=names_now(ledger),
+        request, "desk/taken_for.html", Page(f"Tệp {file.name}"), hat=hat, names=names,
         file=file, place=place, kinds=kinds, by_hand=by_hand, letters=LETTERS,
     )  # fmt: skip
 

@@ -141,7 +141,11 @@ class UnderstoodFile(FileFlow):
             "place": chosen(self.ledger, file.by, self.action, file.place, whole=True).named,
             "form": self.form,
             "by_hand": hand_form(
-                self.hat, file.act, file.place, (*self.heads, FileGlance().head)[0]
+                self.hat,
+                file.act,
+                file.place,
+                (*self.heads, FileGlance().head)[0],
+                names_now(self.ledger),
             ),
             "units": self.choices.names_of_units,
             "missing": [c.called for c in columns if c.name in self.table.missing],

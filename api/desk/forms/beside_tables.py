@@ -14,7 +14,7 @@ from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling import reprimands
 from ledger.office.filling.recognising import DISAGREEMENT
-from ledger.questions.organising.issuers import issuer_among, issuer_initials
+from ledger.questions.organising.issuers import issuer_among, issuer_initials, issuer_name
 from ledger.tables.paper_head import TableHead
 
 
@@ -23,8 +23,8 @@ def from_heads(
 ) -> dict[str, str]:
     """Return the fields that the heads of a file's tables fill, where the heads agree."""
     title, document = _only(h.title for h in heads), _only(h.document for h in heads)
-    issuer, dated = _only(h.issuer for h in heads), _only(viet_day(h.day) for h in heads if h.day)
-    issuer = next((n for n in names.values() if n.casefold() == issuer.casefold()), issuer)
+    issuer = _only(issuer_name(h.issuer, names.values(), h.lines) for h in heads)
+    dated = _only(viet_day(h.day) for h in heads if h.day)
     paper = choices.paper_needed or (*recorded_papers(act), "document")[0]
     paper = "document" if paper in choices.needless else paper
     signed = printed_day(document)
@@ -49,10 +49,13 @@ def from_heads(
     return {name: value for name, value in fields.items() if value}
 
 
-def hand_form(hat: Hat, act: str, place: Mapping[str, str], head: TableHead) -> str:
+def hand_form(
+    hat: Hat, act: str, place: Mapping[str, str], head: TableHead, names: Mapping[str, str]
+) -> str:
     """Return the address of an act's own form, with the paper and the day of a file's head."""
     paper = {reprimands.ACT: "documents.0.document", DISAGREEMENT: "source"}.get(act, "document")
     given = {f"{paper}.printed": head.paper or head.document, DAY: head.day and viet_day(head.day)}
+    given[f"{paper}.issuer"] = head.paper and issuer_name(head.issuer, names.values(), head.lines)
     return hat.form_of(act, **{**place, **given})
 
 

@@ -4,12 +4,43 @@ This is a reading, not a fact: whoever records by it must show it and let it be 
 """
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
+from unicodedata import combining, normalize
 
 from ledger.kernel.values import fold_marks, printed_number
 
 _KIND = 3
 """The most letters of a kind of paper in a symbol, such as QĐ or TTr."""
+_LINES = 2
+"""The first lines of a paper, which name its issuer and the body above that."""
+_SHORT = {"ubnd": "ủy ban nhân dân", "hđnd": "hội đồng nhân dân", "tđkt": "thi đua khen thưởng"}
+
+
+def issuer_name(issuer: str, names: Iterable[str], letterhead: Sequence[str] = ()) -> str:
+    """Return the ledger's name of the body that a letterhead names; else the issuer as printed.
+
+    The name may go on with the place of the body above it in the letterhead.
+
+    >>> names = ("UBND xã Mẫu Thành", "Hội đồng Thi đua - Khen thưởng xã Mẫu Thành")
+    >>> [issuer_name(f"UỶ BAN NHÂN DÂN XÃ MẪU {end}", names) for end in ("THÀNH", "THẠNH")]
+    ['UBND xã Mẫu Thành', 'UỶ BAN NHÂN DÂN XÃ MẪU THẠNH']
+    >>> heads = ("UBND XÃ MẪU THÀNH HỘI ĐỒNG TĐKT", "UBND TỈNH MẪU")
+    >>> [issuer_name("HỘI ĐỒNG TĐKT", names, [head]) for head in heads]
+    ['Hội đồng Thi đua - Khen thưởng xã Mẫu Thành', 'HỘI ĐỒNG TĐKT']
+    """
+    own = _spelling(issuer)
+    above = (_spelling(line.removesuffix(issuer)) for line in letterhead[:_LINES])
+    places = (words[n:] for words in above for n in range(len(words)))
+    spellings = {own, *(own + place for place in places)} if own else set()
+    fitting = {name for name in names if _spelling(name) in spellings}
+    return fitting.pop() if len(fitting) == 1 else issuer
+
+
+def _spelling(name: str) -> tuple[str, ...]:
+    """Return the words of a name in full, each with its marks last, as «ủy» is also «uỷ»."""
+    words = re.findall(r"\w+", normalize("NFC", name).casefold())
+    whole = normalize("NFD", " ".join(_SHORT.get(word, word) for word in words))
+    return tuple("".join(sorted(word, key=combining)) for word in whole.split())
 
 
 def issuer_initials(line: str, letterhead: str | None = None) -> str:
