@@ -7,6 +7,7 @@ bình) and reminder (nhắc nhở) and forwards them to the standing body (C.3-2
 documents states that there were none, which is not the same as no batch. A late batch is a finding,
 not an error. A document stays in its batch; if its issuer recalls it, another document withdraws
 it. A document belongs to the season of its own date, whichever batch contains it (R-28).
+Where no office forwards them, the standing body enters the documents themselves (`direct`).
 
 No table says how many points a document costs. Before the cluster's lock the Head decides this,
 after it the council: `apply_reprimand` and `determine` of `ledger.aggregates.scorecard`.
@@ -18,7 +19,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
-from typing import Annotated, Literal, Self
+from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field
 
@@ -86,13 +87,15 @@ class ReprimandDocument(Value):
         ),
     ] = True
 
-    def words(self) -> str:
+    def words(self, *, with_issuer: bool = False) -> str:
         """Return the document in plain Vietnamese."""
         kind = _KINDS[self.kind]
         foreign = "" if self.issued_by_district else " (văn bản của nơi khác)"
         about = f" {kind} {', '.join(self.units)}"
         more = "" if self.document.printed.endswith(about) else about
-        return f"{self.document.printed}{more}{foreign}"
+        issuer = self.document.issuer if with_issuer else None
+        whose = f" của {issuer}" if issuer and issuer not in self.document.printed else ""
+        return f"{self.document.printed}{whose}{more}{foreign}"
 
 
 PapersForwarded = Annotated[
@@ -117,9 +120,27 @@ class ReprimandBatchForwarded(
     sent_on: SentOn
     nil: NoPapers = False
     documents: PapersForwarded = ()
+    direct: Annotated[Literal[True] | None, Called("Ghi theo chính văn bản")] = None
+    """Nobody forwarded the documents; `sent_on` is then only the day from which they count."""
+
+    @property
+    def called_in_short(self) -> str:
+        """Return what it is called."""
+        return "ghi văn bản phê bình, nhắc nhở" if self.direct else self.viet_name
+
+    @property
+    def stand_ins(self) -> frozenset[str]:
+        """Return the day of sending, if nothing was sent."""
+        return frozenset({"sent_on"} if self.direct else ())
+
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given."""
+        return super().asked() | dict.fromkeys(self.stand_ins)
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
+        if self.direct:
+            return "; ".join(d.words(with_issuer=True) for d in self.documents)
         when = f"tháng {self.month[5:]}/{self.month[:4]} (gửi ngày {viet_day(self.sent_on)})"
         if self.nil:
             return f"Chuyển báo cáo {when}: không có văn bản phê bình, nhắc nhở nào"
@@ -143,7 +164,7 @@ class ReprimandDocumentWithdrawn(
     """
 
     identity = ("code",)
-    rests_on = (needs(ReprimandBatchForwarded, why="thu hồi văn bản chuyển tại sự kiện số {}"),)
+    rests_on = (needs(ReprimandBatchForwarded, why="thu hồi văn bản ghi tại sự kiện số {}"),)
 
     code: PaperCode
     withdrawn: Annotated[DocumentRef, Called("Văn bản bị thu hồi")]
@@ -216,6 +237,7 @@ class ReprimandBatch(
         *,
         sent_on: date,
         nil: bool = False,
+        direct: bool = False,
     ) -> ReprimandBatchForwarded:
         """Forward a month's documents, or state with `nil` that there are none."""
         if self.position:
@@ -236,7 +258,7 @@ class ReprimandBatch(
         )
         for n, paper in enumerate(documents):
             with faults.at("documents", n):
-                _check(paper, sent_on)
+                _check(paper, sent_on, direct=direct)
         faults.once(
             (d.document.key() for d in documents),
             "một văn bản được ghi hai lần trong đợt (trùng cơ quan, số, ký hiệu, năm)",
@@ -244,7 +266,7 @@ class ReprimandBatch(
         )
         faults.refuse()
         return ReprimandBatchForwarded(
-            month=month, sent_on=sent_on, nil=nil, documents=tuple(documents)
+            month=month, sent_on=sent_on, nil=nil, documents=tuple(documents), direct=direct or None
         )
 
     def withdraw(
@@ -310,7 +332,7 @@ class ReprimandBatch(
                     self,
                     position=recorded.position,
                     month=e.month,
-                    sent_on=e.sent_on,
+                    sent_on=None if e.direct else e.sent_on,
                     nil=e.nil,
                     documents={d.code: d for d in e.documents},
                     withdrawn={},
@@ -348,13 +370,13 @@ def places_of(
     )
 
 
-def _check(paper: ReprimandDocument, sent_on: date) -> None:
+def _check(paper: ReprimandDocument, sent_on: date, *, direct: bool) -> None:
     """Refuse a document without a date, which decides its season, or with a duplicate unit."""
     faults, printed, issued = Faults(MONTHLY_BATCH), paper.document.printed, paper.document.date
     faults.check(issued, f"văn bản {printed} phải có ngày ban hành")
     faults.check(
         issued is None or issued <= sent_on,
-        f"văn bản {printed} ban hành sau ngày chuyển {viet_day(sent_on)}",
+        f"văn bản {printed} ban hành sau ngày {'ghi' if direct else 'chuyển'} {viet_day(sent_on)}",
     )
     faults.check(
         len(set(paper.units)) == len(paper.units), f"văn bản {printed} nêu một đơn vị hai lần"

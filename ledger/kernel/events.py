@@ -148,6 +148,11 @@ class Event(Value):
         """Return what this very event is called in Vietnamese; mostly what its kind is."""
         return self.viet_name
 
+    @property
+    def stand_ins(self) -> frozenset[str]:
+        """Return the required fields that hold no fact in this very event; pages leave them out."""
+        return frozenset()
+
     def words(self) -> str:
         """Return what happened in plain Vietnamese, for history, pages and exports."""
         raise NotImplementedError(type(self).__name__)

@@ -215,7 +215,8 @@ class Clerk:
         if not (self.tables and lines) or only_council_changes(choices.rules):
             return None
         paper = {"printed": f"Báo cáo số {self.ledger.journal.head()[0]}/BC"}
-        body = {"lines": [self.rng.choice(lines)], "document": paper}
+        cites = {"cited_numbers": "1/UBND-VP"} if len(lines) % 2 else {}
+        body = {"lines": [self.rng.choice(lines) | cites], "document": paper}
         return Put("cluster.verify-scores", where, body, (by.person, by.body, by.role.value), None)
 
     def _one_of(self, field: FormField) -> str:

@@ -73,6 +73,7 @@ def rows(
     """Return the fields that have a value, in the order of the event."""
     if isinstance(facts, EventOnAwards) and (own := facts.wording):
         names = {**names, **{one.code: one.name for one in (*own.bodies, *own.awards)}}
+    without |= facts.stand_ins if isinstance(facts, Event) else frozenset()
     return tuple(
         FactRow(label_of(type(facts), name), _field(type(facts), name, value, names))
         for name, value in _said(facts)

@@ -4,10 +4,11 @@ from collections.abc import Sequence
 from typing import Annotated
 
 from ledger.acts.needed import NeededWhen, Seen
+from ledger.acts.scoring.cited_numbers import CitedNumbers
 from ledger.aggregates.scorecard import Adjustment
 from ledger.aggregates.scorecard.terms import ExplanationAt
 from ledger.kernel.terms import CriterionCode, CriterionPoints, Documents, ReasonText, UnitCode
-from ledger.kernel.values import DocumentRef, Value
+from ledger.kernel.values import DocumentRef, Value, numbers_cited
 
 
 class Adjusted(Value):
@@ -20,6 +21,7 @@ class Adjusted(Value):
     reason: Annotated[ReasonText | None, NeededWhen("khi việc không nêu lý do chung")] = None
     documents: Documents = ()
     explanation: ExplanationAt | None = None
+    cited_numbers: CitedNumbers = None
 
 
 def adjustments(
@@ -32,9 +34,13 @@ def adjustments(
             line.points,
             line.seen,
             line.reason or reason,
-            line.documents or documents,
+            (*(line.documents or documents), *_cited(line)),
             line.explanation,
         )
         for line in lines
         if line.unit == unit
     ]
+
+
+def _cited(line: Adjusted) -> list[DocumentRef]:
+    return [DocumentRef(printed=f"Văn bản số {n}") for n in numbers_cited(line.cited_numbers or "")]

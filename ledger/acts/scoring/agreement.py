@@ -11,6 +11,7 @@ from ledger.acts.lookups import cluster_meeting, with_cards_here
 from ledger.acts.needed import NeededWhen, Paper, Reason, Seen
 from ledger.acts.offering import AGREEING, AT_PREPARATORY, Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
+from ledger.acts.scoring.cited_numbers import CitedNumbers
 from ledger.acts.scoring.reprimand_papers import (
     PaperFound,
     Withdrawn,
@@ -40,7 +41,7 @@ from ledger.kernel.terms import (
     SeasonCode,
     UnitCode,
 )
-from ledger.kernel.values import Value
+from ledger.kernel.values import Value, numbers_cited
 
 AGREED_FOR_GOOD = (
     "Sau khi thống nhất, cụm, khối không điều chỉnh được điểm nữa; chỉ Hội đồng TĐKT còn quyết "
@@ -165,7 +166,7 @@ class Cited(Value):
     ),
     offer=Offering(stages=lambda rules: before_council(rules) | LOCKED | {CardStage.CLOSED}),
 )
-def determine(
+def determine(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
     season: SeasonCode,
     unit: UnitCode,
@@ -185,6 +186,7 @@ def determine(
         tuple[WithdrawnAt, ...],
         Called("Văn bản bị thu hồi", "Số của các sự kiện thu hồi văn bản đã trừ điểm."),
     ] = (),
+    cited_numbers: CitedNumbers = None,
 ) -> Receipt:
     """Determine lines by a decision of the council; an award resting on them is flagged.
 
@@ -224,6 +226,7 @@ def determine(
                 rules=desk.scope.rules,
                 # A correction decides a line of a verification again through this act.
                 by_standing_body=desk.mandate.by.role is Role.STANDING_BODY,
+                cited_numbers=numbers_cited(cited_numbers or ""),
             ),
             "lines",
             [("lines", n) for n in {line.criterion: n for n, line in enumerate(lines)}.values()],

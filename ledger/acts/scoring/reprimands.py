@@ -20,6 +20,7 @@ from ledger.aggregates.reprimand import (
     batch_named,
 )
 from ledger.journal.journal import Act, Receipt
+from ledger.kernel.actors import Role
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
 from ledger.kernel.terms import SeasonCode, SentOn
 from ledger.kernel.values import Code
@@ -57,18 +58,25 @@ def forward(
 
     A document of another month is taken, with a notice. With `by_month` each goes into a new batch
     of its own month instead, dated `sent_on` or else like its last document.
+
+    What the standing body enters in its own name, without `sent_on`, was not forwarded.
     """
+    is_own = desk.mandate.by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of
+    # With `by_month`, a form passes the act's own day as `sent_on`.
+    is_sent = sent_on and not (by_month and sent_on == desk.mandate.on)
+    direct = is_own and bool(documents) and not is_sent
+    decision = partial(
+        ReprimandBatch.forward, month=month, documents=documents,
+        sent_on=sent_on or desk.mandate.on, nil=nil, direct=direct,
+    )  # fmt: skip
     named = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
     registered_units(desk, [unit for _, unit in named], "documents", [n for n, _ in named])
     if by_month:
         # As one batch first, so that a fault names its document's place in the request.
-        whole = ReprimandBatch(stream=ReprimandBatch.stream_id(season, batch))
-        whole.forward(month, documents, sent_on=sent_on or desk.mandate.on, nil=nil)
+        decision(ReprimandBatch(stream=ReprimandBatch.stream_id(season, batch)))
         if documents:
-            return desk.record([*_monthly(desk, season, documents, sent_on)])
-    receipt = desk.on(ReprimandBatch, season, batch).decide(
-        lambda b: b.forward(month, documents, sent_on=sent_on or desk.mandate.on, nil=nil)
-    )
+            return desk.record([*_monthly(desk, season, documents, sent_on, direct=direct)])
+    receipt = desk.on(ReprimandBatch, season, batch).decide(decision)
     elsewhere = (
         f"{paper.document.printed} ban hành trong tháng {day:%m/%Y}, nhưng được ghi vào đợt của "
         f"{batch_named(month)}; hãy xem lại ô «Tháng»"
@@ -79,7 +87,7 @@ def forward(
 
 
 def _monthly(
-    desk: Desk, season: str, documents: PapersForwarded, sent_on: date | None
+    desk: Desk, season: str, documents: PapersForwarded, sent_on: date | None, *, direct: bool
 ) -> Iterator[Act[ReprimandBatch]]:
     """Yield the forwarding of a new batch for each month in which documents were issued."""
     taken = desk.ledger.journal.streams(ReprimandBatch.stream_prefix(season))
@@ -89,7 +97,9 @@ def _monthly(
         codes = (month if n == 1 else f"{month}-{n}" for n in count(1))
         streams = (ReprimandBatch.stream_id(season, code) for code in codes)
         day = sent_on or max(days)
-        decision = partial(ReprimandBatch.forward, month=month, documents=papers, sent_on=day)
+        decision = partial(
+            ReprimandBatch.forward, month=month, documents=papers, sent_on=day, direct=direct
+        )
         yield Act(ReprimandBatch, next(s for s in streams if s not in taken), decision, on=day)
 
 

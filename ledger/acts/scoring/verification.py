@@ -17,6 +17,7 @@ from ledger.acts.offering import Offering
 from ledger.acts.rights import COUNCIL, STANDING_BODY
 from ledger.acts.scope import Scope, resolve
 from ledger.acts.scoring.agreement import Cited
+from ledger.acts.scoring.cited_numbers import CitedNumbers
 from ledger.acts.scoring.reprimand_papers import paper_for
 from ledger.acts.scoring.review import OF_CLUSTER
 from ledger.acts.scoring.whole_cluster import Units, none_waits
@@ -51,12 +52,9 @@ class VerifiedLine(Value):
     reason: Reason = None
     reprimands: Annotated[
         tuple[Cited, ...],
-        Called(
-            "Văn bản phê bình",
-            "Nếu điểm bị trừ theo văn bản đã ghi vào sổ. Văn bản ghi vào sổ sau thì chỉ cần nêu "
-            "số, ký hiệu trong lý do.",
-        ),
+        Called("Văn bản phê bình", "Nếu điểm bị trừ theo văn bản đã ghi vào sổ."),
     ] = ()
+    cited_numbers: CitedNumbers = None
 
 
 @act(
@@ -178,7 +176,7 @@ def _set(desk: Desk, season: str, line: VerifiedLine, document: DocumentRef | No
             papers=[PaperCited(paper.document.printed, paper.places) for paper in papers],
             rules=desk.scope.rules,
             by_standing_body=desk.mandate.by.role is Role.STANDING_BODY,
-            cited_numbers=() if papers else numbers_cited(line.reason or ""),
+            cited_numbers=numbers_cited(line.cited_numbers or ""),
         )
 
     relies_on = {stream: n for paper in papers for stream, n in paper.relies_on.items()}

@@ -370,7 +370,7 @@ class ReprimandApplied(
         needs(
             "reprimand.batch-forwarded",
             within="reprimand",
-            why="áp dụng văn bản chuyển tại sự kiện số {}",
+            why="áp dụng văn bản ghi tại sự kiện số {}",
         ),
         ON_THE_SELF_SCORE,
         *steps(*follows),
@@ -722,7 +722,7 @@ class CouncilScoreDetermined(
         mentions(
             "reprimand.batch-forwarded",
             within="reprimands.batch",
-            why="dẫn văn bản chuyển tại sự kiện số {}",
+            why="dẫn văn bản ghi tại sự kiện số {}",
         ),
         ON_THE_SELF_SCORE,
         *steps(*follows),
@@ -740,8 +740,8 @@ class CouncilScoreDetermined(
     verifies: Annotated[Literal[True] | None, Called("Giữ nguyên các tiêu chí khác")] = None
     """True where no agreement has locked the card: the decision then settles all of it."""
     by_standing_body: Annotated[Literal[True] | None, Called("Do Thường trực thẩm định")] = None
-    cited_numbers: Annotated[tuple[Text, ...] | None, Called("Số văn bản nêu trong lý do")] = None
-    """Of a verified line; kept apart from the reason, which may be erased."""
+    cited_numbers: Annotated[tuple[Text, ...] | None, Called("Trừ theo văn bản số")] = None
+    """Reprimands that no batch need have yet."""
     reason: StatedText = None
 
     def happens_under(self) -> str | None:
@@ -756,12 +756,16 @@ class CouncilScoreDetermined(
     def asked(self) -> dict[str, Any]:
         """Return what its act was given: documents by their codes."""
         cited = [_cited(one.batch, one.code) for one in self.reprimands]
-        of_each = {"reason": self.reason, "reprimands": cited}
-        return super().asked() | {
-            "lines": [dict(line, points=line.after) | of_each for line in self.lines],
-            "reprimands": cited,
-            "withdrawals": () if self.dispute else self.relies_on,
-        }
+        numbers = "; ".join(self.cited_numbers or ()) or None
+        of_each = {"reason": self.reason, "reprimands": cited, "cited_numbers": numbers}
+        return (
+            super().asked()
+            | of_each
+            | {
+                "lines": [dict(line, points=line.after) | of_each for line in self.lines],
+                "withdrawals": () if self.dispute else self.relies_on,
+            }
+        )
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""

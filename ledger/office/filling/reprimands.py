@@ -1,7 +1,7 @@
 """Fill in a month's documents of criticism and reminder (văn bản phê bình, nhắc nhở)."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ledger.kernel.values import numbers_cited, viet_day
@@ -10,7 +10,7 @@ from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, STOPPED, FileKind, FilledForm
 from ledger.tables import Column
-from ledger.tables.candidates import confirmed_unit
+from ledger.tables.candidates import NO, confirmed_unit
 from ledger.tables.cells import a_day, a_text
 from ledger.tables.faults import shown
 from ledger.tables.headings import is_foot, is_total, plain
@@ -40,6 +40,7 @@ COLUMNS = (
     Column("subject", a_text, optional=True, headings=("Trích yếu", "Nội dung", "Về việc")),
     Column("issuer", a_text, optional=True, headings=("Cơ quan ban hành", "Nơi ban hành")),
 )  # fmt: skip
+NOT_FOR_IT = "Bảng không trừ theo văn bản này"
 _NUMBER = re.compile(r"[0-9]\s*[/-]\s*[^\W\d]|^[0-9]+$")
 """The number of a document, as in 45/UBND-VP."""
 _SEVERAL = re.compile(r"^(UBND )?các ", re.IGNORECASE)
@@ -71,7 +72,9 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
             continue
         again.append(printed)
         if more := [names[unit] for unit in paper.units if unit not in known[plain(printed)]]:
-            form.doubts.append(f"văn bản {printed} đã chuyển, nhưng không nêu {', '.join(more)}")
+            form.doubts.append(
+                f"văn bản {printed} đã có trong sổ, nhưng không nêu {', '.join(more)}"
+            )
     filled = [(name, value) for name, value in typed if not name.startswith("documents.")]
     for n, (printed, paper) in enumerate(papers.items()):
         code = choices.new_code("documents", nth=n)
@@ -80,9 +83,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     form.read.append(f"{len(papers)} văn bản")
     _of_their_month(form, papers.values(), choices)
     if again:
-        form.read.append(
-            f"{len(again)} văn bản đã chuyển từ trước, không ghi lại: {', '.join(again)}"
-        )
+        form.read.append(f"{len(again)} văn bản đã có trong sổ, không ghi lại: {', '.join(again)}")
     form.is_empty = not papers
     form.is_known = bool(again) and not (papers or table.faults or form.doubts)
     return form
@@ -96,8 +97,29 @@ def lacking_reprimands(choices: Choices, unit: str, reasons: Iterable[str]) -> I
         if (cited := numbers_cited(reason)) and numbers.isdisjoint(cited):
             yield (
                 f"{choices.names_of_units[unit]} bị trừ theo văn bản số {', '.join(cited)}, mà sổ "
-                "chưa có văn bản phê bình, nhắc nhở đó của đơn vị; nên ghi văn bản trước bảng này"
+                "chưa có văn bản phê bình, nhắc nhở đó của đơn vị; hãy ghi cả văn bản ấy"
             )
+
+
+def numbers_meant(
+    choices: Choices,
+    unit: str,
+    reason: str,
+    key: str,
+    ask: Callable[[str, str, Mapping[str, str]], str],
+) -> str:
+    """Ask whether a cut is for each document that its reason cites; return the numbers if so.
+
+    `ask` takes a key, a label and options, the likeliest first. Reprimands that wait for their
+    deduction are left out: the caller asks about them by name.
+    """
+    numbers = dict.fromkeys(numbers_cited(reason))
+    for paper in choices.unapplied_reprimands(unit) if numbers else ():
+        numbers.pop(next(iter(numbers_cited(paper.document.printed)), ""), None)
+    options = [("so", "Đúng, đó là văn bản phê bình, nhắc nhở"), (NO, NOT_FOR_IT)]
+    offered = dict(options if _kinds(reason) else reversed(options))
+    label = f"{choices.names_of_units[unit]} bị trừ theo văn bản số"
+    return "; ".join(n for n in numbers if ask(f"{key}-{n}", f"{label} {n}", offered) != NO)
 
 
 def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:

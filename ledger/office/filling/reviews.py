@@ -24,7 +24,7 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
-from ledger.office.filling.reprimands import lacking_reprimands
+from ledger.office.filling.reprimands import lacking_reprimands, numbers_meant
 from ledger.office.filling.totals import TotalsTable, line_of
 from ledger.rulebook.steps import has_meeting
 from ledger.rulebook.total_line import TOTAL_LINE, total_leaves
@@ -400,6 +400,8 @@ class _Review:
                     asked = f"ly-do-{unit}-{code}", f"Lý do ({what}), theo ghi chú của bảng"
                     if why := line.note and self.ask(*asked, kind="line", first=line.note):
                         given["reason"] = why
+                    note, key = line.note if code in cuts else "", f"so-{unit}-{code}"
+                    given["cited_numbers"] = numbers_meant(self._choices, unit, note, key, self.ask)
                     self.fields |= {row + part: value for part, value in given.items()}
                     continue
                 given |= {

@@ -26,7 +26,7 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
-from ledger.office.filling.reprimands import lacking_reprimands
+from ledger.office.filling.reprimands import NOT_FOR_IT, lacking_reprimands, numbers_meant
 from ledger.office.filling.totals import TotalsTable
 from ledger.tables.candidates import NO
 from ledger.tables.cells import words
@@ -250,7 +250,7 @@ class _Verification:
             for paper in (self._choices.unapplied_reprimands(unit) if cuts else ())
             for label in [f"{name} bị trừ theo «{paper.document.printed}» ở"]
             for named in [{c: cuts[c] for c in cuts if _cites(lines[c], paper.document.printed)}]
-            for options in [{**named, NO: "Bảng không trừ theo văn bản này", **cuts}]
+            for options in [{**named, NO: NOT_FOR_IT, **cuts}]
         ]
         for code, line in lines.items():
             row, what = f"lines.{len(self.form.sent)}.", f"{name}, {code}"
@@ -262,6 +262,11 @@ class _Verification:
                 given |= {f"reprimands.{n}.{part}": value for part, value in parts.items()}
             if line.note:
                 given["reason"] = self._ask(f"ly-do-{unit}-{code}", f"Lý do ({what})", line.note)
+            if code in cuts:
+                key = f"so-{unit}-{code}"
+                given["cited_numbers"] = numbers_meant(
+                    self._choices, unit, line.note, key, self._ask
+                )
             if not given.get("reason"):
                 self.form.reason_in = (*self.form.reason_in, f"{row}reason")
             self.fields += [(row + part, value) for part, value in given.items()]

@@ -2,8 +2,8 @@
 
 The Head and the council can apply a document by its place in a batch. But a deduction rests on it
 just as well if it only cites it: as evidence for a line of the self-score, as the document of a
-score, an adjustment or a decision of the council, also before any batch has brought it. A verified
-line cites the documents whose numbers its reason has.
+score, an adjustment or a decision of the council, also before any batch has brought it. Its number
+and symbol are enough to cite it.
 """
 
 import re
@@ -162,7 +162,7 @@ def _grounded(
         case CouncilScoreDetermined() as e:
             named = [(cited.batch, cited.code) for cited in e.reprimands]
             by = "STANDING_BODY" if e.by_standing_body else "COUNCIL"
-            in_reason = (DocumentRef(printed=number) for number in e.cited_numbers or ())
-            yield by, (*lines_set(e),), (e.document, *in_reason), named
+            by_number = (DocumentRef(printed=number) for number in e.cited_numbers or ())
+            yield by, (*lines_set(e),), (e.document, *by_number), named
         case _:
             pass

@@ -55,7 +55,7 @@ STATES: Mapping[PaperState, str] = {
     "WITHDRAWN_ANSWERED": "đã thu hồi, đã xử lý điểm",
     "WITHDRAWN_UNANSWERED": "đã thu hồi, chưa trả lại điểm",
     "NOT_DISTRICT": "văn bản của nơi khác, không trừ điểm",
-    "DUPLICATE": "trùng với văn bản đã chuyển",
+    "DUPLICATE": "trùng với văn bản đã ghi",
 }
 name_codes(PaperState, STATES)
 TURNS: Mapping[Turn, str] = {"HEAD": "cụm trưởng, khối trưởng", "COUNCIL": "Hội đồng"}

@@ -73,7 +73,7 @@ def test_every_row_of_a_list_of_reprimands_is_taken_refused_or_named(at_desk):
     assert "Bỏ qua dòng 6 «NGƯỜI LẬP BIỂU»" in says
     confirm(clerk, into_form(clerk, reprimands(clerk, first)))
     again = reprimands(clerk, first, (None, None, None, "PX02"), batch="2024-12").main.text
-    assert "45/UBND-VP đã chuyển, nhưng không nêu Phường PX02" in again
+    assert "45/UBND-VP đã có trong sổ, nhưng không nêu Phường PX02" in again
 
 
 def compared(office, *rows):

@@ -14,6 +14,8 @@ from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.scoring.card_page import card_page
+from ledger.questions.scoring.reprimands import reprimands
+from ledger.tables.candidates import NO
 from tests.acts.conftest import (
     DEPUTY,
     DISTRICT,
@@ -95,6 +97,26 @@ def test_a_cell_that_cannot_be_used_leaves_its_unit_for_later(ward, at_desk):
     assert f"Chưa ghi Phường {A}: còn ô không dùng được" in seen.page.main.text
     record(seen, MINUTES)
     assert [steps(ward, unit) for unit in (A, B, C)] == ["", "submitted opened completed", ""]
+
+
+def test_a_cut_is_tied_to_a_reprimand_that_is_recorded_later(ward, at_desk):
+    typed_in(ward, EARLY, A, B)
+    why = "Trừ 2 điểm tiêu chí 2: bị phê bình tại Công văn số 4/VP"
+    rows = [(n, f"Phường {unit}", 70, 68, why) for n, unit in enumerate((A, B), 1)]
+    book = workbook(("TT", "Đơn vị", "Tự chấm", "Khối chấm", "Lý do"), *rows)
+    browser = at_desk(STANDING.person)
+    seen = Previewing(browser, load(browser, "PNV:STANDING_BODY", "cluster.adjust", book, **C1))
+    record(seen, MINUTES, **{f"so-{B}-2-4/VP": NO})
+    seen.open(f"/events/{past(ward, A)[1].position}/correction?whole=1")
+    seen.press("Kiểm tra", {"corrects.reason": "Nhầm ngày", "on": "04/12/2026"})
+    assert "Đã sửa sai" in seen.press("Ghi vào sổ")
+    paper = {"code": "V1", "document": {"printed": "Công văn số 4/VP", "date": "2026-08-03"}}
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=[paper | {"kind": "PHE_BINH", "units": [A, B]}],
+    )  # fmt: skip
+    papers = reprimands(ward.stand.ledger, SEASON).papers
+    assert [one.state for one in papers] == ["APPLIED", "UNAPPLIED"]
 
 
 def test_minutes_are_recorded_corrected_objected_to_and_voided_as_one(ward, at_desk):

@@ -1,5 +1,6 @@
 """A verification is one recording, and what it changes stands in its author's name."""
 
+import re
 from datetime import date
 from random import Random
 
@@ -8,15 +9,18 @@ import pytest
 from api.pages.rendering import with_names
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.audit.signals.query import signals
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import DocumentRef
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.recognising import glance_at
+from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.reprimand_deductions import deductions
 from ledger.questions.scoring.reprimands import reprimands
+from ledger.tables.candidates import NO
 from ledger.tables.opening import open_sheets
-from tests.acts.conftest import CITY, COUNCIL, HEAD, OFFICE, PAPER, STANDING, UNITS
+from tests.acts.conftest import ADMIN, CITY, COUNCIL, HEAD, OFFICE, PAPER, STANDING, UNITS, actor
 from tests.office.desk.test_office_files import load, workbook
 from tests.office.desk.test_preview import Previewing
 from tests.regulations.test_small_seasons import C1, HUNDRED, points
@@ -122,10 +126,38 @@ def test_only_the_council_changes_points_where_the_regulation_says_so(office):
     assert len(office.put(VERIFY, COUNCIL, **given).events) == 2
 
 
-def test_a_change_of_agreed_points_is_listed_as_an_override(ward):
-    changed = ward.put(VERIFY, STANDING, lines=[line(A)], document=PAPER, **C1).events[0]
-    (override,) = overrides_in(ward.stand.ledger.reckoning(), SEASON)
-    assert (override.event.position, override.kinds) == (changed.position, ("ANEW",))
+@pytest.mark.parametrize("by", [STANDING, COUNCIL])
+def test_a_verification_weighs_as_the_councils_word_and_a_second_one_overrides(ward, by):
+    ledger, given = ward.stand.ledger, {"document": PAPER, **C1}
+    changed = ward.put(VERIFY, by, lines=[line(A)], **given).events[0]
+    assert not overrides_in(ledger.reckoning(), SEASON)
+    assert not [s for s in signals(ledger, SEASON).signals if changed.position in s.positions]
+    (moved,) = (one for one in outcome_changes(ledger, SEASON).units if one.unit == A)
+    assert changed.position in {e.position for act in moved.acts for e in act.events}
+    again = ward.put(VERIFY, by, lines=[line(A, "31", "28")], **given).events[0]
+    (override,) = overrides_in(ledger.reckoning(), SEASON)
+    assert (override.event.position, override.kinds) == (again.position, ("ANEW",))
+    assert signals(ledger, SEASON).signals[0].strength == "STRONG"
+
+
+def test_a_verification_is_a_strong_signal_where_the_standing_body_competes(ward):
+    day, clerk = date(2026, 12, 10), actor("tt-2", B, "STANDING_BODY")
+    ward.put("council.end-standing-body", COUNCIL, council="HD", body="PNV", to_day="2026-12-09")
+    ward.put(
+        "council.name-standing-body",
+        COUNCIL,
+        day,
+        council="HD",
+        body=B,
+        from_day=day,
+        document=PAPER,
+    )
+    ward.put(
+        "role.grant", ADMIN, day, person=clerk.person, body=B, role="STANDING_BODY", from_day=day
+    )
+    raised = ward.put(VERIFY, clerk, lines=[line(B, "31")], document=PAPER, **C1).events[0]
+    first = signals(ward.stand.ledger, SEASON).signals[0]
+    assert (first.strength, raised.position in first.positions) == ("STRONG", True)
 
 
 def test_a_table_of_totals_asks_for_the_criterion_and_is_corrected_in_place(ward, at_desk):
@@ -256,13 +288,7 @@ def test_the_standing_bodys_change_is_nowhere_called_the_councils(ward, at_desk)
     assert [one.by for one in deductions(card(ward, A), cited, ())] == ["STANDING_BODY"]
 
 
-def test_a_cut_goes_over_the_agreed_score_and_pages_name_no_meeting(ward, at_desk):
-    ward.put(VERIFY, STANDING, lines=[line(A)], document=PAPER, **C1)
-    browser = at_desk(STANDING.person)
-    row = browser.read(f"/seasons/{SEASON}/overrides").main.one(class_="override")
-    assert row.one("h2").text.endswith("sau «thống nhất điểm»")
-    assert f"đè lên việc của Phường {HEAD.body}" in row.text
-    assert "Trước Cụm, khối thống nhất tổng 80,00 điểm" in row.text
+def test_pages_name_no_meeting_for_an_agreement():
     assert with_names("sau «thống nhất điểm tại họp trừ bị»", {}) == "sau «thống nhất điểm»"
 
 
@@ -328,7 +354,8 @@ def test_totals_of_another_year_are_asked_about(ward, at_desk):
     assert not page.main.all("button", value="fill")
 
 
-def test_a_reason_that_cites_a_reprimand_chooses_it(ward, at_desk):
+@pytest.mark.parametrize(("answer", "applied"), [(None, ["V14"]), (NO, [])])
+def test_a_reason_that_cites_a_reprimand_proposes_it(ward, at_desk, answer, applied):
     papers = [
         {"code": f"V{n}", "document": {"printed": f"Công văn số {n}/VP", "date": "2026-08-03"}}
         for n in (4, 14)
@@ -339,22 +366,64 @@ def test_a_reason_that_cites_a_reprimand_chooses_it(ward, at_desk):
     )  # fmt: skip
     seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78, "Nhắc nhở ở văn bản 14/VP"))
     assert "mà sổ chưa có" not in seen.answer("2. Tiêu chí 2: từ 30,00 thành 28,00")
-    record(seen)
-    assert [one.code for one in card(ward, A).past[-2].facts.reprimands] == ["V14"]
+    record(seen, {seen.named("V14")[0]: answer} if answer else {})
+    papers = reprimands(ward.stand.ledger, SEASON).papers
+    assert [one.code for one in papers if one.state == "APPLIED"] == applied
 
 
-@pytest.mark.parametrize(("number", "state"), [("14", "APPLIED"), ("4", "UNAPPLIED")])
-def test_a_reason_ties_a_reprimand_that_is_recorded_later(ward, at_desk, number, state):
+@pytest.mark.parametrize(
+    ("number", "answer", "state"),
+    [("14", None, "APPLIED"), ("14", NO, "UNAPPLIED"), ("4", None, "UNAPPLIED")],
+)
+def test_a_number_ties_a_reprimand_that_is_recorded_later(ward, at_desk, number, answer, state):
     reason = "Trừ 2 điểm tiêu chí 2: bị phê bình tại Công văn số 14/VP ngày 3/8/2026"
     seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78, reason))
     assert "theo văn bản số 14/VP, mà sổ chưa có" in seen.page.main.text
-    record(seen)
+    record(seen, {seen.named("14/VP")[0]: answer} if answer else {})
+    for whole, to in (("", "27"), ("?whole=1", "26")) if state == "APPLIED" else ():
+        seen.open(f"/events/{card(ward, A).past[-2].position}/correction{whole}")
+        seen.press("Kiểm tra", {"lines.0.points": to, "corrects.reason": "Gõ nhầm"})
+        assert "Đã sửa sai" in seen.press("Ghi")
     paper = {"printed": f"Công văn số {number}/VP", "date": "2026-08-03"}
     ward.put(
         "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
         documents=[{"code": "V1", "document": paper, "kind": "PHE_BINH", "units": [A]}],
     )  # fmt: skip
     assert [one.state for one in reprimands(ward.stand.ledger, SEASON).papers] == [state]
+
+
+def test_a_reprimands_own_letter_is_nowhere_said_to_be_forwarded(ward, at_desk):
+    ward.put(
+        "body.register",
+        STANDING,
+        date(2026, 1, 1),
+        code="UB",
+        name="UBND xã Mẫu",
+        kind="DISTRICT",
+        from_day=date(2026, 1, 1),
+    )
+    head = ("ỦY BAN NHÂN DÂN\nXÃ MẪU",), ("Số: 14/UBND-VP", "Mẫu, ngày 18 tháng 9 năm 2026")
+    browser, book = at_desk(STANDING.person), workbook(*head, ("V/v phê bình",), sheet="Trang 1")
+    seen = Previewing(browser, browser.send(f"{DESK}/inbox", files={"files": ("a.xlsx", book)}))
+    seen.click("Văn bản phê bình, nhắc nhở, điền tay: a.xlsx")
+    seen.press("Kiểm tra", {"documents.0.kind": "PHE_BINH", "documents.0.units": A})
+    seen.press("Ghi vào sổ")
+    (paper,) = reprimands(ward.stand.ledger, SEASON).papers
+    entry = ward.stand.journal.at(paper.forwarded)
+    assert (entry.author, entry.on, paper.sent_on) == (STANDING, date(2026, 9, 18), None)
+    says = f"Công văn số 14/UBND-VP ngày 18/09/2026 của UBND xã Mẫu phê bình {A}"
+    assert entry.facts.words() == says
+    pages = f"units/{A}/scorecard", f"units/{A}/history", "reprimands"
+    for page in (f"/events/{entry.position}", *(f"/seasons/{SEASON}/{one}" for one in pages)):
+        text = seen.open(page)
+        assert "UBND xã Mẫu" in text
+        assert not re.findall("(?i).{0,40}(?:chuyển|gửi ngày 18|ngày gửi).{0,40}", text)
+    seen.open(f"/events/{entry.position}/correction")
+    seen.press("Kiểm tra", {"documents.0.kind": "NHAC_NHO", "corrects.reason": "Gõ nhầm"})
+    seen.press("Ghi")
+    assert [(p.kind, p.sent_on) for p in reprimands(ward.stand.ledger, SEASON).papers] == [
+        ("NHAC_NHO", None)
+    ]
 
 
 def test_the_clerk_of_the_walks_changes_a_line(ward):

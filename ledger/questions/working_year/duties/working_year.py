@@ -262,11 +262,11 @@ def reprimands(of: Dossier) -> Iterator[Duty]:
 
 
 def _is_undated(batch: AnyRecorded) -> bool:
-    """Tell whether a batch was entered without a letter, on the day of one of its documents."""
+    """Tell whether a batch was not forwarded, or has no day but that of one of its documents."""
     e = batch.facts
     days = {paper.document.date for paper in e.documents}
     is_bare = bool(batch.on_behalf_of) and batch.source is None
-    return is_bare and e.sent_on in days and f"{e.sent_on:%Y-%m}" == e.month
+    return bool(e.direct) or (is_bare and e.sent_on in days and f"{e.sent_on:%Y-%m}" == e.month)
 
 
 _RATED: tuple[type[Event], ...] = (
