@@ -17,7 +17,15 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
 from ledger.office.filling import proposals
 from ledger.office.filling.inbox import GLANCE, drop_files, waiting_files
-from ledger.office.filling.recognising import HOLDS, LETTERS, UNITS, FileGlance
+from ledger.office.filling.letters import disagreement_begun
+from ledger.office.filling.recognising import (
+    DISAGREEMENT,
+    HOLDS,
+    LETTERS,
+    POSITION,
+    UNITS,
+    FileGlance,
+)
 from ledger.questions.organising.directory import names_now
 
 router = page_router("/desk/{hat}")
@@ -49,6 +57,9 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         choices = Choices(ledger, hat.actor, ACTIONS[act], file.place)
         issuer = from_heads([head], act, choices, names).get("on_behalf_of", "")
         filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
+        if act == DISAGREEMENT and (begun := disagreement_begun(ledger, file.place)):
+            author = f"{file.place['unit']}:MEMBER"
+            act, filled = POSITION, {**file.place, "dispute": begun, "on_behalf_of": author}
         return RedirectResponse(hand_form(hat, act, filled, head, names), 303)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)

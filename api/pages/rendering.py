@@ -95,6 +95,7 @@ from ledger.questions.plain_words import (
 from ledger.questions.scoring.explanation import Explanation
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 from ledger.rulebook.steps import layer_names, stages_under, with_last_layer
+from ledger.rulebook.total_line import before_name
 from ledger.rulebook.validity import out_of_date
 
 
@@ -763,6 +764,7 @@ def _environment() -> Environment:
         with_names=with_names,
         with_events=with_events,
         plain=plainly,
+        before_name=before_name,
         led=led,
         item=lambda code, on=None: item_named(_DRAWN.get().ledger, code, on),
         at=role_at,

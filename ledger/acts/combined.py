@@ -147,7 +147,8 @@ class Combined:
             scope = replace(scope_named(action, part.ledger, where, fields, mandate), act=name)
             may = holders(scope, name)
             mandate = authorised(part.ledger, TABLE[name], may, mandate, scope, fields)
-            mandate = replace(mandate, source=self._desk.mandate.source)  # one paper for all parts
+            paper = self._desk.mandate.source or (under.source if under else None)
+            mandate = replace(mandate, source=paper)  # one paper for all parts
             carry_out(action, replace(part, mandate=mandate, scope=scope), where, fields)
 
     @contextmanager

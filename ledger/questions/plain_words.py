@@ -20,6 +20,7 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.directory import NamesView, season_in_words
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
+from ledger.rulebook.total_line import TOTAL_LINE
 
 _SHIPPED = "|".join(SHIPPED)
 _REWORDED = re.compile(
@@ -27,6 +28,8 @@ _REWORDED = re.compile(
     r"|(?<=chép từ )(?P<copied>criteria(?:/[\w.-]+){3})"
     r"|(?<=nhắc nhở )(?P<batch>20\d\d-\d\d(?:-\d+)?)(?:, năm \w+)?"
     r"|(?<=ách hiểu )(?P<reading>R-\d\d)"
+    rf"|(?P<total>(?:(?:[Đđ]iểm )?[Tt]iêu chí )?{TOTAL_LINE})"
+    r"|(?<=rà soát phiếu) \(lần gửi 1\)"  # the first points may be the cluster's, and never sent
     r"| \(R-\d\d\)| \(mã kiểm SHA-256 \w+…\)|; mã kiểm SHA-256 \w+…|(?<=Mã kiểm) SHA-256"
 )
 _SAID_TWICE = re.compile(
@@ -68,6 +71,8 @@ def _reworded(found: re.Match[str]) -> str:
             return f"{viet_stream(found[0])},"
         case "batch":
             return batch_named(found["batch"])
+        case "total":
+            return "Tổng điểm" if found[0].startswith(("Đ", "Ti")) else "tổng điểm"
         case "reading":
             return "của sổ"
     return ""

@@ -17,6 +17,11 @@ def total_leaves(scale: Scale) -> dict[str, Leaf]:
     return {TOTAL_LINE: Leaf("graded", scale.top, "SELF", TOTAL_NAME)}
 
 
+def before_name(code: str, sign: str = " ") -> str:
+    """Return a criterion's code as it stands before its name; this line shows none."""
+    return "" if code == TOTAL_LINE else code + sign
+
+
 def is_total_only(codes: Collection[str]) -> bool:
     """Tell whether the codes of a card's lines are those of such a card."""
     return len(codes) == 1 and TOTAL_LINE in codes

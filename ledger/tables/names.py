@@ -180,6 +180,26 @@ def unit_in_head(head: Iterable[str], title: str, units: Mapping[str, str]) -> s
     return unit_named(title, units)
 
 
+def units_mentioned(text: str, units: Mapping[str, str]) -> set[str]:
+    """Return the units that a sentence may speak of; good for a question, not for an entry.
+
+    >>> units = {"A": "Tổ dân phố 1", "B": "Tổ dân phố 12", "C": "Trường Tiểu học Mẫu"}
+    >>> sorted(units_mentioned("TDP số 12 và trường TH Mẫu chưa nhất trí", units))
+    ['B', 'C']
+    """
+
+    def loosely(spelt: str) -> str:
+        return " ".join(_IDLE.sub(" ", _unmarked(_in_full(spelt))).split())
+
+    forms = {(loosely(form), code) for code, called in _borne(units) for form in _forms(called)}
+    rest, found = loosely(spelling(text)), set[str]()
+    for name in sorted({name for name, _ in forms if name}, key=lambda name: (-len(name), name)):
+        if _has(rest, name):
+            found |= {code for form, code in forms if form == name}
+            rest = f" {rest} ".replace(f" {name} ", " | ")
+    return found
+
+
 def suggestion(name: str, units: Mapping[str, str]) -> str | None:
     """Return what would be accepted in place of a name that is no unit's; None if nothing is alike.
 

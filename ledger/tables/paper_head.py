@@ -122,6 +122,19 @@ def _issuer(cells: Iterable[str]) -> str:
     return issuer
 
 
+def prose_of(sheet: Sheet) -> list[str]:
+    """Return the paragraphs around a table, and sentences that have a row in it to themselves."""
+    rows = [_texts([row]) for row in sheet.rows]
+    table = [n for n, texts in enumerate(rows) if any(map(is_figure, texts))] or [0]
+    alone = ((n, " ".join(texts[0].split())) for n, texts in enumerate(rows) if len(texts) == 1)
+    return [
+        text
+        for n, text in alone
+        if text.endswith(".") or not (table[0] <= n <= table[-1] or text.isupper())
+        if not is_signing([text])
+    ]
+
+
 def is_signing(cells: Sequence[Cell]) -> bool:
     """Tell whether a row has nothing but a dateline, or the titles of those who sign."""
     return all(_SIGNER.match(t) or _first(_DATELINE, [t]) for t in _texts([SheetRow(0, cells)]))

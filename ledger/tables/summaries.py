@@ -10,11 +10,12 @@ from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from typing import NamedTuple
 
+from ledger.tables.candidates import with_chosen_columns
 from ledger.tables.cells import BadCell, points, words
 from ledger.tables.damage import no_value
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.grids import SheetGrid
-from ledger.tables.headings import Header, find_header, plain
+from ledger.tables.headings import LOOKED_AT, Header, find_header, plain
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.names import unit_named
 from ledger.tables.paper_head import is_signing
@@ -55,6 +56,8 @@ _READ_AS = {
     "own": "Tổng tự chấm", "review": "Tổng cụm, khối chấm", "agreed": "Tổng cụm, khối chấm",
     "council": "Tổng thẩm định", None: "Tổng điểm",
 }  # fmt: skip
+_REASON = "reason"
+_ON_PAGE = {re.compile("(?:ly do|ghi chu).*"): _REASON}
 
 
 class SummaryFigure(NamedTuple):
@@ -89,6 +92,9 @@ class ClusterSummary:
     faults: list[FileFault] = field(default_factory=list)
     cells: list[tuple[SheetGrid, int, int]] = field(default_factory=list)
     """The grid, row and column of each figure."""
+    reasons: dict[str, str] = field(default_factory=dict)
+    """The reason beside each unit's name; only pages read it."""
+    reason_columns: list[tuple[SheetGrid, int]] = field(default_factory=list)
 
     def show(self, units: Mapping[str, str]) -> None:
         """Note for the preview that the totals of these units were read."""
@@ -97,6 +103,8 @@ class ClusterSummary:
                 grid.took(row, "line")
                 grid.records(row, column, figure.points)
                 grid.meanings[column] = _READ_AS[figure.layer]
+        for grid, column in self.reason_columns:
+            grid.meanings[column] = "Lý do"
 
     def leave(self, place: str, why: str) -> None:
         """Name a cell that is not compared."""
@@ -115,20 +123,23 @@ def read_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> list[Su
     return summary.figures if summary else None
 
 
-def cluster_summary(
-    sheets: Sheets, answers: Answers = NOTHING_ANSWERED, *, bare: bool = False
+def cluster_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> ClusterSummary | None:
+    """Return all that a cluster's summary has; None if it is none."""
+    found = [(sheet, None if sheet.hidden else _columns(sheet.rows)) for sheet in sheets.sheets]
+    return _summary(sheets, found, answers)
+
+
+def _summary(
+    sheets: Sheets, found: Sequence[tuple[Sheet, _Columns | None]], answers: Answers
 ) -> ClusterSummary | None:
-    """Return all that a cluster's summary has; None if it is none. `bare`: one sum will do."""
-    found = [
-        (sheet, None if sheet.hidden else _columns(sheet.rows, bare=bare))
-        for sheet in sheets.sheets
-    ]
     if not any(columns for _, columns in found):
         return None
     summary = ClusterSummary(remarks=[*sheets.remarks])
     answers = answers._replace(decimal=answers.decimal or ",")  # no sum has three decimals
     for sheet, columns in found:
         if columns:
+            if (at := columns.header.places.get(_REASON)) is not None:
+                summary.reason_columns.append((sheet.grid, at))
             for row in sheet.rows[columns.header.last + 1 :]:
                 if sheet.grid.ruled_rows.get(row.number, "line") == "line":
                     _read(summary, sheet, row, columns, answers)
@@ -139,49 +150,69 @@ def cluster_summary(
     return summary
 
 
-def summary_on_page(table: TableReading, sheets: Sheets) -> ClusterSummary | None:
-    """Return a summary of the rows that are meant; its `faults` ask about years and struck rows."""
+def summary_on_page(
+    table: TableReading, declared: Mapping[re.Pattern[str], str]
+) -> ClusterSummary | None:
+    """Return a summary of the rows that are meant, with its reasons; one sum will do.
+
+    `declared` has the layer of further columns, by a pattern of the plain heading. The summary's
+    `faults` ask about years, struck rows, and which of several columns has the reasons.
+    """
     asking = TableReading(table.layout, table.file, table.answers)
 
-    def meant(sheet: Sheet) -> Sheet:
-        if sheet.hidden or not (columns := _columns(sheet.rows, bare=True)):
-            return sheet
-        kept, first = (
-            meant_rows(asking, sheet, columns.header, table.years),
-            columns.header.last + 1,
-        )
+    def meant(sheet: Sheet) -> tuple[Sheet, _Columns | None]:
+        if sheet.hidden or not (columns := _columns(sheet.rows, {**declared, **_ON_PAGE})):
+            return sheet, None
+        header, first = columns.header, columns.header.last + 1
+        kept = meant_rows(asking, sheet, header, table.years)
         body = (
             row for row in (kept.rows[first:] if kept else ()) if not is_signing(row.cells or ())
         )
-        return replace(sheet, rows=[*sheet.rows[:first], *body])
+        sheet = replace(sheet, rows=[*sheet.rows[:first], *body])
+        header = with_chosen_columns(asking, sheet, header, [_REASON]) or header
+        return sheet, columns._replace(header=header)
 
-    kept = replace(sheets, sheets=tuple(map(meant, sheets.sheets)))
-    if summary := cluster_summary(kept, table.answers, bare=True):
+    if summary := _summary(table.sheets, [*map(meant, table.sheets.sheets)], table.answers):
         summary.faults = asking.faults
         summary.remarks += asking.remarks
         table.faults += [fault for fault in asking.faults if fault not in table.faults]
     return summary
 
 
-def _columns(rows: Sequence[SheetRow], *, bare: bool) -> _Columns | None:
-    """Return the columns of a header with units, and with a rank or layers of points."""
-    header = find_header(rows, _KNOWN, frozenset(("unit", "sum")))
+def _columns(
+    rows: Sequence[SheetRow], declared: Mapping[re.Pattern[str], str] = {}
+) -> _Columns | None:
+    """Return the columns of a header with units and sums.
+
+    Unless further columns are `declared`, it must have a rank or several layers of points.
+    """
+    known, layers = {**_KNOWN}, {**_BY_WORDS}
+    texts = {words(cell) for row in rows[:LOOKED_AT] if declared for cell in row.cells or ()}
+    for text, said in ((text, plain(text)) for text in sorted(texts)):
+        means = next((one for heading, one in declared.items() if heading.fullmatch(said)), "")
+        if means == _REASON:
+            known[_REASON] = (*known.get(_REASON, ()), text)
+        elif means:
+            known["sum"], layers[said] = (*known["sum"], text), means
+    header = find_header(rows, known, frozenset(("unit", "sum")))
     if header is None or "unit" not in header.places:
         return None
-    sums = dict(_sums(header))
-    is_summary = bare or "rank" in header.places or sum(bool(s[1]) for s in sums.values()) > 1
+    sums = dict(_sums(header, layers))
+    is_summary = declared or "rank" in header.places or sum(bool(s[1]) for s in sums.values()) > 1
     return _Columns(header, sums) if sums and is_summary else None
 
 
-def _sums(header: Header) -> Iterator[tuple[int, tuple[str, str | None]]]:
+def _sums(
+    header: Header, layers: Mapping[str, str]
+) -> Iterator[tuple[int, tuple[str, str | None]]]:
     """Yield the columns with sums; a merged heading above one names its group."""
     for at, heading in enumerate(header.headings):
         group = " ".join(header.blocks.get(at, "").split())
         group = "" if plain(group) in _WHOLE else group
-        if layer := _BY_WORDS.get(plain(heading)):
+        if layer := layers.get(plain(heading)):
             yield at, (group, layer)
-        elif plain(heading) in _WHOLE and (not group or plain(group) in _BY_WORDS):
-            yield at, ("", _BY_WORDS.get(plain(group)))
+        elif plain(heading) in _WHOLE and (not group or plain(group) in layers):
+            yield at, ("", layers.get(plain(group)))
 
 
 def _read(
@@ -196,12 +227,15 @@ def _read(
     elif sheet.delimiter and any(map(words, cells[len(header.headings) :])):
         summary.leave(line, "có nhiều ô hơn dòng tiêu đề")
         return
+    reason_at = header.places.get(_REASON)
+    summary.reasons[unit] = "" if reason_at is None else words(cell_at(row, reason_at))
+    in_words = {unit_at, reason_at, *header.rivals.get(_REASON, ()), *header.declined}
     for n, cell in enumerate(cells):
         text, heading = words(cell), " ".join(header.heading(n).split())
         is_rank = plain(heading) in _RANK
         is_figure = any(map(str.isdigit, text)) or no_value(text)
         is_asked = unit and text.strip("-–—") and (is_rank or n in columns.sums)
-        if n == unit_at or plain(heading) in _NUMBERING or not (is_figure or is_asked):
+        if n in in_words or plain(heading) in _NUMBERING or not (is_figure or is_asked):
             continue
         place = f"trang «{sheet.name}», ô {letters(n)}{row.number}" if sheet.name else line
         if not unit:

@@ -193,6 +193,11 @@ class Clerk:
         came = {one: {"unit": one, "at_preparatory": True} for one in stages if meets}
         cut = [code for code in now if now[code] >= 1 and leaves[code].scored_by == "SELF"][:1]
         lines = [{"unit": unit, "criterion": c, "seen": now[c], "points": now[c] - 1} for c in cut]
+        if row["agreed"] and cut:
+            row |= {
+                "unsettled": cut,
+                "dissents": [{"criterion": cut[0], "reason": "Chưa nhất trí"}],
+            }
         paper = {"printed": f"Biên bản số {self.ledger.journal.head()[0]}/BB"}
         body = {
             "table": [came.pop(unit, {}) | row, *came.values()],

@@ -44,7 +44,7 @@ from ledger.kernel.events import (
     successors,
 )
 from ledger.kernel.refusals import LedgerError, NotAllowed, Refused, Unknown
-from ledger.kernel.values import LAST_POSITION
+from ledger.kernel.values import LAST_POSITION, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import replacement
 from ledger.office.desk.form_fields import Filled
@@ -127,7 +127,7 @@ def show(
         return RedirectResponse(to + ("?whole=1" if right and "whole" in asked else ""), 303)
     wants_form = not along and ("form" in asked or not name_given(ledger, named))
     if wants_form and (form := _form(ledger, hat, named, whole="whole" in asked)):
-        form = form._replace(typed=_as_offered(form.typed, asked))
+        form = form._replace(typed=_as_offered(form.typed, asked, named))
         return slip(request, ledger, hat, form, Filled(form.typed))
     is_part = ("whole" in asked or named.causation) and not named.corrects
     likely: Along = "ACT" if is_part or isinstance(named.facts, EnteredInError) else "DEPENDENT"
@@ -135,8 +135,16 @@ def show(
     return _page(request, ledger, hat, named, along or likely, filled)
 
 
-def _as_offered(typed: Typed, asked: Mapping[str, str]) -> Typed:
-    """Return a form with `reason` and each `points.<criterion>` of its address filled in."""
+def _as_offered(typed: Typed, asked: Mapping[str, str], named: AnyRecorded) -> Typed:
+    """Return a form with `reason` and each `points.<criterion>` of its address filled in.
+
+    `paper` takes the place of the entry's own document, and leaves its day.
+    """
+    if "paper" in asked:
+        typed = [
+            (n, v) for n, v in typed if n.partition(".")[0] not in {"document", "source", "on"}
+        ]
+        typed = [*typed, ("document.printed", asked["paper"]), ("on", viet_day(named.on))]
     rows = ((n.removesuffix("criterion"), code) for n, code in typed if n.endswith(".criterion"))
     offered = {f"{row}points": asked.get(f"points.{code}") for row, code in rows}
     return [*((n, offered.get(n) or v) for n, v in typed), (REASON, asked.get("reason", ""))]

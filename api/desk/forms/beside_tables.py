@@ -13,7 +13,7 @@ from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling import reprimands
-from ledger.office.filling.recognising import DISAGREEMENT
+from ledger.office.filling.recognising import DISAGREEMENT, POSITION
 from ledger.questions.organising.issuers import issuer_among, issuer_initials, issuer_name
 from ledger.tables.paper_head import TableHead
 
@@ -53,7 +53,8 @@ def hand_form(
     hat: Hat, act: str, place: Mapping[str, str], head: TableHead, names: Mapping[str, str]
 ) -> str:
     """Return the address of an act's own form, with the paper and the day of a file's head."""
-    paper = {reprimands.ACT: "documents.0.document", DISAGREEMENT: "source"}.get(act, "document")
+    papers = {reprimands.ACT: "documents.0.document", DISAGREEMENT: "source", POSITION: "source"}
+    paper = papers.get(act, "document")
     given = {f"{paper}.printed": head.paper or head.document, DAY: head.day and viet_day(head.day)}
     given[f"{paper}.issuer"] = head.paper and issuer_name(head.issuer, names.values(), head.lines)
     return hat.form_of(act, **{**place, **given})

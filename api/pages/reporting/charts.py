@@ -21,6 +21,7 @@ from ledger.exports.season_reports.rows import (
 )
 from ledger.exports.season_reports.years import rounded
 from ledger.kernel.values import viet
+from ledger.rulebook.total_line import before_name
 
 T = TypeVar("T")
 
@@ -190,7 +191,7 @@ class ReportCharts:
         shares = [row.lost / row.units / row.out_of for row in shown]
         found = [
             ChartRow(
-                f"{row.criterion} {row.criterion_name}",
+                f"{before_name(row.criterion)}{row.criterion_name}",
                 self.loss(row),
                 [Mark("bar", "down", Decimal(0), round(share * 100 / shares[0], 2))],
                 signed(-row.average_lost),

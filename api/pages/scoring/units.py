@@ -43,6 +43,7 @@ from ledger.questions.scoring.own_card import AskedToExplain, OwnLine, asked_to_
 from ledger.questions.scoring.scorecard import LAYER_FIELDS, LayerPoints
 from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names, layers_under
+from ledger.rulebook.total_line import before_name
 
 router = page_router()
 
@@ -301,7 +302,8 @@ def line_begun(line: LineExplained, drawn: LineShown, links: Mapping[int, Markup
 @lru_cache(maxsize=4_096)  # all units of a cluster have the same criteria
 def _row_head(criterion: str, name: str, most: str, changed: bool) -> Markup:  # noqa: FBT001
     marked = Markup(' class="changed"') if changed else ""
-    return _ROW_HEAD.format(criterion, marked, f"{criterion}. {name}" if name else criterion, most)
+    called = before_name(criterion, ". ") + name if name else criterion
+    return _ROW_HEAD.format(criterion, marked, called, most)
 
 
 _NO_FIGURE = f'<td class="figure">{viet(None)}</td>'

@@ -36,9 +36,12 @@ _IN_TABLE = {
     "scorecard.review-completed": "completed",
     "meeting.held": "present",
     "scorecard.scores-agreed": "agreed",
+    "dispute.disagreement-raised": "dissents",
     "award.nominated": "nominated",
 }
 """The steps of a cluster's table, by topic."""
+_REPEATED = frozenset({"missing", "reprimands", "dissents", "nominated", "present"})
+"""Those that no other act records for several units."""
 
 
 def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
@@ -150,7 +153,7 @@ def _is_table(events: Sequence[AnyRecorded]) -> bool:
     """Tell whether events are steps of a cluster's table that no simpler act records together."""
     steps = [_IN_TABLE.get(r.topic.rpartition(".")[0]) for r in events]
     is_entry = steps == ["first", "opened"] and events[0].facts.entered_by
-    is_repeated = len(steps) > 1 and steps[0] in {"missing", "reprimands", "nominated", "present"}
+    is_repeated = len(steps) > 1 and steps[0] in _REPEATED
     return (len({*steps}) > 1 or is_repeated) and None not in steps and not is_entry
 
 
@@ -181,7 +184,7 @@ def _of_table(events: Sequence[AnyRecorded]) -> Known:
             rows[unit][step] = said["reason"]
         elif step == "lines":
             lines.append(said)
-        elif step in {"scores", "reprimands", "nominated"}:
+        elif step in {"scores", "reprimands", "dissents", "nominated"}:
             rows[unit][step] += (said.get("level", said),)
         elif step != "opened" or unit not in entered:
             rows[unit] |= {step: True, "unsettled": said.get("unsettled")}

@@ -15,13 +15,15 @@ from ledger.acts.lookups import with_cards_here
 from ledger.acts.needed import Seen
 from ledger.acts.scoring.agreement import Cited
 from ledger.aggregates.award.terms import NominatedLevel
+from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScored
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.scorecard.terms import Unsettled
 from ledger.journal.journal import Mandate, Receipt
+from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called
-from ledger.kernel.terms import CriterionCode, CriterionPoints, ReasonText, UnitCode
+from ledger.kernel.terms import CriterionCode, CriterionPoints, NewCode, ReasonText, UnitCode
 from ledger.kernel.values import DocumentRef, PastDay, Points, Value
 from ledger.rulebook.steps import has_meeting
 
@@ -41,6 +43,14 @@ class ReprimandedLine(Cited, HeadsLine):
     """The points that a reprimand leaves on a criterion."""
 
     seen: Seen = None
+
+
+class DisputedLine(Value):
+    """A unit's disagreement with its own points; without `code`, it gets the next free one."""
+
+    criterion: CriterionCode
+    reason: ReasonText
+    code: NewCode | None = None
 
 
 class UnitSteps(Value):
@@ -73,6 +83,9 @@ class UnitSteps(Value):
     at_preparatory: Annotated[bool, Called("Dự họp trừ bị", "Theo biên bản.")] = False
     agreed: Annotated[bool, Called("Thống nhất điểm", "Sau đó phiếu bị khóa.")] = False
     unsettled: Unsettled = ()
+    dissents: Annotated[
+        tuple[DisputedLine, ...], Called("Đơn vị chưa nhất trí", "Ý kiến mà biên bản ghi lại.")
+    ] = ()
     at_conference: Annotated[bool, Called("Dự hội nghị tổng kết", "Theo biên bản.")] = False
     nominated: Annotated[tuple[NominatedLevel, ...], Called("Suy tôn", "Theo biên bản.")] = ()
 
@@ -122,7 +135,8 @@ def record_table(
     met = _meeting(whole, desk, MeetingKind.PREPARATORY, table, paper)
     if cards := [{"unit": row.unit, "unsettled": row.unsettled} for row in table if row.agreed]:
         whole.put("cluster.agree-scores", ("table",), cards=cards, **met)
-    met = _meeting(whole, desk, MeetingKind.YEAREND, table, paper)
+    prepared, met = met["meeting"], _meeting(whole, desk, MeetingKind.YEAREND, table, paper)
+    _dissents(whole, desk, table, paper, prepared or met["meeting"])
     for at, row in rows:
         for level in row.nominated:
             whole.put("award.nominate", at, unit=row.unit, level=level, **met)
@@ -165,6 +179,29 @@ def _first_points(
         own = Mandate(by=mandate.clerk or mandate.by, on=mandate.on, dated=mandate.dated)
         whole.put("cluster.submit-scores", ("table",), own, lines=lines, papers=papers)
     desk.faults.refuse()
+
+
+def _dissents(
+    whole: Combined,
+    desk: Desk,
+    table: Sequence[UnitSteps],
+    paper: DocumentRef | None,
+    meeting: str | None,
+) -> None:
+    """Add each disagreement in its unit's name, which only the standing body may do."""
+    mandate, prefix = desk.mandate, Dispute.stream_prefix(desk.scope.season)
+    taken = {stream.removeprefix(prefix) for stream in desk.ledger.journal.streams(prefix)}
+    taken |= {line.code for row in table for line in row.dissents if line.code}
+    free = (code for n in count(1) if (code := f"YK-{n:02d}") not in taken)
+    for n, row in enumerate(table):
+        theirs = Mandate(
+            by=mandate.clerk or mandate.by, on=mandate.on, dated=mandate.dated,
+            on_behalf_of=row.unit, represented=Role.MEMBER, source=paper,
+        )  # fmt: skip
+        for k, line in enumerate(row.dissents):
+            said = dict(line, code=line.code or next(free), kind="SCORE", unit=row.unit)
+            said |= {"meeting": meeting, "documents": [paper] if paper else []}
+            whole.put("dispute.raise", ("table", n, "dissents", k), theirs, **said)
 
 
 def _meeting(

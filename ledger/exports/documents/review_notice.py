@@ -18,6 +18,7 @@ from ledger.exports.documents.summary import without_score
 from ledger.kernel.values import viet
 from ledger.questions.scoring.standings import Standing
 from ledger.rulebook.steps import has_meeting
+from ledger.rulebook.total_line import before_name
 
 
 def review_notice(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
@@ -108,7 +109,7 @@ def _moved(scores: ClusterScores) -> Iterator[PrintedRow]:
             yield PrintedRow(
                 (
                     *([Cell(scores.unit(row.unit), down=len(lines))] if n == 0 else []),
-                    Cell(f"{line.criterion}. {line.name}"),
+                    Cell(f"{before_name(line.criterion, '. ')}{line.name}"),
                     Cell(viet(line.own), "right"),
                     Cell(viet(line.review), "right", bold=True),
                     Cell(reasons),

@@ -68,6 +68,7 @@ from ledger.questions.working_year.duties import UNDATED
 from ledger.rulebook.eligibility import condition_name, effect_of, to_confirm
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
+from ledger.rulebook.total_line import before_name
 
 LATEST = 200
 """How many events a list offers at most, the latest first."""
@@ -596,7 +597,7 @@ class Choices(KnownPlace):
             f"; với {', '.join(self.names_of_units.get(u, u) for u in units)} là «{name}»"
             for name, units in ({} if unit else self.other_meanings.get(code, {})).items()
         )
-        return f"{code}. {leaf.name} ({most}{now}){others}"
+        return f"{before_name(code, '. ')}{leaf.name} ({most}{now}){others}"
 
     def new_code(self, act: str, today: date | None = None, *, nth: int = 0) -> str:
         """Return a free code for what an act creates, such as TT-02 after TT-01; `nth` in a list.

@@ -65,6 +65,8 @@ class FilledForm:
     """
     waits: bool = False
     """Whether a part is left out for now, so that the file is to be read again."""
+    prose: Sequence[str] = ()
+    """The paragraphs around its table, where they bear on what is recorded."""
 
 
 class FileKind(NamedTuple):

@@ -13,8 +13,9 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import printed_number
 from ledger.ledger import Ledger
 from ledger.office.desk.office_files import forms_recorded_since
-from ledger.office.filling.recognising import LETTERS, FileGlance
+from ledger.office.filling.recognising import DISAGREEMENT, LETTERS, POSITION, FileGlance
 from ledger.projections.papers import every_paper
+from ledger.questions.disagreements.dispute_list import disputes
 
 
 def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance]) -> set[str]:
@@ -31,6 +32,7 @@ def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance])
             continue
         topics = [ACTIONS[act].records for act in LETTERS if letter.by_hand in {"", act}]
         acts = [name for name, action in ACTIONS.items() if action.records in topics]
+        acts += [POSITION] if DISAGREEMENT in acts else []
         if any(
             _cites(event, number) if number else event.on == letter.day
             for form in forms_recorded_since(ledger, by, acts, id_)
@@ -38,6 +40,16 @@ def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance])
         ):
             recorded.add(id_)
     return recorded
+
+
+def disagreement_begun(ledger: Ledger, place: Mapping[str, str]) -> str:
+    """Return the one open disagreement of a letter's unit that names no figure, as from minutes.
+
+    The letter is then the unit's position on it, and no second disagreement.
+    """
+    rows = disputes(ledger, place["season"]).disputes if place.get("unit") else ()
+    own = [r for r in rows if r.is_unresolved and r.raised_by == place["unit"]]
+    return own[0].dispute if len(own) == 1 and own[0].claimed is None else ""
 
 
 def _cites(event: AnyRecorded, number: Mapping[str, str]) -> bool:

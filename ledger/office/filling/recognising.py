@@ -29,7 +29,7 @@ from ledger.tables.sheets import Sheet, Sheets
 from ledger.tables.summaries import read_summary
 from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
 
-UNITS, DISAGREEMENT = "unit-list", "dispute.raise"
+UNITS, DISAGREEMENT, POSITION = "unit-list", "dispute.raise", "dispute.state-position"
 ORDER = (
     UNITS, criteria.ACT, results.ACT, MANY, ONE, reprimands.ACT, reviews.ACT, ratings.OF_UNITS,
     ratings.ACT, verifications.ACT, proposals.BALLOT, proposals.ACT, proposals.DECISION,

@@ -16,6 +16,7 @@ from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
 from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, line_values, read_cards
+from ledger.office.filling.dissent import Dissent
 from ledger.office.filling.filled_form import (
     DEFAULT,
     KINDS,
@@ -45,7 +46,7 @@ _PAPERS = {
 }
 _RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE = _PAPERS
 _OF_UNIT = re.compile(r"table\.\d+\.unit")
-_OF_MINUTES = re.compile(r"table\.\d+\.(?:at_|agreed|unsettled|nominated|points_before)")
+_OF_MINUTES = re.compile(r"table\.\d+\.(?:at_|agreed|unsettled|dissents|nominated|points_before)")
 """What another file has left of these in the draft, this paper does not bear out."""
 
 
@@ -112,6 +113,7 @@ class _Review:
         self._line = LineNames(drafted, [*choices.leaves])
         self._rows = {unit: f"table.{n}." for n, unit in enumerate(choices.names_of_units)}
         self._totals = TotalsTable(table, choices, self.form)
+        self._dissent = Dissent(table, choices, self.form)
         heads = [paper_head(sheet) for sheet in table.sheets.visible]
         self._head = [plain(line) for head in heads for line in head.lines]
         papers = {head.paper for head in heads} - {""}
@@ -219,6 +221,7 @@ class _Review:
         if now is None:
             self.replaced += tuple(self._line(unit, code) for code in card.lines)
             return
+        disputed = self._disputed(unit, card, is_locked=not is_new and stage not in TAKES)
         if not is_new and stage not in TAKES:
             if any(line.figure != now.get(code) for code, line in card.lines.items()):
                 says = f"không đưa điểm của {name} vào phiếu, vì đã thống nhất hoặc đã đóng phiếu"
@@ -234,10 +237,28 @@ class _Review:
             self._put(unit, completed="1")
         at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
         if paper == _AGREEMENT or (paper == _CONFERENCE and at_conference):
-            disputed = {d.criterion for d in self._disputes if d.unit == unit and d.criterion}
             self._put(unit, agreed="1", unsettled="\n".join(sorted(disputed)))
             total = "" if is_new else sum(choices.figures_of(unit).values())
             self._put(unit, points_before=str(total).replace(".", ","))
+
+    def _disputed(self, unit: str, card: ReadCard, *, is_locked: bool) -> set[str]:
+        """Return the criteria on which a unit does not agree; add those that the ledger lacks."""
+        known = {d.criterion for d in self._disputes if d.unit == unit and d.criterion}
+        notes = (self._totals.reasons.get(unit, ""), *(line.note for line in card.lines.values()))
+        if not (says := self._dissent.words_of(unit, notes)) or (is_locked and known):
+            return known
+        name = self._choices.names_of_units[unit]
+        figures = {code: line.figure for code, line in card.lines.items()}
+        criteria = self._dissent.criteria(unit, says, card.leaves, figures)
+        for n, code in enumerate(code for code in criteria if code not in known):
+            if self._choices.role is Role.STANDING_BODY:
+                self._put(unit, f"dissents.{n}.", criterion=code, reason=says)
+                then = "ghi là ý kiến khác nhau của đơn vị"
+            else:
+                then = "đơn vị hoặc Thường trực Hội đồng ghi ý kiến đó vào sổ"
+            what = "tổng điểm" if code == TOTAL_LINE else f"tiêu chí {code}"
+            self.form.read.append(f"{name} chưa nhất trí ở {what}: {then}")
+        return known.union(criteria)
 
     def stop(self, unit: str, card: ReadCard) -> None:
         """Leave out a unit with a cell that cannot be used, and what the draft has of it."""
@@ -263,7 +284,7 @@ class _Review:
             if answer[0] == "+" and not choices.is_nominated(unit, answer[1:]):
                 self._put(unit, nominated=answer[1:])
         if parts := tuple(defaults[first:]):
-            label = "Sổ không đọc phần lời của biên bản. Hãy chọn ai được suy tôn"
+            label = "Theo phần lời của biên bản, hãy chọn ai được suy tôn"
             label += ", ai vắng (không chọn là dự đủ)" if _NO in options else ""
             is_open = paper in {_AGREEMENT, _CONFERENCE} or any(p.value != _YES for p in parts)
             kind = "fold" if is_open else "preset"
@@ -315,7 +336,8 @@ class _Review:
             return True
         asked = f"thieu-{unit}", f"{name} chưa có điểm tự chấm", options
         if stage is CardStage.EMPTY and self.ask(*asked) == _YES:
-            self._put(unit, missing="Không có điểm tự chấm khi cụm, khối chấm điểm")
+            ours = "Không có điểm tự chấm khi cụm, khối chấm điểm"
+            self._put(unit, missing=self._totals.reasons.get(unit) or ours)
             return True
         self._leave(unit, "sổ chưa có điểm tự chấm")
         return False
@@ -324,14 +346,19 @@ class _Review:
         self.form.doubts.append(f"chưa ghi {self._choices.names_of_units[unit]}: {why}")
         self.form.waits = True
 
-    def _correction(self, unit: str, lines: Mapping[str, ReadLine]) -> str:
-        """Return the address of a self-score's filled correction, if this role entered it."""
+    def _correction(self, unit: str, lines: Mapping[str, ReadLine], **cited: str) -> str:
+        """Return the address of a self-score's filled correction, if this role entered it.
+
+        With `paper` it cites that one, and no longer the unit's own.
+        """
         past = self._choices.card_of(unit).past
         sent = next(r for r in reversed(past) if isinstance(r.facts, SelfScoreSubmitted))
         if sent.by.role is not self._choices.role or sent.facts.entered_by:
             return ""
         offered = {f"points.{code}": line.points for code, line in lines.items()}
-        query = urlencode({**offered, "reason": "Bảng chấm điểm ghi điểm tự chấm khác với sổ"})
+        query = urlencode(
+            {**offered, **cited, "reason": "Bảng chấm điểm ghi điểm tự chấm khác với sổ"}
+        )
         return f"/events/{sent.position}/correction?{query}"
 
     def _is_as_sent(self, unit: str, own: ReadCard) -> bool:
@@ -352,7 +379,11 @@ class _Review:
             return True
         self.form.doubts.append(f"điểm tự chấm của {name} khác với sổ: {'; '.join(both)}")
         if link := self._correction(unit, other):
-            self.form.links[f"Sửa điểm tự chấm của {name}"] = link
+            mend, by_table = f"Sửa điểm tự chấm của {name}", self.printed
+            self.form.links |= {
+                f"{mend} theo văn bản này": self._correction(unit, other, paper=by_table),
+                f"{mend} theo bảng của đơn vị, nếu đã nhập nhầm": link,
+            }
         options = {
             _NO: "Chưa ghi đơn vị này, chờ sửa điểm tự chấm",
             _YES: "Sổ đúng; ghi điểm cụm, khối chấm theo bảng",
@@ -381,7 +412,7 @@ class _Review:
             if c not in card.lines and not (leaf.may_be_blank and now.get(c) == 0)
         ]
         for n, (code, line) in enumerate(card.lines.items()):
-            row, what = self._line(unit, code), f"{name}, {code}"
+            row, what = self._line(unit, code), f"{name}, {code}".removesuffix(f", {TOTAL_LINE}")
             if (before := self.draft.value(f"{row}points")) and before != line.points:
                 form.drafted.append(FileDifference(what, before, line.points))
             given = {"criterion": code, "seen": str(now.get(code, "")), "points": line.points}

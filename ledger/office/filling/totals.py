@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Collection, Mapping
-from dataclasses import replace
 from decimal import Decimal
 
 from ledger.aggregates.scorecard import Layer
@@ -13,15 +12,11 @@ from ledger.office.filling.cards import ReadCard, ReadLine
 from ledger.office.filling.filled_form import DEFAULT, FilledForm
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.candidates import NO, choose
-from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
-from ledger.tables.headings import plain
 from ledger.tables.names import unit_named
-from ledger.tables.sheets import Sheet
 from ledger.tables.summaries import summary_on_page
 from ledger.tables.table import TableReading
 
-_NOTE = re.compile("ly do|ghi chu")
 _CODE = r"\w+(?:\.\w+)*"
 _CRITERIA = re.compile(
     rf"(?i)\b(?:tiêu chí|mục|tc)(?: số)? ?({_CODE}(?:(?:, | và ){_CODE})*)|\b([a-z]+(?:\.\w+)+)"
@@ -56,23 +51,22 @@ class TotalsTable:
     def __init__(self, table: TableReading, choices: Choices, form: FilledForm) -> None:
         """Keep the table, and the form that takes its doubts and questions."""
         self._table, self._choices, self._form = table, choices, form
-        self._notes: dict[str | None, str] = {}
+        self.reasons: dict[str | None, str] = {}
 
     def read(
         self,
-        renamed: Mapping[re.Pattern[str], str] = {},
+        declared: Mapping[re.Pattern[str], str] = {},
         *,
         titled: str | None = None,
         is_sure: bool = True,
     ) -> dict[str, dict[str | None, Decimal]]:
         """Return the totals by unit and layer; empty if it is no table of totals.
 
-        `renamed` gives headings the words of a summary, and `titled` is the layer of a total whose
-        heading names none. Unless it `is_sure`, a figure that is not read makes it another table.
+        `titled` is the layer of a total whose heading names none. Unless it `is_sure`, a figure
+        that is not read makes it another table.
         """
         table, names = self._table, self._choices.names_of_units
-        sheets = tuple(self._as_summary(sheet, renamed) for sheet in table.sheets.sheets)
-        summary = summary_on_page(table, replace(table.sheets, sheets=sheets))
+        summary = summary_on_page(table, declared)
         if not summary or (summary.unread and not is_sure):
             return {}
         totals = dict[str, dict[str | None, Decimal]]()
@@ -85,25 +79,11 @@ class TotalsTable:
         if totals:
             table.faults[:], table.remarks[:] = summary.faults, summary.remarks
             summary.show(names)
+            for name, reason in summary.reasons.items():
+                self.reasons[unit_named(name, names, whole=True)] = reason
             self._form.read.append("bảng chỉ có tổng điểm")
             self._form.doubts += dict.fromkeys(doubts)
         return totals
-
-    def _as_summary(self, sheet: Sheet, renamed: Mapping[re.Pattern[str], str]) -> Sheet:
-        """Return a sheet with the headings of a summary. Its reasons are taken out, and kept."""
-        rows, noted = [], None
-        for row in sheet.rows:
-            cells = [*(row.cells or ())]
-            if noted is not None and noted < len(cells):
-                names = (unit_named(words(c), self._choices.names_of_units) for c in cells[:noted])
-                self._notes[next(filter(None, names), None)] = words(cells[noted])
-                cells[noted] = ""
-            for at, said in enumerate(plain(words(cell)) for cell in cells):
-                noted = at if noted is None and at and _NOTE.match(said) else noted
-                called = (name for heading, name in renamed.items() if heading.fullmatch(said))
-                cells[at] = next(called, cells[at])
-            rows.append(row._replace(cells=row.cells and cells))
-        return replace(sheet, rows=rows)
 
     def changed_line(self, unit: str, now: Decimal, total: Decimal) -> dict[str, ReadLine]:
         """Ask which criterion takes a card from `now` to `total`; empty until one is chosen.
@@ -111,7 +91,7 @@ class TotalsTable:
         A criterion that the table's reason names stands as the answer until it is changed.
         """
         card, name = self._choices.card_of(unit), self._choices.names_of_units[unit]
-        figures, note = card.figures(Layer.COUNCIL), self._notes.get(unit, "")
+        figures, note = card.figures(Layer.COUNCIL), self.reasons.get(unit, "")
         fitting = {
             code: points
             for code, leaf in card.leaves.items()

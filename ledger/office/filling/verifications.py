@@ -47,8 +47,8 @@ _OF_CLUSTER = re.compile(
     "(?:cham|danh gia|de nghi|ra soat|tham dinh|thong nhat)|thong nhat|ra soat)"
 )
 _ABOVE_CLUSTERS = re.compile("(?:co quan )?thuong truc|hoi dong|(?:van )?phong|so |ban ")
-_AS_SUMMARY = {_VERIFIED: "Hội đồng", _OF_CLUSTER: "Thống nhất"}
-"""What a cluster's summary calls the columns of a verification."""
+_LAYERS = {_VERIFIED: "council", _OF_CLUSTER: "agreed"}
+"""The layer of each column of a verification's totals."""
 
 
 def is_verification(sheet: Sheet, head: TableHead, *, is_review: bool) -> bool:
@@ -73,7 +73,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     own, choices.names_of_units = choices.names_of_units, names
     cards, before = _read(table, choices)
     paper = _Verification(table, choices)
-    totals = {} if cards else paper.totals.read(_AS_SUMMARY)
+    totals = {} if cards else paper.totals.read(_LAYERS)
     for unit in names:
         if unit in cards:
             paper.take(unit, cards[unit], before.get(unit))

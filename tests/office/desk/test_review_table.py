@@ -11,6 +11,7 @@ from api.desk.forms.days import with_paper_day
 from api.pages.rendering import PageCut
 from api.pages.scoring.unit_course import course_of
 from ledger.acts.act import ACTIONS
+from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.scoring.card_page import card_page
@@ -389,20 +390,22 @@ def test_minutes_with_totals_only_settle_the_cards_that_have_those_totals(ward, 
     assert steps(ward, B).endswith("completed agreed")
 
 
-def word_minutes(at_desk, *rows):
+def word_minutes(at_desk, *rows, prose="", more=()):
     """Drop minutes as an office types them: a letterhead, a table of totals, and a conclusion."""
     paper, content = Document(), BytesIO()
     letterhead = [
         ("UBND XÃ MẪU\nKHỐI THI ĐUA", "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM"),
         ("Số: 01/BB-KTH", "Mẫu, ngày 24 tháng 11 năm 2026"),
     ]
-    totals = [("STT", "Đơn vị", "Điểm tự chấm", "Điểm khối chấm", "Lý do"), *rows]
-    for cells, below in ((letterhead, "BIÊN BẢN tổng kết"), (totals, f"Khối suy tôn {ONE}.")):
+    totals = [("STT", "Đơn vị", "Điểm tự chấm", "Điểm khối chấm", "Lý do", *more), *rows]
+    end = f"Khối suy tôn {ONE}."
+    for cells, below in ((letterhead, "BIÊN BẢN tổng kết"), (totals, end)):
         table = paper.add_table(len(cells), len(cells[0]))
         for r, row in enumerate(cells):
             for c, cell in enumerate(row):
                 table.cell(r, c).text = str(cell)
         paper.add_paragraph(below)
+    paper.add_paragraph(prose)
     paper.save(content)
     browser, files = at_desk(STANDING.person), {"files": ("a.docx", content.getvalue())}
     seen = Previewing(browser, browser.send("/desk/PNV:STANDING_BODY/inbox", files=files))
@@ -415,12 +418,12 @@ def test_minutes_with_totals_and_reasons_are_one_recording_that_invents_no_line(
     typed_in(ward, EARLY, A, B, other)
     seen = word_minutes(
         at_desk, (1, ONE, 70, 67, why), (2, TWO, 70, 69, "Thiếu hồ sơ"),
-        (3, f"Phường {C}", "Không gửi", 80, ""), (4, f"Phường {other}", 70, 68, "Theo mục 2"),
+        (3, f"Phường {C}", "Không gửi", 80, "Theo hồ sơ"), (4, f"Phường {other}", 70, 68, "Theo mục 2"),
     )  # fmt: skip
     seen.answer("1. Tiêu chí 1: từ 50,00 thành 49,00")
     seen.press("Đọc lại", {seen.named(f"thieu-{C}")[0]: "co"})
     text = seen.page.main.text
-    assert "Sổ không đọc phần lời" in text
+    assert f"Phần lời của văn bản BIÊN BẢN tổng kết Khối suy tôn {ONE}." in text
     assert "Chưa ghi Phường" not in text
     assert "Điểm rà soát: a.docx" not in record(seen, {}, **{f"tieu_chi_{other}": "1"})
     moved = [ward.stand.ledger.state(Scorecard, SEASON, unit).moved for unit in (A, B, other)]
@@ -432,6 +435,98 @@ def test_minutes_with_totals_and_reasons_are_one_recording_that_invents_no_line(
     cut = ward.stand.journal.at(past(ward, A)[2].position)
     assert (cut.facts.reason, cut.on) == (why, date(2026, 11, 24))
     assert cut.source.printed == "Biên bản số 01/BB-KTH ngày 24/11/2026"
+    assert ward.stand.journal.at(past(ward, C)[0].position).facts.reason == "Theo hồ sơ"
+
+
+def test_a_dissent_in_the_minutes_is_asked_about_and_goes_on_to_the_council(ward, at_desk):
+    typed_in(ward, EARLY, A, B)
+    says = f"{TWO} không nhất trí với điểm bị trừ, đề nghị Hội đồng xem xét."
+    seen = word_minutes(
+        at_desk, (1, ONE, 70, 70, ""), (2, TWO, 70, 67, "Trừ 3 điểm tiêu chí 2"),
+        prose=f"{says} Không có kiến nghị khác.",
+    )  # fmt: skip
+    assert not seen.page.main.all("button", value="fill")
+    seen.answer("2. Tiêu chí 2: tự chấm 20,00, còn 17,00")
+    assert "Không khớp" not in seen.page.main.text
+    record(seen, {})
+    assert [past(ward, unit)[-1].facts.unsettled for unit in (A, B)] == [(), ("2",)]
+
+    def raised():
+        (one,) = ward.stand.ledger.state(Dispute, SEASON, "YK-01").past
+        return ward.stand.journal.at(one.position)
+
+    one = raised()
+    assert (one.author.body, one.on.day, one.source) == (B, 24, past(ward, B)[-1].source)
+    assert (one.facts.reason, one.facts.figure, one.facts.claimed) == (says, 17, None)
+
+    seen.open(f"/events/{past(ward, B)[-1].position}/correction?whole=1")
+    assert "không khác gì" in seen.press("Kiểm tra", {"corrects.reason": "Nhầm ngày"})
+    seen.press("Kiểm tra", {"on": "25/11/2026"})
+    assert "Đã sửa sai" in seen.press("Ghi vào sổ")
+    assert raised().on.day == 25
+
+    letter, content = Document(), BytesIO()
+    for line in (
+        TWO.upper(),
+        "Số: 61/CV",
+        "Mẫu, ngày 27 tháng 11 năm 2026",
+        "V/v kiến nghị điểm thi đua",
+    ):
+        letter.add_paragraph(line)
+    letter.save(content)
+    clerk, inbox = at_desk(STANDING.person), "/desk/PNV:STANDING_BODY/inbox"
+    seen = Previewing(clerk, clerk.send(inbox, files={"files": ("b.docx", content.getvalue())}))
+    seen.click("b.docx")
+    seen.press("Kiểm tra", {"statement": "Đề nghị giữ 20 điểm"})
+    seen.press("Ghi vào sổ")
+    assert "b.docx" not in seen.open(inbox)
+    _, stated = ward.stand.ledger.state(Dispute, SEASON, "YK-01").past
+    assert (stated.facts.stated_by, stated.on.day) == (B, 27)
+    assert "Hội đồng giải quyết" in seen.open(f"/seasons/{SEASON}/disputes/YK-01/hearing")
+
+
+@pytest.mark.parametrize(
+    ("prose", "answer", "told"),
+    [
+        ("Một đơn vị bảo lưu ý kiến.", "", "Không rõ đơn vị nào có ý kiến"),
+        ("Riêng {} (chưa đồng ý).", "Việc khác: ghi riêng sau", "Chưa ghi ý kiến của"),
+        ("{} rút kiến nghị.", "Đơn vị này không có ý kiến khác", "rút kiến nghị"),
+    ],
+)
+def test_no_disagreement_is_recorded_on_a_guess(ward, at_desk, prose, answer, told):
+    typed_in(ward, EARLY, A)
+    seen = word_minutes(at_desk, (1, ONE, 70, 70, ""), prose=prose.format(ONE))
+    if answer:
+        seen.answer(answer)
+    assert told in seen.page.main.text
+    record(seen, {})
+    assert not ward.stand.journal.streams(Dispute.stream_prefix(SEASON))
+
+
+def test_two_columns_of_reasons_are_a_question(ward, at_desk):
+    typed_in(ward, EARLY, A)
+    row = 1, ONE, 70, 67, "Họp lần 2", "Trừ ở tiêu chí 2"
+    seen = word_minutes(at_desk, row, more=["Ghi chú của khối"])
+    seen.answer("cột F «Ghi chú của khối»")
+    assert "Không khớp" not in seen.page.main.text
+    record(seen, {})
+    assert ward.stand.journal.at(past(ward, A)[2].position).facts.reason == row[-1]
+
+
+@pytest.mark.parametrize(
+    ("by", "cited"), [("văn bản này", "Biên bản số 01/BB-KTH"), ("bảng của đơn vị", "Báo cáo số 7")]
+)
+def test_a_mended_self_score_cites_the_paper_that_has_its_figure(ward, at_desk, by, cited):
+    lines = [{"unit": A, **line} for line in points("50", "20")]
+    own = {"printed": "Báo cáo số 7/BC ngày 16/11/2026", "date": EARLY}
+    ward.put("cluster.submit-scores", STANDING, EARLY, lines=lines, document=own, **C1)
+    seen = word_minutes(at_desk, (1, ONE, 73, 73, ""))
+    seen.click(f"Mở «Sửa điểm tự chấm của {ONE} theo {by}")
+    seen.press("Kiểm tra", {"lines.1.points": "23"})
+    seen.press("Ghi vào sổ")
+    (sent,) = past(ward, A)
+    assert (sent.facts.total, sent.on) == (73, EARLY)
+    assert sent.facts.document.printed.startswith(cited)
 
 
 @pytest.mark.parametrize(

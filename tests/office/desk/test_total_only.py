@@ -101,6 +101,17 @@ def test_a_total_goes_from_the_minutes_to_a_rank_and_a_bundle(
         f"/units/{B}/compare?with={A}",
     ):
         assert TWO in clerk.read(f"/seasons/{SEASON}{path}").main.text
+    for path in (
+        CARD,
+        *(f"/seasons/{SEASON}/units/{B}/{page}" for page in ("history", f"compare?with={A}")),
+        *(f"/seasons/{SEASON}/{page}" for page in ("events", "signals", "clusters/C1/standings")),
+        f"/desk/PNV:STANDING_BODY/seasons/{SEASON}/clusters/C1/review",
+        *(f"/events/{one.position}" for one in of.past),
+        f"/events/{of.submitted_at}/correction",
+    ):
+        assert not re.findall(
+            f".{{0,40}}(?:{TOTAL_LINE}|cả 1 tiêu|lần gửi 1).{{0,40}}", seen.open(path)
+        )
     for path in ("", "/signals"):
         clerk.read(f"/seasons/{SEASON}{path}")
     assert said(office, "scores", "criterion_name lost", unit=B) == [(TOTAL_NAME, None)]

@@ -1,0 +1,94 @@
+"""Find in a cluster's minutes the units that do not agree (không nhất trí), and ask about each."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from decimal import Decimal
+
+from ledger.kernel.values import viet
+from ledger.office.desk.choices import Choices
+from ledger.office.filling.filled_form import FilledForm
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.total_line import before_name
+from ledger.tables.candidates import NO, choose
+from ledger.tables.faults import FileFault
+from ledger.tables.headings import plain
+from ledger.tables.names import units_mentioned
+from ledger.tables.paper_head import prose_of
+from ledger.tables.table import TableReading
+
+_DISSENT = re.compile(
+    r"\b(?:(?:khong|chua) (?:hoan toan )?(?:thong nhat|nhat tri|dong y|dong tinh|dong thuan"
+    r"|tan thanh|chap nhan)|bao luu|kien nghi|khieu nai|phan doi|thac mac|y kien khac|phuc khao"
+    r"|(?:xem|xem xet|cham|ra soat) lai|de nghi giu)\b"
+)
+_NOBODY = re.compile(r"\bkhong (?:co|con|ai|don vi nao)\b")
+_OTHER = "viec khac"
+"""The answer for a matter other than the unit's own points. No criterion's code has a space."""
+
+
+def dissenting(paragraph: str) -> list[str]:
+    """Return the sentences with words of dissent or reservation, also within brackets.
+
+    >>> dissenting("Khối nhất trí. Tổ 2 (chưa đồng ý) xin nêu sau.")
+    ['Tổ 2 (chưa đồng ý) xin nêu sau.']
+    """
+    sentences = re.split(r"(?<=[.!?])\s+", paragraph)
+    return [one for one in sentences if _DISSENT.search(plain(one.replace("(", " ")))]
+
+
+class Dissent:
+    """What the prose of a paper says against its table."""
+
+    def __init__(self, table: TableReading, choices: Choices, form: FilledForm) -> None:
+        """Put the prose into the preview, and point out a dissent that names no unit."""
+        self._table, self._choices, self._form = table, choices, form
+        self._said = defaultdict[str, list[str]](list)
+        preview, names = table.answers.preview, choices.names_of_units
+        sheets = preview.sheets.values() if preview else table.sheets.sheets  # with their foot
+        form.prose = [text for sheet in sheets if not sheet.hidden for text in prose_of(sheet)]
+        for paragraph, says in ((text, one) for text in form.prose for one in dissenting(text)):
+            named = dict.fromkeys(units_mentioned(says, names), says)
+            if not named and _NOBODY.search(plain(says)):
+                continue
+            named = named or dict.fromkeys(units_mentioned(paragraph, names), paragraph)
+            for unit, words in named.items():
+                self._said[unit].append(words)
+            if not named:
+                form.doubts.append(f"không rõ đơn vị nào có ý kiến, nên sổ không ghi: «{says}»")
+
+    def words_of(self, unit: str, notes: Iterable[str]) -> str:
+        """Return the paper's words on a unit's dissent: in its prose, or in the unit's notes."""
+        noted = (says for note in notes for says in dissenting(note))
+        return " ".join(dict.fromkeys((*self._said[unit], *noted)))
+
+    def criteria(
+        self,
+        unit: str,
+        says: str,
+        leaves: Mapping[str, Leaf],
+        figures: Mapping[str, Decimal | None],
+    ) -> list[str]:
+        """Ask on which criteria a unit does not agree; those that were cut are offered first."""
+        name, own = self._choices.names_of_units[unit], self._choices.card_of(unit).own
+        leaves = {
+            code: self._choices.leaves_of(unit).get(code, one) for code, one in leaves.items()
+        }
+        cuts = {
+            code: f": tự chấm {viet(own[code])}, còn {viet(figure)}"
+            for code, figure in figures.items()
+            if figure is not None and figure < own.get(code, figure)
+        }
+        options = (
+            {" ".join(cuts): f"Mọi tiêu chí bị trừ: {', '.join(cuts)}"} if len(cuts) > 1 else {}
+        )
+        for code in (*cuts, *leaves):
+            called = before_name(code, ". ") + leaves[code].name
+            options[code] = called.rstrip(". ") + cuts.get(code, "")
+        options |= {_OTHER: "Việc khác: ghi riêng sau", NO: "Đơn vị này không có ý kiến khác"}
+        at = FileFault(self._table.file, 0, "", f"văn bản ghi «{says}»")
+        answer = choose(self._table, at, f"{name} chưa nhất trí với điểm nào?", options)
+        if answer == _OTHER:
+            self._form.doubts.append(f"chưa ghi ý kiến của {name}: «{says}»")
+            self._form.links["Nêu ý kiến khác nhau"] = "dispute.raise"
+        return [] if answer is None or answer in {_OTHER, NO} else answer.split()
