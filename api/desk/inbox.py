@@ -15,6 +15,7 @@ from ledger.acts.act import ACTIONS
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
+from ledger.office.desk.represented import represented
 from ledger.office.filling import proposals
 from ledger.office.filling.inbox import GLANCE, drop_files, waiting_files
 from ledger.office.filling.letters import disagreement_begun
@@ -58,7 +59,9 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         issuer = from_heads([head], act, choices, names).get("on_behalf_of", "")
         filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
         if act == DISAGREEMENT and (begun := disagreement_begun(ledger, file.place)):
-            author = f"{file.place['unit']}:MEMBER"
+            unit = file.place["unit"]
+            theirs = represented(ledger, hat.actor, POSITION, {**file.place, "dispute": begun})
+            author = unit if unit in theirs else f"{unit}:MEMBER"  # a head has two roles here
             act, filled = POSITION, {**file.place, "dispute": begun, "on_behalf_of": author}
         return RedirectResponse(hand_form(hat, act, filled, head, names), 303)
     kinds = {

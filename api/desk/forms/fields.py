@@ -37,6 +37,7 @@ from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, SCORED, Filled, FormField, FormRow, every
 from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leadership import leaders_called
+from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 
 _LONG = frozenset(
     {"reason", "reasons", "content", "explanation", "statement", "conclusion", "note", "dissent",
@@ -422,7 +423,7 @@ class _Drawing:
         """Return the name of what a field holds; a criterion as the card of a unit has it."""
         if self._choices and field.name.endswith(".criterion") and field.value in field.choices:
             return self._choices.criterion_said(field.value, unit)
-        return field.choices.get(field.value, field.value)
+        return {TOTAL_LINE: TOTAL_NAME, **field.choices}.get(field.value, field.value)
 
     def _faults_of(self, begins: str) -> tuple[str, ...]:
         return tuple(self._filled.faults.get(begins.removesuffix("."), ()))

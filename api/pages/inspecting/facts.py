@@ -31,6 +31,7 @@ from ledger.kernel.fields import (
 )
 from ledger.kernel.values import DocumentRef, Value, viet, viet_day
 from ledger.rulebook.regulation import SHIPPED, regulation
+from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 
 Kind = Literal["text", "sentence", "number", "code", "event", "paper", "rows", "table", "list"]
 
@@ -123,7 +124,7 @@ def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnVa
         return DrawnValue("sentence", viet_stream(text))
     if any(of.kinds == ("season",) for of in marks_of(field, CodeOf)):
         return DrawnValue("sentence", f"năm {text}")
-    names = names_of(field.annotation) or open_names
+    names = {TOTAL_LINE: TOTAL_NAME, **(names_of(field.annotation) or open_names)}
     if text in SHIPPED:
         return DrawnValue("text", regulation(text).known_as)
     if text in names:

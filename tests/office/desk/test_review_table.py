@@ -466,18 +466,16 @@ def test_a_dissent_in_the_minutes_is_asked_about_and_goes_on_to_the_council(ward
     assert raised().on.day == 25
 
     letter, content = Document(), BytesIO()
-    for line in (
-        TWO.upper(),
-        "Số: 61/CV",
-        "Mẫu, ngày 27 tháng 11 năm 2026",
-        "V/v kiến nghị điểm thi đua",
-    ):
+    left, right = letter.add_table(1, 2).rows[0].cells
+    left.text, right.text = f"UBND {TWO.upper()}", "Mẫu, ngày 27 tháng 11 năm 2026"
+    for line in ("Số: 61/CV", "V/v kiến nghị điểm thi đua"):
         letter.add_paragraph(line)
     letter.save(content)
     clerk, inbox = at_desk(STANDING.person), "/desk/PNV:STANDING_BODY/inbox"
     seen = Previewing(clerk, clerk.send(inbox, files={"files": ("b.docx", content.getvalue())}))
-    seen.click("b.docx")
-    seen.press("Kiểm tra", {"statement": "Đề nghị giữ 20 điểm"})
+    seen.click("Kiến nghị về điểm")
+    checked = seen.press("Kiểm tra", {"statement": "Đề nghị giữ 20 điểm"})
+    assert checked.startswith("Kiểm tra trước khi ghi"), checked
     seen.press("Ghi vào sổ")
     assert "b.docx" not in seen.open(inbox)
     _, stated = ward.stand.ledger.state(Dispute, SEASON, "YK-01").past

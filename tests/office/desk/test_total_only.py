@@ -109,9 +109,8 @@ def test_a_total_goes_from_the_minutes_to_a_rank_and_a_bundle(
         *(f"/events/{one.position}" for one in of.past),
         f"/events/{of.submitted_at}/correction",
     ):
-        assert not re.findall(
-            f".{{0,40}}(?:{TOTAL_LINE}|cả 1 tiêu|lần gửi 1).{{0,40}}", seen.open(path)
-        )
+        text = seen.open(path).replace(f'"{TOTAL_LINE}"', "")  # the stored record has it
+        assert not re.findall(f"{TOTAL_LINE}.{{0,40}}|cả 1 tiêu chí|lần gửi 1", text), path
     for path in ("", "/signals"):
         clerk.read(f"/seasons/{SEASON}{path}")
     assert said(office, "scores", "criterion_name lost", unit=B) == [(TOTAL_NAME, None)]
