@@ -477,7 +477,7 @@ def test_a_dissent_in_the_minutes_is_asked_about_and_goes_on_to_the_council(ward
     checked = seen.press("Kiểm tra", {"statement": "Đề nghị giữ 20 điểm"})
     assert checked.startswith("Kiểm tra trước khi ghi"), checked
     seen.press("Ghi vào sổ")
-    assert "b.docx" not in seen.open(inbox)
+    assert "b.docx" not in seen.open("/desk/PNV:STANDING_BODY")
     _, stated = ward.stand.ledger.state(Dispute, SEASON, "YK-01").past
     assert (stated.facts.stated_by, stated.on.day) == (B, 27)
     assert "Hội đồng giải quyết" in seen.open(f"/seasons/{SEASON}/disputes/YK-01/hearing")
