@@ -8,26 +8,31 @@ from api.desk.file_flow import Id, expect_clerk, upload_address
 from api.desk.forms.beside_tables import from_heads, hand_form
 from api.desk.forms.places import chosen
 from api.desk.forms.sent import SentForm
-from api.desk.hats import Worn
+from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
+from ledger.aggregates.dispute import Dispute
 from ledger.kernel.refusals import Invalid, Unknown
+from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
 from ledger.office.desk.represented import represented
 from ledger.office.filling import proposals
-from ledger.office.filling.inbox import GLANCE, drop_files, waiting_files
+from ledger.office.filling.inbox import GLANCE, DroppedFile, drop_files, waiting_files
 from ledger.office.filling.letters import disagreement_begun
 from ledger.office.filling.recognising import (
     DISAGREEMENT,
     HOLDS,
     LETTERS,
     POSITION,
+    REGULATION,
     UNITS,
     FileGlance,
 )
+from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_now
+from ledger.rulebook.steps import asks_for_report
 
 router = page_router("/desk/{hat}")
 
@@ -51,10 +56,15 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     file, bundle = next(((f, of) for of in waiting for f in of if f.id == id), (None, []))
     if file is None or file.glance.fault:
         raise Unknown(_GONE)
+    if ruled := request.query_params.get("dispute"):
+        return RedirectResponse(_ruling(ledger, hat, file, ruled), 303)
     names = names_now(ledger)
     by_hand = {act: hand_form(hat, act, file.place, file.glance.head, names) for act in LETTERS}
+    by_hand[REGULATION] = hat.link("/regulations")
     if file.glance.by_hand and "choose" not in request.query_params:
         act, head = file.glance.by_hand, file.glance.head
+        if act == REGULATION:
+            return RedirectResponse(by_hand[act], 303)
         choices = Choices(ledger, hat.actor, ACTIONS[act], file.place)
         issuer = from_heads([head], act, choices, names).get("on_behalf_of", "")
         filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
@@ -81,6 +91,20 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         request, "desk/taken_for.html", Page(f"Tệp {file.name}"), hat=hat, names=names,
         file=file, place=place, kinds=kinds, by_hand=by_hand, letters=LETTERS,
     )  # fmt: skip
+
+
+def _ruling(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
+    """Return the form of the council's decision by its minutes, or of the report before it."""
+    if dispute not in {row.dispute for row, _ in file.undecided}:
+        return _LIST
+    season = file.place["season"]
+    place, needs_report = (
+        {"season": season, "dispute": dispute},
+        asks_for_report(rules_at_hand(ledger, season)),
+    )
+    if ledger.state(Dispute, season, dispute).is_decidable(needs_report=needs_report):
+        return hand_form(hat, "dispute.decide", place, file.glance.head, names_now(ledger))
+    return hat.form_of("dispute.escalate", **place)
 
 
 @router.post("/inbox/{id}")

@@ -10,7 +10,14 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.desk.file_flow import FORM, FileFlow
-from api.desk.forms.beside_tables import from_heads, hand_form, is_dated
+from api.desk.forms.beside_tables import (
+    KEEPS,
+    as_paper,
+    from_heads,
+    hand_form,
+    is_dated,
+    keeping_offer,
+)
 from api.desk.forms.days import DAY, overdue, recorded_papers, with_day_explained
 from api.desk.forms.fields import drawn
 from api.desk.forms.on_page import ON_PAGE
@@ -19,6 +26,7 @@ from api.desk.forms.proposals import proposed
 from api.desk.forms.sent import Sent
 from api.desk.forms.sheets import SHEETS, action_for
 from api.desk.forms.slips import action_of
+from api.desk.forms.trying import tried
 from api.desk.hats import Hat
 from ledger.acts.act import Action
 from ledger.aggregates.season import Season
@@ -157,7 +165,7 @@ class UnderstoodFile(FileFlow):
         if filled is None or self.table.questions:
             return RedirectResponse(self.address, 303)
         said = {one.name: one.value for one in asked if one.kind != "upload"}
-        reason, refused = said.pop("reason", ""), {}
+        reason, keeps, refused = said.pop("reason", ""), bool(said.pop(KEEPS, "")), {}
         if filled.reason_in and not reason:
             refused["reason"] = ["Hãy ghi lý do thay các số đã gửi"]
         if "_mark" in sent.own and any(f.name == DAY and f.required for f in asked):
@@ -168,6 +176,7 @@ class UnderstoodFile(FileFlow):
         said |= {} if file.act in SHEETS else {ON_PAGE: file.id}
         filled.typed = with_values(filled.typed, said)
         form = _filled(ledger, self, _with_reason(filled, reason))
+        self._attach(form, asked, keeps=keeps)
         uploads.copy_all(ledger, self.holder, form)
         changed = rows_changed(self.before.typed, form.typed) if form.owner else "{}"
         left = self.faulty() if self.faults or filled.links or filled.waits else ()  # these wait
@@ -176,6 +185,32 @@ class UnderstoodFile(FileFlow):
             taken = {**one.answers, TAKEN_BY: "" if one.name in left else form.id}
             explain(ledger, one, taken, self.meanings() if one.id == file.id else {})
         return RedirectResponse(self.hat.link(f"/forms/{form.id}"), 303)
+
+    def _attach(self, form: Form, asked: Sequence[FormField], *, keeps: bool) -> None:
+        """Give each paper of a form the file that it was read from, unless it has a signed copy.
+
+        Where the act demands a signed copy, only its author can say that this file is one.
+        """
+        ledger, typed = self.ledger, dict(form.typed)
+        cited = (one.name.removesuffix(".upload") for one in asked if one.kind == "upload")
+        files = dict.fromkeys([p for p in cited if typed.get(f"{p}.printed")][:1], self.file)
+        if self.files[1:]:
+            sheets = self.form.papers.items() if self.form else ()
+            files = {
+                p: f for p, sheet in sheets for f in self.files if sheet.endswith(f" ({f.name})")
+            }
+        elif self.form:
+            files |= dict.fromkeys(self.form.papers, self.file)
+        papers = [*filter(None, (as_paper(file, f"{p}.upload") for p, file in files.items()))]
+        uploads.remove_tables(ledger, form)  # those of an earlier reading
+        if not (keeps and papers):
+            return
+        sent = uploads.listed(ledger, form)
+        faults = tried(ledger, form, sent).faults if typed.get("on_behalf_of") else {}
+        taken = {one.field for one in sent} | {n.replace(".file", ".upload") for n in faults}
+        for paper in papers:
+            if paper.field not in taken:
+                uploads.keep(ledger, form, paper.field, paper.name, paper.kind, paper.body)
 
     def meanings(self) -> dict[str, str]:
         """Return what the office's headings mean, with those that its author has just explained."""
@@ -214,7 +249,9 @@ class UnderstoodFile(FileFlow):
                 found += [p for name, p in parts.items() if p.kind == "upload" or name in read]
             elif one.name == DAY or (one.required and one.kind in _SINGLE):
                 found.append(one)
-            elif one.name == "on_behalf_of" and (one.name in read or not one.seldom):
+            elif one.name in form.asks or (
+                one.name == "on_behalf_of" and (one.name in read or not one.seldom)
+            ):
                 found.append(replace(one, seldom=False))
         # What the clerk dropped is for all clusters, unless it names one.
         glance = FileGlance.of(typed[GLANCE]) if GLANCE in typed else None
@@ -222,6 +259,9 @@ class UnderstoodFile(FileFlow):
         for name, says in form.offers.items():
             ticked = self.file.answers.get(name, "1" if for_all and name == "all_clusters" else "")
             found.append(FormField(name, "offer", says, value=ticked))
+        cites = form.papers or any(one.kind == "upload" for one in found)
+        if cites and any(map(as_paper, self.files)):
+            found.append(keeping_offer(self.file.answers))
         # Only the clerk is asked for the day: others mostly record an act on the day they do it.
         asks = self.file.by.role is Role.STANDING_BODY and not is_dated(act, found, form.typed)
         return [

@@ -27,6 +27,7 @@ from ledger.acts.standing_in import authorised
 from ledger.acts.steps import holders
 from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
 from ledger.journal.statements import Write
+from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Event, State
 from ledger.kernel.refusals import Conflict, Faults, Moved, Path, Refused, Stale
 
@@ -130,6 +131,19 @@ class Combined:
                     raise
                 desk.faults.add(answer)
                 desk.faults.refuse()
+
+    @contextmanager
+    def clerks_part(self, *path: str | int) -> Iterator[Desk]:
+        """Return the context of a part that a clerk records in her own name, without the paper."""
+        under, first = self._desk.mandate, len(self._journal.acts)
+        if (by := under.clerk or under.by).role is Role.STANDING_BODY:
+            under = replace(
+                under, by=by, clerk=None, on_behalf_of=None, represented=None, source=None
+            )
+        with self.part(*path) as part:
+            yield replace(part, mandate=under)
+        acts = self._journal.acts
+        acts[first:] = [replace(act, mandate=act.under(under)) for act in acts[first:]]
 
     def put(self, name: str, at: Path, under: Mandate | None = None, /, **given: object) -> None:
         """Add an act of the same season and cluster as a part. NotAllowed: its author may not."""

@@ -17,7 +17,7 @@ from ledger.kernel.values import Text
 
 
 class ReadingOverruled(Event, topic="overruling.noted.v1", called="sửa cách đọc tệp"):
-    """The sender of a file said what a column or a row is, or corrected a cell; in the same act."""
+    """The sender of a file said what a column or a row is, or gave a cell or day; in the act."""
 
     identity = ()
     rests_on = ()
@@ -31,7 +31,7 @@ class ReadingOverruled(Event, topic="overruling.noted.v1", called="sửa cách �
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return "Người gửi tệp đã sửa cách đọc tệp trước khi ghi"
+        return "Người gửi tệp đã sửa cách đọc tệp, hoặc thêm điều tệp không có, trước khi ghi"
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -11,6 +11,11 @@ from psycopg.rows import tuple_row
 from ledger.journal.inserting import Command
 from ledger.journal.recorder import CommandTaken
 from ledger.journal.server.closing import refusal
+from ledger.journal.statements import Write
+
+_STORE = (
+    "insert into ledger.files (sha256, media_type, body) values (%s, %s, %s) on conflict do nothing"
+)
 
 
 class StoredFile(NamedTuple):
@@ -19,6 +24,11 @@ class StoredFile(NamedTuple):
     sha256: str
     media_type: str
     again: bool
+
+
+def storing(body: bytes, media_type: str) -> Write:
+    """Return the statement that stores a file, unless it is stored already."""
+    return _STORE, (sha256(body).hexdigest(), media_type, body)
 
 
 def store_file(
@@ -32,11 +42,7 @@ def store_file(
     address = sha256(body).hexdigest()
     try:
         with connection.transaction():
-            kept = connection.execute(
-                "insert into ledger.files (sha256, media_type, body) values (%s, %s, %s)"
-                " on conflict do nothing",
-                (address, media_type, body),
-            )
+            kept = connection.execute(_STORE, (address, media_type, body))
             connection.execute(
                 "insert into ledger.commands (person, id, fingerprint, file)"
                 " values (%s, %s, %s, %s)",

@@ -72,11 +72,16 @@ _STEPS = {
     "PUBLISHED": "công khai",
 }
 _SEASONS = {None: "", "CALENDAR": " (năm công tác)", "SCHOOL": " (năm học)"}
+_BY_DEFAULT = "mặc định của sổ"
+"""Stands in the place of a clause, for a rule that the regulation does not state."""
 _FEBRUARY_ENDS = (2, 29)
 
 
 class SummaryLine(NamedTuple):
-    """One rule in a sentence, with the id of its clause and what people call that."""
+    """One rule in a sentence, with the id of its clause and what people call that.
+
+    For a default of the ledger, `cited` says so, and there is no `clause`.
+    """
 
     says: str
     clause: str | None = None
@@ -102,7 +107,9 @@ def summary(rules: Regulation) -> tuple[SummarySection, ...]:
     sections = []
     for key, title, sentences, follows in _SECTIONS:
         lines = tuple(
-            SummaryLine(says[0].upper() + says[1:], clause, rules.cited(clause) if clause else None)
+            SummaryLine(says[0].upper() + says[1:], None, clause)
+            if clause in {None, _BY_DEFAULT}
+            else SummaryLine(says[0].upper() + says[1:], clause, rules.cited(clause))
             for says, clause in sentences(rules)
         )
         sections.append(SummarySection(key, title, lines, None if lines else follows))
@@ -159,10 +166,15 @@ def _names(rules: Regulation) -> _Lines:
 
 def _scale(rules: Regulation) -> _Lines:
     scale = rules.scale
+
+    def stating(key: str) -> str:
+        return scale.clause if rules.is_shipped or key in scale.model_fields_set else _BY_DEFAULT
+
     fixed = isinstance(scale.total, Decimal)
     total = f"{viet(scale.total)} điểm" if isinstance(scale.total, Decimal) else ""
     yield f"Thang điểm: {total or 'tổng điểm của từng bộ tiêu chí'}", scale.clause
-    yield f"Điểm thưởng nằm {'trong' if scale.bonus_inside else 'ngoài'} thang điểm", scale.clause
+    where = "trong" if scale.bonus_inside else "ngoài"
+    yield f"Điểm thưởng nằm {where} thang điểm", stating("bonus_inside")
     for what, limit in (
         ("Điểm thưởng do vượt chỉ tiêu", scale.surplus_highest),
         ("Điểm thưởng", scale.bonus_highest),
@@ -171,9 +183,12 @@ def _scale(rules: Regulation) -> _Lines:
         if limit is not None:
             yield f"{what} cộng lại không quá {viet(limit)} điểm", scale.clause
     top = f"{viet(scale.highest)} điểm" if scale.highest else total if fixed else "thang điểm"
-    yield f"Sau khi cộng thưởng và trừ điểm, tổng không dưới 0 và không quá {top}", scale.clause
+    yield (
+        f"Sau khi cộng thưởng và trừ điểm, tổng không dưới 0 và không quá {top}",
+        stating("highest"),
+    )
     when = "sau" if scale.ranked else "trước"
-    yield f"Xếp thứ tự theo tổng điểm {when} khi chặn ở mức cao nhất", scale.clause
+    yield f"Xếp thứ tự theo tổng điểm {when} khi chặn ở mức cao nhất", stating("ranked")
     if {*scale.leaf_types} != {*KINDS}:
         kinds = _listed((KINDS[kind] for kind in scale.leaf_types), ", ")
         yield f"Chỉ dùng các loại tiêu chí: {kinds}", scale.clause
@@ -183,13 +198,16 @@ def _scale(rules: Regulation) -> _Lines:
 
 
 def _scoring(rules: Regulation) -> _Lines:
+    stated = {key.replace("agreed", "agree") for key in rules.scoring.model_fields_set}
     for has, step, topic in (
         (rules.scoring.self, "đơn vị tự chấm điểm", "score.self"),
         (rules.scoring.review, "cụm trưởng, khối trưởng rà soát điểm", "score.review"),
         (rules.scoring.agreed, "cụm, khối họp thống nhất điểm", "score.agree"),
         (True, "Hội đồng quyết định điểm", "score.council"),
     ):
-        yield (step, rules.cite(clause_about(topic))) if has else (f"Không có bước {step}", None)
+        is_stated = rules.is_shipped or topic.partition(".")[2] in stated
+        clause = rules.cite(clause_about(topic)) or (None if is_stated else _BY_DEFAULT)
+        yield (step, clause) if has else (f"Không có bước {step}", None)
     if not rules.scoring.review:
         yield f"Việc của cụm trưởng, khối trưởng do {rules.name_of('STANDING_BODY')} làm", None
 

@@ -57,3 +57,11 @@ def test_headers_and_answers_without_content_are_described(told):
     assert "304" in answers("/v1/files/{sha256}")
     stamp = answers("/v1/checkpoints/{size}/timestamp")["200"]["content"]
     assert stamp["application/timestamp-reply"]["schema"] == {"type": "string", "format": "binary"}
+
+
+def test_a_count_that_a_ballot_leaves_out_is_described_as_nought(told):
+    schemas = told["components"]["schemas"]
+    for act in ("dispute.decide", "dispute.record-ballot"):
+        sent = schemas[ACTIONS[act].body.__name__]["properties"]["ballot"]["anyOf"][0]
+        counts = schemas[sent["$ref"].rpartition("/")[2]]["properties"]
+        assert {counts[n]["default"] for n in ("votes_against", "abstained", "in_writing")} == {0}

@@ -86,6 +86,8 @@ def test_what_passed_the_ballot_is_proposed_and_its_default_cites_no_clause(stan
     assert "cần 5 phiếu (quá nửa, vì quy định không nêu tỷ lệ)" in done.events[0].facts.words()
     assert done.events[0].clause is None
     assert [a.unit for a in award_register(stand.ledger, SEASON).awards if a.passed_over] == [B]
+    awards = at_desk(STANDING.person).read(f"/seasons/{SEASON}/awards").main.text
+    assert "Tính cả 1 suy tôn dừng lại" in awards
     assert waiting(ward)["award.propose-all"] == (A, C)
     sheet = at_desk(STANDING.person).read(
         f"/desk/PNV:STANDING_BODY/seasons/{SEASON}/awards/proposals"

@@ -152,6 +152,14 @@ def test_a_blank_regulation_has_only_what_was_typed_and_offers_the_rest(clerk):
     award = named(page, ".name")[0].removesuffix("name")
     page = press(clerk, page, "next", {f"{award}name": "Giấy khen", f"{award}party_least": "GOOD"})
     review = press(clerk, page, "next")  # the rows of grades stay empty
+    assert "100,00 điểm (Quy chế)" in review.main.text
+    for default in (
+        "nằm trong thang điểm",
+        "không quá 100,00 điểm",
+        "mức cao nhất",
+        "tự chấm điểm",
+    ):
+        assert f"{default} (mặc định của sổ)" in review.main.text
     offered = {link.partition("?with=")[2].partition("#")[0]: link for link in review.links}
     assert {"grades", "tariffs", "deadlines"} <= offered.keys()
     assert not {"awards", "party_levels"} & offered.keys()

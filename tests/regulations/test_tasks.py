@@ -30,6 +30,7 @@ def test_what_presses_comes_first_and_what_is_long_overdue_comes_last():
     assert said(agenda(tasks, TODAY, presented=2).first) == ["late"]
     assert agenda(tasks[:1], TODAY).answer == "Không có việc mới; còn 1 việc quá hạn đã lâu"
     assert agenda([], TODAY).answer == "Không có việc nào đang chờ anh/chị"
+    assert agenda([], TODAY)._replace(files=2).answer == "Hai tệp đang chờ ghi"
 
 
 def test_an_act_that_waits_twice_is_listed_once():

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from api.desk.forms.days import DAY, DONE_NOW, recorded_papers
-from api.desk.forms.sent import Sent
+from api.desk.forms.sent import Sent, SentFile
 from api.desk.hats import Hat
 from ledger.kernel.values import printed_day, viet_day
 from ledger.ledger import Ledger
@@ -11,11 +11,14 @@ from ledger.office.desk import forms, uploads
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed
+from ledger.office.desk.office_files import OfficeFile
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling import reprimands
 from ledger.office.filling.recognising import DISAGREEMENT, POSITION
 from ledger.questions.organising.issuers import issuer_among, issuer_initials, issuer_name
 from ledger.tables.paper_head import TableHead
+
+KEEPS = "keeps_file"
 
 
 def from_heads(
@@ -77,6 +80,18 @@ def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:
         row.get(f"{p}date") or printed_day(row[f"{p}printed"]) for p in papers
     )
     return in_rows or any("date" in details_in(line) for line in lines)
+
+
+def as_paper(file: OfficeFile, field: str = "") -> SentFile | None:
+    """Return a table's file as the copy of the document in a field; None: no such file is kept."""
+    paper = SentFile(field, file.name, file.content)
+    return None if paper.fault else paper
+
+
+def keeping_offer(answers: Mapping[str, str]) -> FormField:
+    """Return the check box by which a table's file stays with its entry, ticked at first."""
+    says = "Lưu tệp này kèm văn bản. Tệp đã lưu thì người đọc sổ mở được, và không xóa được"
+    return FormField(KEEPS, "offer", says, value=answers.get(KEEPS, "1"))
 
 
 def keep_papers(

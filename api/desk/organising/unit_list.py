@@ -1,6 +1,7 @@
 """The page on which the standing body sends its list of units: seen first, recorded as seen."""
 
 from collections.abc import Mapping, Sequence
+from hashlib import sha256
 
 from starlette.requests import Request
 from starlette.responses import Response
@@ -8,11 +9,13 @@ from starlette.responses import Response
 from api.asking import Asked, page_router
 from api.desk.administering.invitations import invitation_ways, invited_page
 from api.desk.file_flow import FileFlow, Id, asking_page, expect_clerk
+from api.desk.forms.beside_tables import as_paper, keeping_offer
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received
 from api.downloads import download
 from ledger.exports.workbooks.sheet import XLSX
+from ledger.journal.document_files import storing
 from ledger.kernel.refusals import Conflict
 from ledger.kernel.values import viet_day
 from ledger.office.desk import forms, uploads
@@ -113,18 +116,23 @@ class _UnitList(FileFlow):
         issuer = "" if document else max((h.issuer for h in heads), key=bool, default="")
         document = document or max(lines, key=bool, default="")
         signed_on = typed_day(details_in(document).get("date", ""))
-        copy, appointer = signed.sha256 if signed else None, said.get("appointer", "")
+        # A kept file cannot be erased, so a list with persons is not kept (ADR 14).
+        has_persons = any(row["person"] or row["email"] for row in table.rows)
+        self.own = None if signed or has_persons else as_paper(file, "document.upload")
+        self.kept = self.own if keeping_offer(said).value else None
+        copy = signed.sha256 if signed else self.kept and sha256(self.kept.body).hexdigest()
+        appointer = said.get("appointer", "")
         terms = ListTerms(day, document, certificate, signed_on, copy, issuer, appointer)
         self.changes = changes = UnitChanges(
             ledger, table, file.place["season"], by=file.by, answers=answers, terms=terms
         )
-        self.faults, self.state = changes.faults, changes.mark
+        self.faults, self.state = changes.faults, (changes.mark, signed and signed.sha256)
         self.lines = [f"{u.name}: {says}" for u in changes.units.values() for says in u.changes]
 
     def asked(self) -> Sequence[FormField]:
         terms, line = self.changes.terms, self.file.answers.get("document", "")
         name, read = (self.signed.name, self.signed.line) if self.signed else ("", "")
-        since = "Các đơn vị thuộc cụm, khối như trong danh sách kể từ ngày này."
+        since = "Ngày các đơn vị vào cụm, khối. Sổ không đọc từ tệp, và ghi là do anh/chị chọn."
         hint = "Có quyết định thì ghi số và ngày của quyết định."
         hint += "" if line else f" Để trống thì sổ ghi: {terms.document}."
         shared = "Văn bản xác nhận tổ chức đảng của nhiều đơn vị"
@@ -140,12 +148,15 @@ class _UnitList(FileFlow):
             FormField("from_day", "day", "Từ ngày", since, required=True, value=day),
             FormField("document", "line", "Văn bản chia cụm, khối", hint, value=line),
             FormField("document.upload", "upload", "Bản đã ký", value=name, values=("", read)),
+            *([keeping_offer(self.file.answers)] if self.own else ()),
             *([appointer] if self.changes.appoints else ()),
             FormField("certificate", "line", shared, value=terms.certificate),
         ]
 
     def drawn(self, request: Request) -> Mapping[str, object]:
-        verdicts = signatures_of(self.ledger, [self.changes.terms.file]).values()
+        verdicts = signatures_of(
+            self.ledger, [self.signed.sha256 if self.signed else None]
+        ).values()
         return {"verdicts": verdicts, "ways": invitation_ways(request, self.ledger)}
 
     def follow(self, request: Request, sent: Sent) -> Response:
@@ -158,7 +169,10 @@ class _UnitList(FileFlow):
         ):
             raise Conflict("danh sách đã khác lúc xem")
         way = invitation_ways(request, ledger).chosen(dict(sent.typed).get("way", ""))
-        enrolled = changes.record(way, forms.recording(holder))
+        writes = forms.recording(holder)
+        if self.kept:
+            writes.append(storing(self.kept.body, self.kept.kind))
+        enrolled = changes.record(way, writes)
         remove_file(ledger, self.file)
         many = sum(bool(unit.changes) for unit in changes.units.values())
         says = [f"Đã ghi theo danh sách: {many} đơn vị."]

@@ -63,6 +63,11 @@ class Pipeline(NamedTuple):
     rows: tuple[PipelineRow, ...]
     merged: bool
 
+    @property
+    def passed_over(self) -> int:
+        """Return how many nominations ended because the places went to others."""
+        return sum(award.passed_over for column in self.columns for award in column.awards)
+
     def past(self, step: str) -> list[AwardProgress]:
         """Return the awards for which a step is done."""
         return [a for column in self.columns if column.marks[step] == "done" for a in column.awards]

@@ -38,6 +38,7 @@ from ledger.ledger import Ledger
 from ledger.office.case_files.cases import INSPECTING
 from ledger.office.case_files.reading import concluded_signals
 from ledger.office.desk import shared
+from ledger.office.filling.inbox import waiting_files
 from ledger.operations.backup.last_backup import last_backup
 from ledger.operations.first_start.address import is_awaited
 from ledger.questions.inspecting.entries import entered_for
@@ -116,6 +117,10 @@ def start(request: Request, ledger: Asked) -> Response:
         concluded_signals(ledger, caller.person, inspected, signals) if caller and inspected else {}
     )
     checklist = preparations(ledger, caller.person, at.roles) if caller else []
+    bodies = [place.role.body for place in own if place.role.role is Role.STANDING_BODY][:1]
+    clerks = [
+        Actor(person=caller.person, body=b, role=Role.STANDING_BODY) for b in bodies if caller
+    ]
     presented = sum(form.presented is not None for form in waiting)
     return render(
         request,
@@ -140,7 +145,8 @@ def start(request: Request, ledger: Asked) -> Response:
         concluded=concluded,
         signals_said=signals_said(signals, concluded),
         agenda=agenda(tasks, ledger.today(), presented, bygone)._replace(
-            awaited=sum(place.awaited for place in own)
+            awaited=sum(place.awaited for place in own),
+            files=sum(len(files) for by in clerks for files in waiting_files(ledger, by)),
         ),
         entered={
             body: acts

@@ -58,6 +58,8 @@ class Agenda(NamedTuple):
     """What each bygone season still lacks."""
     awaited: int = 0
     """How much waits for others, whose papers the reader can enter."""
+    files: int = 0
+    """How many of the reader's files wait to be recorded."""
 
     @property
     def answer(self) -> str:
@@ -68,6 +70,8 @@ class Agenda(NamedTuple):
         """
         if count := len(self.first) + len(self.later) + self.presented:
             return f"{viet_count(count).capitalize()} việc đang chờ anh/chị"
+        if self.files:
+            return f"{viet_count(self.files).capitalize()} tệp đang chờ ghi"
         if self.awaited:
             return f"{viet_count(self.awaited).capitalize()} việc đang chờ nơi khác"
         if self.stale:

@@ -1,5 +1,6 @@
 """Acts on party ratings (xếp loại tổ chức cơ sở đảng), provided by the party bodies (C.4)."""
 
+from collections import Counter
 from collections.abc import Callable, Mapping
 from datetime import date
 from typing import Annotated, NamedTuple
@@ -33,9 +34,10 @@ from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.refusals import Refused
 from ledger.kernel.terms import AsOfDay, Name, SeasonCode, UnitCode
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, DocumentRef, Value, viet_day
+from ledger.kernel.values import Code, DocumentRef, PastDay, Value, viet_day
 from ledger.rulebook.raters import ANY_RATERS, Evaluator, Rater, rater
 from ledger.rulebook.regulation import LevelOfParty, PartyLevel
 
@@ -197,11 +199,20 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     rated_by_body: RatingBody | None = None,
     evaluator: Evaluator | None = None,
     document: Paper = None,
+    covered_from: Annotated[
+        PastDay | None,
+        Called(
+            "Tổ chức đảng mới tính cho đơn vị từ ngày",
+            "Anh/chị chọn, không theo văn bản xếp loại. Để trống thì sổ lấy ngày đầu năm thi đua.",
+        ),
+    ] = None,
 ) -> Receipt:
     """Record the ratings of the organisations that cover some units, all of them or none.
 
     A unit that none covers on `as_of` gets one of its own, managed by `rated_by_body`, or else by
     the body whose act this is. Without `organisation_name` it is called after its unit.
+    No rating says since when, so a clerk registers it in her own name: from `covered_from`, or else
+    from the season's first day, or from `as_of` if another organisation has covered the unit.
     """
     desk.faults.once((r.unit for r in ratings), field="ratings")
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
@@ -210,14 +221,20 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     covering = {unit: one.code(1) for one in organisations for unit in one.units(as_of)}
     ever_covered = {b.what for one in organisations for b in one.coverages}
     begins = min(desk.ledger.state(Season, season).starts_on or as_of, as_of)
-    whole, codes = Combined(desk), NewCodes(desk.ledger)
+    if covered_from and covered_from > as_of:
+        desk.faults.add(
+            Refused(f"không được sau ngày xếp loại, {viet_day(as_of)}", field="covered_from")
+        )
+        covered_from = None  # so that the rows are checked too
+    whole, codes, days = Combined(desk), NewCodes(desk.ledger), list[date]()
+    manager = rated_by_body or desk.mandate.on_behalf_of or desk.mandate.by.body
     rated: dict[int, RatedOrganisation] = {}
     first: dict[str, RatedUnit] = {}
     for n, row in enumerate(ratings):
         if row.unit not in covering:
-            with whole.part("ratings", n) as part:
-                from_day = as_of if row.unit in ever_covered else begins
-                covering[row.unit] = _own_organisation(part, row, from_day, paper, codes)
+            with whole.clerks_part("ratings", n) as part:
+                days.append(covered_from or (as_of if row.unit in ever_covered else begins))
+                covering[row.unit] = _own_organisation(part, row, days[-1], manager, codes)
         if not (organisation := covering.get(row.unit)):
             continue
         other = first.setdefault(organisation, row)
@@ -231,11 +248,17 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
         )
     with whole.part() as part:
         _all(part, season, rated, paper)
-    return whole.record()
+    receipt = whole.record()
+    notices = (
+        f"{many} tổ chức đảng mới được tính cho đơn vị từ ngày {viet_day(day)}: "
+        "ngày này do anh/chị chọn, không theo văn bản xếp loại"
+        for day, many in Counter(days).items()
+    )
+    return receipt._replace(notices=(*receipt.notices, *notices))
 
 
 def _own_organisation(
-    desk: Desk, row: RatedUnit, from_day: date, paper: RatingPaper, codes: NewCodes
+    desk: Desk, row: RatedUnit, from_day: date, manager: str, codes: NewCodes
 ) -> str:
     """Register a party organisation for one unit, and return its code."""
     mandate, unit = desk.mandate, row.unit
@@ -248,7 +271,7 @@ def _own_organisation(
     )
     desk.faults.refuse()
     name = row.organisation_name or f"Tổ chức đảng {desk.ledger.state(Unit, unit).names.last}"
-    code, manager = codes.of(name), paper.rated_by_body or mandate.on_behalf_of or mandate.by.body
+    code = codes.of(name)
     register_organisation(desk, code=code, name=name, managed_by=manager, from_day=from_day)
     cover(desk, code, unit=unit, from_day=from_day)
     return code

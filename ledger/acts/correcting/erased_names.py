@@ -71,6 +71,8 @@ _NAMING = """
      where ended is null and (person = %(person)s or desk.names_in(letters::text, %(name)s))
     union all
     select 'table', '', '', count(*) from desk.office_files
+    union all
+    select 'kept', '', '', count(*) from ledger.files where media_type ~ 'officedocument'
     order by 1, 2, 3
 """
 _SAYS = {
@@ -79,6 +81,7 @@ _SAYS = {
     "field": "bản nháp «{act}» của {office}: {n} ô nêu người này bị để trống",
     "file": "bản nháp «{act}» của {office}: {n} tệp bị đổi tên; hãy xem lại nội dung tệp",
     "form": "{n} bản nháp «{act}» của {office} bị xóa, vì là của riêng hoặc về chính người này",
+    "kept": "{n} tệp Word, Excel đã lưu trong sổ giữ nguyên, và có thể có tên này",
     "letter": "{n} thư chưa gửi bị xóa",
     "table": "{n} bảng tính đang chờ nạp bị xóa, vì có thể có tên này; cần thì gửi lại",
 }

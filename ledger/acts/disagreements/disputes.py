@@ -4,9 +4,9 @@ from collections.abc import Callable, Sequence
 from datetime import date
 from decimal import Decimal
 from functools import partial
-from typing import Annotated
+from typing import Annotated, Any
 
-from pydantic import BeforeValidator
+from pydantic import BeforeValidator, create_model
 
 from ledger.acts.act import Desk, act
 from ledger.acts.awarding.award_flags import record_with_reviews
@@ -84,7 +84,20 @@ def _with_noughts(given: object) -> object:
     return dict.fromkeys(blank_counts(Ballot), 0) | given if isinstance(given, dict) else given
 
 
-GivenBallot = Annotated[CouncilBallot, BeforeValidator(_with_noughts)]
+_NOUGHTS: dict[str, Any] = {
+    name: (Annotated[field.annotation, field], 0)
+    for name, field in Ballot.model_fields.items()
+    if name in blank_counts(Ballot)
+}
+_DESCRIBED = create_model(
+    "BallotSent",
+    __base__=Ballot,
+    __doc__="The council's ballot in a request. A count that is left out is 0; null is unknown.",
+    **_NOUGHTS,
+)
+GivenBallot = Annotated[
+    CouncilBallot, BeforeValidator(_with_noughts, json_schema_input_type=_DESCRIBED)
+]
 
 
 @act(

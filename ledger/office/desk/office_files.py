@@ -28,11 +28,11 @@ _KEEP = (
 )
 _FOUND = f"select {_COLUMNS} from desk.office_files where id = %s and person = %s"  # noqa: S608
 _EXPLAINED = "update desk.office_files set answers = %s::jsonb, meanings = %s::jsonb where id = %s"
-_UNRECORDED = (
-    "select id, name, answers ->> %(key)s from desk.office_files"  # noqa: S608 — constants
+_WITH_KEY = (
+    "select id, name, answers ->> %(key)s, exists (select from desk.forms f"  # noqa: S608 — constants
+    f" where f.id = answers ->> '{TAKEN_BY}' and f.recorded is not null) from desk.office_files"
     " where (person, body, role) = (%(person)s, %(body)s, %(role)s) and answers ? %(key)s"
-    f" and sent > clock_timestamp() - interval '{KEPT_DAYS} days' and not exists (select from"
-    f" desk.forms f where f.id = answers ->> '{TAKEN_BY}' and f.recorded is not null) order by sent"
+    f" and sent > clock_timestamp() - interval '{KEPT_DAYS} days' order by sent"
 )
 _RECORDED_SINCE = (
     f"select {COLUMNS} from desk.forms where person = %s and act = any(%s)"  # noqa: S608
@@ -113,10 +113,10 @@ def office_file(ledger: Ledger, id: str, by: Actor) -> OfficeFile | None:  # noq
     )  # fmt: skip
 
 
-def unrecorded_files(ledger: Ledger, by: Actor, key: str) -> list[tuple[str, str, str]]:
-    """Return id, name and `answers[key]` of somebody's unrecorded files that have this key."""
+def files_with(ledger: Ledger, by: Actor, key: str) -> list[tuple[str, str, str, bool]]:
+    """Return somebody's files with a key: id, name, `answers[key]`, and whether it is recorded."""
     with ledger.glancing() as connection:
-        return connection.execute(_UNRECORDED, by.model_dump(mode="json") | {"key": key}).fetchall()
+        return connection.execute(_WITH_KEY, by.model_dump(mode="json") | {"key": key}).fetchall()
 
 
 def forms_recorded_since(ledger: Ledger, by: Actor, acts: Sequence[str], file: str) -> list[Form]:

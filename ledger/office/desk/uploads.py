@@ -25,6 +25,10 @@ _REMOVE = (
     f"with changed as ({_CHANGED})"  # noqa: S608 — constants
     " delete from desk.uploads where form = %s and field = %s"
 )
+_TABLES = (
+    "select field from desk.uploads u where form = %s and exists (select from desk.office_files f"
+    " where f.name = u.name and f.content = u.body)"
+)
 _LISTED = (
     "select field, name, media_type, sha256, octet_length(body) from desk.uploads"
     " where form = %s order by field"
@@ -88,6 +92,14 @@ def _word_line(ledger: Ledger, form: Form, file: Upload) -> str:
     except UnreadableFile:
         return ""
     return next((paper_head(sheet).paper for sheet in sheets), "")
+
+
+def remove_tables(ledger: Ledger, form: Form) -> None:
+    """Take those files away from a form that were sent to be read as tables."""
+    with ledger.glancing() as connection:
+        fields = connection.execute(_TABLES, (form.id,)).fetchall()
+    for (field,) in fields:
+        remove(ledger, form, field)
 
 
 def remove(ledger: Ledger, form: Form, field: str) -> None:

@@ -6,7 +6,7 @@ another cluster, leader or party organisation replaces the one before it, and th
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date, timedelta
 from hashlib import sha256
 from typing import NamedTuple, TypeVar
@@ -185,7 +185,7 @@ class UnitChanges:
     def mark(self) -> str:
         """Return what identifies the changes as they are shown."""
         terms = self.terms._replace(
-            document="", signed_on=None, issuer=""
+            document="", signed_on=None, issuer="", file=None
         )  # typed on the same page
         shown = (terms, self.new_clusters, self.units, self.warnings, self._rulings)
         return sha256(repr(shown).encode()).hexdigest()
@@ -208,13 +208,17 @@ class UnitChanges:
         clusters = [s.partition("/")[2] for s in touched if Cluster.owns(s)]
         under = Mandate(by=self._by, on=self._today, regulation=scope.regulation, rules=scope.rules)
         first = not ever_linked(self._ledger)
+        rulings = [*self._rulings] if self.changed else []
+        if self.changed and self.answers.preview and self._day != self.terms.signed_on:
+            rulings.append(f"«Từ ngày {viet_day(self._day)}» do người ghi chọn, không đọc từ tệp")
+        noted = noting_rulings(self._by, rulings)
         receipt = record_of_clusters(
             Desk(self._ledger, under, scope),
             [code for code in clusters if code not in new],
             [
                 *plan.acts(),
                 *of_people,
-                *noting_rulings(self._by, self._rulings if self.changed else ()),
+                *(replace(act, on=self.terms.signed_on or self._day) for act in noted),
             ],
             relies_on=relies_on,
             beside=[*writes, *beside],

@@ -56,6 +56,7 @@ class ReadCard:
     lines: dict[str, ReadLine] = field(default_factory=dict)
     paper: str = ""
     """Kind, number and day of its sheet, if that has a number."""
+    sheet: str = ""
     day: date | None = None
     """That of the dateline on its sheet."""
     is_stopped: bool = False
@@ -99,7 +100,7 @@ def read_cards(
             faults.append(found.fault(row, "unit", "không phải đơn vị của cụm, khối", of))
             continue
         if of not in cards:
-            cards[of] = ReadCard(choices.leaves_of(of))
+            cards[of] = ReadCard(choices.leaves_of(of), sheet=row.part.sheet)
             if head := heads.get(row.part.sheet):
                 cards[of].paper, cards[of].day = head.paper, head.day
         card = cards[of]

@@ -58,6 +58,10 @@ class FilledForm:
     """Questions on what the file does not say, each with an answer that stands until changed."""
     offers: Mapping[str, str] = field(default_factory=dict)
     """Check boxes of the form that are offered beside the file: their labels, by their names."""
+    asks: Sequence[str] = ()
+    """Optional fields of the form that are asked beside the file, because it does not say them."""
+    papers: dict[str, str] = field(default_factory=dict)
+    """If each sheet is a paper: the title of the sheet, by the field of its document."""
     links: dict[str, str] = field(default_factory=dict)
     """Pages on which refused cells are recorded instead: their addresses, by their names.
 

@@ -7,6 +7,7 @@ when the list is shown.
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from datetime import date
 from functools import cache, partial
 from hashlib import sha256
 from typing import NamedTuple
@@ -22,9 +23,9 @@ from ledger.office.desk.forms import new_id
 from ledger.office.desk.office_files import (
     OfficeFile,
     explain,
+    files_with,
     keep_file,
     office_file,
-    unrecorded_files,
 )
 from ledger.office.filling import criteria, reviews
 from ledger.office.filling.letters import recorded_letters
@@ -32,11 +33,13 @@ from ledger.office.filling.recognising import (
     DISAGREEMENT,
     HOLDS,
     LETTERS,
+    REGULATION,
     UNITS,
     FileGlance,
     glance_at,
 )
 from ledger.office.filling.self_scores import MANY, ONE
+from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.organising.directory import names_now, units_in_season
 from ledger.questions.organising.season_names import season_names
 from ledger.tables.names import unit_named
@@ -59,6 +62,10 @@ class DroppedFile(NamedTuple):
     place: Mapping[str, str] = {}
     whose: str = ""
     waits: str = ""
+    is_recorded: bool = False
+    """Its table is recorded; it stays for the `undecided`."""
+    undecided: Sequence[tuple[DisputeRow, str]] = ()
+    """The disagreements without a result on which it may rule, each with its author's name."""
 
     @property
     def holds(self) -> str:
@@ -83,7 +90,7 @@ def drop_files(ledger: Ledger, by: Actor, files: Iterable[tuple[str, bytes]]) ->
     """Keep files once, with what it seems to be. They get their act when they are opened."""
     drops: dict[object, str] = {}
     namesakes = Counter[str]()
-    waiting = {file.glance.digest for file in _dropped(ledger, by)}
+    waiting = {file.glance.digest for file in _dropped(ledger, by) if not file.is_recorded}
     for name, content in files:
         if (digest := sha256(content).hexdigest()) in waiting:
             continue
@@ -99,10 +106,14 @@ def drop_files(ledger: Ledger, by: Actor, files: Iterable[tuple[str, bytes]]) ->
 
 
 def _dropped(ledger: Ledger, by: Actor) -> list[DroppedFile]:
-    rows = unrecorded_files(ledger, by, GLANCE)
-    glances = {id_: FileGlance.of(written) for id_, _, written in rows}
-    typed = recorded_letters(ledger, by, glances)
-    return [DroppedFile(id_, name, glances[id_]) for id_, name, _ in rows if id_ not in typed]
+    """Return the files that are not recorded, and all minutes with rulings."""
+    files = [
+        DroppedFile(id_, name, FileGlance.of(written), is_recorded=is_recorded)
+        for id_, name, written, is_recorded in files_with(ledger, by, GLANCE)
+    ]
+    typed = recorded_letters(ledger, by, {f.id: f.glance for f in files if not f.is_recorded})
+    files = [file._replace(is_recorded=True) if file.id in typed else file for file in files]
+    return [file for file in files if file.glance.has_rulings or not file.is_recorded]
 
 
 def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
@@ -117,8 +128,21 @@ def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
         named = (code for code in years if years[code] == {*file.glance.head.years})
         season = (file.glance.chosen or {}).get("season", "")
         season = season if season in seasons else next(named, choices.season)
-        placed = known(season).placed(file) if season else file._replace(waits="năm thi đua")
-        bundles.setdefault(file.glance.bundle or file.id, []).append(placed)
+        if file.glance.by_hand == REGULATION:
+            placed = file
+        else:
+            placed = known(season).placed(file) if season else file._replace(waits="năm thi đua")
+        if season and file.glance.has_rulings:
+            rows, day = disputes(ledger, season).disputes, file.glance.day or date.max
+            names, left = (
+                names_now(ledger),
+                (r for r in rows if r.is_unresolved and r.raised_on <= day),
+            )
+            placed = placed._replace(
+                undecided=[(r, names.get(r.raised_by, r.raised_by)) for r in left]
+            )
+        if placed.undecided or not placed.is_recorded:
+            bundles.setdefault(file.glance.bundle or file.id, []).append(placed)
     return [*bundles.values()]
 
 

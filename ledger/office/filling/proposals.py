@@ -6,13 +6,25 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
+from ledger.tables.cells import words
 from ledger.tables.headings import plain
 from ledger.tables.paper_head import paper_head
 from ledger.tables.proposals import COLUMNS, Proposal, ProposalList, proposals_in, settle_awards
+from ledger.tables.sheets import Sheet
 from ledger.tables.table import TableReading
 
 BALLOT, ACT, DECISION = "award.record-ballot", "award.propose-all", "award.decide-all"
 _CAME = re.compile(r"\bco mat (\d{1,3}) (?:tren )?(?:tong so )?(\d{1,3}) (?:thanh|uy) vien")
+_RULING = re.compile(r"\b(?:kien nghi|khieu nai|y kien khac nhau|khong (?:nhat tri|dong y) voi)\b")
+
+
+def has_rulings(sheet: Sheet) -> bool:
+    """Tell whether a sheet is the council's minutes, and speaks of disagreements."""
+    head = paper_head(sheet)
+    is_minutes = any(plain(line).startswith("bien ban") for line in (head.paper, *head.lines))
+    if not (is_minutes and plain(head.issuer).startswith("hoi dong")):
+        return False
+    return any(_RULING.search(plain(words(c))) for row in sheet.rows for c in row.cells or ())
 
 
 def _read(table: TableReading, choices: Choices) -> tuple[ProposalList, list[Proposal]]:
@@ -74,6 +86,8 @@ def fill_ballot(table: TableReading, choices: Choices, typed: Typed) -> FilledFo
     read, listed = _read(table, choices)
     new = [one for one in listed if not choices.has_ballot(one.unit, one.level, one.in_favour)]
     form = FilledForm([field for field in typed if not field[0].startswith("results.")])
+    if any(has_rulings(part.sheet) for part in table.parts):
+        form.doubts.append("biên bản còn nói về kiến nghị; phiếu này chỉ ghi số phiếu khen thưởng")
     if not new:
         return _told(form, read, listed, new, "số phiếu")
     fields = {"level": new[0].level}

@@ -84,6 +84,8 @@ def fill(
     }
     form = FilledForm(with_values(typed, new | named))
     form.read.append(f"{len(levels)} tổ chức đảng, {len(new)} chưa có xếp loại chính thức trong sổ")
+    if by == "unit" and levels.keys() - choices.organisation_of.keys():
+        form.asks = ["covered_from"]
     same = 0
     for code, level in levels.items():
         if code in rows:

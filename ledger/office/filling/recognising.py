@@ -30,6 +30,7 @@ from ledger.tables.summaries import read_summary
 from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
 
 UNITS, DISAGREEMENT, POSITION = "unit-list", "dispute.raise", "dispute.state-position"
+REGULATION = "regulation.issue"
 ORDER = (
     UNITS, criteria.ACT, results.ACT, MANY, ONE, reprimands.ACT, reviews.ACT, ratings.OF_UNITS,
     ratings.ACT, verifications.ACT, proposals.BALLOT, proposals.ACT, proposals.DECISION,
@@ -39,6 +40,10 @@ HOLDS = {act: KINDS[act].holds if act in KINDS else "danh sách đơn vị" for 
 HOLDS |= {MANY: "điểm tự chấm", ONE: "điểm tự chấm của riêng một đơn vị"}
 HOLDS[ratings.ACT] += ", theo tên tổ chức đảng trong sổ"
 LETTERS = {
+    REGULATION: (
+        "quyết định ban hành quy chế",
+        r"^quyet dinh (?:(?!can cu|dieu 1|tang ).)*\bban hanh quy (?:che|dinh)\b",
+    ),
     reprimands.ACT: ("văn bản phê bình, nhắc nhở", "(?:v v|ve viec) (?:phe binh|nhac nho)"),
     proposals.BALLOT: ("kết quả bỏ phiếu", "hoi dong.* bien ban .*phieu"),
     proposals.DECISION: ("quyết định khen thưởng", "^quyet dinh .* tang (?:.{4} khen|danh hieu)"),
@@ -70,6 +75,8 @@ class FileGlance(NamedTuple):
     chosen: dict[str, str] | None = None
     """Its place, once the clerk has said what it is."""
     digest: str = ""
+    has_rulings: bool = False
+    """Whether it is the council's minutes, and speaks of disagreements."""
 
     @property
     def day(self) -> date | None:
@@ -89,7 +96,7 @@ class FileGlance(NamedTuple):
         Letters go by their days. A disagreement follows the reviews of its day and before.
         """
         act = self.kind or self.by_hand
-        step = (*ORDER, "").index(reviews.ACT if act == DISAGREEMENT else act)
+        step = (REGULATION, *ORDER, "").index(reviews.ACT if act == DISAGREEMENT else act)
         if self.by_hand:
             return step, self.day or date.max, True
         return step, (self.day if act == reviews.ACT else None) or date.min, False
@@ -121,7 +128,7 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
         if kind in {"", UNITS, proposals.ACT}:
             kind = _step_to_award(sheet, head) or kind
         head = head._replace(lines=[line[:_LETTERS] for line in head.lines[:_TEXTS]])
-        unread.append(FileGlance(head=head))
+        unread.append(FileGlance(head=head, has_rulings=proposals.has_rulings(sheet)))
         if kind and not (kind == UNITS and unread[-1].by_hand):
             cells = (words(c) for row in sheet.rows[:_TEXTS] for c in row.cells or ())
             labels = [s.name for s in sheets.visible] + [c for c in cells if not is_figure(c)]
@@ -130,6 +137,7 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
                 head,
                 [*dict.fromkeys(label[:_LETTERS] for label in labels if label)][:_TEXTS],
                 drop if kind == ONE else "",
+                has_rulings=unread[-1].has_rulings,
             )
     return unread[0] if unread else FileGlance()
 

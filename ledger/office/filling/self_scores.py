@@ -100,6 +100,7 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm
             printed = day and f"{called} của {name} ngày {day}"
             paper = {"unit": unit, "sent_on": day, "document.printed": printed}
             filled += [(f"papers.{n}.{part}", value) for part, value in paper.items()]
+            form.papers |= {f"papers.{n}.document": card.sheet} if printed else {}
         form.sent += [
             FileDifference(f"{name}, {code}", viet(sent[code]), viet(card.lines[code].figure))
             for code in changed

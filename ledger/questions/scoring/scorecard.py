@@ -101,6 +101,9 @@ def scale_cut(rules: Regulation, of_card: Scale | None = None) -> ScaleCut:
         within = f"thang {viet(scale.total)} điểm"
     by = "tổng đã giới hạn" if rules.scale.ranked == "CAPPED" else "tổng trước khi giới hạn"
     says = f"Tổng điểm được giới hạn trong {within}; đơn vị được xếp hạng theo {by}"
+    if not (rules.is_shipped or rules.scale.ranked):
+        limit = "" if scale.highest else "giới hạn và "
+        says += f". Cách {limit}xếp hạng là mặc định của sổ; quy định chỉ nêu mức điểm"
     return ScaleCut(clause=rules.scale.clause, regulation=rules.id, says=says)
 
 

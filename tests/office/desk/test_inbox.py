@@ -7,12 +7,14 @@ from io import BytesIO
 import openpyxl
 import pytest
 
+from ledger.acts.correcting.erased_names import touched
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import Layer
-from ledger.office.filling.recognising import FileGlance, glance_at
+from ledger.office.filling.recognising import LETTERS, FileGlance, glance_at
+from ledger.rulebook.regulation import regulation
 from ledger.tables import open_sheets
 from ledger.tables.questions import CHOICE
-from tests.acts.conftest import HEAD, STANDING, member
+from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, member
 from tests.office.desk.test_office_files import A, load, workbook
 from tests.office.desk.test_preview import PLACE, SOUND, Previewing
 from tests.regulations.test_small_office_pages import PRIZES
@@ -162,17 +164,20 @@ def test_a_letter_leads_to_its_form_with_its_paper(office, at_desk):
     assert 'value="Công văn số 31/UBND-VP ngày 15/09/2024"' in clerk.page.response.text
 
 
-def test_a_self_score_among_several_keeps_the_number_of_its_paper(office, at_desk):
+def test_a_self_score_among_several_keeps_the_number_of_its_paper_and_its_file(office, at_desk):
     book = openpyxl.load_workbook(BytesIO(form_of("Phường PX01", 16)))
     book.active.insert_rows(1)
     book.active["A1"] = "Số: 20/BC-UBND"
     book.save(saved := BytesIO())
     browser = at_desk(STANDING.person)
-    clerk = dropped(browser, a=saved.getvalue(), b=form_of("Phường PX04", 17))
+    files = {"a.xlsx": saved.getvalue(), "b.xlsx": form_of("Phường PX04", 17)}
+    clerk = dropped(browser, **files)
     clerk.click("Điểm tự chấm: 2 tệp")
     clerk.press("Đưa vào phiếu")
     clerk.press("Ghi vào sổ")
-    assert browser.ledger.journal.at(browser.recorded - 1).facts.document.number == "20"
+    papers = [browser.ledger.journal.at(browser.recorded - n).facts.document for n in (1, 0)]
+    assert papers[0].number == "20"
+    assert [browser.ledger.file(paper.file)[1] for paper in papers] == [*files.values()]
 
 
 def test_an_old_decision_is_cited_by_its_number_and_its_signer_gets_no_award(office, at_desk):
@@ -290,10 +295,13 @@ def test_a_new_party_organisation_has_the_name_in_the_list(office, at_desk, head
     clerk.click("Danh sách đơn vị: ds")
     clerk.press("Ghi vào sổ")
     clerk.click("Xếp loại tổ chức đảng: dang")
-    clerk.press("Đưa vào phiếu", {"on_behalf_of": "QU"})
+    shown = clerk.press("Đưa vào phiếu", {"on_behalf_of": "QU", "covered_from": "08/11/2024"})
+    assert "từ ngày 08/11/2024: ngày này do anh/chị chọn" in shown
     since = browser.recorded
     clerk.press("Ghi vào sổ")
-    assert browser.ledger.journal.at(since + 1).facts.name == name
+    made, covered, rated = (browser.ledger.journal.at(since + n) for n in (1, 2, 3))
+    assert (made.facts.name, covered.facts.from_day) == (name, date(2024, 11, 8))
+    assert [one.on_behalf_of for one in (made, covered, rated)] == [None, None, "QU"]
 
 
 @pytest.mark.parametrize(
@@ -314,7 +322,8 @@ def test_who_appointed_a_head_is_read_from_the_paper_and_can_be_changed(
     shown = clerk.press("Đọc lại", {"appointer": chosen})
     assert f"Sổ sẽ ghi: {'Hội đồng TĐKT quận' if whose else 'Nơi khác'}" in shown
     clerk.press("Ghi vào sổ")
-    assigned = browser.ledger.journal.at(browser.recorded)
+    assigned, noted = (browser.ledger.journal.at(browser.recorded - n) for n in (1, 0))
+    assert f"{assigned.facts.from_day:%d/%m/%Y}» do người ghi chọn" in noted.facts.rulings[0]
     assert (assigned.facts.role, assigned.on_behalf_of) == ("HEAD", whose)
 
 
@@ -331,3 +340,75 @@ def test_criteria_stand_in_the_name_of_their_papers_issuer(office, at_desk, chos
     clerk.press("Ghi vào sổ")
     author = browser.ledger.journal.at(browser.recorded).author
     assert (author.body, author.role) == whose
+
+
+@pytest.mark.parametrize("keeps", ["1", ""])
+def test_a_table_is_kept_as_its_paper_unless_the_clerk_declines(office, at_desk, keeps):
+    head = [("Đảng ủy Mẫu",), ("(Kèm theo Quyết định số 88-QĐ/ĐU ngày 08/11/2024)",)]
+    book = workbook(*head, *(line.split(";") for line in RATED.splitlines()))
+    clerk = dropped(browser := at_desk(STANDING.person), **{"a.xlsx": book})
+    clerk.click("Xếp loại tổ chức đảng: a")
+    preview = clerk.page
+    clerk.press("Đưa vào phiếu", {"on_behalf_of": "QU"})
+    clerk.open(preview.response.url.path)
+    clerk.press("Đưa vào phiếu", {"keeps_file": keeps})
+    clerk.press("Ghi vào sổ")
+    file = browser.ledger.journal.at(browser.recorded).facts.document.file
+    assert (file and browser.ledger.file(file)[1]) == (book if keeps else None)
+    assert any("giữ nguyên" in s for s in touched(browser.ledger, "x", "Lê Một")) is bool(keeps)
+
+
+@pytest.mark.parametrize("person", ["", "Lê Thị Mai"])
+def test_a_list_of_units_is_kept_only_if_it_names_no_person(office, at_desk, person):
+    book = workbook(
+        ("Đơn vị", "Khối", "Người liên hệ"), ("Trường Sen", "Khối Trường", person), sheet="DS"
+    )
+    clerk = dropped(browser := at_desk(STANDING.person), **{"a.xlsx": book})
+    clerk.click("Danh sách đơn vị: a")
+    clerk.press("Ghi vào sổ")
+    file = browser.ledger.journal.at(browser.recorded - 1).facts.document.file
+    assert (file and browser.ledger.file(file)[1]) == (None if person else book)
+
+
+def test_the_councils_minutes_wait_until_their_disagreements_are_decided(office, at_desk):
+    office.agreed(A)
+    award = regulation().awards[-1].name
+    minutes = (
+        "sep=;\nHỘI ĐỒNG TĐKT;\nSố: 3/BB-HĐTĐKT;Mẫu, ngày 14 tháng 12 năm 2024\nBIÊN BẢN\n"
+        "Kết quả bỏ phiếu\nTT;Đơn vị;Hình thức khen thưởng;Số phiếu đồng ý\n"
+        f"1;Phường PX01;{award};9/9\nKiến nghị của Phường PX01: không chấp nhận."
+    )
+    clerk = dropped(at_desk(STANDING.person), a=COMPLAINT.encode(), b=minutes.encode())
+    clerk.click("Kiến nghị về điểm, điền tay: a")
+    clerk.press("Kiểm tra", {"kind": "SCORE", "criterion": "I.3", "claimed": "74", "reason": "Sai"})
+    clerk.press("Ghi vào sổ")
+    assert "còn nói về kiến nghị" in clerk.click("Kết quả bỏ phiếu: b")
+    clerk.press("Đưa vào phiếu")
+    clerk.press("Ghi vào sổ")
+    assert "đã ghi số phiếu" in waiting(clerk)[0]
+    clerk.click("Ghi kết luận về kiến nghị của Phường PX01")
+    assert "dispute.escalate" in clerk.page.response.url.path
+    place = dict(clerk.page.response.url.params)
+    office.put("dispute.escalate", HEAD, **place, reason="Không thống nhất")
+    clerk.open("/")
+    clerk.click("Ghi kết luận về kiến nghị của Phường PX01")
+    assert 'value="Biên bản số 3/BB-HĐTĐKT ngày 14/12/2024"' in clerk.page.response.text
+    office.put("dispute.decide", COUNCIL, **place, outcome="STANDS", reasons="Đúng", document=PAPER)
+    clerk.open("/")
+    assert waiting(clerk) == []
+
+
+@pytest.mark.parametrize(
+    ("subject", "act"),
+    [
+        ("Ban hành Quy chế thi đua\nĐiều 2. Đủ điểm thì được tặng Giấy khen", "regulation.issue"),
+        ("Về việc tặng Giấy khen\nCăn cứ Quyết định ban hành Quy chế", "award.decide-all"),
+    ],
+)
+def test_a_decision_that_issues_rules_is_no_decision_on_awards(office, at_desk, subject, act):
+    text = f"sep=;\nSố: 15/QĐ-UBND;\nQUYẾT ĐỊNH\n{subject}".encode()
+    assert glance_at(open_sheets("a.csv", text), "1").by_hand == act
+    page = dropped(at_desk(STANDING.person), a=text).click(
+        f"{LETTERS[act][0].capitalize()}, điền tay: a"
+    )
+    assert ("Soạn quy định" in page) is (act == "regulation.issue")

@@ -197,3 +197,11 @@ def test_the_body_for_which_the_clerk_records_manages_the_new_organisation(offic
     given = {**GIVEN, "ratings": levels(PX01="GOOD"), "on_behalf_of": "BTC"}
     made, _, rated = office.put(ACT, STANDING, **given).events
     assert (made.facts.managed_by, rated.on_behalf_of) == ("BTC", "BTC")
+    assert (made.on_behalf_of, made.source, made.by) == (None, None, STANDING)
+
+
+def test_a_new_organisation_cannot_cover_its_unit_only_after_the_rating(office):
+    uncovered(office, "PX01")
+    given = {**GIVEN, "ratings": levels(PX01="GOOD"), "covered_from": "2024-12-01"}
+    (fault,) = office.refused(Refused, ACT, PARTY, **given).errors
+    assert fault.path == ("covered_from",)
