@@ -141,7 +141,7 @@ class UnitChanges:
         self.warnings: list[str] = []
         self.units: dict[str, ListedUnit] = {}
         self.new_clusters: list[str] = []
-        self.shares_party = self.appoints = False
+        self.shares_party = self.appoints = self._admits = False
         self.headless = ""
         """The id of the regulation, if the list has heads and that has none."""
         self.new_people = 0
@@ -209,7 +209,8 @@ class UnitChanges:
         under = Mandate(by=self._by, on=self._today, regulation=scope.regulation, rules=scope.rules)
         first = not ever_linked(self._ledger)
         rulings = [*self._rulings] if self.changed else []
-        if self.changed and self.answers.preview and self._day != self.terms.signed_on:
+        begins = self._admits or self.appoints
+        if begins and self.answers.preview and self._day != self.terms.signed_on:
             rulings.append(f"«Từ ngày {viet_day(self._day)}» do người ghi chọn, không đọc từ tệp")
         noted = noting_rulings(self._by, rulings)
         receipt = record_of_clusters(
@@ -431,6 +432,7 @@ class UnitChanges:
                 cluster = self._cluster(code)
                 admitted = cluster.admit(unit, from_day=day, document=self._paper)
                 self._put(Cluster, cluster.stream, admitted, behalf=self._founder)
+                self._admits = True
                 self.units[unit].changes.append(f"Vào {cluster.names.last}")
 
     def _without_leaders(self, row: FileRow) -> None:

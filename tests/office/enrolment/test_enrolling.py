@@ -134,6 +134,7 @@ Truong Dao;Khối Cơ quan;;;;
         "cluster.member-admitted.v1",
         *["cluster.leadership-ended.v1"] * 2,
         *["cluster.leadership-assigned.v1"] * 2,
+        "overruling.noted.v1",
     ]
     assert local_accounts.own(ledger, person) == account
     assert (local_accounts.email_of(ledger, person), letters.due(ledger)) == ("mau@sen.example", [])
