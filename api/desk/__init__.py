@@ -20,7 +20,7 @@ from api.desk.awarding import award_sheets, grade_sheet, inspections
 from api.desk.correcting import corrections
 from api.desk.disagreements import council_sessions, hearings
 from api.desk.forms import recording, slips
-from api.desk.inspecting import case_reports, cases
+from api.desk.inspecting import case_reports, cases, summary_check
 from api.desk.organising import next_season_sheet, season_files, unit_list
 from api.desk.regulation_form import editing
 from api.desk.scoring import criteria_tables, own_cards, reviews, self_scores
@@ -32,7 +32,7 @@ __all__ = ["join"]
 def join(app: FastAPI) -> None:
     """Add the desk's pages to an application."""
     for pages in (
-        season_files, office_files, unit_list, inbox, newcomers,
+        season_files, summary_check, office_files, unit_list, inbox, newcomers,
         slips, board, recording, corrections, accounts, hearings, reviews, self_scores, meetings,
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
         own_cards, council_sessions, next_season_sheet, certificates,

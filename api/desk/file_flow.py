@@ -45,7 +45,9 @@ from ledger.tables.questions import Answers, Preview, answered
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 FORM = "_form"
 """The key, in a file's answers, of the form that it filled last."""
-_PATHS = {UNITS: "/unit-list", "season.load": "/season-files"}
+CHECK = "summary.check"
+"""Stands for the act of a file that is only checked."""
+_PATHS = {UNITS: "/unit-list", "season.load": "/season-files", CHECK: "/summary-check"}
 
 
 def upload_address(hat: Hat, act: str, then: str = "") -> str:
@@ -86,6 +88,8 @@ class FileFlow(ABC):
     cited_by: ClassVar[str] = ""
     """The act in whose form the signed paper waits; by default the file's own."""
     faults: Sequence[FileFault]
+    remarks: Sequence[FileFault] = ()
+    """What is shown at its row, and is no error."""
     state: object
     """What would be recorded."""
     lines: Sequence[str] = ()
@@ -160,11 +164,12 @@ class FileFlow(ABC):
     ) -> Response:
         """Return the preview; `refused` is by field, and `seen` the mark of an outdated one."""
         window, known = request.query_params.get("rows", ""), {*(seen or "").split()}
+        preview = ShownPreview(self.preview, self.faults, self.file.answers, window, self.remarks)
         return render(
             request, self.template, Page(f"Đọc tệp {self.file.name}"),
             status=422 if refused else 200, hat=self.hat, names=names_now(self.ledger), flow=self,
             file=self.file, refused=refused, dropped=GLANCE in self.file.answers,
-            preview=ShownPreview(self.preview, self.faults, self.file.answers, window),
+            preview=preview,
             asked=[replace(one, faults=tuple(refused.get(one.name, ()))) for one in self.asked()],
             moved=None if seen is None else [s for s in self.lines if _digest(s) not in known],
             edited="edited" in request.query_params, **self.drawn(request),

@@ -99,6 +99,7 @@ class GridRow(NamedTuple):
     cells: Sequence[GridCell]
     faults: Sequence[FileFault]
     questions: Sequence[ShownQuestion]
+    remarks: Sequence[FileFault]
 
 
 class ShownSheet(NamedTuple):
@@ -118,7 +119,12 @@ class ShownPreview:
     roles, ignored, was = ROW_ROLES, IGNORED, _WAS
 
     def __init__(
-        self, preview: Preview, faults: Iterable[FileFault], said: Mapping[str, str], window: str
+        self,
+        preview: Preview,
+        faults: Iterable[FileFault],
+        said: Mapping[str, str],
+        window: str,
+        remarks: Iterable[FileFault] = (),
     ) -> None:
         faults = [*faults]
         first = {fault.question: fault for fault in reversed(faults)}
@@ -134,6 +140,7 @@ class ShownPreview:
         )
         self._asked = _by_row((one.at, one) for one in (*self.open, *answered))
         self._faults = _by_row((fault, fault) for fault in self.wrong)
+        self._remarks = _by_row((remark, remark) for remark in remarks)
         self._room = _CELLS
         self.anchors: dict[tuple[str, str, str], str] = {}
         """The ids of the wrong cells on this page, by file, sheet and cell."""
@@ -180,7 +187,7 @@ class ShownPreview:
         role, note = sheet.grid.role(row.number)
         if any(note in {f"tiêu chí {cell.text}", f"mục {cell.text}"} for cell in cells[:1]):
             note = ""  # the row begins with that number
-        return GridRow(row.number, role, note, cells, faults, asked)
+        return GridRow(row.number, role, note, cells, faults, asked, self._remarks.get(at, ()))
 
 
 def _cells(sheet: Sheet, row: SheetRow, width: int, wrong: set[str]) -> Iterator[GridCell]:

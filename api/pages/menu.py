@@ -36,6 +36,7 @@ _PLACES = {
 NEXT_SEASON = "/seasons/{season}/next-season"
 """The page of the desk on which the season after one is opened."""
 CASES = ("Hồ sơ kiểm tra", "/cases")
+SUMMARY_CHECK = "Soát bảng tổng hợp"
 READERS = frozenset({Role.INSPECTOR, Role.FEED_CONSUMER})
 """Roles that only read, so they have no desk."""
 
@@ -104,6 +105,11 @@ def desk(role: PresentRole) -> str:
     return f"/desk/{role.body}:{role.role.value}"
 
 
+def checking_role(roles: Sequence[PresentRole]) -> PresentRole:
+    """Return the role in which somebody checks a summary: the one that can keep it, if any."""
+    return next((role for role in roles if role.role is Role.STANDING_BODY), roles[0])
+
+
 def board_of(role: PresentRole, roles: Sequence[PresentRole], season: str | None) -> str:
     """Return the address of a role's board; it names the season if the role has several."""
     seasons = seasons_of(roles, role.body, role.role)
@@ -117,8 +123,9 @@ _Links = list[tuple[str, str]]
 def _pages(season: str | None, *, log: bool) -> tuple[_Links, _Links]:
     """Return the names and addresses of the places in the bar, and of the other pages."""
     of_ledger = [("Quy định", "/regulations"), *([("Nhật ký minh bạch", "/log")] if log else ())]
+    checking = (SUMMARY_CHECK, "/summary-check")
     if season is None:
-        return of_ledger, []
+        return of_ledger, [checking]
     at = f"/seasons/{season}"
     places = [("Tổng quan", at), *((name, at + paths[0]) for name, paths in _PLACES.items())]
     further = [
@@ -126,7 +133,7 @@ def _pages(season: str | None, *, log: bool) -> tuple[_Links, _Links]:
         ("Văn bản, biểu mẫu", f"{at}/papers"),
         ("Các việc đã ghi", f"{at}/events"),
     ]
-    return places, further + of_ledger
+    return places, [*further, checking, *of_ledger]
 
 
 def _place_of(path: str) -> str:

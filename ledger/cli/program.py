@@ -16,9 +16,9 @@ from ledger.settings import Settings, ledgers_in, office_data_directory
 
 _MODULES = (
     "explaining", "reading", "awards", "complaints", "disputes", "organising", "proving",
-    "signatures", "evidence", "yearly", "papers", "workbooks", "documents", "administration",
-    "writing", "regulations", "accounts", "reading_passes", "ledgers", "reports", "backups",
-    "verifying", "keys", "log", "witness_and_signer",
+    "signatures", "evidence", "yearly", "papers", "workbooks", "checking", "documents",
+    "administration", "writing", "regulations", "accounts", "reading_passes", "ledgers", "reports",
+    "backups", "verifying", "keys", "log", "witness_and_signer",
 )  # fmt: skip
 """The modules with a function `register`. They are searched in this order, so those that load
 little come first; `administration` adds a command to a group of `writing`."""

@@ -7,6 +7,8 @@ from ledger.tables.sheets import UnreadableFile
 MEGABYTE = 2**20
 MOST_BYTES = 50 * MEGABYTE
 MOST_ROWS = 500_000
+MOST_ROWS_SHOWN = 20_000
+"""Of a file that is read while somebody waits for a page."""
 MOST_SHEETS = 50
 MOST_CELLS = 5_000_000
 MOST_TEXT = 200 * MEGABYTE

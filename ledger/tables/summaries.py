@@ -1,6 +1,6 @@
 """Read a cluster's summary (bảng tổng hợp điểm): one row a unit, with sums and no criteria.
 
-Its figures are sums of groups, so they can never be the points of lines. They are only compared.
+Its figures are sums of groups, so they can never be the points of another table's lines.
 A cell with a figure that is not read is named, with the reason.
 """
 
@@ -14,50 +14,40 @@ from ledger.tables.candidates import with_chosen_columns
 from ledger.tables.cells import BadCell, points, words
 from ledger.tables.damage import no_value
 from ledger.tables.faults import FileFault, shown
-from ledger.tables.grids import SheetGrid
-from ledger.tables.headings import LOOKED_AT, Header, find_header, plain
+from ledger.tables.file_table import Layout
+from ledger.tables.headings import is_figure, is_total, plain
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.names import unit_named
 from ledger.tables.paper_head import is_signing
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, letters
+from ledger.tables.shorthand import is_none
+from ledger.tables.summary_columns import (
+    NUMBERING,
+    REASON,
+    WHOLE_TABLE,
+    WITH_REASONS,
+    Declared,
+    SummaryColumns,
+    summary_columns,
+)
 from ledger.tables.table import TableReading, cell_at
 
 SAYS = (
     "là bảng tổng hợp của cụm, khối: mỗi dòng một đơn vị, điểm theo nhóm, nên không phải là điểm "
     "tự chấm từng tiêu chí; dùng lệnh thidua season compare để đối chiếu với sổ cái"
 )
+NO_SUMMARY = "không thấy bảng tổng hợp"
 
-LAYERS: Mapping[str, tuple[str, ...]] = {
-    "own": (
-        "đtc", "tự chấm", "điểm tự chấm", "xã chấm", "đơn vị tự chấm", "điểm đơn vị tự chấm",
-        "tự đánh giá", "điểm tự đánh giá", "đơn vị tự đánh giá", "phường tự chấm",
-    ),
-    "review": (
-        "tđ1", "thẩm định", "điểm thẩm định", "cụm chấm", "cụm thẩm định", "điểm cụm chấm",
-        "khối chấm", "điểm khối chấm", "khối thẩm định", "điểm rà soát",
-    ),
-    "agreed": ("tđ2", "thống nhất", "điểm thống nhất", "sau giải trình"),
-    "council": ("hội đồng", "hội đồng chấm", "cấp trên chấm", "điểm cấp trên chấm", "tỉnh chấm"),
-}  # fmt: skip
-"""The layers of a scorecard, and what summaries call them."""
-
-_TOTALS = ("Tổng điểm", "Tổng", "Tổng cộng", "Điểm", "Tổng số điểm", "Điểm đạt được")
-_KNOWN = {
-    "unit": ("Đơn vị", "Tên đơn vị", "Tên xã, phường", "Tên quận, huyện", "Tên"),
-    "sum": (*_TOTALS, *(name for names in LAYERS.values() for name in names)),
-    "rank": ("Xếp thứ", "Thứ hạng", "Xếp hạng", "Hạng", "Vị thứ"),
-}
-_WHOLE, _RANK = {*map(plain, _TOTALS)}, {*map(plain, _KNOWN["rank"])}
-_NUMBERING = frozenset(map(plain, ("STT", "TT", "Số TT", "Số thứ tự", "Mã", "Mã đơn vị")))
-_A_RANK = re.compile(r"(?:thu |hang )?([0-9]{1,4})(?: 0{1,2})?")
-_BY_WORDS = {plain(name): layer for layer, names in LAYERS.items() for name in names}
+_A_RANK = re.compile(r"(?:dong )?(?:thu |hang )?([0-9]{1,4})(?: 0{1,2})?")
+_RANK_WORDS = {"nhat": "1", "nhi": "2", "ba": "3", "tu": "4"}
+_A_CLUSTER = re.compile(r"(?i)(?:\w{1,4}[-–.:/) ]+)?((?:cụm|khối)\b.*?)(?:\s*\(?\d+ đơn vị\)?)?")
+_NO_UNIT = re.compile("(?:diem )?(?:trung binh|binh quan).*|(?:tong )?cong (?:cum|khoi).*")
+_TICKS = frozenset("xX✓✔√")
 _READ_AS = {
     "own": "Tổng tự chấm", "review": "Tổng cụm, khối chấm", "agreed": "Tổng cụm, khối chấm",
     "council": "Tổng thẩm định", None: "Tổng điểm",
 }  # fmt: skip
-_REASON = "reason"
-_ON_PAGE = {re.compile("(?:ly do|ghi chu).*"): _REASON}
 
 
 class SummaryFigure(NamedTuple):
@@ -73,64 +63,142 @@ class SummaryFigure(NamedTuple):
     place: str
 
 
-class SummaryRank(NamedTuple):
-    """The rank of a unit, and its cell."""
+@dataclass(frozen=True, eq=False)
+class SummaryTable:
+    """A sheet with a summary, without the rows that are not meant."""
 
+    file: str
+    sheet: Sheet
+    columns: SummaryColumns
+
+
+@dataclass(eq=False, slots=True)
+class SummaryRow:
+    """A unit's row. `cluster` is empty where the table names none."""
+
+    table: SummaryTable
+    number: int
     unit: str
-    rank: int
-    place: str
+    cluster: str
+    figures: dict[int, Decimal] = field(default_factory=dict)
+    """By the column's place; the rank is among them."""
+    broken: dict[int, FileFault] = field(default_factory=dict)
+    """The cells that should have a figure, and cannot be read."""
+    words: dict[str, tuple[int, str]] = field(default_factory=dict)
+    """Place and text of its `award`, `grade` and `reason`, if it has any."""
+
+    def said(self, column: str) -> str:
+        """Return its award, grade or reason; empty if it has none."""
+        return self.words[column][1] if column in self.words else ""
+
+    def place(self, at: int) -> str:
+        """Return one of its cells in words."""
+        sheet = self.table.sheet.name
+        return f"trang «{sheet}», ô {letters(at)}{self.number}" if sheet else f"dòng {self.number}"
+
+    def at(self, at: int, says: str, found: str | None = None) -> FileFault:
+        """Return something that is said of one of its cells."""
+        table, heading = self.table, self.table.columns.header.heading(at)
+        column, cell = " ".join(heading.split()) or letters(at), f"{letters(at)}{self.number}"
+        return FileFault(table.file, self.number, column, says, found, None, table.sheet.name, cell)
 
 
 @dataclass(slots=True)
 class ClusterSummary:
-    """What a summary has. `unread` has the place of each other figure, by the reason."""
+    """What a summary has. `unread` has the place of each figure that is no sum, by the reason."""
 
-    figures: list[SummaryFigure] = field(default_factory=list)
-    ranks: list[SummaryRank] = field(default_factory=list)
+    tables: list[SummaryTable] = field(default_factory=list)
+    rows: list[SummaryRow] = field(default_factory=list)
     unread: dict[str, list[str]] = field(default_factory=dict)
     remarks: list[str] = field(default_factory=list)
     faults: list[FileFault] = field(default_factory=list)
-    cells: list[tuple[SheetGrid, int, int]] = field(default_factory=list)
-    """The grid, row and column of each figure."""
-    reasons: dict[str, str] = field(default_factory=dict)
-    """The reason beside each unit's name; only pages read it."""
-    reason_columns: list[tuple[SheetGrid, int]] = field(default_factory=list)
+    """The open questions."""
+    lost: list[FileFault] = field(default_factory=list)
+    """The rows with figures that belong to no unit, or whose cells cannot be told apart."""
+
+    @property
+    def figures(self) -> list[SummaryFigure]:
+        """Return the sums that a scorecard has too."""
+        return [
+            SummaryFigure(row.unit, *row.table.columns.sums[at], figure, row.place(at))
+            for row in self.rows
+            for at, figure in row.figures.items()
+            if at in row.table.columns.sums
+        ]
+
+    @property
+    def reasons(self) -> dict[str, str]:
+        """Return the reason beside each unit's name."""
+        return {row.unit: row.said(REASON) for row in self.rows}
 
     def show(self, units: Mapping[str, str]) -> None:
         """Note for the preview that the totals of these units were read."""
-        for figure, (grid, row, column) in zip(self.figures, self.cells, strict=True):
-            if not figure.group and unit_named(figure.unit, units, whole=True):
-                grid.took(row, "line")
-                grid.records(row, column, figure.points)
-                grid.meanings[column] = _READ_AS[figure.layer]
-        for grid, column in self.reason_columns:
-            grid.meanings[column] = "Lý do"
+        for row in (row for row in self.rows if unit_named(row.unit, units, whole=True)):
+            grid, columns = row.table.sheet.grid, row.table.columns
+            for at, (group, layer) in columns.sums.items():
+                if not group and at in row.figures:
+                    grid.took(row.number, "line")
+                    grid.records(row.number, at, row.figures[at])
+                    grid.meanings[at] = _READ_AS[layer]
+            if REASON in columns.header.places:
+                grid.meanings[columns.header.places[REASON]] = "Lý do"
 
     def leave(self, place: str, why: str) -> None:
         """Name a cell that is not compared."""
         self.unread.setdefault(why, []).append(place)
 
 
-class _Columns(NamedTuple):
-    header: Header
-    sums: Mapping[int, tuple[str, str | None]]
-    """Heading of the group, and the layer, of each column with sums."""
-
-
 def read_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> list[SummaryFigure] | None:
     """Return the sums in a cluster's summary; None if the file is none."""
-    summary = cluster_summary(sheets, answers)
+    found = [(sheet, None if sheet.hidden else summary_columns(sheet)) for sheet in sheets.sheets]
+    summary = _summary(sheets, found, answers)
     return summary.figures if summary else None
 
 
-def cluster_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> ClusterSummary | None:
-    """Return all that a cluster's summary has; None if it is none."""
-    found = [(sheet, None if sheet.hidden else _columns(sheet.rows)) for sheet in sheets.sheets]
-    return _summary(sheets, found, answers)
+def whole_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> ClusterSummary | None:
+    """Return all that a summary has, and note it for the preview; None if the file is none."""
+    summary = _meant(
+        TableReading(Layout(sheets.file, ()), sheets.file, answers), sheets, WHOLE_TABLE
+    )
+    for table in summary.tables if summary and answers.preview else ():
+        table.columns.show(table.sheet)
+    for row in summary.rows if summary else ():
+        row.table.sheet.grid.took(row.number, "line")
+    return summary
+
+
+def summary_on_page(table: TableReading, declared: Declared) -> ClusterSummary | None:
+    """Return a summary with its reasons, and add its questions to the table; one sum will do."""
+    asking = TableReading(table.layout, table.file, table.answers)
+    asking.years = table.years
+    if summary := _meant(asking, table.sheets, {**declared, **WITH_REASONS}):
+        table.faults += [fault for fault in summary.faults if fault not in table.faults]
+    return summary
+
+
+def _meant(asking: TableReading, sheets: Sheets, declared: Declared) -> ClusterSummary | None:
+    """Return a summary of the rows that are meant; ask about years, struck rows and reasons."""
+
+    def meant(sheet: Sheet) -> tuple[Sheet, SummaryColumns | None]:
+        if sheet.hidden or not (columns := summary_columns(sheet, declared)):
+            return sheet, None
+        header, first = columns.header, columns.header.last + 1
+        kept = meant_rows(asking, sheet, header, asking.years)
+        body = (
+            row for row in (kept.rows[first:] if kept else ()) if not is_signing(row.cells or ())
+        )
+        sheet = replace(sheet, rows=[*sheet.rows[:first], *body])
+        header = with_chosen_columns(asking, sheet, header, [REASON]) or header
+        return sheet, columns._replace(header=header)
+
+    if summary := _summary(sheets, [*map(meant, sheets.sheets)], asking.answers):
+        summary.faults = asking.faults
+        summary.remarks += asking.remarks
+    return summary
 
 
 def _summary(
-    sheets: Sheets, found: Sequence[tuple[Sheet, _Columns | None]], answers: Answers
+    sheets: Sheets, found: Sequence[tuple[Sheet, SummaryColumns | None]], answers: Answers
 ) -> ClusterSummary | None:
     if not any(columns for _, columns in found):
         return None
@@ -138,118 +206,105 @@ def _summary(
     answers = answers._replace(decimal=answers.decimal or ",")  # no sum has three decimals
     for sheet, columns in found:
         if columns:
-            if (at := columns.header.places.get(_REASON)) is not None:
-                summary.reason_columns.append((sheet.grid, at))
-            for row in sheet.rows[columns.header.last + 1 :]:
-                if sheet.grid.ruled_rows.get(row.number, "line") == "line":
-                    _read(summary, sheet, row, columns, answers)
+            summary.tables.append(table := SummaryTable(sheets.file, sheet, columns))
+            for row, cells in _rows(summary, table):
+                _read(summary, row, cells, answers)
         elif sheet.hidden:
             summary.remarks.append(f"bỏ qua trang ẩn «{sheet.name}»")
         elif sheet.rows:
-            summary.leave(f"trang «{sheet.name}»", "không thấy bảng tổng hợp")
+            summary.leave(f"trang «{sheet.name}»", NO_SUMMARY)
     return summary
 
 
-def summary_on_page(
-    table: TableReading, declared: Mapping[re.Pattern[str], str]
-) -> ClusterSummary | None:
-    """Return a summary of the rows that are meant, with its reasons; one sum will do.
+def _rows(summary: ClusterSummary, table: SummaryTable) -> Iterator[tuple[SummaryRow, SheetRow]]:
+    """Yield the rows that may have a unit, with the cluster that is named beside or above each."""
+    sheet, columns, header = table.sheet, table.columns, table.columns.header
+    titles = (words(cell) for row in sheet.rows[: header.first] for cell in row.cells or ())
+    cluster = ["", *filter(None, map(_cluster_named, "\n".join(titles).split("\n")))][-1]
+    unit_at = min(columns.all_of("unit"))
+    for row in sheet.rows[header.last + 1 :]:
+        cells, ruled = row.cells or (), sheet.grid.ruled_rows.get(row.number)
+        unit = " ".join(words(cell_at(row, unit_at)).split())
+        begins = " ".join(" ".join(map(words, cells[: unit_at + 1])).split())
+        has_figures = any(words(cell_at(row, at)) for at in columns.figures)
+        is_split = sheet.delimiter and any(map(words, cells[len(header.headings) :]))
+        if row.cells is None or is_split:
+            line = (
+                f"trang «{sheet.name}», dòng {row.number}" if sheet.name else f"dòng {row.number}"
+            )
+            summary.leave(line, why := row.fault or "có nhiều ô hơn dòng tiêu đề")
+            summary.lost.append(FileFault(table.file, row.number, "", why, sheet=sheet.name))
+        elif ruled == "group" or (not ruled and not has_figures and _cluster_named(begins)):
+            cluster = _cluster_named(begins) or unit or begins
+            sheet.grid.took(row.number, "group")
+        elif not ruled and (is_total(unit or begins) or _NO_UNIT.fullmatch(plain(unit or begins))):
+            sheet.grid.took(row.number, "total")
+        elif ruled == "line" or not (ruled or header.again(cells)):
+            beside = " ".join(words(cell_at(row, header.places.get("cluster"))).split())
+            cluster = _cluster_named(beside) or beside or cluster
+            yield SummaryRow(table, row.number, unit, cluster), row
 
-    `declared` has the layer of further columns, by a pattern of the plain heading. The summary's
-    `faults` ask about years, struck rows, and which of several columns has the reasons.
+
+def _cluster_named(text: str) -> str:
+    """Return the name of a cluster without its number in the list and the count of its units.
+
+    >>> _cluster_named("II. Khối các trường (5 đơn vị)"), _cluster_named("Trường Mẫu")
+    ('Khối các trường', '')
     """
-    asking = TableReading(table.layout, table.file, table.answers)
-
-    def meant(sheet: Sheet) -> tuple[Sheet, _Columns | None]:
-        if sheet.hidden or not (columns := _columns(sheet.rows, {**declared, **_ON_PAGE})):
-            return sheet, None
-        header, first = columns.header, columns.header.last + 1
-        kept = meant_rows(asking, sheet, header, table.years)
-        body = (
-            row for row in (kept.rows[first:] if kept else ()) if not is_signing(row.cells or ())
-        )
-        sheet = replace(sheet, rows=[*sheet.rows[:first], *body])
-        header = with_chosen_columns(asking, sheet, header, [_REASON]) or header
-        return sheet, columns._replace(header=header)
-
-    if summary := _summary(table.sheets, [*map(meant, table.sheets.sheets)], table.answers):
-        summary.faults = asking.faults
-        summary.remarks += asking.remarks
-        table.faults += [fault for fault in asking.faults if fault not in table.faults]
-    return summary
+    named = _A_CLUSTER.fullmatch(text[:300].strip())
+    return named[1] if named else ""
 
 
-def _columns(
-    rows: Sequence[SheetRow], declared: Mapping[re.Pattern[str], str] = {}
-) -> _Columns | None:
-    """Return the columns of a header with units and sums.
-
-    Unless further columns are `declared`, it must have a rank or several layers of points.
-    """
-    known, layers = {**_KNOWN}, {**_BY_WORDS}
-    texts = {words(cell) for row in rows[:LOOKED_AT] if declared for cell in row.cells or ()}
-    for text, said in ((text, plain(text)) for text in sorted(texts)):
-        means = next((one for heading, one in declared.items() if heading.fullmatch(said)), "")
-        if means == _REASON:
-            known[_REASON] = (*known.get(_REASON, ()), text)
-        elif means:
-            known["sum"], layers[said] = (*known["sum"], text), means
-    header = find_header(rows, known, frozenset(("unit", "sum")))
-    if header is None or "unit" not in header.places:
-        return None
-    sums = dict(_sums(header, layers))
-    is_summary = declared or "rank" in header.places or sum(bool(s[1]) for s in sums.values()) > 1
-    return _Columns(header, sums) if sums and is_summary else None
-
-
-def _sums(
-    header: Header, layers: Mapping[str, str]
-) -> Iterator[tuple[int, tuple[str, str | None]]]:
-    """Yield the columns with sums; a merged heading above one names its group."""
-    for at, heading in enumerate(header.headings):
-        group = " ".join(header.blocks.get(at, "").split())
-        group = "" if plain(group) in _WHOLE else group
-        if layer := layers.get(plain(heading)):
-            yield at, (group, layer)
-        elif plain(heading) in _WHOLE and (not group or plain(group) in layers):
-            yield at, ("", layers.get(plain(group)))
-
-
-def _read(
-    summary: ClusterSummary, sheet: Sheet, row: SheetRow, columns: _Columns, answers: Answers
-) -> None:
-    """Take the sums and the rank of a row, and name its other figures."""
-    cells, header = row.cells or (), columns.header
-    unit = words(cell_at(row, unit_at := min(header.rivals.get("unit", [header.places["unit"]]))))
-    line = f"trang «{sheet.name}», dòng {row.number}" if sheet.name else f"dòng {row.number}"
-    if row.cells is None:
-        summary.leave(line, row.fault)
-    elif sheet.delimiter and any(map(words, cells[len(header.headings) :])):
-        summary.leave(line, "có nhiều ô hơn dòng tiêu đề")
-        return
-    reason_at = header.places.get(_REASON)
-    summary.reasons[unit] = "" if reason_at is None else words(cell_at(row, reason_at))
-    in_words = {unit_at, reason_at, *header.rivals.get(_REASON, ()), *header.declined}
-    for n, cell in enumerate(cells):
-        text, heading = words(cell), " ".join(header.heading(n).split())
-        is_rank = plain(heading) in _RANK
-        is_figure = any(map(str.isdigit, text)) or no_value(text)
-        is_asked = unit and text.strip("-–—") and (is_rank or n in columns.sums)
-        if n in in_words or plain(heading) in _NUMBERING or not (is_figure or is_asked):
+def _read(summary: ClusterSummary, row: SummaryRow, written: SheetRow, answers: Answers) -> None:
+    """Take the figures and words of a row, and name each figure that is no sum and no rank."""
+    columns, header = row.table.columns, row.table.columns.header
+    unit_at, ranks = min(columns.all_of("unit")), columns.all_of("rank")
+    passed = {unit_at, *header.declined, *columns.all_of("cluster"), *_read_words(row, written)}
+    has_figures = False
+    for at, cell in enumerate(written.cells or ()):
+        text, heading = " ".join(words(cell).split()), " ".join(header.heading(at).split())
+        if at in passed or not text.strip("-–—") or plain(heading) in NUMBERING:
             continue
-        place = f"trang «{sheet.name}», ô {letters(n)}{row.number}" if sheet.name else line
-        if not unit:
-            summary.leave(place, "dòng không có tên đơn vị")
-        elif is_rank and (rank := _A_RANK.fullmatch(plain(cell))):
-            summary.ranks.append(SummaryRank(unit, int(rank[1]), place))
-        elif is_rank:
-            summary.leave(place, f"«{shown(text)}» không phải là số thứ hạng")
-        elif n not in columns.sums:
-            summary.leave(place, f"cột «{heading or letters(n)}» không có trong các số đối chiếu")
-        else:
-            try:
-                figure = points(text if isinstance(cell, str) else cell, answers)
-                summary.figures.append(SummaryFigure(unit, *columns.sums[n], figure, place))
-                summary.cells.append((sheet.grid, row.number, n))
-            except BadCell as bad:
-                summary.leave(place, f"«{shown(text)}» {bad.says}")
+        is_sum = at in columns.sums or at in ranks
+        if has_digits := any(map(str.isdigit, text)) or no_value(text):
+            other = f"cột «{heading or letters(at)}» không có trong các số đối chiếu"
+            if not (row.unit and is_sum):
+                summary.leave(row.place(at), other if row.unit else "dòng không có tên đơn vị")
+        if at not in ranks and at not in columns.figures:
+            continue
+        has_figures |= bool(has_digits)
+        try:
+            figure = text.rstrip("% ") if isinstance(cell, str) else cell
+            row.figures[at] = _rank(text) if at in ranks else points(figure, answers)
+        except BadCell as bad:
+            row.broken[at] = row.at(at, bad.says, text)
+            if row.unit and is_sum:
+                summary.leave(row.place(at), f"«{shown(text)}» {bad.says}")
+    if not row.unit and row.figures:
+        summary.lost.append(row.at(unit_at, "dòng có điểm mà không có tên đơn vị"))
+    elif row.unit and (has_figures or is_figure(cell_at(written, 0))):
+        summary.rows.append(row)
+
+
+def _read_words(row: SummaryRow, written: SheetRow) -> list[int]:
+    """Take a row's award, grade and reason; return their columns. A cross means its heading."""
+    columns = row.table.columns
+    worded = {at: column for column in ("award", "grade", REASON) for at in columns.all_of(column)}
+    for at, column in worded.items():
+        text = words(cell_at(written, at))
+        if not is_none(text := columns.header.heading(at) if text in _TICKS else text):
+            first, before = row.words.get(column, (at, ""))
+            row.words[column] = first, "; ".join(filter(None, (before, " ".join(text.split()))))
+    return [*worded]
+
+
+def _rank(text: str) -> Decimal:
+    """Return a rank as people write it.
+
+    >>> _rank("Thứ 2"), _rank("Nhì"), _rank("3/15")
+    (Decimal('2'), Decimal('2'), Decimal('3'))
+    """
+    said = " ".join(_RANK_WORDS.get(word, word) for word in plain(text.partition("/")[0]).split())
+    if not (rank := _A_RANK.fullmatch(said)):
+        raise BadCell("không phải là số thứ hạng")
+    return Decimal(rank[1])

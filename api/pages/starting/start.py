@@ -15,6 +15,7 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, ledger_of, reader
 from api.bodies import Route
 from api.pages.mending import objecting_desks
+from api.pages.menu import checking_role, desk
 from api.pages.rendering import Page, address, render
 from api.pages.scrutiny.overview import signals_said, still_open
 from api.pages.starting.places import places
@@ -132,6 +133,7 @@ def start(request: Request, ledger: Asked) -> Response:
         fictional=fictional,
         closed="" if identity.demo is None or ever_linked(ledger) else closed,
         reads=bool(at.roles),
+        checks_at=desk(checking_role(at.roles)) if at.roles else "",
         unknown=getattr(request.state, "unknown", ""),
         groups=seats,
         backup=last_backup(ledger) if any(r.role is Role.ADMIN for r in at.roles) else None,

@@ -1,4 +1,4 @@
-"""Compare a cluster's summary (bảng tổng hợp) with the ledger; nothing is recorded."""
+"""Check a summary (bảng tổng hợp), and compare it with the ledger; nothing is recorded."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
@@ -7,6 +7,7 @@ from typing import NamedTuple
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger
+from ledger.office.summary_check.checking import check_summary
 from ledger.questions.organising.season_names import season_names, season_years
 from ledger.questions.scoring.scorecard import LineView, ScorecardView, scorecard
 from ledger.questions.scoring.standings import Standing, standings
@@ -19,7 +20,8 @@ from ledger.tables.paper_head import other_year, years_in
 from ledger.tables.printed_sums import LOOK_AGAIN, on_line
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheets
-from ledger.tables.summaries import LAYERS, SummaryFigure, SummaryRank, cluster_summary
+from ledger.tables.summaries import whole_summary
+from ledger.tables.summary_columns import LAYERS
 
 _RANK = "thứ hạng"
 
@@ -90,40 +92,48 @@ def compare_summary(
     Invalid: the file is no summary. Unknown: there is no such season or cluster.
     """
     sheets = open_sheets(file, raw)
-    summary = cluster_summary(sheets, answers)
+    summary = whole_summary(sheets, answers)
     if summary is None:
         raise Invalid(f"{file} không phải là bảng tổng hợp điểm, mỗi dòng một đơn vị")
+    checked = check_summary(file, summary)
     places = {row.unit: row for row in standings(ledger, season, cluster).rows}
     names = season_names(ledger, season, places)
     cards = {unit: _card(ledger, season, unit) for unit in places}
-    given: list[SummaryFigure | SummaryRank] = [*summary.figures, *summary.ranks]
-    units = {cell.unit: unit_named(cell.unit, names) for cell in given}
+    units = {row.unit: unit_named(row.unit, names) for row in summary.rows if row.figures}
     equal = missing = 0
     differences: list[FigureDifference] = []
-    for cell in given:
-        if (unit := units[cell.unit]) is None:
-            alike = f"; hãy ghi {one}" if (one := suggestion(cell.unit, names)) else ""
-            summary.leave(cell.place, f"không rõ «{cell.unit}» là đơn vị nào của cụm, khối{alike}")
+    for row, at, figure in ((one, *cell) for one in summary.rows for cell in one.figures.items()):
+        group, layer = row.table.columns.sums.get(at, ("", None))
+        is_rank = at in row.table.columns.all_of("rank")
+        if not is_rank and at not in row.table.columns.sums:
+            continue
+        if (unit := units[row.unit]) is None:
+            alike = f"; hãy ghi {one}" if (one := suggestion(row.unit, names)) else ""
+            summary.leave(
+                row.place(at), f"không rõ «{row.unit}» là đơn vị nào của cụm, khối{alike}"
+            )
             continue
         card, rank = cards[unit], places[unit].rank
-        if isinstance(cell, SummaryRank):
-            what, figure, held = _RANK, Decimal(cell.rank), Decimal(rank) if rank else None
-        elif cell.group and card and _group(cell.group, card) is None:
-            summary.leave(cell.place, f"không rõ «{cell.group}» là nhóm tiêu chí nào")
+        if is_rank:
+            what, held = _RANK, Decimal(rank) if rank else None
+        elif group and card and _group(group, card) is None:
+            summary.leave(row.place(at), f"không rõ «{group}» là nhóm tiêu chí nào")
             continue
         else:
-            layer = LAYERS[cell.layer][1] if cell.layer else "tổng điểm"
-            what = f"{cell.group}, {layer}" if cell.group else layer
-            figure, held = cell.points, _held(cell, places[unit], card)
-        if held is None:
-            missing += 1
-        elif held == figure:
-            equal += 1
-        else:
-            differences.append(FigureDifference(cell.place, f"{cell.unit}, {what}", figure, held))
+            what = ", ".join(filter(None, (group, LAYERS[layer][1] if layer else "tổng điểm")))
+            held = _held(group, layer, places[unit], card)
+        missing += held is None
+        equal += held == figure
+        if held is not None and held != figure:
+            differences.append(FigureDifference(row.place(at), f"{row.unit}, {what}", figure, held))
     if absent := [name for unit, name in names.items() if unit not in units.values()]:
         summary.remarks.append(f"tệp không có số nào của {', '.join(absent)}")
     summary.remarks += _other_years(sheets, season_years(ledger, season))
+    summary.remarks += (
+        f"sai ngay trong {f.at}"
+        for f in checked.findings
+        if f.unit and f.is_wrong and f.kind != "UNREADABLE"
+    )
     strangers = tuple(name for name, unit in units.items() if unit is None)
     return ComparedFigures(
         equal, missing, tuple(differences), strangers, summary.unread, tuple(summary.remarks)
@@ -147,18 +157,20 @@ def _card(ledger: Ledger, season: str, unit: str) -> ScorecardView | None:
         return None
 
 
-def _held(figure: SummaryFigure, place: Standing, card: ScorecardView | None) -> Decimal | None:
+def _held(
+    group: str, layer: str | None, place: Standing, card: ScorecardView | None
+) -> Decimal | None:
     """Return the ledger's sum for a figure; None if there is none yet."""
     if card is None:
         return None
-    if not figure.group:
-        return getattr(card.totals, figure.layer) if figure.layer else place.figure
-    top = _group(figure.group, card)
-    if top is None or figure.layer is None:
+    if not group:
+        return getattr(card.totals, layer) if layer else place.figure
+    top = _group(group, card)
+    if top is None or layer is None:
         return None
     parents = {line.criterion: line.parent for line in card.lines}
     below = [
-        getattr(line, figure.layer)
+        getattr(line, layer)
         for line in card.lines
         if not line.heading and _is_within(line.criterion, top, parents)
     ]

@@ -1,0 +1,151 @@
+"""The command that checks an office's summary (soát bảng tổng hợp); it needs no ledger."""
+
+from collections.abc import Iterator, Sequence
+from json import dumps
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from ledger.cli.opening import complain, content_of, expect_writable, opened, say
+from ledger.cli.screen import All, is_brief, show
+from ledger.kernel.refusals import Invalid, Unknown
+from ledger.office.summary_check.awards import typed_award, typed_rules
+from ledger.office.summary_check.checking import check_files, conclusion
+from ledger.office.summary_check.findings import REMARKS, CheckedSummary
+from ledger.regulation_files.check import check
+from ledger.regulation_files.copies import examples
+from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
+from ledger.tables.noted import with_notes
+from ledger.tables.questions import Answers
+
+_UNREADABLE = 2
+
+
+def register(app: typer.Typer) -> None:
+    """Add the command."""
+    app.command("check")(check_command)
+
+
+def check_command(
+    files: Annotated[list[Path], typer.Argument(metavar="TỆP…", help="Excel, Word hoặc CSV.")],
+    under: Annotated[
+        str | None,
+        typer.Option("--regulation", metavar="QUY_ĐỊNH", help="Tệp quy định, hoặc mã quy định."),
+    ] = None,
+    awards: Annotated[
+        list[str] | None,
+        typer.Option(
+            "--award",
+            metavar="TÊN:MỐC:SỐ",
+            help="Thay cho quy định: «Giấy khen:90:2» là từ 90 điểm, mỗi cụm, khối 2 đơn vị.",
+        ),
+    ] = None,
+    notes: Annotated[
+        Path | None,
+        typer.Option(metavar="THƯ_MỤC", help="Ghi ra đó bản sao có ghi chú ở từng ô."),
+    ] = None,
+    choose: Annotated[
+        list[str] | None,
+        typer.Option(metavar="CÂU_HỎI=TRẢ_LỜI", help="Chọn một cách đọc; chép từ câu hỏi."),
+    ] = None,
+    json: Annotated[bool, typer.Option("--json", help="In kết quả dạng JSON.")] = False,
+    whole: All = False,
+) -> None:
+    """Soát bảng tổng hợp điểm: phép cộng, thứ hạng, đề nghị khen thưởng; không cần sổ cái.
+
+    Hai bản của một bảng thì ghi bản trước lên trước. Mã thoát: 0 nếu không có gì sai, 1 nếu có ô
+    sai hoặc khác bản trước, 2 nếu không đọc được.
+    """
+    if under and awards:
+        raise typer.BadParameter("chỉ dùng --regulation hoặc --award")
+    is_apart = len({file.name for file in files}) == len(files)
+    contents = {file.name if is_apart else str(file): content_of(file) for file in files}
+    answers = Answers(chosen=tuple(sorted(one.partition("=")[::2] for one in choose or ())))
+    try:
+        typed = [typed_award(*award.rsplit(":", 2)) for award in awards or ()]
+        rules = _regulation(under) if under else typed_rules(typed) if typed else None
+        results = check_files(contents.items(), rules, answers)
+    except (Invalid, Unknown) as unreadable:
+        complain(unreadable.says)
+        raise typer.Exit(_UNREADABLE) from None
+    written = [*_noted(notes, results, contents)] if notes else []
+    if json:
+        say(dumps({"files": [*map(_as_json, results)]}, ensure_ascii=False))
+    else:
+        _say(results, written, brief=is_brief(whole=whole))
+    raise typer.Exit(int(any(checked.faults for checked in results)))
+
+
+def _regulation(named: str) -> Regulation:
+    """Return the regulation of a file or an id; only an issued one needs the ledger."""
+    if named in SHIPPED:
+        return regulation(named)
+    if named in examples():
+        return from_text(examples()[named])
+    if not (Path(named).exists() or Path(named).suffix):
+        with opened() as ledger:
+            return ledger.regulations.by_id(named)
+    if rules := check(content_of(Path(named))).rules:
+        return rules
+    raise Invalid(f"tệp quy định còn lỗi; xem bằng: thidua regulation check {named}")
+
+
+def _noted(
+    directory: Path, results: Sequence[CheckedSummary], contents: dict[str, bytes]
+) -> Iterator[str]:
+    """Write a copy of each file with its notes, and yield a line that says so."""
+    for n, checked in enumerate(results, 1):
+        name, content = with_notes(checked.file, contents[checked.file], checked.notes)
+        file = directory / (name if Path(checked.file).name == checked.file else f"{n}-{name}")
+        expect_writable(file)
+        directory.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(content)
+        yield f"Bản có ghi chú: {file}"
+
+
+def _say(results: Sequence[CheckedSummary], written: Sequence[str], *, brief: bool) -> None:
+    rows = [f"· {fault}." for checked in results for fault in checked.faults]
+    rows += [f"· Cần hỏi: {asked}." for checked in results for asked in checked.summary.faults]
+    rows += [f"· Lưu ý: {remark}." for checked in results for remark in checked.remarks]
+    foot = []
+    for checked in results:
+        of = f" ({checked.file})" if results[1:] else ""
+        allowed = (f"{row.unit}: {', '.join(to)}" for row, to in checked.allowed.items() if to)
+        parts = {
+            "Đủ điểm": [*allowed],
+            "Đã hiểu": checked.understood,
+            "Chưa soát": checked.unchecked,
+        }
+        for title, said in parts.items():
+            foot += [f"{title}{of}:", *(f"· {s[:1].upper()}{s[1:]}." for s in said)] if said else []
+    head = f"{conclusion(results)}."
+    if brief:
+        show([head], [*rows, *foot], written, noun="dòng", abridged=False)
+    else:
+        say("\n".join([head, *rows, *foot, *written]))
+
+
+def _as_json(checked: CheckedSummary) -> dict[str, object]:
+    findings = [
+        {"kind": kind, "unit": unit, "sheet": at.sheet, "cell": at.cell, "says": at.finding}
+        for kind, unit, at in checked.findings
+    ]
+    units = [
+        {
+            "unit": row.unit, "cluster": row.cluster, "sheet": row.table.sheet.name,
+            "row": row.number, "total": str(checked.totals[row]) if row in checked.totals else None,
+            "rank": checked.places.get(row), "allowed": checked.allowed.get(row),
+        }
+        for row in checked.summary.rows
+    ]  # fmt: skip
+    return {
+        "file": checked.file,
+        "earlier": checked.earlier or None,
+        "findings": [one for one in findings if one["kind"] not in REMARKS],
+        "remarks": [one for one in findings if one["kind"] in REMARKS],
+        "questions": [*map(str, checked.summary.faults)],
+        "understood": checked.understood,
+        "unchecked": checked.unchecked,
+        "units": units,
+    }

@@ -1,0 +1,138 @@
+"""Check summaries: each by itself, under given rules, and against its earlier version."""
+
+from collections.abc import Iterable, Sequence
+from itertools import combinations
+
+from ledger.kernel.values import counted
+from ledger.office.summary_check.awards import check_awards, check_rules
+from ledger.office.summary_check.findings import CellFinding, CheckedSummary
+from ledger.office.summary_check.order import by_cluster, by_sheet, check_ranks, grouped, named
+from ledger.office.summary_check.sums import check_sums
+from ledger.office.summary_check.versions import check_changes, is_version_of
+from ledger.rulebook.regulation import Regulation
+from ledger.tables.candidates import column_of
+from ledger.tables.faults import FaultyFiles, FileFault
+from ledger.tables.headings import is_figure, plain
+from ledger.tables.limits import MOST_ROWS_SHOWN
+from ledger.tables.names import bare_name
+from ledger.tables.opening import open_sheets
+from ledger.tables.overruling import overruled
+from ledger.tables.questions import NOTHING_ANSWERED, Answers
+from ledger.tables.sheets import UnreadableFile
+from ledger.tables.summaries import NO_SUMMARY, ClusterSummary, SummaryRow, whole_summary
+from ledger.tables.summary_columns import NUMBERING
+
+_NEEDED = "bảng mỗi dòng một đơn vị, có cột «Đơn vị» và một cột tổng điểm"
+
+
+def check_files(
+    files: Iterable[tuple[str, bytes]],
+    rules: Regulation | None = None,
+    answers: Answers = NOTHING_ANSWERED,
+) -> list[CheckedSummary]:
+    """Return what is found in each file, given by name and content.
+
+    A file with the units of an earlier one is a later version of it. FaultyFiles: some file cannot
+    be read, or has no summary.
+    """
+    results: list[CheckedSummary] = []
+    faults = []
+    for name, raw in files:
+        try:
+            sheets = overruled(open_sheets(name, raw, most_rows=MOST_ROWS_SHOWN), answers)
+        except UnreadableFile as bad:
+            faults.append(FileFault(name, bad.line, "", bad.says, accepts=bad.accepts))
+            continue
+        if not ((summary := whole_summary(sheets, answers)) and summary.rows):
+            faults.append(FileFault(name, 0, "", NO_SUMMARY, accepts=_NEEDED))
+            continue
+        checked = check_summary(name, summary, rules)
+        if earlier := next((one for one in results[::-1] if is_version_of(checked, one)), None):
+            check_changes(checked, earlier)
+        results.append(checked)
+    if faults:
+        raise FaultyFiles(tuple(faults))
+    return results
+
+
+def check_summary(
+    file: str, summary: ClusterSummary, rules: Regulation | None = None
+) -> CheckedSummary:
+    """Return what is found in one summary, in the order of its cells."""
+    checked, rows = CheckedSummary(file, summary), summary.rows
+    clusters = len(grouped(rows, by_cluster))
+    within = f" trong {counted(clusters)} cụm, khối" if clusters > 1 else ""
+    checked.understood += [f"{counted(len(rows))} đơn vị{within}", *summary.remarks]
+    checked.findings += (CellFinding("UNREADABLE", "", at) for at in summary.lost)
+    checked.findings += (
+        CellFinding("UNREADABLE", r.unit, at) for r in rows for at in r.broken.values()
+    )
+    for own in grouped(rows, by_sheet):
+        check_sums(checked, own[0].table, own)
+    _check_twice(checked)
+    check_ranks(checked)
+    check_awards(checked)
+    if rules:
+        check_rules(checked, rules)
+    else:
+        checked.unchecked.append("mốc điểm, số lượng và điều kiện khen thưởng: chưa có quy định")
+    checked.unchecked += _left_out(checked)
+    checked.understood[:] = dict.fromkeys(checked.understood)
+    checked.unchecked[:] = dict.fromkeys(checked.unchecked)
+    sheets = [table.sheet.name for table in summary.tables]
+    checked.findings.sort(
+        key=lambda f: (sheets.index(f.at.sheet), f.at.line, len(f.at.cell), f.at.cell)
+    )
+    return checked
+
+
+def _check_twice(checked: CheckedSummary) -> None:
+    """Find units with several rows. A sheet that repeats most units of another is no such case."""
+    rows = checked.summary.rows
+    names = {row: bare_name(row.unit) for row in rows}
+    units = {own[0].table: {names[row] for row in own} for own in grouped(rows, by_sheet)}
+    repeating = {
+        frozenset((a, b))
+        for a, b in combinations(units, 2)
+        if len(units[a] & units[b]) * 2 > min(len(units[a]), len(units[b]))
+    }
+    for first, *others in grouped(rows, names.__getitem__):
+        for row in (r for r in others if frozenset((r.table, first.table)) not in repeating):
+            sheet = "" if row.table is first.table else f" của trang «{first.table.sheet.name}»"
+            at = min(row.table.columns.all_of("unit"))
+            checked.find("TWICE", row, at, f"đã có ở dòng {first.number}{sheet}")
+
+
+def _left_out(checked: CheckedSummary) -> Iterable[str]:
+    """Yield the sheets, columns and rows that were not checked."""
+    summary = checked.summary
+    if sheets := summary.unread.get(NO_SUMMARY):
+        yield f"{', '.join(sheets)}: {NO_SUMMARY}"
+    for table in summary.tables:
+        columns, header = table.columns, table.columns.header
+        read = {*columns.figures, *(at for name in header.places for at in columns.all_of(name))}
+        for at, heading in enumerate(header.headings):
+            is_other = at not in read and plain(heading) not in NUMBERING and heading.strip("-")
+            if is_other and any(map(is_figure, column_of(table.sheet, header, at))):
+                yield header.label(at)
+        for name, what in (("rank", "thứ hạng"), ("award", "đề nghị khen thưởng")):
+            if not columns.all_of(name):
+                yield f"{what}: không thấy cột nào"
+    blank: Sequence[SummaryRow] = [row for row in summary.rows if row not in checked.totals]
+    if blank:
+        yield f"{named(blank)}: không có tổng điểm"
+
+
+def conclusion(results: Sequence[CheckedSummary]) -> str:
+    """Return the answer in one sentence."""
+    changed = sum(one.kind == "CHANGED" for checked in results for one in checked.findings)
+    wrong = {
+        (one.at.file, one.at.sheet, one.at.line, one.at.cell)
+        for checked in results
+        for one in checked.findings
+        if one.is_wrong
+    }
+    says = f"Có {counted(len(wrong))} ô sai" if wrong else "Không thấy ô nào sai"
+    if any(checked.earlier for checked in results):
+        says += f"; {f'{counted(changed)} ô' if changed else 'không ô nào'} khác bản trước"
+    return says

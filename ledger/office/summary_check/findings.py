@@ -1,0 +1,81 @@
+"""What the check of a summary finds, each thing at its cell."""
+
+from dataclasses import dataclass, field
+from decimal import Decimal
+from typing import Literal, NamedTuple
+
+from ledger.tables.faults import FileFault
+from ledger.tables.summaries import ClusterSummary, SummaryRow
+
+CellFindingKind = Literal[
+    "UNREADABLE", "SUM", "MAXIMUM", "TWICE", "RANK", "PASSED_OVER", "RULES", "CHANGED",
+    "MOVED", "TIE", "EXPLAINED", "ORDER", "UNRANKED",
+]  # fmt: skip
+REMARKS = frozenset({"MOVED", "TIE", "EXPLAINED", "ORDER", "UNRANKED"})
+"""The kinds that a sound table may have."""
+
+
+class CellFinding(NamedTuple):
+    """A fault or a remark; `at` has its cell and its words."""
+
+    kind: CellFindingKind
+    unit: str
+    at: FileFault
+
+    @property
+    def is_wrong(self) -> bool:
+        """Whether it is a fault of its own table."""
+        return self.kind not in REMARKS and self.kind != "CHANGED"
+
+
+@dataclass(eq=False)
+class CheckedSummary:
+    """A summary with what follows from it."""
+
+    file: str
+    summary: ClusterSummary
+    findings: list[CellFinding] = field(default_factory=list)
+    understood: list[str] = field(default_factory=list)
+    """What the table was taken to mean, such as which columns add up."""
+    unchecked: list[str] = field(default_factory=list)
+    printed: dict[SummaryRow, Decimal] = field(default_factory=dict)
+    """The last total of each row that has one."""
+    totals: dict[SummaryRow, Decimal] = field(default_factory=dict)
+    """The same, but the sum of its parts where that differs."""
+    ranked_whole: bool = False
+    """Whether its units are ranked across clusters."""
+    places: dict[SummaryRow, int] = field(default_factory=dict)
+    """The ranks that `totals` give."""
+    allowed: dict[SummaryRow, list[str]] = field(default_factory=dict)
+    """The names of the grade and the awards that the rules give each row."""
+    scale: Decimal | None = None
+    """The points in all to which the rules were applied."""
+    earlier: str = ""
+    """The file with the version that it was compared with."""
+
+    def find(self, kind: CellFindingKind, row: SummaryRow, at: int, says: str) -> None:
+        """Add a finding at a cell of a row."""
+        self.findings.append(CellFinding(kind, row.unit, row.at(at, f"{row.unit}: {says}")))
+
+    @property
+    def faults(self) -> list[FileFault]:
+        """Return each cell that is wrong, with all that is wrong there."""
+        return self._by_cell(remarks=False)
+
+    @property
+    def remarks(self) -> list[FileFault]:
+        """Return each cell that needs a look, though it may be right."""
+        return self._by_cell(remarks=True)
+
+    @property
+    def notes(self) -> list[FileFault]:
+        """Return what a copy of the workbook gets as notes."""
+        return [*self.faults, *(at._replace(says=f"Lưu ý. {at.says}") for at in self.remarks)]
+
+    def _by_cell(self, *, remarks: bool) -> list[FileFault]:
+        cells: dict[tuple[str, str, int, str], FileFault] = {}
+        for _, unit, at in (one for one in self.findings if (one.kind in REMARKS) is remarks):
+            first = cells.setdefault(key := (at.file, at.sheet, at.line, at.cell), at)
+            if first is not at:
+                cells[key] = first._replace(says=f"{first.says};{at.says.removeprefix(f'{unit}:')}")
+        return [*cells.values()]

@@ -1,0 +1,94 @@
+"""Compare a summary with its earlier version."""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator
+
+from ledger.kernel.values import viet_whole
+from ledger.office.summary_check.findings import CheckedSummary
+from ledger.office.summary_check.sums import total_of
+from ledger.tables.headings import plain
+from ledger.tables.names import bare_name
+from ledger.tables.summaries import SummaryRow, SummaryTable
+
+_WORDS = {"award": "đề nghị khen thưởng", "grade": "xếp loại"}
+
+
+def is_version_of(later: CheckedSummary, earlier: CheckedSummary) -> bool:
+    """Tell whether two summaries have most of their units in common."""
+    units, others = ({bare_name(r.unit) for r in one.summary.rows} for one in (later, earlier))
+    return len(units & others) * 2 > min(len(units), len(others))
+
+
+def check_changes(checked: CheckedSummary, earlier: CheckedSummary) -> None:
+    """Find what differs from an earlier version, and who gained or lost a place or an award."""
+    checked.earlier, rows = earlier.file, checked.summary.rows
+    was = dict(
+        zip(
+            _keys(bare_name(r.unit) for r in earlier.summary.rows),
+            earlier.summary.rows,
+            strict=True,
+        )
+    )
+    keyed = zip(_keys(bare_name(row.unit) for row in rows), rows, strict=True)
+    pairs = {row: was.pop(key) for key, row in keyed if key in was}
+    tables = {(row.table, old.table): None for row, old in pairs.items()}
+    alike = {pair: _alike(checked, *pair) for pair in tables}
+    for row, old in pairs.items():
+        for at, says in _changes(row, old, alike[row.table, old.table]):
+            checked.find("CHANGED", row, at, says)
+        if (total := total_of(row)) and (moves := [*_moves(checked, row, earlier, old)]):
+            checked.find("MOVED", row, total.at, "so với bản trước, " + "; ".join(moves))
+    for row in (*(row for row in rows if row not in pairs), *was.values()):
+        says = "bản trước không có" if row.table.file == checked.file else "bản sau không còn"
+        checked.find("CHANGED", row, min(row.table.columns.all_of("unit")), says)
+
+
+def _alike(checked: CheckedSummary, table: SummaryTable, other: SummaryTable) -> dict[int, int]:
+    """Return where each column stands in the other table; name those that only one has."""
+    ours, theirs = _columns(table), _columns(other)
+    for one, own, others in ((table, ours, theirs), (other, theirs, ours)):
+        if alone := [one.columns.header.named(at) for key, at in own.items() if key not in others]:
+            checked.unchecked.append(f"thay đổi ở {', '.join(alone)}: chỉ {one.file} có")
+    return {at: theirs[key] for key, at in ours.items() if key in theirs}
+
+
+def _changes(row: SummaryRow, old: SummaryRow, alike: dict[int, int]) -> Iterator[tuple[int, str]]:
+    """Yield each column in which a row differs from what it was, and how."""
+    for at, old_at in alike.items():
+        if (before := old.figures.get(old_at)) != (now := row.figures.get(at)):
+            named = row.table.columns.header.named(at)
+            yield at, f"{named} từ {viet_whole(before)} thành {viet_whole(now)}"
+    for column, called in _WORDS.items():
+        said, says = old.said(column), row.said(column)
+        if plain(said) != plain(says) and (places := row.table.columns.all_of(column)):
+            at = row.words.get(column, places)[0]
+            yield at, f"{called} từ «{said or 'không'}» thành «{says or 'không'}»"
+
+
+def _keys(names: Iterable[str]) -> Iterator[tuple[str, int]]:
+    """Yield each name with how often it has occurred, so that equal ones pair up in order."""
+    seen: Counter[str] = Counter()
+    for name in names:
+        seen[name] += 1
+        yield name, seen[name]
+
+
+def _columns(table: SummaryTable) -> dict[tuple[str, int], int]:
+    """Return the places of the figures and ranks, by what they are about."""
+    about = {c.at: f"{c.kind} {c.layer} {plain(c.group)}" for c in table.columns.figures.values()}
+    about |= dict.fromkeys(table.columns.all_of("rank"), "rank")
+    return dict(zip(_keys(about.values()), about, strict=True))
+
+
+def _moves(
+    checked: CheckedSummary, row: SummaryRow, earlier: CheckedSummary, old: SummaryRow
+) -> Iterator[str]:
+    before, now = earlier.places.get(old), checked.places.get(row)
+    if before and now and before != now:
+        yield f"từ thứ {before} {'lên' if now < before else 'xuống'} thứ {now}"
+    had, has = earlier.allowed.get(old, []), checked.allowed.get(row, [])
+    yield from (f"nay đạt {name}" for name in has if name not in had)
+    yield from (f"không còn đạt {name}" for name in had if name not in has)
+    if plain(old.said("award")) != plain(row.said("award")):
+        yield from (f"được đề nghị {name}" for name in [row.said("award")] if name)
+        yield from (f"mất đề nghị {name}" for name in [old.said("award")] if name)

@@ -1,0 +1,18 @@
+"""Summaries for tests."""
+
+from pathlib import Path
+
+from ledger.office.summary_check.checking import check_files
+
+KEPT = Path(__file__).parents[1] / "season_files/kept"
+S02 = KEPT / "S02-bang-tong-hop-co-loi/tonghop.xlsx"
+
+
+def checked(*texts, rules=None):
+    """Return what is found in the last of some tables, each written as CSV."""
+    return check_files([(f"{n}.csv", text.encode()) for n, text in enumerate(texts)], rules)[-1]
+
+
+def found(*texts, rules=None):
+    """Return kind and cell of each finding and remark."""
+    return [f"{one.kind} {one.at.cell}" for one in checked(*texts, rules=rules).findings]
