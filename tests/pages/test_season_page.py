@@ -8,6 +8,7 @@ import pytest
 
 from api.pages.scoring.dots import dot_chart, thresholds
 from api.pages.scoring.season_summary import Urgent, heading, most_urgent, slowest_first, steps_of
+from ledger.office.summary_check.awards import TypedAward, typed_rules
 from ledger.questions.scoring.season_overview import ClusterOverview
 from ledger.questions.scoring.standings import Standing
 from ledger.rulebook.regulation import from_text, regulation
@@ -91,6 +92,17 @@ def test_the_rows_of_fifty_clusters_are_close_whatever_their_totals():
 def test_cards_of_different_scales_are_drawn_in_per_cent():
     chart = dot_chart({"C1": [unit("A", "450", out_of="500")], "C2": [unit("B", "900")]}, RULES, {})
     assert {(dot.x, dot.says) for dot in chart.dots} == {(chart.top.x, "90 %")}
+
+
+def test_the_axis_fits_the_scores_and_labels_of_close_thresholds_do_not_meet():
+    rules = typed_rules(TypedAward(f"Mức {n}", Decimal(n)) for n in (50, 90, 91))
+    rows = [unit("A", "85", out_of="100"), unit("B", "97", out_of="100")]
+    chart = dot_chart({"C": rows}, rules, {})
+    low, high = sorted(dot.x for dot in chart.dots)
+    assert high - low > 80
+    assert [line.name for line in chart.beyond] == ["Mức 50"]
+    assert [line.numbered for line in chart.lines if line.name] == ["ROOMY", "ALWAYS"]
+    assert dot_chart({"C": rows[:1]}, typed_rules([TypedAward("Mức", Decimal(50))]), {}).top.x == 0
 
 
 def test_thresholds_are_those_of_the_regulation():

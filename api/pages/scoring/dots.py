@@ -22,6 +22,7 @@ _WIDE, _NARROW = 540, 250
 """The least width of the axis in pixels on a desk and on a telephone."""
 _LETTER = 6.8
 """The width of a letter in pixels, on average."""
+_END = Decimal(100)
 _MOST_NAMED = 16
 _MOST_LANES = 7
 """More equal totals than this are drawn over each other."""
@@ -66,12 +67,14 @@ class AxisLine(NamedTuple):
     """A vertical line: a threshold if it has a name.
 
     `named`: `ALWAYS`, `ROOMY` where only a wide axis has room for its name, or `NEVER`.
+    `numbered` says the same of its figure.
     """
 
     x: Decimal
     says: str
     name: str = ""
     named: str = "NEVER"
+    numbered: str = "ROOMY"
 
 
 class Dot(NamedTuple):
@@ -113,10 +116,14 @@ class DotRow(NamedTuple):
 
 
 class DotChart(NamedTuple):
-    """All rows on one axis. `unit` is «điểm» or «%»; `reached` are at or above `top`."""
+    """All rows on one axis. `unit` is «điểm» or «%»; `reached` are at or above `top`.
+
+    The axis fits the scores. `beyond` are the thresholds that lie off it.
+    """
 
     rows: tuple[DotRow, ...]
     lines: tuple[AxisLine, ...]
+    beyond: tuple[AxisLine, ...]
     top: AxisLine | None
     unit: str
     reached: int
@@ -147,18 +154,23 @@ def dot_chart(
 
     totals = [_drawn(row, None, scale) for rows in ranked.values() for row in rows]
     claims = [_drawn(row, row.own, scale) for rows in ranked.values() for row in rows]
-    axis = scale_of([*totals, *claims, *(t.value for t in limits)], scale or Decimal(100))
+    low, high, whole = min(*totals, *claims), max(*totals, *claims), scale or Decimal(100)
+    reach = max((high - low) / 2, whole / 20)
+    near = (limit.value for limit in limits if low - reach <= limit.value <= high + reach)
+    axis = scale_of([low, high, *near], whole)
     assert axis is not None  # noqa: S101 — there are totals
     frame = _Frame(axis, scale, (*limits,), close=len(clusters) > MANY, named=named)
     found = [
         _row(code, (*rows,), tuple(names.get(row.unit, row.unit) for row in rows), frame)
         for code, rows in clusters.items()
     ]
-    lines = _lines(axis, limits)
+    marks = _marks(axis, limits)
+    on_axis = [mark for mark in marks if 0 <= mark.x <= _END]
     return DotChart(
         tuple(found),
-        lines,
-        top=lines[len(limits) - 1] if limits else None,
+        (*on_axis, *_grid(axis, on_axis)),
+        tuple(mark for mark in marks if mark not in on_axis),
+        top=marks[-1]._replace(x=min(max(marks[-1].x, Decimal(0)), _END)) if marks else None,
         unit="điểm" if scale else "%",
         reached=sum(total >= limits[-1].value for total in totals) if limits else 0,
     )
@@ -245,21 +257,32 @@ def brief(figure: Decimal) -> str:
     return viet(figure.quantize(Decimal("0.01"), ROUND_FLOOR)).removesuffix(",00")
 
 
-def _lines(axis: BarScale, limits: Sequence[Threshold]) -> tuple[AxisLine, ...]:
-    """Return the thresholds, then round figures where no threshold's label stands."""
-    lines, taken = [], []
-    places = [axis.place(limit.value) for limit in limits]
-    for limit, x, end in zip(limits, places, [*places[1:], Decimal(100)], strict=False):
-        says, has = brief(limit.value), float(end - x) / 100
-        needs = len(f"{says} {limit.name}") * 6.2 + 8
-        named = "ALWAYS" if needs < has * _NARROW else "ROOMY" if needs < has * _WIDE else "NEVER"
-        lines.append(AxisLine(x, says, limit.name, named))
-        taken.append((float(x) - 7, float(x) + (8 if named == "NEVER" else needs * 100 / _WIDE)))
+def _marks(axis: BarScale, limits: Sequence[Threshold]) -> list[AxisLine]:
+    """Return the thresholds, each with as much of its label as fits before the next."""
+    marks, places = [], [axis.place(limit.value) for limit in limits]
+    for limit, x, end in zip(limits, places, [*places[1:], _END], strict=False):
+        says, has = brief(limit.value), float(min(end, _END) - x) / 100
+        named, numbered = (
+            "ALWAYS" if needs < has * _NARROW else "ROOMY" if needs < has * _WIDE else "NEVER"
+            for needs in (_width(f"{says} {limit.name}"), _width(f"{says} %"))
+        )
+        marks.append(AxisLine(x, says, limit.name, named, numbered))
+    return marks
+
+
+def _grid(axis: BarScale, marks: Sequence[AxisLine]) -> Iterator[AxisLine]:
+    """Yield round figures where no threshold's label stands."""
+    widths = (
+        8 if m.named == "NEVER" else _width(f"{m.says} {m.name}") * 100 / _WIDE for m in marks
+    )
+    taken = [(float(m.x) - 7, float(m.x) + width) for m, width in zip(marks, widths, strict=True)]
     for value in axis.round_figures():
-        x = axis.place(value)
-        if not any(first <= x <= last for first, last in taken):
-            lines.append(AxisLine(x, brief(value)))
-    return tuple(lines)
+        if not any(first <= axis.place(value) <= last for first, last in taken):
+            yield AxisLine(axis.place(value), brief(value), numbered="ROOMY" if marks else "ALWAYS")
+
+
+def _width(label: str) -> float:
+    return len(label) * 6.2 + 8
 
 
 def _in_lanes(
