@@ -211,7 +211,8 @@ def _results(row: RowReading) -> Iterator[tuple[str, ResultKind, str]]:
     denied = [c for c in ("award", "title") if plain(row.text(c)).startswith("k")]
     if denied and not (row.said("award") or row.said("title")):
         yield denied[0], "NOTHING", ""
-    for column in sorted(filter(row.said, _KIND_IN), key=places.__getitem__):
+    failed = (c for c in _KIND_IN if _KIND_IN[c] != "AWARD" and plain(row.text(c)).endswith(" dat"))
+    for column in sorted({*filter(row.said, _KIND_IN), *failed}, key=places.__getitem__):
         kind, text = _KIND_IN[column], row.text(column)
         each = several(text, AWARD_BEGINS) if kind == "AWARD" else [" ".join(text.split())]
         row.records(column, "; ".join(each))

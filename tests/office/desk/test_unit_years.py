@@ -275,6 +275,15 @@ def test_earlier_years_are_recorded_from_one_table(office, at_desk):
     assert "không phải ghi lại" in load(clerk, HAT, ACT, workbook(*rows)).main.text
 
 
+def test_a_failed_grade_is_a_result_and_no_blank(at_desk):
+    rows = [
+        ("Đơn vị", "Năm", "Xếp loại đơn vị", "Quyết định"),
+        (f"Phường {A}", 2022, "Không đạt", PRINTED),
+    ]
+    page = load(at_desk(STANDING.person), HAT, ACT, workbook(*rows))
+    assert "1 kết quả của 1 đơn vị" in page.main.text
+
+
 def test_the_faults_of_a_table_are_told_with_their_cells(at_desk):
     rows = [
         HEADINGS,
