@@ -20,7 +20,7 @@ from api.desk.awarding import award_sheets, grade_sheet, inspections
 from api.desk.correcting import corrections
 from api.desk.disagreements import council_sessions, hearings
 from api.desk.forms import recording, slips
-from api.desk.inspecting import case_reports, cases, summary_check
+from api.desk.inspecting import case_reports, cases, summary_check, summary_keeping
 from api.desk.organising import next_season_sheet, season_files, unit_list
 from api.desk.regulation_form import editing
 from api.desk.scoring import criteria_tables, own_cards, reviews, self_scores
@@ -37,5 +37,6 @@ def join(app: FastAPI) -> None:
         award_sheets, papers, letterheads, inspections, reminder_letters, roles,
         own_cards, council_sessions, next_season_sheet, certificates,
         criteria_tables, editing, grade_sheet, backup_page, cases, case_reports, reading_passes,
+        summary_keeping,
     ):  # fmt: skip
         app.router.routes += pages.router.routes

@@ -39,6 +39,7 @@ router = page_router()
 
 _PATH = "/desk/{hat}/summary-check"
 
+KEEP = "Giữ bảng này làm năm thi đua"
 _EARLIER = "_earlier"
 """The key, in a file's answers, of the file with its earlier version."""
 _MOST_AWARDS = 6
@@ -179,9 +180,9 @@ class CheckedFile(FileFlow):
             "close": close,
         }
 
-    def follow(self, request: Request, _sent: Sent) -> Response:
-        """Show it again."""
-        return self.shown(request)
+    def follow(self, _request: Request, _sent: Sent) -> Response:
+        """Lead to the form that makes a season of it."""
+        return RedirectResponse(f"{self.address}/keep", 303)
 
 
 def _chart(checked: CheckedSummary, rules: Regulation) -> tuple[DotChart | None, dict[str, str]]:

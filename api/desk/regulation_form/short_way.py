@@ -4,13 +4,17 @@ They ask for a few steps only, and then lead to the review. Until the clerk name
 it cites the office's paper as a whole.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from datetime import date
 
 from api.desk.regulation_form.draft import Draft
 from api.desk.regulation_form.outline import AWARDS, GRADES, STEPS, TOPICS, FormTopic, Step
+from api.desk.regulation_form.written import TAKEN
 from ledger.aggregates.council import Council
-from ledger.kernel.values import viet_day
+from ledger.aggregates.issued_regulation import REGULATIONS
+from ledger.kernel.values import DocumentRef, viet_day, viet_whole
 from ledger.ledger import Ledger
+from ledger.office.summary_check.awards import TypedAward
 from ledger.operations.first_start.checklist import first_council
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.taking_over import registered_names
@@ -60,6 +64,27 @@ def blank_draft(ledger: Ledger, known: Mapping[str, str]) -> Draft:
         for _ in range(rows - len(draft.rows(TOPICS[name]))):
             draft.add_row(TOPICS[name])
     draft.set(BLANK, "1")
+    return draft
+
+
+def typed_draft(
+    ledger: Ledger, paper: DocumentRef, first: date, awards: Sequence[TypedAward]
+) -> Draft:
+    """Return a blank draft with its paper and some awards; the criteria give its scale."""
+    draft = blank_draft(ledger, {})
+    draft.set(TAKEN, *(s.removeprefix(REGULATIONS) for s in ledger.journal.streams(REGULATIONS)))
+    draft.set("paper.0.paper.number", paper.number or "")
+    draft.set("paper.0.paper.symbol", paper.symbol or draft.value("paper.0.paper.symbol"))
+    draft.set("paper.0.paper.date", viet_day(paper.date or first))
+    draft.set("paper.0.valid_from", viet_day(first))
+    draft.set("scale.0.of_criteria", "1")
+    for name, threshold, places in sorted(awards, key=lambda award: -(award.threshold or 0)):
+        row = draft.add_row(AWARDS)
+        draft.set(f"{row}.name", name)
+        draft.set(f"{row}.threshold", "" if threshold is None else viet_whole(threshold))
+        draft.set(f"{row}.places", "" if places is None else str(places))
+    for step in STEPS:
+        settle(draft, step)
     return draft
 
 

@@ -86,7 +86,7 @@ def _of_standing_body(
         "letterhead": _at(role, f"/letterheads/{answer.council.code(1)}"),
     }
     if answer.season is None:
-        year = _first_year(answer.council.from_day or ledger.today())
+        year = first_year(answer.council.from_day or ledger.today())
         paths["season"] = _at(role, "/acts/season.open", regulation=answer.regulation, **year)
         return paths
     season = answer.season.season
@@ -110,7 +110,7 @@ def _whose(code: Preparation, answer: Checklist, standing: PresentRole | None) -
     return "Làm sau khi có danh sách đơn vị."
 
 
-def _first_year(first: date) -> dict[str, str]:
+def first_year(first: date) -> dict[str, str]:
     """Return the fields of the season that begins on a day; not on New Year, it is a school's."""
     last = date(first.year + 1, first.month, 1) + timedelta(days=first.day - 2)
     one_year = first.year == last.year

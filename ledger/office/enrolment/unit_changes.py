@@ -168,7 +168,7 @@ class UnitChanges:
             return
         self._founder = body_above(ledger) if scope.rules.is_shipped else None
 
-        rows = self._identified([c for c in ours if c.to_day is None or c.to_day >= day])
+        self.rows = rows = self._identified([c for c in ours if (c.to_day or day) >= day])
         self._memberships(rows)
         self._leaders(rows)
         self._without_head(rows)

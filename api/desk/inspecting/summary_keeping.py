@@ -1,0 +1,97 @@
+"""The page on which the standing body keeps a checked summary as a season: form, then preview."""
+
+from dataclasses import replace
+from hashlib import sha256
+
+from starlette.requests import Request
+from starlette.responses import RedirectResponse, Response
+
+from api.asking import Asked, page_router
+from api.desk.file_flow import CHECK, Id, expect_clerk
+from api.desk.forms.beside_tables import KEEPS, as_paper, keeping_offer
+from api.desk.forms.sent import SentForm
+from api.desk.hats import Hat, Worn
+from api.desk.inspecting.summary_check import KEEP, CheckedFile
+from api.desk.inspecting.summary_season import SummarySeason
+from api.pages.rendering import Page, address, render
+from ledger.journal.document_files import storing
+from ledger.kernel.refusals import Conflict
+from ledger.ledger import Ledger
+from ledger.office.desk.office_files import explain, remove_file
+from ledger.questions.organising.directory import names_now
+from ledger.regulation_files.summary import summary
+from ledger.tables.overruling import rulings_said
+from ledger.tables.questions import CHOICE
+
+router = page_router()
+
+_PATH = "/desk/{hat}/summary-check/{id}/keep"
+_ANSWERS = ("keep-", CHOICE, KEEPS)
+_TO_SETTLE = frozenset({"UNREADABLE", "SUM", "MAXIMUM", "TWICE"})
+
+
+@router.get(_PATH)
+def ask(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
+    """Return the form, or with `preview` what its answers would record."""
+    return _Keeping(ledger, hat, id).shown(request, checks="preview" in request.query_params)
+
+
+@router.post(_PATH)
+def answer(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
+    """Store the form's answers with the file; or record what the preview showed."""
+    if "_mark" in sent.own:
+        return _Keeping(ledger, hat, id).record(request, sent.own["_mark"])
+    flow = CheckedFile.of(ledger, hat, CHECK, id)
+    ours = ((name, value) for name, value in sent.typed if name.startswith(_ANSWERS))
+    said = {**flow.file.answers, **{name: value.replace("\0", "").strip() for name, value in ours}}
+    explain(ledger, flow.file, said, flow.file.meanings)
+    return RedirectResponse(f"{flow.address}/keep?preview", 303)
+
+
+class _Keeping:
+    """A checked file with its plan; it has none while something in the table is to be settled."""
+
+    def __init__(self, ledger: Ledger, hat: Hat, id_: str) -> None:
+        expect_clerk(hat, "giữ bảng làm năm thi đua")
+        self.flow = flow = CheckedFile.of(ledger, hat, CHECK, id_)
+        file, self.rulings = flow.file, rulings_said(flow.preview)
+        self.paper = as_paper(file) if keeping_offer(file.answers).value else None
+        faults, self.plan = flow.faults, None
+        for checked in flow.results[-1:]:
+            wrong = (finding.at for finding in checked.findings if finding.kind in _TO_SETTLE)
+            faults = [*checked.summary.faults, *wrong]
+        self.unsettled = [*map(str, faults), *flow.mistyped.values()]
+        if not self.unsettled:
+            digest = sha256(file.content).hexdigest() if self.paper else None
+            self.plan = SummarySeason(
+                ledger, hat.actor, flow.results[-1], said=file.answers, rules=flow.rules,
+                typed=flow.typed, file=digest,
+            )  # fmt: skip
+
+    def shown(self, request: Request, *, checks: bool, moved: bool = False) -> Response:
+        flow, plan = self.flow, self.plan
+        fields = [*plan.fields.values()] if plan else []
+        fields += [keeping_offer(flow.file.answers)] if fields and as_paper(flow.file) else []
+        rules = plan.new_rules if plan else None
+        is_preview = checks or not fields
+        return render(
+            request, "desk/summary_keeping.html", Page(KEEP), hat=flow.hat,
+            names=names_now(flow.ledger), keeping=self, plan=plan, moved=moved,
+            fields=fields if checks else [replace(one, faults=()) for one in fields],
+            mark=plan and plan.is_ready and is_preview and plan.series.mark(self.rulings),
+            sections=summary(rules) if rules else (),
+        )  # fmt: skip
+
+    def record(self, request: Request, seen: str) -> Response:
+        ledger, file, plan, paper = self.flow.ledger, self.flow.file, self.plan, self.paper
+        if plan and plan.is_ready and plan.series.acts and seen == plan.series.mark(self.rulings):
+            writes = [storing(paper.body, paper.kind)] if paper else []
+            try:
+                plan.series.record_all(self.rulings, writes)
+            except Conflict:
+                return _Keeping(ledger, self.flow.hat, file.id).shown(
+                    request, checks=True, moved=True
+                )
+            remove_file(ledger, file)
+            return RedirectResponse(address(f"/seasons/{plan.season}"), 303)
+        return self.shown(request, checks=True, moved=True)

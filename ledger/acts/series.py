@@ -1,0 +1,65 @@
+"""A series of acts (loạt việc), each with its own day, author and paper, recorded all or none.
+
+Each act is put as if it were alone, and sees those before it, even a new regulation or season.
+"""
+
+from collections.abc import Sequence
+from copy import copy
+from dataclasses import replace
+from hashlib import sha256
+from typing import Any
+
+from pydantic import ValidationError
+
+from ledger.acts.act import ACTIONS, put
+from ledger.acts.combined import Gathering
+from ledger.acts.judging import mark
+from ledger.acts.overrulings import noting_rulings
+from ledger.journal.journal import Act, Mandate, Receipt
+from ledger.journal.kept import Kept
+from ledger.journal.regulations import Regulations
+from ledger.journal.statements import Write
+from ledger.kernel.actors import Actor
+from ledger.kernel.refusals import Refused
+from ledger.ledger import Ledger
+
+
+class ActSeries(Gathering):
+    """The acts so far; `ledger` is as they would leave it, but for its read models."""
+
+    def __init__(self, ledger: Ledger, by: Actor) -> None:
+        """Begin a series of one author."""
+        super().__init__(ledger.journal)
+        self.has_read_models = False  # on the instance, so that a combined act copies it
+        self._under = Mandate(by=by, on=ledger.today())
+        self.ledger = twin = copy(ledger)
+        twin.journal, twin.regulations, twin.kept = self, Regulations(self), Kept(self._recorder)
+
+    def record(self, acts: Sequence[Act[Any]], *, under: Mandate, **more: Any) -> Receipt:  # noqa: ANN401
+        """Gather the acts, each with its whole mandate."""
+        own = [replace(act, mandate=act.under(under)) for act in acts]
+        return super().record(own, under=under, **more)
+
+    def put(self, name: str, /, **given: object) -> None:
+        """Add an act, given its path and body. It is refused as it would be alone."""
+        action = ACTIONS[name]
+        fields = {n: v for n, v in given.items() if n not in action.parameters and v is not None}
+        try:
+            body = action.body(**fields)
+        except ValidationError:
+            raise Refused(f"«{action.says}»: có số, tên hoặc lời mà sổ không nhận") from None
+        put(self.ledger, name, {n: given[n] for n in action.parameters}, body, by=self._under.by)
+
+    def mark(self, rulings: Sequence[str]) -> str:
+        """Return a digest of all that would be recorded."""
+        marks = [
+            mark(act, self._under, act.decision(act.kind(stream=act.stream))) for act in self.acts
+        ]
+        return sha256(repr((marks, rulings)).encode()).hexdigest()
+
+    def record_all(self, rulings: Sequence[str], beside: Sequence[Write]) -> Receipt:
+        """Record the series and what was overruled in its file. Conflict: the ledger changed."""
+        acts = [*self.acts, *noting_rulings(self._under.by, rulings)]
+        return self._journal.record(
+            acts, under=self._under, relies_on=self.relies_on, writes=beside
+        )
