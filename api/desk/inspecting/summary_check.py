@@ -170,7 +170,7 @@ class CheckedFile(FileFlow):
     def drawn(self, _request: Request) -> Mapping[str, object]:
         """Return the conclusion, and the chart with the names of its rows and dots."""
         if not self.results:
-            return {"conclusion": "Chưa soát được bảng này"}
+            return {"conclusion": "Chưa soát được bảng này", "chart": None}
         chart, called = _chart(self.results[-1], self.rules or typed_rules(()))
         close = chart is not None and len(chart.rows) > MANY
         return {
