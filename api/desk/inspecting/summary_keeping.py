@@ -92,6 +92,7 @@ class _Keeping:
                 return _Keeping(ledger, self.flow.hat, file.id).shown(
                     request, checks=True, moved=True
                 )
-            remove_file(ledger, file)
+            for uploaded in self.flow.files:
+                remove_file(ledger, uploaded)
             return RedirectResponse(address(f"/seasons/{plan.season}"), 303)
         return self.shown(request, checks=True, moved=True)

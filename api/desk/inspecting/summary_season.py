@@ -59,6 +59,7 @@ from ledger.tables.summary_columns import REASON
 
 _MOST_BUTTONS = 12
 _SCHOOL_BEGINS = 8
+_EARLIEST = date(2000, 1, 1)
 _OF_A_TABLE = (SelfScoreSubmitted, ReviewOpened, CriterionAdjusted, ReviewCompleted)
 _LATER = {
     "adjust": "Điều chỉnh: điểm đã được chấm lại sau bản trước",
@@ -150,8 +151,8 @@ class SummarySeason:
         """Ask for a paper with its day; until it is named, one of today stands in."""
         line = self._ask(name, label, f"Ghi cả ngày, như: {example}/{self._year}.", proposed)
         day, today = printed_day(line), self._ledger.today()
-        if day is None or day > today:
-            self._wrong(name, "cần có «ngày» và một ngày không sau hôm nay")
+        if day is None or not _EARLIEST <= day <= today:
+            self._wrong(name, "cần có «ngày» và một ngày từ năm 2000 đến hôm nay")
             return DocumentRef(printed=example, date=today)
         return DocumentRef(printed=line, date=day, **printed_number(line))
 
@@ -170,9 +171,10 @@ class SummarySeason:
         ledger, years = self._ledger, self._head.years
         if not years:
             said = self._ask("keep-year", "Năm thi đua", "Như 2026, hoặc 2025-2026.")
-            if not re.fullmatch(r"20\d\d(?: ?[-–] ?20\d\d)?", said):
+            years = [*map(int, re.findall(r"20\d\d", said))]
+            is_year = re.fullmatch(r"20\d\d(?: ?[-–] ?20\d\d)?", said)
+            if not is_year or years[-1] - years[0] != len(years) - 1:
                 return bool(self._wrong("keep-year", "ghi như 2026, hoặc 2025-2026"))
-            years = [*map(int, re.findall(r"\d+", said))]
         councils = ledger.states(Council)
         served = (
             c for c, of in councils.items() if of.standing_body(ledger.today()) == self._by.body
@@ -288,7 +290,8 @@ class SummarySeason:
         for card in cards:
             unit = changes.units[card.unit]
             self._names |= {card.unit: unit.name, card.cluster: unit.cluster}
-        if twice := [c.row for n, c in enumerate(cards) if c.unit in {o.unit for o in cards[:n]}]:
+        first = {card.unit: card for card in cards[::-1]}
+        if twice := [card.row for card in cards if card is not first[card.unit]]:
             raise Refused(f"{named(twice)}: đơn vị này đã có ở một dòng khác")
         return cards
 
@@ -299,6 +302,8 @@ class SummarySeason:
         scores, criteria = {}, dict[str, list[Any]]()
         for rows in grouped(self._rows, by_sheet):
             scores[rows[0].table] = SummaryScores(rows, with_own=self._rules.scoring.self)
+        if not any(of.own or of.review for of in scores.values()):
+            raise Refused("bảng không có cột điểm tự chấm hay điểm của cụm, khối")
         sets = [s for s in self._ledger.states(CriteriaSet, self.season).values() if s.latest]
         leaves = {}
         for card in cards:
@@ -328,6 +333,12 @@ class SummarySeason:
     def _scale(self, scores: SummaryScores) -> Decimal | None:
         """Return the most points of a total: by the regulation, the table, or else the clerk."""
         if isinstance(total := self._rules.scale.total, Decimal):
+            top = scale_in(scores.table) or max(
+                max(r.figures.values(), default=0) for r in self._rows
+            )
+            if top * 2 <= total:
+                says = f"điểm của bảng chỉ đến {viet_whole(Decimal(top))}, mà quy định của năm này"
+                raise Refused(f"{says} có thang {viet_whole(total)}; hãy gõ mốc, hoặc ghi quy chế")
             return total
         if scores.groups or (scale := scale_in(scores.table)):
             return None if scores.groups else scale

@@ -21,7 +21,9 @@ class SummaryScores:
     def __init__(self, rows: Sequence[SummaryRow], *, with_own: bool) -> None:
         """Take the rows of one table; without `with_own`, its self-scores are left out."""
         self.table = table = rows[0].table
-        by_layer = {column.layer or "review": column for column in totals_in(table)}
+        totals = totals_in(table)
+        last = "council" if any(column.layer == "council" for column in totals) else "review"
+        by_layer = {column.layer or last: column for column in totals}
         self.own = by_layer.get("own") if with_own else None
         self.review = by_layer.get("review") or by_layer.get("agreed")
         added = {one.total: one.terms for one in additions(table, rows)}

@@ -18,6 +18,7 @@ from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.kernel.events import standing
 from ledger.operations.first_start.address import new_address
+from ledger.rulebook.regulation import regulation
 from ledger.tables.candidates import NO
 from tests.acts.conftest import STANDING, member
 from tests.audit.evidence.published import Log
@@ -241,3 +242,22 @@ def test_totals_are_not_spread_over_the_criteria_of_a_season_and_only_the_clerk_
     assert "không phải ghi thêm gì" in keep(STANDING.person, "947,5")
     assert "sổ chấm theo các tiêu chí mà bảng này không có" in keep(STANDING.person, "940")
     keep(member("PX01").person, "940", 403)
+
+
+def test_what_cannot_be_kept_truly_is_refused_or_left_out(clerk):
+    head, title = clerk.recorded, "BẢNG TỔNG HỢP NĂM 2026\n"
+    clerk.keep(TOTALS.format(96, 93))
+    assert "từ năm 2000" in clerk.press("Kiểm tra", {"keep-own": "Bảng ngày 16/11/1026"})
+    clerk.keep(TOTALS.format(96, 93).partition("\n")[2])
+    assert "ghi như 2026" in clerk.press("Kiểm tra", {"keep-year": "2026-2020"})
+    clerk.check("bang.csv", TOTALS.format(96, 93))
+    assert "có thang 1.000" in clerk.press(KEEP, {"regulation": regulation("sau-2025-07").title})
+    clerk.keep(f"{title}Đơn vị;Khối;Hội đồng chấm\nTrường Hoa Sen;Khối trường học;90")
+    assert "không có cột điểm tự chấm" in clerk.press("Kiểm tra", RULES)
+    assert clerk.recorded == head
+
+    headings = "Đơn vị;Khối;Tự chấm;Khối chấm;Hội đồng chấm;Tổng điểm"
+    clerk.keep(f"{title}{headings}\nTrường Hoa Sen;Khối trường học;95;93;90;90")
+    said = {"keep-scale": "100", "keep-reason": "Theo hồ sơ", "keep-issuer": "-"}
+    assert "Các cột «Hội đồng chấm», «Tổng điểm»" in clerk.enter(RULES | OWN | REVIEW | said)
+    assert clerk.card().sum(Layer.REVIEW)[0] == 93
