@@ -73,7 +73,7 @@ def attributed(event: EventView) -> str:
         return event.says.replace("Cụm trưởng", event.author.role_name)
     if event.says.startswith("Cụm trưởng "):  # `for_officials` chooses between the two titles
         return event.says.replace("Cụm trưởng", "Cụm, khối trưởng", 1)
-    return event.says.replace(" tự suy tôn)", ")") if _is_clusters_choice(event) else event.says
+    return event.says
 
 
 def proof_line(proof: ProofView) -> str:

@@ -75,7 +75,9 @@ def _award(award: AwardProgress) -> str:
     then = ""
     if award.points_moved and award.points_then_on:
         since = f" từ ngày {viet_day(award.points_on)}" if award.points_on else ""
-        then = f"{since} (khi xét ngày {viet_day(award.points_then_on)}: {viet(award.points_then)})"
+        since = "" if award.only_corrected else since
+        went_by = award.corrected.says if award.corrected else viet(award.points_then)
+        then = f"{since} (khi xét ngày {viet_day(award.points_then_on)}: {went_by})"
     return (
         f"{award.unit:<10}{_name(award):<21} {AWARD_STATUSES[award.status]}, "
         f"{viet(award.points)} điểm{then}{file}{flagged}"

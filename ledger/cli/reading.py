@@ -306,6 +306,7 @@ def history_command(
     for entry in answer.entries:
         say_event(entry, clauses)
         say_corrections(mended.get(entry.position, ()))
+        say_corrections([f"khi xét, {entry.corrected.says}"] if entry.corrected else ())
 
 
 def events_command(

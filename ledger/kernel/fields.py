@@ -21,11 +21,11 @@ from pydantic.fields import FieldInfo
 class Called:
     """The words of a field. Fields of requests need all three, those of events only the label."""
 
-    __slots__ = ("example", "hint", "label")
+    __slots__ = ("blank", "example", "hint", "label")
 
-    def __init__(self, label: str, hint: str = "", example: object = None) -> None:
-        """Take them in Vietnamese; the example is a JSON value."""
-        self.label, self.hint, self.example = label, hint, example
+    def __init__(self, label: str, hint: str = "", example: object = None, blank: str = "") -> None:
+        """Take them in Vietnamese; the example is a JSON value. `blank` names a choice not made."""
+        self.label, self.hint, self.example, self.blank = label, hint, example, blank
 
 
 class Link:

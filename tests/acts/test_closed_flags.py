@@ -1,9 +1,13 @@
 """A flag on a granted award closes when its ground is gone, or when it was looked into."""
 
+from decimal import Decimal
+
 import pytest
 
 from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.kernel.values import viet_day
 from ledger.questions.awarding.award_register import award_register
+from ledger.questions.inspecting.history import history
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.card_page import card_page
 from ledger.questions.working_year.calendar import findings_of_season
@@ -29,9 +33,38 @@ def open_flags(ledger):
     return len(uncured)
 
 
+def test_a_corrected_slip_that_leaves_the_verdict_flags_nothing_and_is_told_as_a_slip(office):
+    year = TypedYear(office).verified().granted()
+    ledger = year.ledger
+    year.mend("cut", points="111")
+    second = year.mend("cut", points="114").events[0].position
+    office.put("event.declare-error", STANDING, position=second, reason="nhầm", along="ACT")
+    assert open_flags(ledger) == 0
+    award = award_register(ledger, "2024").awards[0]
+    assert (award.points_then, award.only_corrected) == (Decimal("939.5"), True)
+    assert award.corrected.says == (
+        f"sổ ghi nhầm 939,50 điểm, đã sửa ngày {viet_day(award.corrected.on)}; "
+        "đúng là 938,50 điểm từ ngày 05/12/2024"
+    )
+    told = [(e.topic, e.corrected) for e in history(ledger, "2024", A).entries if e.corrected]
+    assert told == [("award.decided.v1", award.corrected)]
+    assert card_page(ledger, "2024", A).awards[0].corrected == award.corrected
+
+
+def test_a_change_after_the_grant_is_no_slip_though_it_is_corrected(office):
+    year = TypedYear(office).verified().granted()
+    year.mend("cut", points="113")
+    year.heard()
+    year.mend("ruling", effects=[{"unit": A, "criterion": "I.3", "points": "73", "seen": "75"}])
+    award = award_register(year.ledger, "2024").awards[0]
+    assert (award.corrected.points, award.points) == (Decimal("940.5"), Decimal("938.5"))
+    assert len(award.flagged) == 2
+    assert "khi quyết định 940,50 điểm" in award.flagged[0].says
+
+
 def test_flags_close_when_the_verdict_is_that_of_the_grant_again(office):
     year = TypedYear(office).verified().granted()
-    for points, flags in (("113", 1), ("114", 2), ("112", 0), ("111", 1)):
+    for points, flags in (("70", 1), ("71", 2), ("113", 0), ("60", 1)):
         flag = year.mend("cut", points=points).events[-1]
         assert ("Đánh dấu xem xét lại" in flag.facts.words()) == bool(flags)
         assert open_flags(year.ledger) == flags
@@ -41,10 +74,10 @@ def test_flags_close_when_the_verdict_is_that_of_the_grant_again(office):
 
 def test_no_flag_is_left_by_an_undone_correction_or_after_a_void_flag(office):
     year = TypedYear(office).verified().granted()
-    first = year.mend("cut", points="113").events[0].position
+    first = year.mend("cut", points="70").events[0].position
     office.put("event.declare-error", STANDING, position=first, reason="nhầm", along="ACT")
     assert open_flags(year.ledger) == 0
-    flag = year.mend("cut", points="113").events[-1].position
+    flag = year.mend("cut", points="70").events[-1].position
     office.put("event.declare-error", STANDING, position=flag, reason="nhầm")
     year.mend("cut", points="112")
     assert open_flags(year.ledger) == 0
@@ -57,16 +90,16 @@ def test_a_flag_by_hand_that_moved_no_verdict_stays_open(office):
         signs_of_violation=False, **office.of(A),
     ).position  # fmt: skip
     office.put("award.flag-review", STANDING, because_of=cause, cause="CONDUCT_MOVED", **AWARD)
-    year.mend("cut", points="113")
+    year.mend("cut", points="70")
     year.mend("cut", points="112")
     assert open_flags(year.ledger) == 1
 
 
-@pytest.mark.parametrize(("by", "points", "flags"), [(COUNCIL, "114", 1), (STANDING, "112", 0)])
+@pytest.mark.parametrize(("by", "points", "flags"), [(COUNCIL, "71", 1), (STANDING, "112", 0)])
 def test_a_flag_is_closed_with_a_reason_until_the_verdict_moves_further(office, by, points, flags):
     year = TypedYear(office).verified().granted()
     office.refused(Refused, "award.close-review", by, reason="vẫn đủ điểm", **AWARD)
-    year.mend("cut", points="113")
+    year.mend("cut", points="70")
     office.refused(Refused, "award.close-review", by, **AWARD)
     office.refused(NotAllowed, "award.close-review", HEAD, reason="vẫn đủ điểm", **AWARD)
     office.put("award.close-review", by, reason="vẫn đủ điểm", **AWARD)

@@ -134,8 +134,8 @@ def test_an_award_is_flagged_once_by_the_net_change(office):
     locked(office)
     office.rated(A)
     office.granted(A)
-    (flag,) = flags(sheet(office, A, lines=lines(I_2="119"), **mends(wrong)))
-    assert (flag.before.points, flag.after.points) == (Decimal("947.5"), Decimal("946.5"))
+    (flag,) = flags(sheet(office, A, lines=lines(I_2="70"), **mends(wrong)))
+    assert (flag.before.points, flag.after.points) == (Decimal("947.5"), Decimal("897.5"))
 
 
 def test_a_step_that_would_be_refused_is_named_and_nothing_is_recorded(office):

@@ -25,6 +25,7 @@ from ledger.kernel.fields import (
     EVENT,
     NEW_CODE,
     ORDERED,
+    Called,
     NeverChosen,
     Topics,
     marks_of,
@@ -294,7 +295,8 @@ class _Drawing:
         if given["required"] and len(known) == 1 and is_open:
             value = value or known[0]
         if chosen and not given["required"]:
-            groups = (ChoiceGroup("", {"": "Không nêu", **groups[0].names}),)
+            blank = next((w.blank for w in marks_of(field, Called) if w.blank), "Không nêu")
+            groups = (ChoiceGroup("", {"": blank, **groups[0].names}),)
         return FormField(kind="radio" if chosen else "select", value=value, groups=groups, **given)
 
     def _special(

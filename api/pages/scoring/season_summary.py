@@ -148,13 +148,17 @@ def breaches(
         faulty = next((a for a in own for c in a.faults if c.code in codes), None)
         if finding.finding == "MOVED_AFTER_AWARD" and moved:
             says = f"{moved.level_name} của {name} cần xét lại"
-            then, now = moved.points_then, moved.points
+            then, now = (
+                moved.corrected.points if moved.corrected else moved.points_then,
+                moved.points,
+            )
             if then is not None and now is not None and then != now:
                 way = "xuống" if now < then else "lên"
                 why = f"Sau khi tặng, điểm từ {brief(then)} {way}\u00a0{brief(now)}."
                 yield Urgent(says, why, "Xem điểm đã đổi", "/awards/changed")
                 continue
             why = "Căn cứ đã thay đổi sau khi tặng."
+            why = f"Khi tặng, {moved.corrected.says}." if moved.corrected else why
             yield Urgent(says, why, "Xem hồ sơ", f"/units/{moved.unit}/scorecard")
         elif faulty:
             first, *more = sorted(faulty.faults, key=lambda c: c.code not in codes)

@@ -13,6 +13,7 @@ from ledger.acts.scoring.recomputing import (
 )
 from ledger.aggregates.award import Award, Level, ReviewCause
 from ledger.aggregates.award import Verdict as Relied
+from ledger.aggregates.award.award import Decision
 from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.grade import grade_stream
 from ledger.aggregates.matter import Matters
@@ -24,7 +25,7 @@ from ledger.journal.journal import Act, Decided, Receipt
 from ledger.journal.statements import Write
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.projections.eligibility import NOTHING_KNOWN, UnitCase, case, known_in_memory
-from ledger.questions.awarding.award_grounds import relied
+from ledger.questions.awarding.award_grounds import corrected_total, relied
 from ledger.rulebook.regulation import Regulation
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
@@ -179,25 +180,43 @@ def _flags(
     rules = desk.ledger.regulations.by_id(now.regulation)
     history = desk.ledger.journal.history(award.stream)
     left = Award.folded(award.stream, [*history, *(r for r in made if r.stream == award.stream)])
-    flags = []
+    card, flags = after[Scorecard.stream_id(season, unit)], []
     for level in (level for level in award.decisions if level in rules.rank):
         verdict = relied(now, level, award, rules)
         grant = left.decisions.get(level)
-        if grant and not grant.moved and not verdict.differs(grant.verdict):
+        then = _as_corrected(left, grant, card, verdict) if grant else None
+        if grant and then and not grant.moved and not verdict.differs(then):
             continue  # it is as it was granted, and no flag is left to close
         if award.granted(level) and verdict.differs(relied(was, level, award, rules)):
-            flags.append(_flag(award.stream, level, cause, verdict, because, rules))
+            flags.append(_flag(award.stream, level, cause, (then, verdict), because, rules))
     return flags
 
 
+def _as_corrected(
+    award: Award, grant: Decision, card: Sequence[AnyRecorded], now: Relied
+) -> Relied:
+    """Return the verdict of a grant; if its conclusion holds, with a mistyped total put right."""
+    stands_at = next(r.stands_at for r in award.past if r.position == grant.position)
+    right = corrected_total(grant.verdict.points, stands_at, card)
+    if right and now.conclusion == grant.verdict.conclusion:
+        return grant.verdict.model_copy(update={"points": right.points})
+    return grant.verdict
+
+
 def _flag(
-    stream: str, level: Level, cause: ReviewCause, verdict: Relied, nth: int, rules: Regulation
+    stream: str,
+    level: Level,
+    cause: ReviewCause,
+    verdicts: tuple[Relied | None, Relied],
+    nth: int,
+    rules: Regulation,
 ) -> Act[Award]:
     """Return the flag caused by the nth event of the act, whose position is known once recorded."""
+    then, now = verdicts
 
     def decision(award: Award) -> Callable[[int], Event]:
         return lambda first: award.flag_review(
-            level, because_of=first + nth, cause=cause, now=verdict, rules=rules
+            level, because_of=first + nth, cause=cause, then=then, now=now, rules=rules
         )
 
     return Act(Award, stream, decision)

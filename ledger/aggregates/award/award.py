@@ -354,9 +354,13 @@ class Award(
         because_of: int,
         cause: ReviewCause,
         now: Verdict,
+        then: Verdict | None = None,
         rules: Regulation | None = None,
     ) -> AwardReviewFlagged:
-        """Flag a granted award because a later event changed its basis; the award stays granted."""
+        """Flag a granted award because a later event changed its basis; the award stays granted.
+
+        `then` is the grant's verdict with its total put right, if that was mistyped.
+        """
         said = Wording.of(rules)
         decision = self._granted(level, said)
         if because_of in decision.flags:
@@ -368,7 +372,7 @@ class Award(
             decided=decision.position,
             because_of=because_of,
             cause=cause,
-            before=decision.verdict,
+            before=then or decision.verdict,
             after=now,
             contradicts=contradicts(level, now, rules),
             wording=said.stored(level, *decision.verdict.awards, *now.awards),

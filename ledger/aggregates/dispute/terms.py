@@ -50,7 +50,12 @@ Settlement = Annotated[
     Called("Kết quả", "Điều các đơn vị đã thống nhất.", "Giữ nguyên số điểm cụm, khối đã chấm."),
 ]
 CouncilOutcome = Annotated[
-    Outcome, Called("Kết quả", "Hội đồng chấp nhận, không chấp nhận hay quyết định khác.")
+    Outcome,
+    Called(
+        "Kết quả",
+        "Hội đồng chấp nhận, không chấp nhận hay quyết định khác.",
+        blank="Theo điểm sau quyết định",
+    ),
 ]
 Dissent = Annotated[
     Text,

@@ -22,7 +22,7 @@ AWARD_MOVED = SignalKind(
 def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each such award; strong if the change takes or gives an award.
 
-    A change that was undone is none.
+    A change that was undone is none, nor is a corrected slip that leaves the conclusion.
     """
     for grant in standing_grants(record):
         grounds = AwardGrounds(record.result.units[grant.unit], grant.decided)
@@ -30,7 +30,9 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
         last = flags[-1].facts if flags else None
         unit = record.units.get(grant.unit)
         changes = [c for c in unit.changes if c.event.order > grant.decided.order] if unit else []
-        gained = unit.total - then.points if unit and then.points is not None else NO_POINTS
+        corrected = grounds.corrected
+        had = corrected.points if corrected else then.points
+        gained = unit.total - had if unit and had is not None else NO_POINTS
         if last and last.after.conclusion != then.conclusion:
             now = last.after.model_copy(update={"points": unit.total}) if unit else last.after
             since = f"sau đó {CAUSES[last.cause]}, nay xét theo quy định: {now.words(last.said)}"
@@ -42,6 +44,7 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
         if last and last.contradicts and not grant.decided.facts.against_rules:
             stake = stake._replace(level="AWARD", says=f"Không còn đủ điều kiện: {grant.award}")
         total = "" if then.points is None else f" khi có {viet(then.points)} điểm"
+        total = f" khi {corrected.says}" if corrected else total
         yield AWARD_MOVED.seen(
             f"{grant.name} được tặng {grant.award}{total}; {since}.",
             cluster=grant.cluster,

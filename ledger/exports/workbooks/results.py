@@ -262,7 +262,10 @@ class _Found(NamedTuple):
                 one.decision.printed if one.decision else None,
                 (one.decision and one.decision.date) or one.decided_on, one.points_then,
                 one.points, one.points_on, "Có" if one.review_flagged else None,
-                "; ".join(self.names.within(c.says, one.decided_on) for c in one.faults),
+                "; ".join([
+                    *([f"Khi xét, {one.corrected.says}"] if one.corrected else []),
+                    *(self.names.within(c.says, one.decided_on) for c in one.faults),
+                ]),
             )
             for one in found
         )  # fmt: skip

@@ -1,9 +1,11 @@
 """The grounds of an award: the verdict that its last step went by, that of today, and what moved.
 
 An act that moves the grounds of a granted award records a flag (R-27), by the same verdict and the
-same comparison. `Award.reviews` says which flags are open.
+same comparison. `Award.reviews` says which flags are open. A total that was mistyped and corrected
+in place has not moved: the step keeps the total that it went by, and readers tell the right one.
 """
 
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
@@ -13,11 +15,11 @@ from ledger.aggregates.award import Award, Level, Verdict, contradicts
 from ledger.aggregates.award.events import only_lowered
 from ledger.aggregates.award.wording import Wording, recorded_names
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import VIETNAM
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
+from ledger.kernel.values import VIETNAM, Points, viet, viet_day
 from ledger.projections.eligibility import UnitCase, case, verdict_for
 from ledger.questions.awarding.cluster_result import MemberResult
-from ledger.questions.scoring.card_score import NO_SCORE, scores_of
+from ledger.questions.scoring.card_score import scores_of
 from ledger.rulebook.regulation import Regulation
 
 
@@ -28,6 +30,63 @@ class AwardReason:
     position: int
     on: date
     says: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class CorrectedTotal(AwardReason):
+    """The correction of a mistyped total that a step went by; `on` is the day of correcting."""
+
+    points: Points
+    """The total that the step would have gone by."""
+
+
+def corrected_total(
+    went_by: Points | None, stands_at: int, card: Sequence[AnyRecorded]
+) -> CorrectedTotal | None:
+    """Return the right total at a step's place, if a later correction in place made it another.
+
+    `card` is the stored history of the unit's scorecard.
+    """
+    if went_by is None or not any(r.corrects and r.position > stands_at for r in card):
+        return None
+    kept: dict[int, AnyRecorded] = {}
+    for r in card:
+        if r.facts.position in kept if type(r.facts) is EnteredInError else r.stands_at < stands_at:
+            kept[r.position] = r
+    before = [*kept.values()]
+    points = _total(before)
+    fix = next((r for r in _giving_the_total(before) if r.corrects), None)
+    if points is None or points == went_by or fix is None or fix.position < stands_at:
+        return None
+    valid = standing(before)
+    since = next(valid[n].on for n in reversed(range(len(valid))) if _total(valid[:n]) != points)
+    says = (
+        f"sổ ghi nhầm {viet(went_by)} điểm, đã sửa ngày {viet_day(_entered_on(fix))}; "
+        f"đúng là {viet(points)} điểm từ ngày {viet_day(since)}"
+    )
+    return CorrectedTotal(position=fix.position, on=_entered_on(fix), says=says, points=points)
+
+
+def _total(card: Sequence[AnyRecorded]) -> Points | None:
+    scores = scores_of([(card[0].stream, card)]) if card else {}
+    return next((score.figure for score in scores.values()), None)
+
+
+def _giving_the_total(card: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
+    """Yield an event of each act that brought a corrected card to its total, the last first."""
+    if not any(r.corrects for r in card):
+        return
+    total = after = _total(card)
+    for _, events in groupby(reversed(card), lambda r: r.act):
+        act = [*events]
+        card = card[: -len(act)]
+        if (before := _total(card)) != after == total:
+            yield next((r for r in act if r.corrects and r.corrects.changes), act[0])
+        after = before
+
+
+def _entered_on(recorded: AnyRecorded) -> date:
+    return recorded.recorded_at.astimezone(VIETNAM).date()
 
 
 def relied(of: UnitCase, level: Level, award: Award, rules: Regulation | None = None) -> Verdict:
@@ -99,27 +158,21 @@ class AwardGrounds:
         return level in titles or ladder[-1] is self.step
 
     @property
+    def corrected(self) -> CorrectedTotal | None:
+        """The right total, if the step went by a mistyped one."""
+        return corrected_total(self.then.points, self.step.stands_at, self.member.card_events)
+
+    @property
     def moved_by(self) -> AwardReason | None:
         """The correction or else the step that gave the points, if they differ from those then."""
         member = self.member
-        history, points = member.card_events, member.score.figure
-        if points == self.then.points:
+        if member.score.figure == self.then.points:
             return None
-        is_corrected = any(r.corrects for r in history)
-        for _, events in groupby(reversed(history) if is_corrected else (), lambda r: r.act):
-            act = [*events]
-            history = history[: -len(act)]
-            if scores_of([(act[0].stream, history)]).get(member.unit, NO_SCORE).figure == points:
-                continue
-            last = next((r for r in act if r.corrects and r.corrects.changes), act[0])
-            if not last.corrects:
-                break
+        last = next(_giving_the_total(member.card_events), None)
+        if last and last.corrects:
             what = "; ".join(last.corrects.changes) or "điểm được tính lại"
-            return AwardReason(
-                position=last.position,
-                on=last.recorded_at.astimezone(VIETNAM).date(),
-                says=f"{last.corrects.by.body} sửa sai, {what}",
-            )
+            says = f"{last.corrects.by.body} sửa sai, {what}"
+            return AwardReason(position=last.position, on=_entered_on(last), says=says)
         if (scored := member.scored) is None:
             return None
         return AwardReason(position=scored.position, on=scored.on, says=scored.facts.words())

@@ -31,7 +31,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, Points, Value, viet_day
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
-from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason
+from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
 from ledger.questions.awarding.cluster_result import (
     NO_CLUSTER,
     ClusterResult,
@@ -162,6 +162,8 @@ class AwardProgress:
     """The council's ballots in order, each with its count and result; the last one holds."""
     passed_over: bool = False
     """Whether it is only nominated, and the council gave all its cluster's places to others."""
+    corrected: CorrectedTotal | None = None
+    """Set if `points_then` were mistyped, and corrected in place after the last step."""
 
     @property
     def allowed_now(self) -> str | None:
@@ -183,6 +185,11 @@ class AwardProgress:
     def points_moved(self) -> bool:
         """Whether the last step went by a total, and the unit has another or none today."""
         return self.points_then not in {None, self.points}
+
+    @property
+    def only_corrected(self) -> bool:
+        """Whether the points differ from those then only because a typing slip was corrected."""
+        return bool(self.corrected and self.corrected.points == self.points)
 
     @property
     def verdict_moved(self) -> bool:
@@ -506,6 +513,7 @@ def _with_grounds(row: AwardProgress, member: MemberResult, case: AwardCase) -> 
         points_then_on=last.on,
         allowed=grounds.then.award,
         moved_by=grounds.moved_by,
+        corrected=grounds.corrected,
         verdict_then=replace(
             then, step=step, on=shown.on, position=shown.position, void_at=case.void
         ),

@@ -1,9 +1,12 @@
 """Queries: the events about one unit in a season, or all events of the ledger."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
+from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed, AwardReviewFlagged
+from ledger.aggregates.grade import GradeDecided
+from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
@@ -19,6 +22,7 @@ from ledger.questions.answer import (
     view_fields,
     voiders,
 )
+from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total
 from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.inspecting.papers import PaperFate, fates, noted
 from ledger.questions.inspecting.proof import ProofView, proof_view
@@ -38,6 +42,8 @@ class HistoryEntry(EventView):
     """The opaque reference to the person the event is about."""
     person_name: str | None = None
     """The name behind it, for those who may see it only."""
+    corrected: CorrectedTotal | None = None
+    """Set if the total that its verdict went by was mistyped, and was corrected since."""
 
 
 class History(Answer):
@@ -110,7 +116,9 @@ def history_entries(
     known |= {r.position: r for r in ledger.journal.chosen([*figures.keys() - known.keys()])}
     events = as_corrected([known[p] for p in figures if p in known and cut.keeps(known[p])])
     by, names = voiders(events), names_of(ledger, events, to)
-    entries = []
+    stream, entries = Scorecard.stream_id(season, unit), []
+    is_corrected = any(r.corrects for r in known.values() if r.stream == stream)
+    card = ledger.journal.history(stream, cut) if is_corrected else ()
     for recorded in events:
         criterion, before, after = figures[recorded.position]
         entries.append(
@@ -121,9 +129,25 @@ def history_entries(
                 after=after,
                 person=reference(recorded),
                 person_name=names.get(recorded.position),
+                corrected=_corrected(recorded, known, card) if card else None,
             )
         )
     return tuple(entries)
+
+
+def _corrected(
+    step: AnyRecorded, known: Mapping[int, AnyRecorded], card: Sequence[AnyRecorded]
+) -> CorrectedTotal | None:
+    """Return the correction of the total that a step's sentence names."""
+    match step.facts:
+        case AwardNominated() | AwardProposed() | AwardDecided() as e:
+            return corrected_total(e.verdict.points, step.stands_at, card)
+        case GradeDecided() as e:
+            return corrected_total(e.by_rules.points, step.stands_at, card)
+        case AwardReviewFlagged() as e if e.decided in known:
+            return _corrected(known[e.decided], known, card)
+        case _:
+            return None
 
 
 def events(

@@ -27,6 +27,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
+from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total
 from ledger.questions.awarding.award_register import AwardStatus
 from ledger.questions.awarding.eligibility import Eligibility, eligibilities_at
 from ledger.questions.organising.clauses import rules_at_hand
@@ -73,6 +74,13 @@ class AwardOnCard:
     why: str = ""
     reviewed: bool = False
     """Whether it was looked at again, and kept."""
+    corrected: CorrectedTotal | None = None
+    """Set if `points` were mistyped, and corrected in place since."""
+
+    @property
+    def right_points(self) -> Points | None:
+        """The points that the unit truly had at the step."""
+        return self.corrected.points if self.corrected else self.points
 
 
 _AROUND = frozenset({"season", "dispute", "reprimand"})
@@ -130,12 +138,13 @@ def card_page(
     )
     year = Season.folded(of_season, around.get(of_season, ()))
     rules = ledger.regulations.of(year, valid_on or ledger.today())
+    award = Award.folded(of_award, [r for r in awards if of.cut.keeps(r)])
     return CardPage(
         charged=charges_of(ledger, season, unit, of.cut) if rules.tariffs else None,
         explained=explained(ledger, of, season, unit, valid_on=valid_on, around=around),
         papers=papers,
         disagreements=disagreements,
-        awards=_awards(Award.folded(of_award, [r for r in awards if of.cut.keeps(r)]), rules),
+        awards=_awards(award, rules, [r for r in of.history if of.cut.keeps(r)]),
         names=names_in_season(ledger, season, as_of, valid_on, known=year),
         history=of.history,
     )
@@ -165,9 +174,10 @@ def awards_on_card(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> tuple[AwardOnCard, ...]:
     """Return the awards that a unit was nominated, proposed or decided for; it may be none."""
-    stream = Award.stream_id(season, unit)
-    histories, _, _ = ledger.histories([stream], as_of, valid_on)
-    return _awards(Award.folded(stream, histories[stream]), rules_at_hand(ledger, season, valid_on))
+    stream, card = Award.stream_id(season, unit), Scorecard.stream_id(season, unit)
+    histories, _, _ = ledger.histories([stream, card], as_of, valid_on)
+    rules = rules_at_hand(ledger, season, valid_on)
+    return _awards(Award.folded(stream, histories[stream]), rules, histories[card])
 
 
 def _disagreements(
@@ -194,7 +204,9 @@ def _disagreements(
     return tuple(found)
 
 
-def _awards(award: Award, rules: Regulation) -> tuple[AwardOnCard, ...]:
+def _awards(
+    award: Award, rules: Regulation, card: Sequence[AnyRecorded]
+) -> tuple[AwardOnCard, ...]:
     """Return a unit's awards by level, each with the last step that its status comes from."""
     found: dict[str, AwardOnCard] = {}
     closed = award.closed_flags
@@ -203,8 +215,9 @@ def _awards(award: Award, rules: Regulation) -> tuple[AwardOnCard, ...]:
         level, status = facts.level, cast("AwardStatus", award.status(facts.level))
         if status != "PREPARED" and type(facts) is _STEP_TO.get(status, AwardDecided):
             points = recorded.facts.verdict.points
+            right = corrected_total(points, recorded.stands_at, card)
             found[level] = AwardOnCard(
-                level=level, status=status, position=at, on=on, points=points
+                level=level, status=status, position=at, on=on, points=points, corrected=right
             )
         elif level in found and isinstance(facts, AwardReviewFlagged) and at not in closed:
             found[level] = replace(found[level], flagged=at, why=facts.why())

@@ -29,6 +29,11 @@ def cut(office):
     return step(office, CARD, "adjusted").position
 
 
+@pytest.fixture
+def ruling(office):
+    return step(office, "dispute/2024/YK", "decision-issued").position
+
+
 def checked(clerk, position, changes):
     return resent(clerk, mend(clerk, position), changes)
 
@@ -111,19 +116,21 @@ def test_the_head_sees_a_correction_after_the_lock_and_objects(office, at_desk, 
     )
 
 
-def test_a_flag_is_closed_from_where_it_is_shown(at_desk, clerk, cut):
+def test_a_flag_is_closed_from_where_it_is_shown(at_desk, clerk, ruling):
     def ways(browser):
         pages = (f"{OF_A}/scorecard", "/seasons/2024/awards", "/seasons/2024/awards/changed")
         links = (a for path in pages for a in browser.read(path).main.all("a"))
         return [a.attributes["href"] for a in links if a.text == "Kết thúc xem xét"]
 
-    confirm(clerk, checked(clerk, cut, {"points": "8,5"}))
+    assert "Theo điểm sau quyết định" in mend(clerk, ruling).main.text
+    confirm(clerk, checked(clerk, ruling, {"effects.0.points": "30"}))
+    assert "Sau khi tặng, điểm" not in clerk.read("/seasons/2024").main.text
     way, _, _ = ways(clerk)
     assert not ways(at_desk(HEAD.person))
     confirm(clerk, resent(clerk, clerk.read(way), {"reason": "Vẫn đủ điểm", "corrects.reason": ""}))
     assert not ways(clerk)
     assert not [
-        p for p in clerk.read(f"{OF_A}/scorecard").main.all(class_="warn") if "934" in p.text
+        p for p in clerk.read(f"{OF_A}/scorecard").main.all(class_="warn") if "890" in p.text
     ]
 
 
@@ -135,6 +142,16 @@ def test_the_list_of_work_answers_after_only_the_opening_of_its_season_was_voide
     assert "ghi nhầm" in clerk.read("/desk/PNV:STANDING_BODY/seasons/2024/work", 404).main.text
 
 
+def test_a_reprimand_a_disagreement_and_the_councils_decision_are_not_routine(
+    office, clerk, ruling
+):
+    raised = step(office, "dispute/2024/YK", "raised").position
+    forwarded = step(office, "reprimand/2024/2024-11", "forwarded").position
+    rows = clerk.read(f"{OF_A}/history").main.all("li", class_="entry")
+    linked = {a.attributes["href"] for row in rows for a in row.all("a")}
+    assert {f"/events/{at}" for at in (forwarded, raised, ruling)} <= linked
+
+
 def way(page, says):
     return next(a.attributes["href"] for a in page.main.all("a") if says in a.text)
 
@@ -144,7 +161,15 @@ def test_a_correction_is_named_at_the_award_and_mended_again_after_another(offic
     confirm(clerk, checked(clerk, step(office, CARD, "submitted").position, {"on": "03/12/2024"}))
     day = viet_day(office.stand.journal.head()[1].astimezone(VIETNAM).date())
     awards = clerk.read("/seasons/2024/awards").main.text
-    assert f"{day}: Phòng Nội vụ sửa sai, 8 thành 8,5" in awards
+    assert "Phòng Nội vụ sửa sai, 8 thành 8,5" in awards
+    assert "Nay là" not in awards
+    for page in (
+        "/seasons/2024/awards",
+        "/seasons/2024/awards/changed",
+        f"{OF_A}/history",
+        f"{OF_A}/scorecard",
+    ):
+        assert f" điểm, đã sửa ngày {day}; đúng là " in clerk.read(page).main.text, page
     undoing = clerk.read(way(receipt, "Trở lại như trước"))
     assert "Bỏ lần sửa" in undoing.main.one("h1").text
     assert "đã được sửa tiếp" in undoing.main.text
@@ -229,9 +254,9 @@ def test_a_deduction_leads_to_the_correction_of_its_reprimand(office, clerk):
     assert way(form, "Sửa số, ngày") == f"/events/{forwarded.position}/correction"
 
 
-def test_a_kind_of_findings_that_are_all_cured_says_so(clerk, cut, monkeypatch):
-    confirm(clerk, checked(clerk, cut, {"points": "8,5"}))
-    confirm(clerk, checked(clerk, cut, {"points": "8"}))
+def test_a_kind_of_findings_that_are_all_cured_says_so(clerk, ruling, monkeypatch):
+    confirm(clerk, checked(clerk, ruling, {"effects.0.points": "30"}))
+    confirm(clerk, checked(clerk, ruling, {"effects.0.points": "73"}))
     # This year left out steps before its award.
     monkeypatch.setattr(
         "ledger.questions.working_year.findings.awards.contradictions", lambda *_: ()
