@@ -59,7 +59,7 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     if ruled := request.query_params.get("dispute"):
         return RedirectResponse(_ruling(ledger, hat, file, ruled), 303)
     names = names_now(ledger)
-    by_hand = {act: hand_form(hat, act, file.place, file.glance.head, names) for act in LETTERS}
+    by_hand = {a: hand_form(hat, a, file.place, file.glance.head, names, id) for a in LETTERS}
     by_hand[REGULATION] = hat.link("/regulations")
     if file.glance.by_hand and "choose" not in request.query_params:
         act, head = file.glance.by_hand, file.glance.head
@@ -73,7 +73,7 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
             theirs = represented(ledger, hat.actor, POSITION, {**file.place, "dispute": begun})
             author = unit if unit in theirs else f"{unit}:MEMBER"  # a head has two roles here
             act, filled = POSITION, {**file.place, "dispute": begun, "on_behalf_of": author}
-        return RedirectResponse(hand_form(hat, act, filled, head, names), 303)
+        return RedirectResponse(hand_form(hat, act, filled, head, names, id), 303)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)
     }
@@ -103,7 +103,7 @@ def _ruling(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
         asks_for_report(rules_at_hand(ledger, season)),
     )
     if ledger.state(Dispute, season, dispute).is_decidable(needs_report=needs_report):
-        return hand_form(hat, "dispute.decide", place, file.glance.head, names_now(ledger))
+        return hand_form(hat, "dispute.decide", place, file.glance.head, names_now(ledger), file.id)
     return hat.form_of("dispute.escalate", **place)
 
 

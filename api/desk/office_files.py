@@ -8,6 +8,7 @@ from pathlib import PurePath
 from typing import Annotated, NamedTuple
 
 from fastapi import Depends
+from starlette.exceptions import HTTPException
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
@@ -84,6 +85,10 @@ async def _sent(request: Request) -> SentTable:
         if refused.status_code != _TOO_LARGE:
             raise
         return SentTable(place, fault=f"Tệp lớn hơn {MOST_BYTES // MEGABYTE} MB, nên không đọc.")
+    except HTTPException as refused:
+        if not refused.detail.startswith("Too many files"):
+            raise
+        return SentTable(place, fault=f"Mỗi lần gửi tối đa {_MOST_FILES} tệp.")
     place |= {name.removeprefix(PLACE): v for name, v in texts.items() if name.startswith(PLACE)}
     if not files:
         return SentTable(place, fault="Anh/chị chưa chọn tệp nào.")

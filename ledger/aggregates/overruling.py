@@ -15,6 +15,9 @@ from ledger.kernel.events import ERASABLE, AnyRecorded, Event, State
 from ledger.kernel.fields import Called
 from ledger.kernel.values import Text
 
+CHOSEN = "do người ghi chọn, không đọc từ tệp"
+"""Ends a ruling that only adds what the file does not have."""
+
 
 class ReadingOverruled(Event, topic="overruling.noted.v1", called="sửa cách đọc tệp"):
     """The sender of a file said what a column or a row is, or gave a cell or day; in the act."""
@@ -31,6 +34,8 @@ class ReadingOverruled(Event, topic="overruling.noted.v1", called="sửa cách �
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
+        if self.rulings and all(says.endswith(CHOSEN) for says in self.rulings):
+            return "; ".join(self.rulings)
         return "Người gửi tệp đã sửa cách đọc tệp, hoặc thêm điều tệp không có, trước khi ghi"
 
 

@@ -1,5 +1,6 @@
 """The paper of an uploaded table: as its head names it, and its signed copy."""
 
+import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from api.desk.forms.days import DAY, DONE_NOW, recorded_papers
@@ -11,7 +12,7 @@ from ledger.office.desk import forms, uploads
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed
-from ledger.office.desk.office_files import OfficeFile
+from ledger.office.desk.office_files import OfficeFile, office_file
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling import reprimands
 from ledger.office.filling.recognising import DISAGREEMENT, POSITION
@@ -19,6 +20,9 @@ from ledger.questions.organising.issuers import issuer_among, issuer_initials, i
 from ledger.tables.paper_head import TableHead
 
 KEEPS = "keeps_file"
+LETTER = "_letter"
+"""Names the waiting file that a new form cites, as `field:id`, until that form is stored."""
+_UPLOAD = re.compile(r"[\w.]{1,40}\.upload")
 
 
 def from_heads(
@@ -53,14 +57,28 @@ def from_heads(
 
 
 def hand_form(
-    hat: Hat, act: str, place: Mapping[str, str], head: TableHead, names: Mapping[str, str]
+    hat: Hat,
+    act: str,
+    place: Mapping[str, str],
+    head: TableHead,
+    names: Mapping[str, str],
+    file: str = "",
 ) -> str:
-    """Return the address of an act's own form, with the paper and the day of a file's head."""
+    """Return the address of an act's own form, with the paper, day and id of a file."""
     papers = {reprimands.ACT: "documents.0.document", DISAGREEMENT: "source", POSITION: "source"}
     paper = papers.get(act, "document")
     given = {f"{paper}.printed": head.paper or head.document, DAY: head.day and viet_day(head.day)}
     given[f"{paper}.issuer"] = head.paper and issuer_name(head.issuer, names.values(), head.lines)
+    given |= {LETTER: f"{paper}.upload:{file}"} if file else {}
     return hat.form_of(act, **{**place, **given})
+
+
+def letter_in(ledger: Ledger, hat: Hat, given: Mapping[str, str]) -> list[SentFile]:
+    """Return the waiting file that an address or a sent form names, if it can be kept."""
+    field, _, id_ = given.get(LETTER, "").partition(":")
+    is_named = _UPLOAD.fullmatch(field) and id_.isalnum()
+    file = office_file(ledger, id_, hat.actor) if is_named else None
+    return [paper] if file and (paper := as_paper(file, field)) else []
 
 
 def _only(texts: Iterable[str]) -> str:

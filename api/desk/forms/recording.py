@@ -16,6 +16,7 @@ from api.asking import Asked, page_router
 from api.desk.correcting.wrong_entry import is_correction, left_as_typed
 from api.desk.disagreements.onward import IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
+from api.desk.forms.beside_tables import letter_in
 from api.desk.forms.cited_again import with_details
 from api.desk.forms.drafting import to_draft
 from api.desk.forms.forewarning import WHY, fault_of, reasons_given
@@ -119,11 +120,12 @@ def _kept_with_files(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
 
     If a colleague records the form between the two, both go into a new one.
     """
+    letter = [] if sent.own.get("_form") else letter_in(ledger, hat, sent.own)
     while True:
         form = stored_form(ledger, hat, act, sent)
         if all(
             uploads.keep(ledger, form, field, file.name, file.kind, file.body)
-            for file in sent.files
+            for file in (*letter, *sent.files)
             if file.fault is None and (field := _stored_name(ledger, form, sent, file.field))
         ):
             return form

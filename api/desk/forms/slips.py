@@ -15,6 +15,7 @@ from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
 from api.desk.correcting.correcting_slip import correcting_slip
 from api.desk.correcting.wrong_entry import wrong_entry
 from api.desk.disagreements.onward import DECISION, before_decision
+from api.desk.forms.beside_tables import LETTER, letter_in
 from api.desk.forms.charges import charged, with_tariff
 from api.desk.forms.days import overdue
 from api.desk.forms.fields import drawn, elsewhere, wrong_fields
@@ -37,7 +38,7 @@ from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
-from ledger.office.desk.uploads import listed
+from ledger.office.desk.uploads import Upload, listed
 from ledger.questions.inspecting.inquiries import InquiryView, inquiries
 from ledger.questions.organising.coming_season import opened_after
 from ledger.questions.organising.directory import names_now, names_over_time
@@ -84,7 +85,9 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
             action=action,
             place=place,
             besides={
-                n: v for n, v in asked.items() if n.partition(".")[0] in action.body.model_fields
+                n: v
+                for n, v in asked.items()
+                if n.partition(".")[0] in {*action.body.model_fields, LETTER}
             },
         )
     where = {name: place.codes[name] for name in action.parameters}
@@ -110,7 +113,10 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     typed = [*as_proposed(ledger, act, choices.season, typed, asked)]
     cut, at = ledger.cut(None)
     form = Form("", hat.actor, act, where, typed, 0, at.recorded_at, None, cut.position)
-    return slip(request, ledger, hat, form, Filled(typed))
+    files = [
+        Upload(f.field, f.name, f.kind, "", len(f.body)) for f in letter_in(ledger, hat, asked)
+    ]
+    return slip(request, ledger, hat, form, Filled(typed, files=files))
 
 
 def _to_correction(hat: Hat, place: Mapping[str, str]) -> Response:
@@ -156,6 +162,7 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         hat=hat,
         names=names,
         form=form,
+        letter=request.query_params.get(LETTER),
         overdue=overdue(ledger, form),
         action=action,
         fields=fields,

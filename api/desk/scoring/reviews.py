@@ -18,6 +18,7 @@ from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
+from ledger.aggregates.scorecard import CardStage
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code, with_point
@@ -36,6 +37,7 @@ ACT = "cluster.adjust"
 _PATH = "/seasons/{season}/clusters/{cluster}/review"
 _WHOLE = ("reason", "documents", "meeting", "with_deputy", "on_behalf_of", "source", "on")
 """The fields for all lines together."""
+_IN_ROW = frozenset({GIVEN, "unit", "criterion", "seen", "points", "reason"})
 
 
 class Change(NamedTuple):
@@ -73,6 +75,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         {(change.unit, change.criterion): change.name for change in changes},
         [row.criterion.code for row in answer.rows],
     )
+    rows = _rows_with_fields(answer, lines, filled)
     fields = {f.name: f for f in drawn(ACTIONS[ACT].body, filled, choices=choices, only=_WHOLE)}
     return render(
         request,
@@ -85,6 +88,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         scorers=choices.scorers,
         filled=filled,
         line=lines,
+        with_fields=rows,
         opens=OPEN,
         changes=changes,
         with_table=filled.is_filled("table."),
@@ -102,7 +106,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
             )
         ],
         fields=list(fields.values()),
-        parts=" ".join([*_names_on(answer, lines), *_WHOLE, reissues.REMARK]),
+        parts=" ".join([*rows, *_WHOLE, reissues.REMARK]),
         address_of=lambda awaited: _address(hat, form, awaited),
         at_once=_AT_ONCE.get(hat.actor.role, frozenset()) if hat.may(ACT) else (),
         twice=shared.typed_twice(ledger, form) if form.id else [],
@@ -150,10 +154,24 @@ def _changes(filled: Filled) -> Iterator[Change]:
             yield Change(begins, unit, criterion, seen, points, reason, faults)
 
 
-def _names_on(answer: ClusterReview, lines: LineNames) -> Iterator[str]:
-    """Yield how the names of the fields of the open criterion begin."""
-    if answer.criterion is not None:
-        yield from (lines(one.unit, answer.criterion.code) for one in answer.open)
+def _rows_with_fields(answer: ClusterReview, lines: LineNames, filled: Filled) -> dict[str, Typed]:
+    """Return the open criterion's rows that can be typed in, each with its fields that are unseen.
+
+    The page sends these rows whole, and leaves all others as the draft has them.
+    """
+    rows: dict[str, Typed] = {}
+    for one in answer.open if answer.criterion else ():
+        row = lines(one.unit, answer.criterion.code if answer.criterion else "")
+        is_open = one.stage in {CardStage.REVIEW, CardStage.REVIEWED}
+        will_open = one.stage == CardStage.SUBMITTED and filled.is_filled(row)
+        if one.scored_by is not None and one.figure.now is not None and (is_open or will_open):
+            rows[row] = [
+                (name, value)
+                for name, values in filled.typed.items()
+                if name.startswith(row) and name.removeprefix(row) not in _IN_ROW
+                for value in values
+            ]
+    return rows
 
 
 _AT_ONCE = {

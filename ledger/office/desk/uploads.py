@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
+from ledger.tables.limits import MOST_ROWS_SHOWN
 from ledger.tables.opening import open_sheets
 from ledger.tables.paper_head import paper_head
 from ledger.tables.sheets import UnreadableFile
@@ -34,7 +35,6 @@ _LISTED = (
     " where form = %s order by field"
 )
 _BODY = "select body from desk.uploads where form = %s and sha256 = %s"
-_MOST_ROWS = 20_000
 
 
 class Upload(NamedTuple):
@@ -88,7 +88,7 @@ def _word_line(ledger: Ledger, form: Form, file: Upload) -> str:
     with ledger.glancing() as connection:
         row = connection.execute(_BODY, (form.id, file.sha256), binary=True).fetchone()
     try:
-        sheets = open_sheets(file.name, row[0], most_rows=_MOST_ROWS).visible if row else ()
+        sheets = open_sheets(file.name, row[0], most_rows=MOST_ROWS_SHOWN).visible if row else ()
     except UnreadableFile:
         return ""
     return next((paper_head(sheet).paper for sheet in sheets), "")

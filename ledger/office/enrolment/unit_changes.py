@@ -20,6 +20,7 @@ from ledger.acts.policy import SEASON_LOAD, require, resolve
 from ledger.aggregates import KINDS
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster, ClusterKind
+from ledger.aggregates.overruling import CHOSEN
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.unit import Unit, UnitKind
 from ledger.journal.journal import Mandate
@@ -211,7 +212,7 @@ class UnitChanges:
         rulings = [*self._rulings] if self.changed else []
         begins = self._admits or self.appoints
         if begins and self.answers.preview and self._day != self.terms.signed_on:
-            rulings.append(f"«Từ ngày {viet_day(self._day)}» do người ghi chọn, không đọc từ tệp")
+            rulings.append(f"«Từ ngày {viet_day(self._day)}» {CHOSEN}")
         noted = noting_rulings(self._by, rulings)
         receipt = record_of_clusters(
             Desk(self._ledger, under, scope),

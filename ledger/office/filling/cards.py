@@ -1,5 +1,6 @@
 """Read the scores in a file as one card for each unit, for self-scores and for reviews."""
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -34,6 +35,7 @@ COLUMNS = tuple(
 )
 _NOTHING = Decimal(0)
 _BLANK = "để trống"
+_LEFT_OUT = "bỏ qua cột "
 
 
 @dataclass
@@ -75,6 +77,20 @@ class ReadCard:
         yield f"{many}, cộng lại {viet(self.total)} điểm"
         if missing := [code for code in self.leaves if code not in self.lines]:
             yield f"tệp không có tiêu chí {', '.join(missing)}"
+
+
+def line_of(points: Decimal, note: str = "") -> ReadLine:
+    """Return points as a line of a table."""
+    return ReadLine(str(points).replace(".", ","), note=note, figure=points)
+
+
+def cuts_in(lines: Mapping[str, ReadLine], now: Mapping[str, Decimal | None]) -> dict[str, str]:
+    """Return in words each line that has fewer points than `now`, by criterion."""
+    return {
+        code: f"{code}: từ {viet(was)} còn {viet(line.figure)}"
+        for code, line in lines.items()
+        if (was := now.get(code)) is not None and line.figure is not None and line.figure < was
+    }
 
 
 def read_cards(
@@ -196,12 +212,28 @@ def _scores(table: TableReading, choices: Choices, unit: str, layer: str) -> Fil
     if layer == REPEATED:
         for grid, meanings, roles in before:
             grid.meanings, grid.roles = grid.meanings | meanings, grid.roles | roles
-        found.remarks[:] = filter(is_doubt, found.remarks)
         if found.rows or found.totals:  # the review has named their columns as left out
-            table.remarks[:] = [s for s in table.remarks if is_doubt(s) or "bỏ qua cột" not in s]
+            table.remarks[:] = _left_by_both(table.remarks, found.remarks)
+        found.remarks[:] = filter(is_doubt, found.remarks)
     table.remarks += [says for says in found.remarks if says not in table.remarks]
     table.faults += [fault for fault in found.faults if fault not in table.faults]
     return found
+
+
+def _left_by_both(remarks: Iterable[str], others: Iterable[str]) -> list[str]:
+    """Return remarks without the left-out columns that another reading has taken.
+
+    >>> _left_by_both(["bỏ qua cột «Tự chấm», «Ký»"], ["bỏ qua cột «Khối chấm», «Ký»"])
+    ['bỏ qua cột «Ký»']
+    """
+    unread, kept = " ".join(says for says in others if _LEFT_OUT in says), []
+    for says in remarks:
+        where, _, names = says.partition(_LEFT_OUT)
+        if is_doubt(says) or not names:
+            kept.append(says)
+        elif left := [name for name in re.split(r"(?<=[»)]), ", names) if name in unread]:
+            kept.append(where + _LEFT_OUT + ", ".join(left))
+    return kept
 
 
 def _rows_meant(found: FileTable, choices: Choices, layer: str) -> Iterator[FileRow]:
@@ -228,7 +260,7 @@ def _line(table: TableReading, row: FileRow, leaf: Leaf) -> tuple[ReadLine, str]
     grid.records(row.line, row.part.places["points"], line.figure)
     if remark and remark not in table.remarks:
         table.remarks.append(remark)
-    line.points = "" if line.figure is None else str(line.figure).replace(".", ",")
+    line.points = "" if line.figure is None else line_of(line.figure).points
     return line, fault or _unfit(line.figure, leaf)
 
 

@@ -12,11 +12,10 @@ from typing import Any
 from ledger.aggregates.criteria import VIET_REWARDED, Criterion, LeafType
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import viet
-from ledger.office.desk.choices import ChoiceGroup, Choices
-from ledger.office.desk.form_fields import GIVEN, FormField
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed
 from ledger.office.filling.filled_form import (
-    DEFAULT,
     KINDS,
     STOPPED,
     FileDifference,
@@ -50,7 +49,8 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     if any(not fault.question for fault in table.faults):  # criteria are issued only as a whole
         read, why = f"{len(rows)} dòng", f"chưa đưa vào phiếu: {STOPPED}"
         return FilledForm(typed, [read], [why], is_empty=True)
-    defaults = [*_ask_for_lacking(table, choices, rows)]
+    form = FilledForm(typed)
+    _ask_for_lacking(table, choices, rows, form)
     above = {row.parent for row in rows.values()}
     filled = [(n, value) for n, value in typed if n.partition(".")[0] not in {"criteria", _ALL}]
     for n, row in enumerate(rows.values()):
@@ -58,7 +58,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         del given["row"]
         filled.append((f"criteria.{n}.{GIVEN}", ""))
         filled += _fields(f"criteria.{n}", given)
-    form = FilledForm(filled, defaults=defaults)
+    form.typed = filled
     leaves = [row for row in rows.values() if row.code not in above]
     form.read.append(
         f"{len(rows)} dòng, trong đó {len(leaves)} tiêu chí có điểm, "
@@ -75,22 +75,19 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
 
 
 def _ask_for_lacking(
-    table: TableReading, choices: Choices, rows: dict[str, ReadCriterion]
-) -> Iterator[FormField]:
-    """Yield a question for each column that some rows lack, and put its answer into them."""
+    table: TableReading, choices: Choices, rows: dict[str, ReadCriterion], form: FilledForm
+) -> None:
+    """Ask about each column that some rows lack, and put the answer into them."""
     ways = {code: name for code, name in names_of(LeafType).items() if code not in OUTSIDE_BASE}
     for column, offered in (("type", ways), ("scored_by", choices.scorers)):
         if not (codes := lacking(rows, column)):
             continue
-        key = DEFAULT + column
-        answer = dict(table.answers.chosen).get(key, "")
-        taken = answer if answer in offered else getattr(rows[codes[0]], column)
-        changed: dict[str, Any] = {column: taken}
-        rows.update({code: rows[code]._replace(**changed) for code in codes})
         says = lack_said(codes, column)
         hint = f"{says[0].upper()}{says[1:]}. Chọn chung ở đây; ở phiếu còn sửa được từng dòng."
-        label, groups = DEFAULTS[column][0].capitalize(), (ChoiceGroup("", offered),)
-        yield FormField(key, "radio", label, hint, required=True, value=taken, groups=groups)
+        label, first = DEFAULTS[column][0].capitalize(), getattr(rows[codes[0]], column)
+        taken = form.ask(table, column, label, offered, first=first, hint=hint)
+        changed: dict[str, Any] = {column: taken}
+        rows.update({code: rows[code]._replace(**changed) for code in codes})
 
 
 def _fields(begins: str, value: Any) -> Iterator[tuple[str, str]]:  # noqa: ANN401 — any JSON value

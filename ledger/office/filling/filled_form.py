@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
-from ledger.office.desk.choices import Choices
+from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Typed
 from ledger.tables import Column
@@ -71,6 +71,32 @@ class FilledForm:
     """Whether a part is left out for now, so that the file is to be read again."""
     prose: Sequence[str] = ()
     """The paragraphs around its table, where they bear on what is recorded."""
+
+    def ask(
+        self,
+        table: TableReading,
+        key: str,
+        label: str,
+        options: Mapping[str, str] = {},
+        kind: str = "radio",
+        *,
+        first: str = "",
+        hint: str = "",
+    ) -> str:
+        """Ask what a table does not say; until answered, `first` or the first option stands."""
+        answer = dict(table.answers.chosen).get(DEFAULT + key)
+        if not answer or (options and answer not in options):
+            answer = first or next(iter(options), "")
+        groups = (ChoiceGroup("", options),) if options else ()
+        self.defaults.append(
+            FormField(DEFAULT + key, kind, label, hint, sometimes=True, value=answer, groups=groups)
+        )
+        return answer
+
+    def leave(self, name: str, why: str) -> None:
+        """Say why a unit is not recorded now, and let the file wait."""
+        self.doubts.append(f"chưa ghi {name}: {why}")
+        self.waits = True
 
 
 class FileKind(NamedTuple):

@@ -42,6 +42,7 @@ from ledger.office.filling.self_scores import MANY, ONE
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.organising.directory import names_now, units_in_season
 from ledger.questions.organising.season_names import season_names
+from ledger.tables.limits import MOST_ROWS_SHOWN
 from ledger.tables.names import unit_named
 from ledger.tables.opening import open_sheets
 from ledger.tables.printed_forms import MARKS
@@ -49,8 +50,6 @@ from ledger.tables.sheets import Sheet, Sheets, UnreadableFile
 
 GLANCE = "_glance"
 """The key of a file's `FileGlance` in its answers; only dropped files have one."""
-MOST_ROWS = 20_000
-"""The lines that a form holds, and as many again for titles, groups and totals."""
 
 
 class DroppedFile(NamedTuple):
@@ -79,7 +78,7 @@ def sheets_or_fault(name: str, content: bytes) -> Sheets | str:
     if not content:
         return f"«{name}» là tệp rỗng."
     try:
-        return open_sheets(name, content, most_rows=MOST_ROWS)
+        return open_sheets(name, content, most_rows=MOST_ROWS_SHOWN)
     except UnreadableFile as unreadable:
         line = f", dòng {unreadable.line}" if unreadable.line else ""
         accepts = f". Cách làm: {unreadable.accepts}" if unreadable.accepts else ""
@@ -204,7 +203,7 @@ def tell_waiting(ledger: Ledger, file: OfficeFile, answers: Mapping[str, str]) -
 
 def as_one_file(files: Sequence[OfficeFile]) -> Sheets:
     """Return the sheets of some files; of several, each sheet has its file's name in brackets."""
-    opened = [open_sheets(file.name, file.content, most_rows=MOST_ROWS) for file in files]
+    opened = [open_sheets(file.name, file.content, most_rows=MOST_ROWS_SHOWN) for file in files]
     if len(opened) == 1:
         return opened[0]
     sheets = (replace(s, name=f"{s.name} ({one.file})") for one in opened for s in one.visible)

@@ -3,22 +3,30 @@
 import re
 from collections.abc import Mapping
 from decimal import Decimal
+from functools import partial
 from typing import Any
 from urllib.parse import urlencode
 
-from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, SelfScoreSubmitted
+from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import TAKES, Layer
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.kernel.actors import Role
 from ledger.kernel.values import viet
-from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
-from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, line_values, read_cards
+from ledger.office.filling.cards import (
+    COLUMNS,
+    ReadCard,
+    ReadLine,
+    cuts_in,
+    line_of,
+    line_values,
+    read_cards,
+)
 from ledger.office.filling.dissent import Dissent
 from ledger.office.filling.filled_form import (
-    DEFAULT,
     KINDS,
     STOPPED,
     FileDifference,
@@ -26,7 +34,7 @@ from ledger.office.filling.filled_form import (
     FilledForm,
 )
 from ledger.office.filling.reprimands import lacking_reprimands, numbers_meant
-from ledger.office.filling.totals import TotalsTable, line_of
+from ledger.office.filling.totals import TotalsTable
 from ledger.rulebook.steps import has_meeting
 from ledger.rulebook.total_line import TOTAL_LINE, total_leaves
 from ledger.tables.faults import FileFault
@@ -84,8 +92,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         form.doubts.append(f"bản nháp còn phần của {', '.join(others)}, sẽ ghi cùng bảng này")
     if form.waits:
         form.doubts.append("còn đơn vị chưa ghi, nên tệp vẫn chờ để đọc lại")
-    lacks_reason = len(form.sent) > sum(name.endswith(".reason") for name in fields)
-    form.reason_in = ["reason"] if lacks_reason and not review.draft.value("reason") else []
+    form.reason_in = () if review.draft.value("reason") else form.reason_in
     form.is_empty = not (fields or form.drafted)
     form.is_known = bool(units) and form.is_empty and not (table.faults or form.doubts)
     return form
@@ -100,13 +107,23 @@ def _layers(table: TableReading, choices: Choices) -> tuple[dict[str, ReadCard],
     return {unit: card for unit, card in cards.items() if card.lines or card.is_stopped}, repeated
 
 
+def _compared(card: Scorecard) -> Layer:
+    """Return the layer that a cluster's table speaks of: a locked card's is not the council's."""
+    return Layer.COUNCIL if card.stage in TAKES else Layer.AGREED
+
+
+def _points_of(card: Scorecard) -> Mapping[str, Decimal]:
+    return card.figures(_compared(card)) if card.leaves else {}
+
+
 class _Review:
     """Collects the fields that a table fills, and the rows of the draft that it replaces."""
 
     def __init__(self, table: TableReading, choices: Choices, typed: Typed) -> None:
-        self._table, self._choices = table, choices
+        self._table, self._choices, self._names = table, choices, choices.names_of_units
         self._reprimands, self._disputes = choices.open_matters
         self.draft, self.form, self.fields = Filled(typed), FilledForm(typed), dict[str, str]()
+        self.ask = partial(self.form.ask, table)
         self.replaced: tuple[str, ...] = ()
         rows, value = (f"lines.{n}." for n in self.draft.rows("lines")), self.draft.value
         drafted = {(value(f"{row}unit"), value(f"{row}criterion")): row for row in rows}
@@ -118,23 +135,6 @@ class _Review:
         self._head = [plain(line) for head in heads for line in head.lines]
         papers = {head.paper for head in heads} - {""}
         self.printed = papers.pop() if len(papers) == 1 else ""
-
-    def ask(
-        self,
-        key: str,
-        label: str,
-        options: Mapping[str, str] = {},
-        kind: str = "radio",
-        first: str = "",
-    ) -> str:
-        """Ask what no table says; until it is answered, `first` or the first option stands."""
-        answer = dict(self._table.answers.chosen).get(DEFAULT + key, first)
-        answer = answer if answer in options else next(iter(options), answer)
-        groups = (ChoiceGroup("", options),) if options else ()
-        self.form.defaults.append(
-            FormField(DEFAULT + key, kind, label, sometimes=True, value=answer, groups=groups)
-        )
-        return answer
 
     def kind_of_paper(self) -> str:
         """Ask which kind of paper the table is; only the regulation's kinds are offered."""
@@ -168,7 +168,7 @@ class _Review:
         if card.stage in OPEN_FOR_UNIT - TAKES:
             self._first_total(unit, None if "own" in totals else total, paper)
             return
-        now = card.sum(Layer.COUNCIL)[0]
+        now = card.sum(_compared(card))[0]
         if not self._is_as_sent(unit, ReadCard(card.leaves, own_total=totals.get("own"))):
             form.waits = True
             return
@@ -177,7 +177,7 @@ class _Review:
             changed = self._totals.changed_line(unit, now or Decimal(0), total)
         if changed or (total is not None and total == now):
             form.read.append(f"{name}: {viet(total)} điểm, {'khác' if changed else 'khớp'} với sổ")
-            lines = {code: ReadLine(figure=n) for code, n in choices.figures_of(unit).items()}
+            lines = {code: ReadLine(figure=n) for code, n in _points_of(card).items()}
             self.take(unit, ReadCard(card.leaves, lines | changed), None, paper)
             return
         ours, theirs = ("chưa có" if n is None else f"ghi {viet(n)}" for n in (now, total))
@@ -185,18 +185,20 @@ class _Review:
         if card.stage is CardStage.SUBMITTED and total is not None:
             self._put(unit, opened="1")  # the paper bears that out, and gives its day
             then = f"ghi bảng này để mở rà soát, rồi {then}"
-        self._leave(unit, f"tổng điểm sổ {ours}, bảng {theirs}; hãy {then}")
+        self.form.leave(self._names[unit], f"tổng điểm sổ {ours}, bảng {theirs}; hãy {then}")
         form.links["Rà soát điểm"] = ACT
 
     def _first_total(self, unit: str, total: Decimal | None, paper: str) -> None:
         """Take the total of a unit that sent no self-score as the only line of its card."""
         summing = self._choices.summing_of(unit)
         if total is None or summing is None or not self._choices.rules.scoring.self:
-            self._leave(unit, "sổ và bảng chưa có điểm từng tiêu chí")
+            self.form.leave(self._names[unit], "sổ và bảng chưa có điểm từng tiêu chí")
         elif not 0 <= total <= (top := summing.scale.top):
-            self._leave(unit, f"{viet(total)} điểm nằm ngoài khoảng từ 0 đến {viet(top)}")
+            self.form.leave(
+                self._names[unit], f"{viet(total)} điểm nằm ngoài khoảng từ 0 đến {viet(top)}"
+            )
         else:
-            self.form.read.append(f"{self._choices.names_of_units[unit]}: {viet(total)} điểm")
+            self.form.read.append(f"{self._names[unit]}: {viet(total)} điểm")
             card = ReadCard(total_leaves(summing.scale), {TOTAL_LINE: line_of(total)})
             self.take(unit, card, None, paper)
 
@@ -211,7 +213,7 @@ class _Review:
         choices, rules = self._choices, self._choices.rules
         name, stage = choices.names_of_units[unit], choices.card_of(unit).stage
         self.replaced += (self._rows[unit],)
-        now: Mapping[str, Decimal | None] | None = choices.figures_of(unit)
+        now: Mapping[str, Decimal | None] | None = _points_of(choices.card_of(unit))
         has_own = rules.scoring.self and own is not None
         if is_new := stage in OPEN_FOR_UNIT - TAKES:
             now = self._first_points(unit, own if own and has_own else card, is_own=has_own)
@@ -238,8 +240,8 @@ class _Review:
         at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
         if paper == _AGREEMENT or (paper == _CONFERENCE and at_conference):
             self._put(unit, agreed="1", unsettled="\n".join(sorted(disputed)))
-            total = "" if is_new else sum(choices.figures_of(unit).values())
-            self._put(unit, points_before=str(total).replace(".", ","))
+            total = sum(choices.figures_of(unit).values(), Decimal(0))
+            self._put(unit, points_before="" if is_new else line_of(total).points)
 
     def _disputed(self, unit: str, card: ReadCard, *, is_locked: bool) -> set[str]:
         """Return the criteria on which a unit does not agree; add those that the ledger lacks."""
@@ -247,7 +249,7 @@ class _Review:
         notes = (self._totals.reasons.get(unit, ""), *(line.note for line in card.lines.values()))
         if not (says := self._dissent.words_of(unit, notes)) or (is_locked and known):
             return known
-        name = self._choices.names_of_units[unit]
+        name = self._names[unit]
         figures = {code: line.figure for code, line in card.lines.items()}
         criteria = self._dissent.criteria(unit, says, card.leaves, figures)
         for n, code in enumerate(code for code in criteria if code not in known):
@@ -263,7 +265,7 @@ class _Review:
     def stop(self, unit: str, card: ReadCard) -> None:
         """Leave out a unit with a cell that cannot be used, and what the draft has of it."""
         self.replaced += (self._rows[unit], *(self._line(unit, code) for code in card.lines))
-        self._leave(unit, STOPPED)
+        self.form.leave(self._names[unit], STOPPED)
 
     def minutes(self, paper: str) -> None:
         """Ask who came to a meeting that the regulation has, and whom the minutes nominate."""
@@ -302,19 +304,21 @@ class _Review:
 
         `is_own`: they are the self-score that the table repeats, not the cluster's points.
         """
-        choices, name = self._choices, self._choices.names_of_units[unit]
+        choices, name = self._choices, self._names[unit]
         leaves, lines = card.leaves, card.lines
         values = {c: line_values(lines.get(c, ReadLine()), leaf) for c, leaf in leaves.items()}
         lacking = [c for c in leaves if not (leaves[c].may_be_blank or any(values[c].values()))]
         if is_own and (lacking or choices.role is not Role.STANDING_BODY):
-            self._leave(unit, "sổ chưa có điểm tự chấm")
+            self.form.leave(self._names[unit], "sổ chưa có điểm tự chấm")
             return None
         is_unsent = choices.rules.scoring.self and not is_own
         then = "đơn vị chưa có điểm" if lacking else "ghi điểm trong bảng là điểm cụm, khối chấm"
         if is_unsent and not self._sent_nothing(unit, then):
             return None
         if lacking:
-            self._leave(unit, f"bảng chưa đủ điểm, còn tiêu chí {', '.join(lacking)}")
+            self.form.leave(
+                self._names[unit], f"bảng chưa đủ điểm, còn tiêu chí {', '.join(lacking)}"
+            )
             return None
         for n, code in enumerate(leaves):
             self._put(unit, f"first.{n}.", criterion=code, **values[code])
@@ -330,7 +334,7 @@ class _Review:
 
     def _sent_nothing(self, unit: str, then: str) -> bool:
         """Tell whether a unit sent no self-score; ask, unless the ledger has that already."""
-        name, stage = self._choices.names_of_units[unit], self._choices.card_of(unit).stage
+        name, stage = self._names[unit], self._choices.card_of(unit).stage
         options = {_NO: "Chờ điểm tự chấm, ghi đơn vị này sau", _YES: f"Ghi nhận không gửi; {then}"}
         if stage is CardStage.MISSING:
             return True
@@ -339,12 +343,8 @@ class _Review:
             ours = "Không có điểm tự chấm khi cụm, khối chấm điểm"
             self._put(unit, missing=self._totals.reasons.get(unit) or ours)
             return True
-        self._leave(unit, "sổ chưa có điểm tự chấm")
+        self.form.leave(self._names[unit], "sổ chưa có điểm tự chấm")
         return False
-
-    def _leave(self, unit: str, why: str) -> None:
-        self.form.doubts.append(f"chưa ghi {self._choices.names_of_units[unit]}: {why}")
-        self.form.waits = True
 
     def _correction(self, unit: str, lines: Mapping[str, ReadLine], **cited: str) -> str:
         """Return the address of a self-score's filled correction, if this role entered it.
@@ -363,7 +363,7 @@ class _Review:
 
     def _is_as_sent(self, unit: str, own: ReadCard) -> bool:
         """Compare the self-score that the table repeats; tell whether the ledger's is to stand."""
-        card, name = self._choices.card_of(unit), self._choices.names_of_units[unit]
+        card, name = self._choices.card_of(unit), self._names[unit]
         other = {
             c: n
             for c, n in own.lines.items()
@@ -378,26 +378,23 @@ class _Review:
         if not both:
             return True
         self.form.doubts.append(f"điểm tự chấm của {name} khác với sổ: {'; '.join(both)}")
-        if link := self._correction(unit, other):
+        options = {
+            _NO: "Chưa ghi đơn vị này, chờ sửa điểm tự chấm",
+            _YES: "Sổ đúng; ghi điểm cụm, khối chấm theo bảng",
+        }
+        stands = self.ask(f"tu-cham-{unit}", f"Điểm tự chấm của {name}", options) == _YES
+        if not stands and (link := self._correction(unit, other)):
             mend, by_table = f"Sửa điểm tự chấm của {name}", self.printed
             self.form.links |= {
                 f"{mend} theo văn bản này": self._correction(unit, other, paper=by_table),
                 f"{mend} theo bảng của đơn vị, nếu đã nhập nhầm": link,
             }
-        options = {
-            _NO: "Chưa ghi đơn vị này, chờ sửa điểm tự chấm",
-            _YES: "Sổ đúng; ghi điểm cụm, khối chấm theo bảng",
-        }
-        return self.ask(f"tu-cham-{unit}", f"Điểm tự chấm của {name}", options) == _YES
+        return stands
 
     def _figures(self, unit: str, card: ReadCard, now: Mapping[str, Decimal | None]) -> list[str]:
         """Add the figures that differ; return the criteria that the table does not settle."""
-        name, form = self._choices.names_of_units[unit], self.form
-        cuts = {
-            c: f"{c}: từ {viet(was)} còn {viet(n.figure)}"
-            for c, n in card.lines.items()
-            if (was := now.get(c)) is not None and n.figure is not None and n.figure < was
-        }
+        name, form = self._names[unit], self.form
+        cuts = cuts_in(card.lines, now)
         form.doubts += lacking_reprimands(self._choices, unit, (card.lines[c].note for c in cuts))
         papers = dict[str, Any]()
         for paper in (p for p in self._reprimands if p.unit == unit and cuts):
@@ -431,6 +428,8 @@ class _Review:
                     asked = f"ly-do-{unit}-{code}", f"Lý do ({what}), theo ghi chú của bảng"
                     if why := line.note and self.ask(*asked, kind="line", first=line.note):
                         given["reason"] = why
+                    else:
+                        form.reason_in = ["reason"]
                     note, key = line.note if code in cuts else "", f"so-{unit}-{code}"
                     given["cited_numbers"] = numbers_meant(self._choices, unit, note, key, self.ask)
                     self.fields |= {row + part: value for part, value in given.items()}
@@ -441,12 +440,13 @@ class _Review:
                     "batch_season": cited.season,
                 }
                 self._put(unit, f"reprimands.{n}.", **given)
+                form.reason_in = ["reason"]
             self.replaced += (row,)
         return lacking
 
 
 def _to_review(choices: Choices) -> Tab:
-    units = {unit: choices.figures_of(unit) for unit in choices.names_of_units}
+    units = {unit: _points_of(choices.card_of(unit)) for unit in choices.names_of_units}
     columns = [
         TabColumn("Mục", 8),
         TabColumn("Nội dung tiêu chí", 50),

@@ -6,11 +6,10 @@ from decimal import Decimal, InvalidOperation
 
 from ledger.kernel.values import viet, viet_day, with_point
 from ledger.office.desk.choices import Choices
-from ledger.office.desk.form_fields import GIVEN, Filled, FormField
+from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
 from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, line_values, read_cards
 from ledger.office.filling.filled_form import (
-    DEFAULT,
     KINDS,
     STOPPED,
     FileDifference,
@@ -93,9 +92,8 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm
         form.read += more
         form.doubts += _too_early(table, card, name)
         if are_many:
-            key = f"{DEFAULT}ngay-{unit}"
-            day = dict(table.answers.chosen).get(key) or (viet_day(card.day) if card.day else "")
-            form.defaults.append(FormField(key, "day", f"Ngày {name} tự chấm", value=day))
+            dated = viet_day(card.day) if card.day else ""
+            day = form.ask(table, f"ngay-{unit}", f"Ngày {name} tự chấm", kind="day", first=dated)
             called = card.paper.partition(" ngày ")[0] or "Bảng tự chấm điểm"
             printed = day and f"{called} của {name} ngày {day}"
             paper = {"unit": unit, "sent_on": day, "document.printed": printed}

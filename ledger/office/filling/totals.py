@@ -1,26 +1,27 @@
 """Read a table that has a total for each unit, and find the criterion of a total that differs."""
 
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from decimal import Decimal
 
 from ledger.aggregates.scorecard import Layer
 from ledger.kernel.values import viet
-from ledger.office.desk.choices import ChoiceGroup, Choices
-from ledger.office.desk.form_fields import FormField
-from ledger.office.filling.cards import ReadCard, ReadLine
-from ledger.office.filling.filled_form import DEFAULT, FilledForm
+from ledger.office.desk.choices import Choices
+from ledger.office.filling.cards import ReadCard, ReadLine, line_of
+from ledger.office.filling.filled_form import FilledForm
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.candidates import NO, choose
 from ledger.tables.faults import FileFault
+from ledger.tables.headings import plain
 from ledger.tables.names import unit_named
-from ledger.tables.summaries import summary_on_page
+from ledger.tables.summaries import ClusterSummary, summary_on_page
 from ledger.tables.table import TableReading
 
 _CODE = r"\w+(?:\.\w+)*"
 _CRITERIA = re.compile(
     rf"(?i)\b(?:tiêu chí|mục|tc)(?: số)? ?({_CODE}(?:(?:, | và ){_CODE})*)|\b([a-z]+(?:\.\w+)+)"
 )
+_UNSENT = re.compile("(?:khong|chua) (?:gui|nop|tu cham|cham|co)")
 _POINTS = re.compile(r"(?i)(?<![\w.,])(\d{1,6}(?:[.,]\d\d?)?) ?(?:điểm|đ)\b")
 
 
@@ -38,11 +39,6 @@ def criterion_named(note: str, codes: Collection[str], figures: Collection[Decim
     named = said.intersection(codes)
     agrees = all(Decimal(n.replace(",", ".")) in figures for n in _POINTS.findall(note))
     return named.pop() if len(named) == 1 and agrees else ""
-
-
-def line_of(points: Decimal, note: str = "") -> ReadLine:
-    """Return points as a line of a table."""
-    return ReadLine(str(points).replace(".", ","), note=note, figure=points)
 
 
 class TotalsTable:
@@ -70,7 +66,12 @@ class TotalsTable:
         if not summary or (summary.unread and not is_sure):
             return {}
         totals = dict[str, dict[str | None, Decimal]]()
-        doubts = [f"không đọc {places[0]}: {why}" for why, places in summary.unread.items()]
+        unsent = {*self._unsent(summary)}
+        doubts = [
+            f"không đọc {place}: {why}"
+            for why, places in summary.unread.items()
+            for place in [one for one in places if one not in unsent][:1]
+        ]
         for name, _, layer, points, _ in (one for one in summary.figures if not one.group):
             if not (unit := unit_named(name, names, whole=True)):
                 doubts.append(f"không đọc «{name}»: không phải tên đơn vị nào ở đây")
@@ -84,6 +85,16 @@ class TotalsTable:
             self._form.read.append("bảng chỉ có tổng điểm")
             self._form.doubts += dict.fromkeys(doubts)
         return totals
+
+    def _unsent(self, summary: ClusterSummary) -> Iterator[str]:
+        """Yield the places of cells that say «không gửi» of a self-score that the ledger lacks."""
+        for row in summary.rows:
+            unit = unit_named(row.unit, self._choices.names_of_units, whole=True)
+            for at, fault in row.broken.items():
+                is_own = "own" in row.table.columns.sums.get(at, ())
+                says_so = is_own and _UNSENT.fullmatch(plain(fault.found or ""))
+                if says_so and unit and not self._choices.card_of(unit).own:
+                    yield row.place(at)
 
     def changed_line(self, unit: str, now: Decimal, total: Decimal) -> dict[str, ReadLine]:
         """Ask which criterion takes a card from `now` to `total`; empty until one is chosen.
@@ -110,13 +121,8 @@ class TotalsTable:
         asks = f"{differs}. Đổi ở tiêu chí nào?"
         code: str | None = criterion_named(note, card.leaves, {abs(total - now), now, total})
         if code in fitting:
-            key = f"{DEFAULT}tieu-chi-{unit}"
-            answer = dict(self._table.answers.chosen).get(key)
-            code = answer if answer in options else code
-            hint, groups = "Chọn sẵn theo lý do trong bảng.", (ChoiceGroup("", options),)
-            self._form.defaults.append(
-                FormField(key, "select", asks, hint, sometimes=True, value=code, groups=groups)
-            )
+            hint, key = "Chọn sẵn theo lý do trong bảng.", f"tieu-chi-{unit}"
+            code = self._form.ask(self._table, key, asks, options, "select", first=code, hint=hint)
         else:
             code = choose(self._table, FileFault(self._table.file, 0, "", differs), asks, options)
         return {code: line_of(fitting[code], note)} if code in fitting else {}

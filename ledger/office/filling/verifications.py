@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from copy import deepcopy
 from dataclasses import replace
 from decimal import Decimal
-from functools import cached_property
+from functools import cached_property, partial
 
 from ledger.acts.scoring.verification import VERIFY
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
@@ -13,13 +13,12 @@ from ledger.aggregates.scorecard.stages import only_council_changes
 from ledger.exports.workbooks.sheet import Tab
 from ledger.kernel.actors import Role
 from ledger.kernel.values import numbers_cited, viet
-from ledger.office.desk.choices import ChoiceGroup, Choices
-from ledger.office.desk.form_fields import GIVEN, FormField
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed
 from ledger.office.filling import reviews
-from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, read_cards
+from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, cuts_in, read_cards
 from ledger.office.filling.filled_form import (
-    DEFAULT,
     KINDS,
     STOPPED,
     FileDifference,
@@ -161,8 +160,9 @@ class _Verification:
     """Collects the units that a table verifies, and the fields of the lines that it changes."""
 
     def __init__(self, table: TableReading, choices: Choices) -> None:
-        self._table, self._choices = table, choices
+        self._table, self._choices, self._names = table, choices, choices.names_of_units
         self.form = FilledForm(())
+        self._ask = partial(self.form.ask, table)
         self.units: list[str] = []
         self.fields: list[tuple[str, str]] = []
         self.totals = TotalsTable(table, choices, self.form)
@@ -188,13 +188,17 @@ class _Verification:
         if agreed is not None and totals.get("agreed", agreed) not in {agreed, now}:
             self._differs(unit, f"sổ ghi {viet(agreed)}, bảng ghi {viet(totals['agreed'])}")
         if total is None or now is None:
-            self._leave(unit, "bảng không có điểm thẩm định" if now else card.why_not_waiting)
+            self.form.leave(
+                self._names[unit], "bảng không có điểm thẩm định" if now else card.why_not_waiting
+            )
             return
         lines = {}
         if total != now and self._is_open(unit, card):
             if not (lines := self.totals.changed_line(unit, now, total)):
                 differs = f"sổ ghi {viet(now)} điểm, thẩm định {viet(total)}"
-                self._leave(unit, f"{differs}; hãy ghi từng tiêu chí ở «Thẩm định điểm»")
+                self.form.leave(
+                    self._names[unit], f"{differs}; hãy ghi từng tiêu chí ở «Thẩm định điểm»"
+                )
                 return
         elif total != now:
             return
@@ -214,20 +218,22 @@ class _Verification:
                 self._differs(unit, f"{code} {both}")
         lines = {c: n for c, n in read.lines.items() if n.figure is None or n.figure != now.get(c)}
         if read.is_stopped or any(line.figure is None for line in lines.values()):
-            self._leave(unit, STOPPED)
+            self.form.leave(self._names[unit], STOPPED)
         elif not lines or self._is_open(unit, card):
             self._record(unit, card, lines, next(read.says()))
 
     def _is_open(self, unit: str, card: Scorecard) -> bool:
         """Tell whether a card has come far enough for a change; if not, say so."""
         if not (is_open := card.is_determinable(self._choices.rules)):
-            self._leave(unit, card.why_not_waiting)
+            self.form.leave(self._names[unit], card.why_not_waiting)
         return is_open
 
     def _record(self, unit: str, card: Scorecard, lines: Mapping[str, ReadLine], says: str) -> None:
-        choices, name = self._choices, self._choices.names_of_units[unit]
+        choices, name = self._choices, self._names[unit]
         if lines and not self.is_councils and (decided := card.decided_by_council(lines)):
-            self._leave(unit, f"bảng khác điểm Hội đồng đã quyết định ở {', '.join(decided)}")
+            self.form.leave(
+                self._names[unit], f"bảng khác điểm Hội đồng đã quyết định ở {', '.join(decided)}"
+            )
         elif lines or card.waits_for_council(choices.rules):
             self.units.append(unit)
             self.form.read.append(f"{name}: {says}, {'khác' if lines else 'khớp'} với sổ")
@@ -235,15 +241,11 @@ class _Verification:
         elif card.stage is CardStage.VERIFIED:
             self.form.read.append(f"{name}: khớp với sổ, không ghi lại vì {card.why_not_waiting}")
         else:
-            self._leave(unit, card.why_not_waiting)
+            self.form.leave(self._names[unit], card.why_not_waiting)
 
     def _put(self, unit: str, card: Scorecard, lines: Mapping[str, ReadLine]) -> None:
-        name, now = self._choices.names_of_units[unit], card.figures(Layer.COUNCIL)
-        cuts = {
-            code: f"{code}: từ {viet(now[code])} còn {viet(line.figure)}"
-            for code, line in lines.items()
-            if code in now and (line.figure or 0) < now[code]
-        }
+        name, now = self._names[unit], card.figures(Layer.COUNCIL)
+        cuts = cuts_in(lines, now)
         self.form.doubts += lacking_reprimands(self._choices, unit, (lines[c].note for c in cuts))
         cited = [
             (paper, self._ask(f"tru-{unit}-{paper.batch}-{paper.code}", label, options))
@@ -261,7 +263,8 @@ class _Verification:
                 parts = {"batch": paper.batch, "document": paper.code, "batch_season": paper.season}
                 given |= {f"reprimands.{n}.{part}": value for part, value in parts.items()}
             if line.note:
-                given["reason"] = self._ask(f"ly-do-{unit}-{code}", f"Lý do ({what})", line.note)
+                asked = f"ly-do-{unit}-{code}", f"Lý do ({what})"
+                given["reason"] = self._ask(*asked, kind="line", first=line.note)
             if code in cuts:
                 key = f"so-{unit}-{code}"
                 given["cited_numbers"] = numbers_meant(
@@ -271,25 +274,9 @@ class _Verification:
                 self.form.reason_in = (*self.form.reason_in, f"{row}reason")
             self.fields += [(row + part, value) for part, value in given.items()]
 
-    def _ask(self, key: str, label: str, offered: Mapping[str, str] | str) -> str:
-        """Ask what the table does not settle; its text, or the first option, stands until then."""
-        answer = dict(self._table.answers.chosen).get(key := DEFAULT + key, "")
-        if isinstance(offered, str):
-            field = FormField(key, "line", label, sometimes=True, value=answer or offered)
-        else:
-            answer = answer if answer in offered else next(iter(offered))
-            groups = (ChoiceGroup("", offered),)
-            field = FormField(key, "radio", label, sometimes=True, value=answer, groups=groups)
-        self.form.defaults.append(field)
-        return field.value
-
     def _differs(self, unit: str, both: str) -> None:
-        name = self._choices.names_of_units[unit]
+        name = self._names[unit]
         self.form.doubts.append(f"điểm cụm, khối chấm cho {name} khác với sổ: {both}")
-
-    def _leave(self, unit: str, why: str) -> None:
-        self.form.doubts.append(f"chưa ghi {self._choices.names_of_units[unit]}: {why}")
-        self.form.waits = True
 
 
 def _cites(line: ReadLine, paper: str) -> bool:

@@ -164,6 +164,25 @@ def test_a_letter_leads_to_its_form_with_its_paper(office, at_desk):
     assert 'value="Công văn số 31/UBND-VP ngày 15/09/2024"' in clerk.page.response.text
 
 
+@pytest.mark.parametrize("keeps", [True, False])
+def test_a_letter_is_its_documents_file_unless_the_clerk_removes_it(office, at_desk, keeps):
+    clerk = dropped(browser := at_desk(STANDING.person), **{"a.txt": LETTER.encode()})
+    assert "Đã nhận: a.txt" in clerk.click("Văn bản phê bình, nhắc nhở, điền tay: a.txt")
+    if not keeps:
+        clerk.press("Bỏ tệp này")
+    said = {"on_behalf_of": "VP", "documents.0.kind": "NHAC_NHO", "documents.0.units": A}
+    clerk.press("Kiểm tra", said)
+    clerk.press("Ghi vào sổ")
+    file = browser.ledger.journal.at(browser.recorded).facts.documents[0].document.file
+    assert (file and browser.ledger.file(file)[1]) == (LETTER.encode() if keeps else None)
+
+
+def test_too_many_files_are_refused_with_the_limit(office, at_desk):
+    files = [("files", (f"{n}.csv", b"a")) for n in range(101)]
+    page = at_desk(STANDING.person).send("/desk/PNV:STANDING_BODY/inbox", files=files, status=422)
+    assert "tối đa 100 tệp" in page.main.text
+
+
 def test_a_self_score_among_several_keeps_the_number_of_its_paper_and_its_file(office, at_desk):
     book = openpyxl.load_workbook(BytesIO(form_of("Phường PX01", 16)))
     book.active.insert_rows(1)
@@ -235,12 +254,14 @@ def test_letters_wait_where_they_have_to_be_recorded(office, at_desk):
 
 def test_a_complaint_about_points_is_recorded_as_its_units_disagreement(office, at_desk):
     office.agreed(A)
-    clerk = dropped(browser := at_desk(STANDING.person), a=COMPLAINT.encode(), b=LETTER.encode())
-    clerk.click("Kiến nghị về điểm, điền tay: a")
+    files = {"a.txt": COMPLAINT.encode(), "b": LETTER.encode()}
+    clerk = dropped(browser := at_desk(STANDING.person), **files)
+    clerk.click("Kiến nghị về điểm, điền tay: a.txt")
     clerk.press("Kiểm tra", {"kind": "SCORE", "criterion": "I.3", "claimed": "74", "reason": "Sai"})
     clerk.press("Ghi vào sổ")
     raised = browser.ledger.journal.at(browser.recorded)
     assert (raised.on_behalf_of, raised.on, raised.source.number) == (A, date(2024, 11, 27), "61")
+    assert browser.ledger.file(raised.source.file)[1] == COMPLAINT.encode()
     (left,) = waiting(clerk)
     assert "điền tay: b" in left
     clerk.open("/seasons/2024/disputes")
@@ -323,7 +344,7 @@ def test_who_appointed_a_head_is_read_from_the_paper_and_can_be_changed(
     assert f"Sổ sẽ ghi: {'Hội đồng TĐKT quận' if whose else 'Nơi khác'}" in shown
     clerk.press("Ghi vào sổ")
     assigned, noted = (browser.ledger.journal.at(browser.recorded - n) for n in (1, 0))
-    assert f"{assigned.facts.from_day:%d/%m/%Y}» do người ghi chọn" in noted.facts.rulings[0]
+    assert f"{assigned.facts.from_day:%d/%m/%Y}» do người ghi chọn" in noted.facts.words()
     assert (assigned.facts.role, assigned.on_behalf_of) == ("HEAD", whose)
 
 
@@ -378,11 +399,11 @@ def test_the_councils_minutes_wait_until_their_disagreements_are_decided(office,
         "Kết quả bỏ phiếu\nTT;Đơn vị;Hình thức khen thưởng;Số phiếu đồng ý\n"
         f"1;Phường PX01;{award};9/9\nKiến nghị của Phường PX01: không chấp nhận."
     )
-    clerk = dropped(at_desk(STANDING.person), a=COMPLAINT.encode(), b=minutes.encode())
+    clerk = dropped(at_desk(STANDING.person), a=COMPLAINT.encode(), **{"b.txt": minutes.encode()})
     clerk.click("Kiến nghị về điểm, điền tay: a")
     clerk.press("Kiểm tra", {"kind": "SCORE", "criterion": "I.3", "claimed": "74", "reason": "Sai"})
     clerk.press("Ghi vào sổ")
-    assert "còn nói về kiến nghị" in clerk.click("Kết quả bỏ phiếu: b")
+    assert "còn nói về kiến nghị" in clerk.click("Kết quả bỏ phiếu: b.txt")
     clerk.press("Đưa vào phiếu")
     clerk.press("Ghi vào sổ")
     assert "đã ghi số phiếu" in waiting(clerk)[0]
@@ -393,6 +414,7 @@ def test_the_councils_minutes_wait_until_their_disagreements_are_decided(office,
     clerk.open("/")
     clerk.click("Ghi kết luận về kiến nghị của Phường PX01")
     assert 'value="Biên bản số 3/BB-HĐTĐKT ngày 14/12/2024"' in clerk.page.response.text
+    assert "Đã nhận: b.txt" in clerk.page.main.text
     office.put("dispute.decide", COUNCIL, **place, outcome="STANDS", reasons="Đúng", document=PAPER)
     clerk.open("/")
     assert waiting(clerk) == []

@@ -18,6 +18,7 @@ from ledger.questions.scoring.card_page import card_page
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.tables.candidates import NO
 from tests.acts.conftest import (
+    COUNCIL,
     DEPUTY,
     DISTRICT,
     HEAD,
@@ -425,6 +426,7 @@ def test_minutes_with_totals_and_reasons_are_one_recording_that_invents_no_line(
     text = seen.page.main.text
     assert f"Phần lời của văn bản BIÊN BẢN tổng kết Khối suy tôn {ONE}." in text
     assert "Chưa ghi Phường" not in text
+    assert "không phải là số" not in text
     assert "Điểm rà soát: a.docx" not in record(seen, {}, **{f"tieu_chi_{other}": "1"})
     moved = [ward.stand.ledger.state(Scorecard, SEASON, unit).moved for unit in (A, B, other)]
     assert moved == [{"2": 17}, {"1": 49}, {"1": 48}]
@@ -436,6 +438,40 @@ def test_minutes_with_totals_and_reasons_are_one_recording_that_invents_no_line(
     assert (cut.facts.reason, cut.on) == (why, date(2026, 11, 24))
     assert cut.source.printed == "Biên bản số 01/BB-KTH ngày 24/11/2026"
     assert ward.stand.journal.at(past(ward, C)[0].position).facts.reason == "Theo hồ sơ"
+
+
+def test_a_sheet_that_is_sent_back_keeps_all_that_a_table_put_into_it(ward, at_desk):
+    typed_in(ward, EARLY, A)
+    seen = shown(at_desk, **{A: (50, 49, 20, 20), B: (50, 48, 30, 30)})
+    seen.press("Đưa vào phiếu", MINUTES | WHY)
+    seen.open(
+        f"/desk/PNV:STANDING_BODY/seasons/{SEASON}/clusters/{C1['cluster']}/review?criterion=1"
+    )
+    (own,) = (name for name in seen.named(".reason") if name.startswith("lines."))
+    seen.press("Kiểm tra và ghi vào sổ", {own: "Nộp chậm"})
+    seen.press("Ghi vào sổ")
+    cuts = [ward.stand.journal.at(past(ward, unit)[2].position).facts for unit in (A, B)]
+    assert [steps(ward, unit) for unit in (A, B)] == ["submitted opened adjusted completed"] * 2
+    assert [cut.reason for cut in cuts] == ["Nộp chậm", WHY["reason"]]
+
+
+def test_minutes_ask_for_a_reason_leave_the_list_and_do_not_undo_the_council(ward, at_desk):
+    typed_in(ward, EARLY, A, B)
+    rows = (1, ONE, 73, 73, ""), (2, TWO, 70, 67, "Trừ 3 điểm tiêu chí 2")
+    seen = word_minutes(at_desk, *rows, prose=f"{TWO} không nhất trí với điểm bị trừ.")
+    preview = seen.page.response.url.path
+    seen.answer("2. Tiêu chí 2: tự chấm 20,00, còn 17,00")
+    seen.press("Đọc lại", {seen.named(f"tu-cham-{A}")[0]: "co"})
+    seen.answer("1. Tiêu chí 1: từ 50,00 thành 53,00")
+    assert "Lý do thay đổi" in seen.page.main.text
+    record(seen, WHY)
+    assert "a.docx" not in seen.open("/")
+    effects = [{"unit": B, "criterion": "2", "points": "19", "seen": "17"}]
+    decided = {"outcome": "OTHERWISE", "effects": effects, "reasons": "Có hồ sơ", "document": PAPER}
+    ward.put(
+        "dispute.decide", COUNCIL, date(2026, 12, 14), season=SEASON, dispute="YK-01", **decided
+    )
+    assert f"{TWO}: 67,00 điểm, khớp với sổ" in seen.open(preview)
 
 
 def test_a_dissent_in_the_minutes_is_asked_about_and_goes_on_to_the_council(ward, at_desk):
