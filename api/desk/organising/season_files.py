@@ -12,8 +12,10 @@ from hashlib import sha256
 from pathlib import Path as FilePath
 from pathlib import PurePath
 from tempfile import TemporaryDirectory
-from typing import NamedTuple
+from typing import Annotated, NamedTuple
 
+from fastapi import Depends
+from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import Response
 
@@ -45,6 +47,14 @@ ACT = SEASON_LOAD.act
 _PATH = "/season-files"
 
 
+class SentFiles(NamedTuple):
+    """The files as one archive; or why they were not taken."""
+
+    archive: bytes = b""
+    names: str = ""
+    fault: str = ""
+
+
 class LoadPreview(NamedTuple):
     """What a load would record, or did; or all errors of the files."""
 
@@ -70,6 +80,13 @@ class LoadPreview(NamedTuple):
         return questions_of(self.faults)
 
 
+async def _sent(sent: Received) -> SentFiles:
+    with zipfile.ZipFile(packed := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, content in sent.files:
+            await run_in_threadpool(archive.writestr, name, content)
+    return SentFiles(packed.getvalue(), ", ".join(name for name, _ in sent.files), sent.fault)
+
+
 @router.get(_PATH)
 def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the page that takes the files; or one of them to fill in, if `template` names it."""
@@ -83,16 +100,14 @@ def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
 
 
 @router.post(_PATH)
-def take(request: Request, ledger: Asked, hat: Worn, sent: Received) -> Response:
+def take(
+    request: Request, ledger: Asked, hat: Worn, sent: Annotated[SentFiles, Depends(_sent)]
+) -> Response:
     """Keep the files, and lead to what they would record."""
     expect_clerk(hat, f"«{SEASON_LOAD.says}»")
     if sent.fault:
         return _page(request, ledger, hat, fault=sent.fault)
-    with zipfile.ZipFile(packed := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as archive:
-        for name, content in sent.files:
-            archive.writestr(name, content)
-    names = ", ".join(name for name, _ in sent.files)
-    return SentTable({}, names, packed.getvalue()).kept(ledger, hat, ACT, {})
+    return SentTable({}, sent.names, sent.archive).kept(ledger, hat, ACT, {})
 
 
 @router.get(_PATH + "/{id}")
