@@ -60,7 +60,7 @@ other-day: setup ## chạy phép thử như vào một ngày khác: DAY=2028-02-
 signals: setup ## đo các dấu hiệu trên hai mươi năm thi đua đặt ra, trung thực và có cài vụ việc; dò các cách làm đổi kết quả xét; in số liệu
 	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -qs tests/audit/signals/test_planted.py tests/audit/signals/test_dishonest.py -k "twenty or whole"
 
-tables: setup ## đọc 2.250 bảng sinh ngẫu nhiên (xlsx, docx, CSV), có bảng cài lỗi; in số liệu
+tables: setup ## đọc 2.250 bảng, soát 500 bảng tổng hợp sinh ngẫu nhiên (xlsx, docx, CSV), có bảng cài lỗi; in số liệu
 	$(PYTHON) -m tests.tables.generated
 
 bench: setup ## đo tốc độ theo tỷ lệ, in bảng và ghi JSON

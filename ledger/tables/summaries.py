@@ -29,6 +29,7 @@ from ledger.tables.summary_columns import (
     WITH_REASONS,
     Declared,
     SummaryColumns,
+    one_line,
     summary_columns,
 )
 from ledger.tables.table import TableReading, cell_at
@@ -99,7 +100,7 @@ class SummaryRow:
     def at(self, at: int, says: str, found: str | None = None) -> FileFault:
         """Return something that is said of one of its cells."""
         table, heading = self.table, self.table.columns.header.heading(at)
-        column, cell = " ".join(heading.split()) or letters(at), f"{letters(at)}{self.number}"
+        column, cell = one_line(heading) or letters(at), f"{letters(at)}{self.number}"
         return FileFault(table.file, self.number, column, says, found, None, table.sheet.name, cell)
 
 
@@ -221,11 +222,11 @@ def _rows(summary: ClusterSummary, table: SummaryTable) -> Iterator[tuple[Summar
     sheet, columns, header = table.sheet, table.columns, table.columns.header
     titles = (words(cell) for row in sheet.rows[: header.first] for cell in row.cells or ())
     cluster = ["", *filter(None, map(_cluster_named, "\n".join(titles).split("\n")))][-1]
-    unit_at = min(columns.all_of("unit"))
+    unit_at, heads = min(columns.all_of("unit")), sheet.rows[header.first : header.last + 1]
+    repeated = {one_line(*(row.cells or ())[: unit_at + 1]) for row in heads} - {""}
     for row in sheet.rows[header.last + 1 :]:
         cells, ruled = row.cells or (), sheet.grid.ruled_rows.get(row.number)
-        unit = " ".join(words(cell_at(row, unit_at)).split())
-        begins = " ".join(" ".join(map(words, cells[: unit_at + 1])).split())
+        unit, begins = one_line(cell_at(row, unit_at)), one_line(*cells[: unit_at + 1])
         has_figures = any(words(cell_at(row, at)) for at in columns.figures)
         is_split = sheet.delimiter and any(map(words, cells[len(header.headings) :]))
         if row.cells is None or is_split:
@@ -239,8 +240,8 @@ def _rows(summary: ClusterSummary, table: SummaryTable) -> Iterator[tuple[Summar
             sheet.grid.took(row.number, "group")
         elif not ruled and (is_total(unit or begins) or _NO_UNIT.fullmatch(plain(unit or begins))):
             sheet.grid.took(row.number, "total")
-        elif ruled == "line" or not (ruled or header.again(cells)):
-            beside = " ".join(words(cell_at(row, header.places.get("cluster"))).split())
+        elif ruled == "line" or not (ruled or begins in repeated or header.again(cells)):
+            beside = one_line(cell_at(row, header.places.get("cluster")))
             cluster = _cluster_named(beside) or beside or cluster
             yield SummaryRow(table, row.number, unit, cluster), row
 
@@ -251,7 +252,7 @@ def _cluster_named(text: str) -> str:
     >>> _cluster_named("II. Khối các trường (5 đơn vị)"), _cluster_named("Trường Mẫu")
     ('Khối các trường', '')
     """
-    named = _A_CLUSTER.fullmatch(text[:300].strip())
+    named = _A_CLUSTER.fullmatch(one_line(text[:300]))
     return named[1] if named else ""
 
 
@@ -262,7 +263,7 @@ def _read(summary: ClusterSummary, row: SummaryRow, written: SheetRow, answers: 
     passed = {unit_at, *header.declined, *columns.all_of("cluster"), *_read_words(row, written)}
     has_figures = False
     for at, cell in enumerate(written.cells or ()):
-        text, heading = " ".join(words(cell).split()), " ".join(header.heading(at).split())
+        text, heading = one_line(cell), one_line(header.heading(at))
         if at in passed or not text.strip("-–—") or plain(heading) in NUMBERING:
             continue
         is_sum = at in columns.sums or at in ranks
@@ -294,7 +295,7 @@ def _read_words(row: SummaryRow, written: SheetRow) -> list[int]:
         text = words(cell_at(written, at))
         if not is_none(text := columns.header.heading(at) if text in _TICKS else text):
             first, before = row.words.get(column, (at, ""))
-            row.words[column] = first, "; ".join(filter(None, (before, " ".join(text.split()))))
+            row.words[column] = first, "; ".join(filter(None, (before, one_line(text))))
     return [*worded]
 
 

@@ -4,15 +4,17 @@ import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from decimal import Decimal
-from itertools import takewhile
+from itertools import pairwise
 from typing import Literal, NamedTuple
+from unicodedata import normalize
 
 from ledger.tables.candidates import column_of
 from ledger.tables.cells import BadCell, points, words
 from ledger.tables.grids import IGNORED
-from ledger.tables.headings import LOOKED_AT, Header, find_header, is_figure, plain
+from ledger.tables.headings import LOOKED_AT, Header, find_header, is_figure, plain, with_numbers
 from ledger.tables.questions import Answers
-from ledger.tables.sheets import Sheet, SheetRow, width_of
+from ledger.tables.sheets import Cell, Sheet, SheetRow, width_of
+from ledger.tables.shorthand import AWARD_BEGINS
 
 Declared = Mapping[re.Pattern[str], str]
 """By a pattern of the plain heading: a layer, `sum`, or the name of a column with words."""
@@ -35,6 +37,7 @@ REASON = "reason"
 WITH_REASONS: Declared = {re.compile("(?:ly do|ghi chu).*"): REASON}
 NUMBERING = frozenset(map(plain, ("STT", "TT", "Số TT", "Số thứ tự", "Mã", "Mã đơn vị")))
 
+_MOST_ROWS_BELOW = 3
 _TOTAL_OF = "(?:tong (?:so |cong )?)?(?:diem )?(?:cua |do )?"
 _CLUSTER = "(?:cum|khoi|cum khoi|khoi cum)(?: thi dua| truong)?"
 _EVERY_COLUMN = {
@@ -76,6 +79,8 @@ _NO_PART = re.compile(
 _MOST = re.compile(
     r"(?i)(?:tối đa|chuẩn|thang điểm):? ?(\d[\d.,]*)|(?<![\w.])(\d[\d.,]*) ?(?:điểm|đ)\b"
 )
+_IN_BRACKETS = re.compile(r".*\((?!20\d\d)(\d[\d.,]*)\)")
+_AN_AWARD = re.compile(AWARD_BEGINS, re.IGNORECASE)
 _READ_AS = {
     "unit": "Đơn vị", "cluster": "Cụm, khối", "part": "Điểm một nhóm", "bonus": "Điểm thưởng",
     "penalty": "Điểm trừ", "own": "Tổng tự chấm", "review": "Tổng cụm, khối chấm",
@@ -122,6 +127,11 @@ class SummaryColumns(NamedTuple):
             grid.meanings[at] = called[one.layer or "total" if one.kind == "total" else one.kind]
 
 
+def one_line(*cells: Cell) -> str:
+    """Return the words of some cells on one line, with their accents composed."""
+    return normalize("NFC", " ".join(" ".join(map(words, cells)).split()))
+
+
 def summary_columns(sheet: Sheet, declared: Declared | None = None) -> SummaryColumns | None:
     """Return the columns of a sheet with units and sums; None if it has no such header.
 
@@ -139,11 +149,13 @@ def summary_columns(sheet: Sheet, declared: Declared | None = None) -> SummaryCo
     header = _header(sheet, known, ruled=declared is WHOLE_TABLE)
     if header is None or "unit" not in header.places:
         return None
+    header, maxima = _with_rows_below(sheet, header, layers)
     sums = dict(_sums(header, layers))
     is_summary = declared or "rank" in header.places or sum(bool(s[1]) for s in sums.values()) > 1
     if not (sums and is_summary):
         return None
-    columns, maxima = _with_rows_below(sheet, SummaryColumns(header, sums, {}))
+    columns = SummaryColumns(_with_crossed_awards(sheet, header), sums, {})
+    maxima = _bracketed_maxima(sheet, header) | maxima
     return columns._replace(figures={c.at: c for c in _figures(sheet, columns, layers, maxima)})
 
 
@@ -171,7 +183,7 @@ def _sums(
 ) -> Iterator[tuple[int, tuple[str, str | None]]]:
     """Yield the columns with sums; a merged heading above one names its group."""
     for at, heading in enumerate(map(plain, header.headings)):
-        group = " ".join(header.blocks.get(at, "").split())
+        group = one_line(header.blocks.get(at, ""))
         if layer := layers.get(heading):
             yield at, ("" if layers.get(plain(group), "") is None else group, layer)
         elif heading in layers and (not group or plain(group) in layers):
@@ -179,31 +191,45 @@ def _sums(
 
 
 def _with_rows_below(
-    sheet: Sheet, columns: SummaryColumns
-) -> tuple[SummaryColumns, dict[int, Decimal | None]]:
+    sheet: Sheet, header: Header, layers: Mapping[str, str | None]
+) -> tuple[Header, dict[int, Decimal | None]]:
     """Add the rows above the first unit to the header: further headings, and a row of maxima."""
-    header, maxima = columns.header, dict[int, Decimal | None]()
-    unit_at, headings = min(columns.all_of("unit")), dict(enumerate(header.headings))
-
-    def is_heading(row: SheetRow) -> bool:
-        begins = plain(" ".join(map(words, (row.cells or ())[: unit_at + 1])))
-        is_worded = not begins and not all(map(is_figure, filter(words, row.cells or ())))
-        return is_worded or bool(_A_MAXIMUM.fullmatch(begins))
-
-    rows, blocks = [*takewhile(is_heading, sheet.rows[header.last + 1 :][:2])], {**header.blocks}
-    for row in rows:
-        above = {**headings}
-        for at, text in enumerate(map(words, row.cells or ())):
-            if is_figure(bare := text.strip("()")):
-                maxima[at] = _most(f"tối đa {bare}")
-            elif text and at > unit_at and at not in columns.sums:
-                blocks[at] = next(filter(None, map(above.get, range(at, -1, -1))), "")
+    maxima: dict[int, Decimal | None] = {}
+    unit_at = min(header.rivals.get("unit", (header.places["unit"],)))
+    for _ in range(_MOST_ROWS_BELOW):
+        cells = next((row.cells for row in sheet.rows[header.last + 1 :][:1]), None) or ()
+        begins, texts = plain(one_line(*cells[: unit_at + 1])), dict(enumerate(map(words, cells)))
+        is_worded = not begins and not all(map(is_figure, filter(None, texts.values())))
+        if not (is_worded or _A_MAXIMUM.fullmatch(begins)):
+            break
+        headings, blocks = dict(enumerate(header.headings)), {**header.blocks}
+        for at, text in texts.items():
+            is_divided = texts.get(at + 1) and not header.heading(at + 1)
+            if most := _most(one_line(text)) or _figure(one_line(text.strip("()"))):
+                maxima[at] = most
+            is_heading = at > unit_at and plain(text) and not is_figure(one_line(text))
+            if is_heading and (is_divided or plain(header.heading(at)) not in layers):
+                blocks[at] = next(filter(None, map(header.heading, range(at, -1, -1))), "")
                 headings[at] = text
-    texts = [headings.get(at, "") for at in range(max(headings) + 1)]
-    header = header._replace(last=header.last + len(rows), headings=texts, blocks=blocks)
-    awards = [at for at, block in blocks.items() if _means(block) == "award"]
-    rivals = {"award": tuple(sorted({*columns.all_of("award"), *awards}))} if awards else {}
-    return columns._replace(header=header._replace(rivals={**header.rivals, **rivals})), maxima
+        listed = [headings.get(at, "") for at in range(max(headings) + 1)]
+        header = header._replace(last=header.last + 1, headings=listed, blocks=blocks)
+        header = with_numbers(header, sheet.rows)
+    return header, maxima
+
+
+def _with_crossed_awards(sheet: Sheet, header: Header) -> Header:
+    """Return the header with all columns of awards; one with crosses may have its award's name."""
+    awards = {
+        at
+        for at, heading in enumerate(header.headings)
+        if "award" in {_means(heading), _means(header.blocks.get(at, ""))}
+        or (
+            _AN_AWARD.match(one_line(heading))
+            and not any(map(is_figure, column_of(sheet, header, at)))
+        )
+    }
+    rivals = {"award": tuple(sorted(awards))} if awards else {}
+    return header._replace(rivals={**header.rivals, **rivals})
 
 
 def _means(heading: str) -> str:
@@ -221,7 +247,7 @@ def _figures(
     worded = {at for name in {*header.places, "award"} - {"sum"} for at in columns.all_of(name)}
     groups = {group for group, _ in sums.values()}
     for at, written in enumerate(header.headings):
-        heading, block = (" ".join(text.split()) for text in (written, header.blocks.get(at, "")))
+        heading, block = one_line(written), one_line(header.blocks.get(at, ""))
         layer = layers.get(plain(heading)) or layers.get(plain(block))
         group, most = block if plain(heading) in layers else heading, _most(f"{heading} {block}")
         kinds = (kind for kind, says in _KINDS.items() if says.fullmatch(plain(group)))
@@ -236,7 +262,7 @@ def _figures(
             or plain(heading) in NUMBERING
             or _NO_PART.fullmatch(plain(heading))
             or (kind == "part" and most is None and at > max(sums))
-            or not any(map(is_figure, column_of(sheet, header, at)))
+            or not (_most(heading) or any(map(is_figure, column_of(sheet, header, at))))
         ):
             continue
         else:
@@ -245,13 +271,35 @@ def _figures(
         yield FigureColumn(at, kind, group, layer, maxima.get(at, most), block, header.named(at))
 
 
+def _bracketed_maxima(sheet: Sheet, header: Header) -> dict[int, Decimal | None]:
+    """Return the maxima that end headings, as in «Kinh tế (60)».
+
+    Numbers that count the columns are none; nor is one that most rows exceed.
+    """
+    texts = (one_line(header.blocks.get(at, ""), h) for at, h in enumerate(header.headings))
+    ends = {at: end[1] for at, text in enumerate(texts) if (end := _IN_BRACKETS.match(text))}
+    stated = {at: most for at, end in ends.items() if (most := _figure(end))}
+    if {after - before for before, after in pairwise(stated.values())} == {1}:
+        return {}
+    below = sheet.rows[header.last + 1 :] if stated else ()
+    half = sum(any(map(is_figure, row.cells or ())) for row in below) / 2
+    return {
+        at: most
+        for at, most in stated.items()
+        if sum((_figure(text) or 0) > most for text in column_of(sheet, header, at)) <= half
+    }
+
+
 def _most(heading: str) -> Decimal | None:
     """Return the maximum that a heading states.
 
     >>> _most("I. Kinh tế (1.000 điểm)"), _most("Thưởng, tối đa 2,5"), _most("Tiêu chí 2 (3)")
     (Decimal('1000.00'), Decimal('2.50'), None)
     """
+    return next((_figure("".join(one).rstrip(".,")) for one in _MOST.findall(heading)), None)
+
+
+def _figure(cell: Cell) -> Decimal | None:
     with suppress(BadCell):
-        for figure in _MOST.findall(heading):
-            return abs(points("".join(figure).rstrip(".,"), Answers(decimal=",")))
+        return abs(points(cell, Answers(decimal=",")))
     return None

@@ -5,6 +5,7 @@ from decimal import Decimal
 
 import pytest
 
+from ledger.exports.workbooks.results import cluster_results
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.organising.rosters import MemberPlace
 from ledger.questions.reporting.feeds import feed
@@ -13,6 +14,7 @@ from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import ranked, standings
 from ledger.rulebook.regulation import regulation
 from tests.acts.conftest import COUNCIL, CRITERIA, DISTRICT, HEAD, PAPER, UNITS, A, Office, member
+from tests.office.summary_check.summaries import passed
 
 B, C = UNITS[3:5]
 FULL = {"I.1": "400", "I.2": "175", "I.3": "75", "II.1": "180", "II.4": "20", "III.1": "150"}
@@ -86,6 +88,8 @@ def test_units_beyond_the_scale_are_ranked_by_their_sums_and_the_cut_is_named(of
     assert (card.totals.own, card.uncut.own, card.scale.clause) == (full, Decimal("1020.00"), "B.I")
     assert scorecard(ledger, "2024", C).uncut is None
     assert office.total(B, "self") == full
+    checked = passed(cluster_results(ledger, "2024", "C1"))
+    assert [*checked.places.values()] == [1, 2, 3]
 
 
 @pytest.mark.clause("B.III.2")

@@ -13,8 +13,12 @@ from api.pages.rendering import ENVIRONMENT
 from ledger.audit.signals import catalogue
 from ledger.audit.signals.query import signals
 from ledger.audit.signals.view import SignalKind
+from ledger.exports.workbooks.results import cluster_results, season_results
 from ledger.questions.inspecting.event_list import Wanted, whole_list
+from ledger.questions.organising.directory import directory
+from ledger.questions.scoring.standings import standings
 from tests.demo.whole import demo_application, whole_demo
+from tests.office.summary_check.summaries import passed
 from tests.pages.conftest import Visit
 from tests.pages.test_event_list import listed, pages_from
 
@@ -230,3 +234,17 @@ def test_a_strong_signal_is_never_folded(inspector):
 def test_the_flag_after_a_failed_ballot_is_among_the_first_signals(inspector):
     (row,) = (row for row in said(inspector.read("/seasons/2024/signals")) if "thiếu phiếu" in row)
     assert all(words in row for words in ("mạnh", "Mẫu 02", "3/5 phiếu đồng ý, cần 4"))
+
+
+def test_the_results_of_each_season_and_cluster_pass_the_check_of_summaries(ledger):
+    notes = set()
+    for season in directory(ledger).seasons:
+        ranks = []
+        for cluster in (one.cluster for one in season.clusters):
+            own = [row.rank for row in standings(ledger, season.season, cluster).rows if row.rank]
+            assert [*passed(cluster_results(ledger, season.season, cluster)).places.values()] == own
+            ranks += own
+        checked = passed(season_results(ledger, season.season))
+        assert [*checked.places.values()] == ranks
+        notes |= {*checked.summary.reasons.values()}
+    assert any(note.startswith("Rời cụm") for note in notes)

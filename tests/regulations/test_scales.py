@@ -36,6 +36,7 @@ from ledger.tables.opening import open_sheets
 from ledger.tables.score_forms import find_self_scores
 from tests.acts.conftest import ADMIN, HEAD, INSPECTOR, PAPER, STANDING, UNITS, member
 from tests.audit.evidence.published import Log
+from tests.office.summary_check.summaries import passed
 from tests.pages.conftest import application
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, WARD, under
 from tests.spreadsheet import Computed, worked_out
@@ -355,6 +356,8 @@ def test_each_kind_of_school_has_its_own_total_and_a_card_keeps_its_scale(office
     rows = standings(ward.stand.ledger, SEASON, "C1").rows
     assert {r.unit: r.out_of for r in rows if r.figure} == {A: 120, B: 150, C: 130}
     assert totals_in_workbook(ward) == {(108, 120), (108, 150), (108, 130)}
+    checked = passed(cluster_results(ward.stand.ledger, SEASON, "C1"))
+    assert [*checked.places.values()] == [1, 2, 3]
     merits = {}
     for unit in (A, B, C):
         parts, found = proven(ward, log, unit)

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.seeds import rotating
+from tests.tables.generated.summary_verdicts import SUMMARIES, judged_summary
 from tests.tables.generated.verdicts import FIRST_VERIFICATION, PARTS, failures, judged
 
 
@@ -16,4 +17,11 @@ def test_a_generated_table_is_not_misread_in_silence(seed):
 @pytest.mark.parametrize("seeds", rotating(PARTS, len(PARTS)), ids=str)
 def test_none_is_misread_and_nine_sound_tables_in_ten_need_no_question(seeds):
     failed = failures([*map(judged, seeds)])
+    assert not failed, "\n".join(failed)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seeds", rotating(SUMMARIES), ids=str)
+def test_each_fault_of_a_summary_is_told_at_its_cell_and_nothing_else(seeds):
+    failed = [str(verdict) for verdict in map(judged_summary, seeds) if verdict.failure]
     assert not failed, "\n".join(failed)

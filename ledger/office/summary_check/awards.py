@@ -1,6 +1,7 @@
 """Compare the awards that a summary proposes with its totals, and with rules if there are any."""
 
 import re
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
@@ -11,7 +12,7 @@ from typing import NamedTuple
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import viet_whole
 from ledger.office.summary_check.findings import CellFindingKind, CheckedSummary
-from ledger.office.summary_check.order import Figures, by_cluster, by_sheet, grouped, named
+from ledger.office.summary_check.order import by_cluster, by_sheet, grouped, named
 from ledger.office.summary_check.sums import scale_in
 from ledger.rulebook.case import Facts
 from ledger.rulebook.construction import SourcePaper
@@ -70,11 +71,11 @@ def typed_rules(awards: Iterable[TypedAward]) -> Regulation:
 
 def check_awards(checked: CheckedSummary) -> None:
     """Find the awards that pass over a better unit, in its cluster or else in the whole table."""
-    rows, totals = [*checked.totals], checked.totals
+    rows = [*checked.totals]
     clusters = grouped(rows, by_cluster)
-    found = [one for group in clusters for one in _passing_over(group, totals)]
+    found = [one for group in clusters for one in _passing_over(checked, group)]
     if checked.ranked_whole:
-        whole = [one for group in grouped(rows, by_sheet) for one in _passing_over(group, totals)]
+        whole = [one for group in grouped(rows, by_sheet) for one in _passing_over(checked, group)]
         is_shared_out = all(any(row.said("award") for row in group) for group in clusters)
         if not is_shared_out or _faults(whole) <= _faults(found):
             found = whole
@@ -89,26 +90,32 @@ def _faults(found: Iterable[_Found]) -> int:
     return len({row for row, (kind, _) in found if kind != "TIE"})
 
 
-def _passing_over(rows: Sequence[SummaryRow], totals: Figures) -> Iterator[_Found]:
+def _passing_over(checked: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterator[_Found]:
     """Yield those who hold a form or a higher one, and are not among that many best units."""
     forms = {row: _form(row.said("award")) for row in rows if row.said("award")}
     keys = {row: str(n) for n, row in enumerate(rows)}
+    totals, merits = checked.totals, checked.merits
+
+    def order(row: SummaryRow) -> Decimal:
+        return -merits[row]
+
     for form in sorted({*forms.values(), len(_FORMS)}):
         holders = [row for row, its in forms.items() if its <= form]
         others = [row for row in rows if row not in forms or form < forms[row] < len(_FORMS)]
-        others.sort(key=lambda row: -totals[row])
-        contest = [Candidate(keys[row], totals[row]) for row in (*holders, *others)]
+        others.sort(key=order)
+        contest = [Candidate(keys[row], merits[row]) for row in (*holders, *others)]
         inside = {*places(contest, len(holders)).inside}
+        unexplained = [row for row in others if not row.said("reason")]
         for row in (row for row in holders if keys[row] not in inside):
             has = f"được đề nghị {row.said('award')} với {viet_whole(totals[row])} điểm"
-            better = [other for other in others if totals[other] > totals[row]]
-            if passed := [other for other in better if not other.said("reason")]:
+            better = others[: bisect_left(others, order(row), key=order)]
+            if passed := unexplained[: bisect_left(unexplained, order(row), key=order)]:
                 lower = "mức thấp hơn" if passed[0] in forms else "không được"
                 yield row, ("PASSED_OVER", f"{has}, trong khi {named(passed, totals)} {lower}")
             elif better:
                 note = f"ghi chú: «{better[0].said('reason')}»"
                 yield row, ("EXPLAINED", f"{has}, thay cho {named(better, totals)}; {note}")
-            elif alike := [other for other in others if totals[other] == totals[row]]:
+            elif alike := others[: bisect_right(others, order(row), key=order)]:
                 yield row, ("TIE", f"{has}, bằng điểm {named(alike)} ở suất cuối")
 
 

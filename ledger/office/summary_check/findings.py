@@ -42,10 +42,12 @@ class CheckedSummary:
     """The last total of each row that has one."""
     totals: dict[SummaryRow, Decimal] = field(default_factory=dict)
     """The same, but the sum of its parts where that differs."""
+    merits: dict[SummaryRow, Decimal] = field(default_factory=dict)
+    """What each row is ranked by: its total, its per cent, or its sum before a cut."""
     ranked_whole: bool = False
     """Whether its units are ranked across clusters."""
     places: dict[SummaryRow, int] = field(default_factory=dict)
-    """The ranks that `totals` give."""
+    """The ranks that `merits` give."""
     allowed: dict[SummaryRow, list[str]] = field(default_factory=dict)
     """The names of the grade and the awards that the rules give each row."""
     scale: Decimal | None = None

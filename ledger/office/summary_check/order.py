@@ -5,11 +5,11 @@ most rows is taken, and is told.
 """
 
 import re
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from decimal import Decimal
-from itertools import product
+from itertools import product, starmap
 from typing import NamedTuple
 
 from ledger.kernel.values import viet_whole
@@ -26,6 +26,8 @@ Scope = Callable[[SummaryRow], Hashable]
 _NOTED = re.compile(r"(?:theo phần trăm:|cộng được) (\d[\d.,]*\d)")
 """Finds the figure that a note says a unit is ranked by, as the ledger's own workbooks do."""
 _MOST_NAMED = 3
+_NO_RANK = 10_000
+"""Above every rank that is read."""
 
 
 def by_cluster(row: SummaryRow) -> Hashable:
@@ -70,21 +72,25 @@ class _Way(NamedTuple):
     other: bool
     dense: bool
 
+    def figures(self, totals: Figures) -> dict[SummaryRow, Decimal]:
+        """Return what each row is ranked by."""
+        return {row: (self.other and _other_figure(row)) or total for row, total in totals.items()}
+
     def misfits(self, written: Figures, totals: Figures) -> dict[SummaryRow, int]:
-        """Return the right rank of each row that has another. A tie may have been decided."""
-        figures = {row: (self.other and _other_figure(row)) or totals[row] for row in written}
-        wrong = {}
+        """Return the right rank of each row that has another. Ties may have been decided."""
+        figures, wrong = self.figures(totals), {}
         for group in grouped(written, self.scope):
             ranks = ranked(group, figures)
-            alike = Counter(ranks.values())
-            dense = {rank: n for n, rank in enumerate(alike, 1)}
-            given = {(ranks[row], int(written[row])) for row in group}
-            for row, rank in ranks.items():
-                right = dense[rank] if self.dense else rank
-                is_decided = right < written[row] < right + alike[rank] and (rank, right) in given
-                if written[row] != right and (self.dense or not is_decided):
-                    wrong[row] = right
+            decided = ranked(group, {r: -ranks[r] - written[r] / _NO_RANK for r in group})
+            wrong |= min(
+                self._differing(written, ranks), self._differing(written, decided), key=len
+            )
         return wrong
+
+    def _differing(self, written: Figures, ranks: dict[SummaryRow, int]) -> dict[SummaryRow, int]:
+        dense = {rank: n for n, rank in enumerate(dict.fromkeys(ranks.values()), 1)}
+        right = {row: dense[rank] for row, rank in ranks.items()} if self.dense else ranks
+        return {row: rank for row, rank in right.items() if written[row] != rank}
 
 
 def _other_figure(row: SummaryRow) -> Decimal | None:
@@ -98,31 +104,32 @@ def _other_figure(row: SummaryRow) -> Decimal | None:
 def check_ranks(checked: CheckedSummary) -> None:
     """Find the ranks that do not fit the totals, and set the places that the totals give."""
     rows = checked.summary.rows
-    scope: Scope = by_cluster
+    way = _Way(by_cluster, other=False, dense=False)
     for n in range(max(len(t.columns.all_of("rank")) for t in checked.summary.tables))[::-1]:
         cells = {row: at for row in rows for at in row.table.columns.all_of("rank")[n : n + 1]}
-        scope = _check_column(checked, cells)
-    checked.ranked_whole = len(grouped(rows, scope)) < len(grouped(rows, by_cluster))
-    for group in grouped(rows, scope):
-        checked.places |= ranked(group, checked.totals)
+        way = _check_column(checked, cells)
+    checked.merits = way.figures(checked.totals)
+    checked.ranked_whole = len(grouped(rows, way.scope)) < len(grouped(rows, by_cluster))
+    for group in grouped(rows, way.scope):
+        checked.places |= ranked(group, checked.merits)
         _tell_moves(checked, group)
 
 
-def _check_column(checked: CheckedSummary, cells: Mapping[SummaryRow, int]) -> Scope:
-    """Check one column of ranks; return within what it ranks."""
+def _check_column(checked: CheckedSummary, cells: Mapping[SummaryRow, int]) -> _Way:
+    """Check one column of ranks; return how it ranks."""
     written = {row: row.figures[at] for row, at in cells.items() if at in row.figures}
     unclear = [
         r for r in cells if cells[r] in r.broken or (r in written and r not in checked.totals)
     ]
     clear = {row: rank for row, rank in written.items() if row in checked.totals}
     scopes: tuple[Scope, ...] = by_cluster, by_sheet, lambda _: None
-
-    def misfits(way: _Way) -> tuple[dict[SummaryRow, int], ...]:
-        return tuple(way.misfits(clear, totals) for totals in (checked.printed, checked.totals))
-
-    ways = [_Way(*way) for way in product(scopes, (False, True), (False, True))]
-    way = min(ways, key=lambda way: min(map(len, misfits(way))))
-    as_printed, as_added = misfits(way)
+    tried = {}
+    for way in starmap(_Way, product(scopes, (False, True), (False, True))):
+        tried[way] = [way.misfits(clear, totals) for totals in (checked.printed, checked.totals)]
+        if not all(tried[way]):
+            break
+    way = min(tried, key=lambda way: min(map(len, tried[way])))
+    as_printed, as_added = tried[way]
     if unclear:
         checked.unchecked.append(f"thứ hạng quanh {named(unclear)}: thiếu số để so")
     open_ = {*map(way.scope, unclear)}
@@ -141,7 +148,7 @@ def _check_column(checked: CheckedSummary, cells: Mapping[SummaryRow, int]) -> S
         ties = "1, 1, 2" if way.dense else "1, 1, 3"
         by = "tỷ lệ hoặc số ở ghi chú" if way.other else "tổng điểm"
         checked.understood.append(f"xếp hạng {within}, theo {by}; bằng điểm thì ghi {ties}")
-    return way.scope
+    return way
 
 
 def _tell_ties(

@@ -3,7 +3,7 @@
 No table says which columns make a total. So the sum that fits most rows is taken, and is told.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
@@ -16,6 +16,7 @@ from ledger.tables.summary_columns import LAYERS, FigureColumn
 Term = tuple[FigureColumn, ...]
 """The columns of one group, layer by layer; the last that is filled counts."""
 _OUTSIDE = frozenset({"bonus", "penalty"})
+_USUAL_SCALES = (Decimal(100), Decimal(1000))
 
 
 class Addition(NamedTuple):
@@ -23,6 +24,8 @@ class Addition(NamedTuple):
 
     total: FigureColumn
     terms: tuple[Term, ...]
+    cut: Decimal | None = None
+    """The scale, if a higher sum is cut to it."""
 
     @property
     def most(self) -> Decimal | None:
@@ -49,20 +52,30 @@ class Addition(NamedTuple):
         signed = ((c.kind == "penalty", row.figures[c.at]) for c in cells)
         return sum((-abs(figure) if taken else figure for taken, figure in signed), Decimal(0))
 
+    def expected(self, row: SummaryRow) -> Decimal | None:
+        """Return the total that a row should have: its sum, perhaps cut to the scale."""
+        added = self.of(row)
+        return min(added, self.cut) if added and self.cut else added
+
     def fits(self, row: SummaryRow) -> bool | None:
-        """Tell whether a row has this sum, perhaps cut to the scale; None: it cannot be told."""
-        added, total = self.of(row), row.figures.get(self.total.at)
-        if added is None or total is None:
-            return None
+        """Tell whether a row has the expected total; None: it cannot be told."""
+        expected, total = self.expected(row), row.figures.get(self.total.at)
+        return None if expected is None or total is None else expected == total
+
+    def with_cuts(self, totals: Container[Decimal | None]) -> Iterator["Addition"]:
+        """Yield it as it is, and cut to each scale that is among the totals."""
         scale = Addition(self.total, tuple(t for t in self.terms if t[-1].kind != "bonus")).most
-        return added == total or (added > total and total in {self.total.most, scale})
+        scales = [*filter(None, (self.total.most, scale))] or _USUAL_SCALES
+        yield self
+        yield from (self._replace(cut=scale) for scale in scales if scale in totals)
 
     def __str__(self) -> str:
         """Return it with the letters of the columns, as in «H = C + D − E»."""
         signs = (
             f"{'−' if t[-1].kind == 'penalty' else '+'} {letters(t[-1].at)}" for t in self.terms
         )
-        return f"{letters(self.total.at)} = {' '.join(signs).removeprefix('+ ')}"
+        cut = f", không quá {viet_whole(self.cut)}" if self.cut else ""
+        return f"{letters(self.total.at)} = {' '.join(signs).removeprefix('+ ')}{cut}"
 
 
 def totals_in(table: SummaryTable) -> list[FigureColumn]:
@@ -91,7 +104,9 @@ def additions(table: SummaryTable, rows: Sequence[SummaryRow]) -> list[Addition]
     """
     best: dict[Addition, int] = {}
     for total in table.columns.figures.values():
-        fits = {one: [*map(one.fits, rows)] for one in _candidates(table, total)}
+        written = {row.figures.get(total.at) for row in rows}
+        ways = (way for one in _candidates(table, total) for way in one.with_cuts(written))
+        fits = {one: [*map(one.fits, rows)] for one in dict.fromkeys(ways)}
         one = max(fits, key=lambda one: fits[one].count(True), default=None)
         if one and (one.is_stated or fits[one].count(True) >= max(fits[one].count(False), 1)):
             best[one] = fits[one].count(True)
@@ -121,8 +136,9 @@ def _candidates(table: SummaryTable, total: FigureColumn) -> Iterator[Addition]:
         inside = tuple(t for t in groups.values() if t[-1].kind not in _OUTSIDE)
         outside = tuple(t for t in groups.values() if t[-1].kind in _OUTSIDE)
         with_maxima = tuple(term for term in inside if term[-1].most is not None)
+        anew = tuple(term[-1:] for term in outside)  # a blank bonus is none, or is as before
         for terms in filter(None, (inside, with_maxima)):
-            yield from (Addition(total, terms + more) for more in (outside, ()))
+            yield from (Addition(total, terms + more) for more in (anew, outside, ()))
     for before in (c for c in columns[::-1] if c.kind == "total" and c.at < total.at):
         after = [c for c in columns if c.at > before.at]
         end = next(c.at for c in after if c.kind == "total")
@@ -142,9 +158,10 @@ def check_sums(checked: CheckedSummary, table: SummaryTable, rows: Sequence[Summ
         for column in (column for column in columns if column.at in row.figures):
             figure, most, addition = row.figures[column.at], maxima[column], added.get(column)
             written = f"{column.name} ghi {viet_whole(figure)}"
-            if addition and addition.fits(row) is False and (sum_ := addition.of(row)) is not None:
+            if addition and (sum_ := addition.expected(row)) is not None and sum_ != figure:
                 differs = f"{'thừa' if figure > sum_ else 'thiếu'} {viet_whole(abs(figure - sum_))}"
-                says = f"{written}, nhưng các phần cộng lại là {viet_whole(sum_)} ({differs})"
+                cut = "" if sum_ == addition.of(row) else ", tính theo thang điểm,"
+                says = f"{written}, nhưng các phần cộng lại{cut} là {viet_whole(sum_)} ({differs})"
                 checked.find("SUM", row, column.at, says)
                 checked.totals |= {row: sum_} if column is total_of(row) else {}
             if most and (abs(figure) if column.kind == "penalty" else figure) > most:

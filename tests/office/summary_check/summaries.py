@@ -16,3 +16,10 @@ def checked(*texts, rules=None):
 def found(*texts, rules=None):
     """Return kind and cell of each finding and remark."""
     return [f"{one.kind} {one.at.cell}" for one in checked(*texts, rules=rules).findings]
+
+
+def passed(results):
+    """Check the ledger's own results, see that they have no fault, and return what was found."""
+    (result,) = check_files([("ket-qua.xlsx", results.workbook())])
+    assert (result.faults, result.summary.faults) == ([], [])
+    return result

@@ -58,6 +58,30 @@ def test_a_row_adds_up_within_its_maxima(row, expected):
     assert found(f"{PARTS}A;55;35;1;0;91\nB;50;30;0;2;78\nC;{row}") == expected
 
 
+@pytest.mark.parametrize(
+    ("header", "expected"),
+    [
+        ("I (60);II (40);Tổng", ["MAXIMUM B3"]),
+        ("I (2);II (3);Tổng (4)", []),  # the numbers of the columns
+        ("I (1);II;Tổng", []),  # the mark of a note
+        ("I (60 điểm);II (40 điểm);Tổng\n;-;-;-", ["MAXIMUM B4"]),
+        ("I;II;Tổng\n;(tối đa 60);(tối đa 40);", ["MAXIMUM B4"]),
+    ],
+)
+def test_maxima_stand_in_or_below_the_headings(header, expected):
+    assert found(f"Đơn vị;{header}\nA;55;35;90\nB;61;30;91\nC;50;30;80") == expected
+
+
+def test_a_group_whose_figures_are_all_unreadable_is_not_left_out_of_the_sum():
+    table = "Đơn vị;I (60 điểm);II (40 điểm);Tổng\nA;5.5E+01;35;90"
+    assert found(table) == ["UNREADABLE B2"]
+
+
+def test_totals_are_cut_to_the_scale_in_all_rows_or_in_none():
+    table = f"{PARTS}A;60;39;4;;100\nB;60;40;2;;100\nC;60;40;1;;101"
+    assert found(table) == ["SUM F4"]
+
+
 def test_columns_that_give_no_total_are_said_to_be_unchecked():
     result = checked("Đơn vị;Số hộ;Số trẻ;Tổng điểm\nA;300;20;91\nB;250;31;78")
     assert result.findings == []
@@ -73,7 +97,7 @@ def test_groups_belong_to_one_layer_although_most_self_scores_equal_it():
     ("ranks", "expected"),
     [
         ("1 1 3 4", []), ("1 1 2 3", []), ("2 1 3 4", ["TIE C2"]), ("2 2 3 4", ["RANK C2", "RANK C3"]),
-        ("1 1 5 4", ["RANK C4"]), ("1 1 - 3", ["UNRANKED C4"]),
+        ("1 2 3 4", ["TIE C3"]), ("1 1 5 4", ["RANK C4"]), ("1 1 - 3", ["UNRANKED C4"]),
     ],
 )  # fmt: skip
 def test_ranks_follow_the_totals_however_ties_are_numbered(ranks, expected):
@@ -105,6 +129,12 @@ def test_a_unit_twice_is_told_at_its_second_row_and_marks_tell_units_apart():
 def test_an_award_passes_over_no_better_unit(awards, expected):
     rows = zip(("A;95", "B;93", "C;91"), awards.split("|"), strict=True)
     assert found(AWARDS + "\n".join(map(";".join, rows))) == expected
+
+
+def test_awards_follow_the_per_cent_where_the_ranks_do():
+    table = "Đơn vị;Tổng điểm;Tỷ lệ;Xếp hạng;Đề nghị\nA;95;95%;1;{}\nB;108;90%;2;{}"
+    assert found(table.format("Giấy khen", "")) == []
+    assert found(table.format("", "Giấy khen")) == ["PASSED_OVER E3"]
 
 
 def test_a_cut_that_moved_its_unit_is_a_remark():

@@ -1,4 +1,7 @@
-"""Judge all generated tables and print the figures; with `SEED FOLDER`, save and judge one."""
+"""Judge all generated tables and print the figures; with `SEED FOLDER`, save and judge one.
+
+With `summaries` before these, only summaries.
+"""
 
 # ruff: noqa: T201 — a report
 
@@ -6,6 +9,8 @@ import sys
 from collections import Counter
 from pathlib import Path
 
+from tests.tables.generated.summaries import FAULTS
+from tests.tables.generated.summary_verdicts import SUMMARIES, judged_summary
 from tests.tables.generated.verdicts import KINDS, PARTS, drafted, failures, judged
 
 
@@ -43,5 +48,34 @@ def judge_all():
     return bool(failed)
 
 
+def judge_summary(seed, folder):
+    verdict = judged_summary(int(seed))
+    for name, raw in verdict.summary.files:
+        Path(folder, name).write_bytes(raw)
+    print(verdict)
+
+
+def judge_summaries():
+    verdicts = [judged_summary(seed) for seeds in SUMMARIES for seed in seeds]
+    failed = [verdict for verdict in verdicts if verdict.failure]
+    print(*failed, sep="\n")
+    line = "{:22}{:>8}{:>8}{:>8}{:>8}{:>9}".format
+    print(line("summaries", "xlsx", "docx", "csv", "failed", "avoided"))
+    for fault in ("sound", *FAULTS, "all"):
+        own = [v for v in verdicts if fault in {v.summary.fault or "sound", "all"}]
+        formats = Counter(v.summary.habits.format for v in own)
+        counts = sum(bool(v.failure) for v in own), sum(v.summary.avoided for v in own)
+        print(line(fault, formats["xlsx"], formats["docx"], formats["csv"], *counts))
+    return bool(failed)
+
+
 if __name__ == "__main__":
-    sys.exit(judge_one(*sys.argv[1:]) if sys.argv[1:] else judge_all())
+    match sys.argv[1:]:
+        case []:
+            sys.exit(judge_all() | judge_summaries())
+        case ["summaries"]:
+            sys.exit(judge_summaries())
+        case ["summaries", seed, folder]:
+            judge_summary(seed, folder)
+        case given:
+            judge_one(*given)
