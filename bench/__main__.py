@@ -33,6 +33,7 @@ from bench import (
     serving,
     signals,
     starting,
+    summary_check,
     verdicts,
     verifying,
     views,
@@ -146,6 +147,11 @@ PARTS = (
     Part(
         regulation_check.NAMES,
         lambda _on, plan, _rng, _wanted: regulation_check.figures(plan.rounds),
+        on_history=False,
+    ),
+    Part(
+        summary_check.NAMES,
+        lambda _on, plan, rng, _wanted: summary_check.figures(plan.rounds, rng),
         on_history=False,
     ),
     Part(
