@@ -78,13 +78,12 @@ class _Way(NamedTuple):
 
     def misfits(self, written: Figures, totals: Figures) -> dict[SummaryRow, int]:
         """Return the right rank of each row that has another. Ties may have been decided."""
-        figures, wrong = self.figures(totals), {}
+        figures, wrong = self.figures(totals), dict[SummaryRow, int]()
         for group in grouped(written, self.scope):
             ranks = ranked(group, figures)
             decided = ranked(group, {r: -ranks[r] - written[r] / _NO_RANK for r in group})
-            wrong |= min(
-                self._differing(written, ranks), self._differing(written, decided), key=len
-            )
+            fewest = min((self._differing(written, one) for one in (ranks, decided)), key=len)
+            wrong |= fewest
         return wrong
 
     def _differing(self, written: Figures, ranks: dict[SummaryRow, int]) -> dict[SummaryRow, int]:
