@@ -12,7 +12,7 @@ from ledger.cli.screen import All, is_brief, show
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.office.summary_check.awards import typed_award, typed_rules
 from ledger.office.summary_check.checking import check_files, conclusion
-from ledger.office.summary_check.findings import REMARKS, CheckedSummary
+from ledger.office.summary_check.findings import REMARKS, CheckedSummary, notes_on
 from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
@@ -55,7 +55,7 @@ def check_command(
     """Soát bảng tổng hợp điểm: phép cộng, thứ hạng, đề nghị khen thưởng; không cần sổ cái.
 
     Hai bản của một bảng thì ghi bản trước lên trước. Mã thoát: 0 nếu không có gì sai, 1 nếu có ô
-    sai hoặc khác bản trước, 2 nếu không đọc được.
+    sai, khác bản trước hoặc còn câu hỏi, 2 nếu không đọc được.
     """
     if under and awards:
         raise typer.BadParameter("chỉ dùng --regulation hoặc --award")
@@ -74,7 +74,7 @@ def check_command(
         say(dumps({"files": [*map(_as_json, results)]}, ensure_ascii=False))
     else:
         _say(results, written, brief=is_brief(whole=whole))
-    raise typer.Exit(int(any(checked.faults for checked in results)))
+    raise typer.Exit(int(any(checked.faults or checked.summary.faults for checked in results)))
 
 
 def _regulation(named: str) -> Regulation:
@@ -96,7 +96,8 @@ def _noted(
 ) -> Iterator[str]:
     """Write a copy of each file with its notes, and yield a line that says so."""
     for n, checked in enumerate(results, 1):
-        name, content = with_notes(checked.file, contents[checked.file], checked.notes)
+        notes = notes_on(checked.file, results)
+        name, content = with_notes(checked.file, contents[checked.file], notes)
         file = directory / (name if Path(checked.file).name == checked.file else f"{n}-{name}")
         expect_writable(file)
         directory.mkdir(parents=True, exist_ok=True)
@@ -128,7 +129,14 @@ def _say(results: Sequence[CheckedSummary], written: Sequence[str], *, brief: bo
 
 def _as_json(checked: CheckedSummary) -> dict[str, object]:
     findings = [
-        {"kind": kind, "unit": unit, "sheet": at.sheet, "cell": at.cell, "says": at.finding}
+        {
+            "kind": kind,
+            "unit": unit,
+            "file": at.file,
+            "sheet": at.sheet,
+            "cell": at.cell,
+            "says": at.finding,
+        }
         for kind, unit, at in checked.findings
     ]
     units = [

@@ -21,7 +21,7 @@ from ledger.tables.names import unit_named
 from ledger.tables.paper_head import is_signing
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, letters
-from ledger.tables.shorthand import is_none
+from ledger.tables.shorthand import AWARD_BEGINS, is_none
 from ledger.tables.summary_columns import (
     NUMBERING,
     REASON,
@@ -41,7 +41,13 @@ SAYS = (
 NO_SUMMARY = "không thấy bảng tổng hợp"
 
 _A_RANK = re.compile(r"(?:dong )?(?:thu |hang )?([0-9]{1,4})(?: 0{1,2})?")
-_RANK_WORDS = {"nhat": "1", "nhi": "2", "ba": "3", "tu": "4"}
+_RANK_WORDS = {
+    word: str(n)
+    for counted in ("nhat nhi ba tu", "i ii iii iv v vi vii viii ix x")
+    for n, word in enumerate(counted.split(), 1)
+}
+_UNRANKED = re.compile("(?:khong|chua)(?: xe[pt].*)?")
+_AN_AWARD = re.compile(f"(?i)(?:đề nghị |đề xuất |tặng )*((?:{AWARD_BEGINS}).*)")
 _A_CLUSTER = re.compile(r"(?i)(?:\w{1,4}[-–.:/) ]+)?((?:cụm|khối)\b.*?)(?:\s*\(?\d+ đơn vị\)?)?")
 _NO_UNIT = re.compile("(?:diem )?(?:trung binh|binh quan).*|(?:tong )?cong (?:cum|khoi).*")
 _TICKS = frozenset("xX✓✔√")
@@ -238,12 +244,18 @@ def _rows(summary: ClusterSummary, table: SummaryTable) -> Iterator[tuple[Summar
         elif ruled == "group" or (not ruled and not has_figures and _cluster_named(begins)):
             cluster = _cluster_named(begins) or unit or begins
             sheet.grid.took(row.number, "group")
-        elif not ruled and (is_total(unit or begins) or _NO_UNIT.fullmatch(plain(unit or begins))):
+        elif not ruled and _is_foot(unit or begins, row, columns):
             sheet.grid.took(row.number, "total")
         elif ruled == "line" or not (ruled or begins in repeated or header.again(cells)):
             beside = one_line(cell_at(row, header.places.get("cluster")))
             cluster = _cluster_named(beside) or beside or cluster
             yield SummaryRow(table, row.number, unit, cluster), row
+
+
+def _is_foot(name: str, row: SheetRow, columns: SummaryColumns) -> bool:
+    """Tell whether a row has the others' sums or means. A ward may be called Bình Quân."""
+    is_counted = any(is_figure(cell_at(row, at)) for at in (0, *columns.all_of("rank")))
+    return is_total(name) or (bool(_NO_UNIT.fullmatch(plain(name))) and not is_counted)
 
 
 def _cluster_named(text: str) -> str:
@@ -271,7 +283,7 @@ def _read(summary: ClusterSummary, row: SummaryRow, written: SheetRow, answers: 
             other = f"cột «{heading or letters(at)}» không có trong các số đối chiếu"
             if not (row.unit and is_sum):
                 summary.leave(row.place(at), other if row.unit else "dòng không có tên đơn vị")
-        if at not in ranks and at not in columns.figures:
+        if _UNRANKED.fullmatch(plain(text)) if at in ranks else at not in columns.figures:
             continue
         has_figures |= bool(has_digits)
         try:
@@ -288,12 +300,18 @@ def _read(summary: ClusterSummary, row: SummaryRow, written: SheetRow, answers: 
 
 
 def _read_words(row: SummaryRow, written: SheetRow) -> list[int]:
-    """Take a row's award, grade and reason; return their columns. A cross means its heading."""
+    """Take a row's award, grade and reason; return their columns.
+
+    A cross means its heading. In a table without a column of awards, the notes may have them.
+    """
     columns = row.table.columns
     worded = {at: column for column in ("award", "grade", REASON) for at in columns.all_of(column)}
     for at, column in worded.items():
         text = words(cell_at(written, at))
-        if not is_none(text := columns.header.heading(at) if text in _TICKS else text):
+        noted = column == REASON and "award" not in worded.values()
+        if noted and (award := _AN_AWARD.fullmatch(one_line(text))):
+            row.words["award"] = at, award[1]
+        elif not is_none(text := columns.header.heading(at) if text in _TICKS else text):
             first, before = row.words.get(column, (at, ""))
             row.words[column] = first, "; ".join(filter(None, (before, one_line(text))))
     return [*worded]

@@ -67,18 +67,25 @@ _KNOWN = {
 }
 _WHOLE = dict.fromkeys(map(plain, _TOTALS))
 _BY_WORDS = {plain(name): layer for layer, names in LAYERS.items() for name in names}
+_A_KIND = r"(?:\w{1,3} )?(?:tổng )?"
 _KINDS: Mapping[FigureKind, re.Pattern[str]] = {
-    "bonus": re.compile(r"(?:\w{1,3} )?(?:(?:tong )?diem (?:thuong|cong|khuyen khich).*|thuong)"),
-    "penalty": re.compile(r"(?:\w{1,3} )?(?:(?:tong )?diem (?:bi )?(?:tru|phat).*|tru(?: diem)?)"),
-    "percent": re.compile("t[iy] le(?: dat| diem| phan tram)?"),
+    "bonus": re.compile(
+        f"{_A_KIND}(?:(?:điểm (?:thưởng|cộng|khuyến khích))\\b.*|(?:diem )?thuong|thưởng)"
+    ),
+    "penalty": re.compile(
+        f"{_A_KIND}(?:điểm (?:bị )?(?:trừ|phạt)\\b.*|(?:diem )?tru|trừ(?: điểm)?)"
+    ),
+    "percent": re.compile("t[ỷỉyi] l[ệe](?: đạt| điểm| phần trăm)?"),
 }
+"""By the heading with its marks: «điểm cộng» is not «điểm công tác»."""
 _A_MAXIMUM = re.compile("(?:tong )?(?:diem (?:chuan|toi da)|thang diem|toi da)")
 _NO_PART = re.compile(
     rf"{_A_MAXIMUM.pattern}|chenh lech.*|so (?:phieu|nguoi|lao dong).*|.* nam truoc"
 )
 _MOST = re.compile(
-    r"(?i)(?:tối đa|chuẩn|thang điểm):? ?(\d[\d.,]*)|(?<![\w.])(\d[\d.,]*) ?(?:điểm|đ)\b"
+    r"(?i)(?:tối đa|chuẩn|thang điểm):? ?(\d[\d.,]*)|(?<![\w.,])(\d[\d.,]*) ?(?:điểm|đ)\b"
 )
+_NUMBERED = re.compile(r"(?i)(?:tiêu (?:chí|chuẩn)|nhóm|mục|phần)(?: số)? \d[\d.]*")
 _IN_BRACKETS = re.compile(r".*\((?!20\d\d)(\d[\d.,]*)\)")
 _AN_AWARD = re.compile(AWARD_BEGINS, re.IGNORECASE)
 _READ_AS = {
@@ -250,7 +257,8 @@ def _figures(
         heading, block = one_line(written), one_line(header.blocks.get(at, ""))
         layer = layers.get(plain(heading)) or layers.get(plain(block))
         group, most = block if plain(heading) in layers else heading, _most(f"{heading} {block}")
-        kinds = (kind for kind, says in _KINDS.items() if says.fullmatch(plain(group)))
+        marked = " ".join(re.findall(r"\w+", re.sub(r"\(.*?\)", " ", group.casefold())))
+        kinds = (kind for kind, says in _KINDS.items() if says.fullmatch(marked))
         kind: FigureKind = next(kinds, "part")
         if at in sums and (not sums[at][0] or (kind == "part" and groups == {group})):
             kind, group = "total", ""
@@ -293,10 +301,11 @@ def _bracketed_maxima(sheet: Sheet, header: Header) -> dict[int, Decimal | None]
 def _most(heading: str) -> Decimal | None:
     """Return the maximum that a heading states.
 
-    >>> _most("I. Kinh tế (1.000 điểm)"), _most("Thưởng, tối đa 2,5"), _most("Tiêu chí 2 (3)")
+    >>> _most("I. Kinh tế (1.000 điểm)"), _most("Thưởng, tối đa 2,5"), _most("Tiêu chuẩn 2 (3)")
     (Decimal('1000.00'), Decimal('2.50'), None)
     """
-    return next((_figure("".join(one).rstrip(".,")) for one in _MOST.findall(heading)), None)
+    stated = _MOST.findall(_NUMBERED.sub("", heading))
+    return next((_figure("".join(one).rstrip(".,")) for one in stated), None)
 
 
 def _figure(cell: Cell) -> Decimal | None:

@@ -23,7 +23,7 @@ from ledger.office.filling.inbox import sheets_or_fault
 from ledger.office.summary_check import sample
 from ledger.office.summary_check.awards import TypedAward, typed_award, typed_rules
 from ledger.office.summary_check.checking import check_files, conclusion
-from ledger.office.summary_check.findings import CheckedSummary
+from ledger.office.summary_check.findings import CheckedSummary, notes_on
 from ledger.office.summary_check.order import by_cluster, grouped, ranked
 from ledger.office.summary_check.sums import own_total
 from ledger.questions.organising.directory import names_now
@@ -120,8 +120,10 @@ class CheckedFile(FileFlow):
         self.regulations = {one.id: one.title for one in self.ledger.regulations.offered()[::-1]}
         self.typed = [award for n in range(_MOST_AWARDS) if (award := self._typed(n))]
         self.rules: Regulation | None = typed_rules(self.typed) if self.typed else None
-        if (chosen := file.answers.get("regulation", "")) in self.regulations:
-            self.rules = self.ledger.regulations.by_id(chosen)
+        issued = (one.code(1) for one in self.ledger.regulations.issued()[::-1])
+        self.chosen = "" if self.typed else file.answers.get("regulation", next(issued, ""))
+        if self.chosen in self.regulations:
+            self.rules = self.ledger.regulations.by_id(self.chosen)
         self.results: Sequence[CheckedSummary] = ()
         try:
             given = ((one.name, one.content) for one in self.files[::-1])
@@ -147,11 +149,7 @@ class CheckedFile(FileFlow):
             *dict.fromkeys(n for row in rows for n in several(row.said("award"), AWARD_BEGINS))
         ]
         groups, label = (ChoiceGroup("", self.regulations),), "Hoặc theo một quy định"
-        fields = [
-            FormField(
-                "regulation", "select", label, value=said.get("regulation", ""), groups=groups
-            )
-        ]
+        fields = [FormField("regulation", "select", label, value=self.chosen, groups=groups)]
         for n, name in enumerate([*names, ""][:_MOST_AWARDS]):
             for part, label in _OF_AWARD.items():
                 value = said.get(f"{part}-{n}", name if part == "name" else "")
@@ -160,12 +158,10 @@ class CheckedFile(FileFlow):
 
     def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
         """Return each file that has findings or remarks, with them."""
-        notes = [at for one in self.results for at in one.notes]
-        return {
-            file.name: (file.content, own)
-            for file in self.files
-            if (own := [at for at in notes if at.file == file.name])
+        notes = {
+            file.name: (file.content, notes_on(file.name, self.results)) for file in self.files
         }
+        return {name: noted for name, noted in notes.items() if noted[1]}
 
     def drawn(self, _request: Request) -> Mapping[str, object]:
         """Return the conclusion, and the chart with the names of its rows and dots."""

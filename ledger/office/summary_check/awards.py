@@ -30,9 +30,11 @@ from ledger.tables.summaries import SummaryRow
 TYPED = "moc-da-go"
 """The id of rules that were only typed."""
 _FORMS = [
-    re.compile(rf"\b{form}\b") for form in ("huan chuong", "co(?= |$)", "bang khen", "giay khen")
+    re.compile(rf"\b(?:{form})\b")
+    for form in ("huân chương", "cờ|co thi dua", "bằng khen|bang khen|bk", "giấy khen|giay khen|gk")
 ]
 """Whoever grants them, a table without rules is expected to give these in this order."""
+_NO_REASON = re.compile("(?:don vi )?(?:(?:cum|khoi) (?:truong|pho))?")
 
 
 class TypedAward(NamedTuple):
@@ -105,12 +107,12 @@ def _passing_over(checked: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterat
         others.sort(key=order)
         contest = [Candidate(keys[row], merits[row]) for row in (*holders, *others)]
         inside = {*places(contest, len(holders)).inside}
-        unexplained = [row for row in others if not row.said("reason")]
+        unexplained = [row for row in others if _NO_REASON.fullmatch(plain(row.said("reason")))]
         for row in (row for row in holders if keys[row] not in inside):
             has = f"được đề nghị {row.said('award')} với {viet_whole(totals[row])} điểm"
             better = others[: bisect_left(others, order(row), key=order)]
             if passed := unexplained[: bisect_left(unexplained, order(row), key=order)]:
-                lower = "mức thấp hơn" if passed[0] in forms else "không được"
+                lower = "chỉ được mức thấp hơn" if passed[0] in forms else "không được"
                 yield row, ("PASSED_OVER", f"{has}, trong khi {named(passed, totals)} {lower}")
             elif better:
                 note = f"ghi chú: «{better[0].said('reason')}»"
@@ -120,7 +122,7 @@ def _passing_over(checked: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterat
 
 
 def _form(award: str) -> int:
-    return next((n for n, form in enumerate(_FORMS) if form.search(plain(award))), len(_FORMS))
+    return next((n for n, form in enumerate(_FORMS) if form.search(award.casefold())), len(_FORMS))
 
 
 def check_rules(checked: CheckedSummary, rules: Regulation) -> None:
@@ -140,10 +142,14 @@ def check_rules(checked: CheckedSummary, rules: Regulation) -> None:
         for row in rows:
             for text in several(row.said("award"), AWARD_BEGINS):
                 proposed.setdefault(code_of(text), []).append(row)
-                unchecked |= {} if code_of(text) else {f"«{text}»: không rõ là mức nào": None}
+                if not code_of(text):
+                    says = f"chưa soát được đề nghị «{text}», vì quy định không có mức nào như vậy"
+                    checked.find("UNMATCHED", row, row.words["award"][0], says)
         for code, places_ in placing.awards.items():
-            if places_.unnumbered:
-                unchecked[f"số lượng {names[code]}: quy định không ấn định"] = None
+            if places_.number is None and (
+                code in proposed or places_.inside or places_.unnumbered
+            ):
+                unchecked[f"số lượng {names[code]}: chưa biết mỗi cụm, khối có mấy suất"] = None
             holders = {row: entrants[row] for row in proposed.get(code, ())}
             _check_award(checked, holders, code, placing, rules)
     checked.unchecked += unchecked
@@ -201,7 +207,7 @@ def _tell_allowed(
             checked.find("RULES", row, row.words["grade"][0], says)
     for code, of in placing.awards.items():
         for unit in (*of.inside, *of.contending):
-            tie = " (ngang điểm ở suất cuối)" if unit in of.contending else ""
+            tie = " (ngang điểm ở suất cuối)" if unit in of.contending and of.tied else ""
             checked.allowed[rows[unit]].append(rules.award_name(code) + tie)
 
 

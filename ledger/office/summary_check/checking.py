@@ -5,7 +5,7 @@ from itertools import combinations
 
 from ledger.kernel.values import counted
 from ledger.office.summary_check.awards import check_awards, check_rules
-from ledger.office.summary_check.findings import CellFinding, CheckedSummary
+from ledger.office.summary_check.findings import OPEN, CellFinding, CheckedSummary
 from ledger.office.summary_check.order import by_cluster, by_sheet, check_ranks, grouped, named
 from ledger.office.summary_check.sums import check_sums
 from ledger.office.summary_check.versions import check_changes, is_version_of
@@ -14,7 +14,7 @@ from ledger.tables.candidates import column_of
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.headings import is_figure, plain
 from ledger.tables.limits import MOST_ROWS_SHOWN
-from ledger.tables.names import bare_name
+from ledger.tables.names import bare_name, spelling
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.questions import NOTHING_ANSWERED, Answers
@@ -22,6 +22,7 @@ from ledger.tables.sheets import UnreadableFile
 from ledger.tables.summaries import NO_SUMMARY, ClusterSummary, SummaryRow, whole_summary
 from ledger.tables.summary_columns import NUMBERING
 
+_SCHOOL = f"{spelling('trường')} "
 _NEEDED = "bảng mỗi dòng một đơn vị, có cột «Đơn vị» và một cột tổng điểm"
 
 
@@ -49,6 +50,8 @@ def check_files(
         checked = check_summary(name, summary, rules)
         if earlier := next((one for one in results[::-1] if is_version_of(checked, one)), None):
             check_changes(checked, earlier)
+        elif results:
+            checked.understood.append("không so với tệp trước, vì hai tệp có các đơn vị khác nhau")
         results.append(checked)
     if faults:
         raise FaultyFiles(tuple(faults))
@@ -76,6 +79,8 @@ def check_summary(
         check_rules(checked, rules)
     else:
         checked.unchecked.append("mốc điểm, số lượng và điều kiện khen thưởng: chưa có quy định")
+    if any(row.said("grade") for row in rows) and not (rules and rules.grades):
+        checked.unchecked.append("xếp loại: chưa có quy định về các loại")
     checked.unchecked += _left_out(checked)
     checked.understood[:] = dict.fromkeys(checked.understood)
     checked.unchecked[:] = dict.fromkeys(checked.unchecked)
@@ -89,7 +94,7 @@ def check_summary(
 def _check_twice(checked: CheckedSummary) -> None:
     """Find units with several rows. A sheet that repeats most units of another is no such case."""
     rows = checked.summary.rows
-    names = {row: bare_name(row.unit) for row in rows}
+    names = {row: bare_name(row.unit).removeprefix(_SCHOOL) for row in rows}
     units = {own[0].table: {names[row] for row in own} for own in grouped(rows, by_sheet)}
     repeating = {
         frozenset((a, b))
@@ -116,23 +121,24 @@ def _left_out(checked: CheckedSummary) -> Iterable[str]:
             if is_other and any(map(is_figure, column_of(table.sheet, header, at))):
                 yield header.label(at)
         for name, what in (("rank", "thứ hạng"), ("award", "đề nghị khen thưởng")):
-            if not columns.all_of(name):
+            if not (columns.all_of(name) or any(row.said(name) for row in summary.rows)):
                 yield f"{what}: không thấy cột nào"
     blank: Sequence[SummaryRow] = [row for row in summary.rows if row not in checked.totals]
     if blank:
-        yield f"{named(blank)}: không có tổng điểm"
+        yield f"{named(blank)}: chưa có điểm sau cùng"
 
 
 def conclusion(results: Sequence[CheckedSummary]) -> str:
-    """Return the answer in one sentence."""
-    changed = sum(one.kind == "CHANGED" for checked in results for one in checked.findings)
-    wrong = {
-        (one.at.file, one.at.sheet, one.at.line, one.at.cell)
-        for checked in results
-        for one in checked.findings
-        if one.is_wrong
-    }
-    says = f"Có {counted(len(wrong))} ô sai" if wrong else "Không thấy ô nào sai"
-    if any(checked.earlier for checked in results):
-        says += f"; {f'{counted(changed)} ô' if changed else 'không ô nào'} khác bản trước"
-    return says
+    """Return the answer in one sentence; the faults of an earlier version are counted apart."""
+    earlier = {checked.earlier for checked in results} - {""}
+    found = [one for checked in results for one in checked.findings]
+    wrong = {(at.file, at.sheet, at.line, at.cell) for at in (f.at for f in found if f.is_wrong)}
+    before = sum(file in earlier for file, *_ in wrong)
+    now = len(wrong) - before
+    parts = [f"Có {counted(now)} ô sai" if now else "Không thấy ô nào sai"]
+    if open_ := sum(one.kind in OPEN and one.at.file not in earlier for one in found):
+        parts.append(f"{counted(open_)} đề nghị cần xem lại")
+    if earlier:
+        changed = sum(one.kind == "CHANGED" for one in found)
+        parts.append(f"{f'{counted(changed)} ô' if changed else 'không ô nào'} khác bản trước")
+    return "; ".join([*parts, *([f"bản trước có {counted(before)} ô sai"] if before else [])])

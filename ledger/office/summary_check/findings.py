@@ -1,5 +1,6 @@
 """What the check of a summary finds, each thing at its cell."""
 
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import Literal, NamedTuple
@@ -9,9 +10,11 @@ from ledger.tables.summaries import ClusterSummary, SummaryRow
 
 CellFindingKind = Literal[
     "UNREADABLE", "SUM", "MAXIMUM", "TWICE", "RANK", "PASSED_OVER", "RULES", "CHANGED",
-    "MOVED", "TIE", "EXPLAINED", "ORDER", "UNRANKED",
+    "MOVED", "TIE", "EXPLAINED", "ORDER", "UNRANKED", "UNMATCHED",
 ]  # fmt: skip
-REMARKS = frozenset({"MOVED", "TIE", "EXPLAINED", "ORDER", "UNRANKED"})
+OPEN = frozenset({"EXPLAINED", "UNMATCHED"})
+"""The remarks on an award that only a person can judge."""
+REMARKS = OPEN | {"MOVED", "TIE", "ORDER", "UNRANKED"}
 """The kinds that a sound table may have."""
 
 
@@ -69,11 +72,6 @@ class CheckedSummary:
         """Return each cell that needs a look, though it may be right."""
         return self._by_cell(remarks=True)
 
-    @property
-    def notes(self) -> list[FileFault]:
-        """Return what a copy of the workbook gets as notes."""
-        return [*self.faults, *(at._replace(says=f"Lưu ý. {at.says}") for at in self.remarks)]
-
     def _by_cell(self, *, remarks: bool) -> list[FileFault]:
         cells: dict[tuple[str, str, int, str], FileFault] = {}
         for _, unit, at in (one for one in self.findings if (one.kind in REMARKS) is remarks):
@@ -81,3 +79,12 @@ class CheckedSummary:
             if first is not at:
                 cells[key] = first._replace(says=f"{first.says};{at.says.removeprefix(f'{unit}:')}")
         return [*cells.values()]
+
+
+def notes_on(file: str, results: Iterable[CheckedSummary]) -> list[FileFault]:
+    """Return what a copy of one of the files gets as notes."""
+    notes = (
+        (*one.faults, *(at._replace(says=f"Lưu ý. {at.says}") for at in one.remarks))
+        for one in results
+    )
+    return [at for of_one in notes for at in of_one if at.file == file]

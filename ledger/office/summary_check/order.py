@@ -5,7 +5,7 @@ most rows is taken, and is told.
 """
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from decimal import Decimal
@@ -131,8 +131,8 @@ def _check_column(checked: CheckedSummary, cells: Mapping[SummaryRow, int]) -> _
     as_printed, as_added = tried[way]
     if unclear:
         checked.unchecked.append(f"thứ hạng quanh {named(unclear)}: thiếu số để so")
-    open_ = {*map(way.scope, unclear)}
-    for row in (row for row in clear if row in as_printed and way.scope(row) not in open_):
+    leeway = Counter(map(way.scope, unclear))  # each of them may stand before any other row
+    for row in (r for r in as_printed if not 0 < clear[r] - as_printed[r] <= leeway[way.scope(r)]):
         total, added = checked.printed[row], checked.totals[row]
         says = f"xếp hạng {clear[row]}, nhưng {viet_whole(total)} điểm là hạng {as_printed[row]}"
         if total != added and row not in as_added:
@@ -144,9 +144,9 @@ def _check_column(checked: CheckedSummary, cells: Mapping[SummaryRow, int]) -> _
     if clear:
         whole = len(grouped(clear, way.scope)) < len(grouped(clear, by_cluster))
         within = "chung cả bảng" if whole else "trong từng cụm, khối"
-        ties = "1, 1, 2" if way.dense else "1, 1, 3"
+        ties = f"sau hai đơn vị cùng hạng 1 là hạng {2 if way.dense else 3}"
         by = "tỷ lệ hoặc số ở ghi chú" if way.other else "tổng điểm"
-        checked.understood.append(f"xếp hạng {within}, theo {by}; bằng điểm thì ghi {ties}")
+        checked.understood.append(f"xếp hạng {within}, theo {by}; {ties}")
     return way
 
 

@@ -40,6 +40,13 @@ class Addition(NamedTuple):
         is_layered = all(one.layer and one.kind != "total" for one in groups)
         return self.total.kind == "subtotal" or is_layered
 
+    @property
+    def fills_a_scale(self) -> bool:
+        """Whether the maxima of its groups, with or without the bonus, add up to a whole scale."""
+        inside = self._replace(terms=tuple(t for t in self.terms if t[-1].kind != "bonus"))
+        scales = {self.total.most} if self.total.most else {*_USUAL_SCALES}
+        return len(inside.terms) > 1 and not scales.isdisjoint((self.most, inside.most))
+
     def of(self, row: SummaryRow) -> Decimal | None:
         """Return the sum in a row; None if a term is unreadable, or all groups are blank."""
         filled = [
@@ -108,8 +115,10 @@ def additions(table: SummaryTable, rows: Sequence[SummaryRow]) -> list[Addition]
         ways = (way for one in _candidates(table, total) for way in one.with_cuts(written))
         fits = {one: [*map(one.fits, rows)] for one in dict.fromkeys(ways)}
         one = max(fits, key=lambda one: fits[one].count(True), default=None)
-        if one and (one.is_stated or fits[one].count(True) >= max(fits[one].count(False), 1)):
-            best[one] = fits[one].count(True)
+        right, wrong = (fits[one].count(fit) if one else 0 for fit in (True, False))
+        is_plain = one and one.fills_a_scale and (right or totals_in(table) == [total])
+        if one and (one.is_stated or is_plain or right >= max(wrong, 1)):
+            best[one] = right
     loose = [one for one in best if not one.is_stated and one.terms[0][-1].kind != "total"]
     owner = max(loose[::-1], key=best.__getitem__, default=None)
     return [
@@ -137,8 +146,9 @@ def _candidates(table: SummaryTable, total: FigureColumn) -> Iterator[Addition]:
         outside = tuple(t for t in groups.values() if t[-1].kind in _OUTSIDE)
         with_maxima = tuple(term for term in inside if term[-1].most is not None)
         anew = tuple(term[-1:] for term in outside)  # a blank bonus is none, or is as before
+        taken = tuple(t for t in anew if t[-1].kind == "penalty" and t[-1].at < total.at)
         for terms in filter(None, (inside, with_maxima)):
-            yield from (Addition(total, terms + more) for more in (anew, outside, ()))
+            yield from (Addition(total, terms + more) for more in (anew, outside, taken))
     for before in (c for c in columns[::-1] if c.kind == "total" and c.at < total.at):
         after = [c for c in columns if c.at > before.at]
         end = next(c.at for c in after if c.kind == "total")
@@ -154,7 +164,10 @@ def check_sums(checked: CheckedSummary, table: SummaryTable, rows: Sequence[Summ
     maxima = {c: added[c].most if c in added and c.most is None else c.most for c in columns}
     counting = totals_in(table)[-1:]
     maxima |= {c: maxima[counting[0]] for c in totals_in(table) if maxima[c] is None}
+    is_reviewed = any(total and total.layer != "own" for total in map(total_of, rows))
     for row in rows:
+        total = total_of(row)
+        total = None if total and total.layer == "own" and is_reviewed else total
         for column in (column for column in columns if column.at in row.figures):
             figure, most, addition = row.figures[column.at], maxima[column], added.get(column)
             written = f"{column.name} ghi {viet_whole(figure)}"
@@ -163,12 +176,12 @@ def check_sums(checked: CheckedSummary, table: SummaryTable, rows: Sequence[Summ
                 cut = "" if sum_ == addition.of(row) else ", tính theo thang điểm,"
                 says = f"{written}, nhưng các phần cộng lại{cut} là {viet_whole(sum_)} ({differs})"
                 checked.find("SUM", row, column.at, says)
-                checked.totals |= {row: sum_} if column is total_of(row) else {}
+                checked.totals |= {row: sum_} if column is total else {}
             if most and (abs(figure) if column.kind == "penalty" else figure) > most:
                 checked.find(
                     "MAXIMUM", row, column.at, f"{written}, quá mức tối đa {viet_whole(most)}"
                 )
-        if (total := total_of(row)) and total.at in row.figures:
+        if total and total.at in row.figures:
             checked.printed[row] = row.figures[total.at]
             checked.totals.setdefault(row, row.figures[total.at])
     checked.understood += (f"{one.total.name} là tổng các cột: {one}" for one in added.values())

@@ -10,7 +10,7 @@ import pytest
 from ledger import cli
 from ledger.office.summary_check import sample
 from ledger.office.summary_check.awards import TypedAward, typed_rules
-from ledger.office.summary_check.checking import check_files
+from ledger.office.summary_check.checking import check_files, conclusion
 from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import from_text, regulation
 from ledger.tables.faults import FaultyFiles
@@ -137,6 +137,25 @@ def test_awards_follow_the_per_cent_where_the_ranks_do():
     assert found(table.format("", "Giấy khen")) == ["PASSED_OVER E3"]
 
 
+@pytest.mark.parametrize(
+    ("table", "expected"),
+    [
+        ("Đơn vị;Tiêu chuẩn 1 (60 điểm);Tiêu chuẩn 2 (40 điểm);Tổng|A;50;41;91", ["MAXIMUM C2"]),
+        ("Đơn vị;Điểm trung bình;Điểm cộng;Tổng|A;95;2;97|B;92;1;94|C;90;1;91", ["SUM D3"]),
+        ("Đơn vị;I (60 điểm);II (40 điểm);Tổng|A;50;40;91|B;50;30;82", ["SUM D2", "SUM D3"]),
+        ("Đơn vị;I (60 điểm);II (40 điểm);Trừ;Tổng|A;50;40;1;90|B;50;30;2;80|C;50;20;1;69", ["SUM E2", "SUM E3"]),
+        ("Đơn vị;Tổng;Hạng|A;95;III|B;90;II|C;80;I|D;70;Không xếp hạng|E;;4", ["RANK C2", "RANK C4"]),
+        ("Đơn vị;Tổng;Hạng|A;95;1|Bình Quân;90;2|C;80;3|Bình quân;88,33;", []),
+        ("Đơn vị;Tổng|THPT An Bình;95|Trường THPT An Bình;90", ["TWICE A3"]),
+        ("Đơn vị;Tổng;Ghi chú|A;95;Khối trưởng|B;90;Đề nghị Cờ thi đua", ["PASSED_OVER C3"]),
+        ("Đơn vị;Tổng;Đề nghị|A;95;Bằng khen|B;90;Giấy khen có thành tích", []),
+        ("Đơn vị;Tự chấm;Khối chấm;Đề nghị|A;99;;|B;95;90;Giấy khen", []),
+    ],
+)  # fmt: skip
+def test_the_habits_of_offices_hide_no_fault_and_make_none(table, expected):
+    assert found(table.replace("|", "\n")) == expected
+
+
 def test_a_cut_that_moved_its_unit_is_a_remark():
     result = checked("Đơn vị;Tự chấm;Khối chấm\nA;99;90\nB;95;94\nC;80;70")
     assert result.faults == []
@@ -158,7 +177,8 @@ def test_a_regulation_names_its_clause_and_what_a_table_cannot_tell():
     (fault,) = result.faults
     assert "chưa đạt 900,00 điểm của Cờ thi đua Thành phố (mục B.III.1.2" in fault.says
     assert "xếp loại tổ chức đảng: bảng không có" in result.unchecked
-    assert "«Cúp vàng»: không rõ là mức nào" in result.unchecked
+    assert [remark.cell for remark in result.remarks] == ["C3"]
+    assert conclusion([result]) == "Có 1 ô sai; 1 đề nghị cần xem lại"
 
 
 def test_a_grade_above_what_the_points_give_is_told():
