@@ -305,16 +305,18 @@ def _read_words(row: SummaryRow, written: SheetRow) -> list[int]:
     A cross means its heading. In a table without a column of awards, the notes may have them.
     """
     columns = row.table.columns
-    worded = {at: column for column in ("award", "grade", REASON) for at in columns.all_of(column)}
+    worded = {at: c for c, at in columns.header.places.items() if c in {"grade", REASON}}
+    worded |= dict.fromkeys(columns.all_of("award"), "award")
     for at, column in worded.items():
         text = words(cell_at(written, at))
+        text = columns.header.heading(at) if column == "award" and text in _TICKS else text
         noted = column == REASON and "award" not in worded.values()
         if noted and (award := _AN_AWARD.fullmatch(one_line(text))):
             row.words["award"] = at, award[1]
-        elif not is_none(text := columns.header.heading(at) if text in _TICKS else text):
+        elif not is_none(text):
             first, before = row.words.get(column, (at, ""))
             row.words[column] = first, "; ".join(filter(None, (before, one_line(text))))
-    return [*worded]
+    return [*worded, *columns.all_of(REASON)]
 
 
 def _rank(text: str) -> Decimal:
