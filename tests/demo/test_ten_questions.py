@@ -239,12 +239,13 @@ def test_the_flag_after_a_failed_ballot_is_among_the_first_signals(inspector):
 def test_the_results_of_each_season_and_cluster_pass_the_check_of_summaries(ledger):
     notes = set()
     for season in directory(ledger).seasons:
-        ranks = []
+        scored = 0
         for cluster in (one.cluster for one in season.clusters):
-            own = [row.rank for row in standings(ledger, season.season, cluster).rows if row.rank]
-            assert [*passed(cluster_results(ledger, season.season, cluster)).places.values()] == own
-            ranks += own
+            rows = standings(ledger, season.season, cluster).rows
+            totals = passed(cluster_results(ledger, season.season, cluster)).totals
+            assert [*totals.values()] == [row.figure for row in rows if row.figure is not None]
+            scored += len(totals)
         checked = passed(season_results(ledger, season.season))
-        assert [*checked.places.values()] == ranks
+        assert len(checked.totals) == scored > 0
         notes |= {*checked.summary.reasons.values()}
     assert any(note.startswith("Rời cụm") for note in notes)

@@ -23,7 +23,7 @@ from ledger.tables.summaries import SummaryRow
 Figures = Mapping[SummaryRow, Decimal]
 Scope = Callable[[SummaryRow], Hashable]
 
-_NOTED = re.compile(r"(?:theo phần trăm:|cộng được) (\d[\d.,]*\d)")
+_NOTED = re.compile(r"(?i)(?:theo phần trăm:|cộng được) (\d[\d.,]*\d)")
 """Finds the figure that a note says a unit is ranked by, as the ledger's own workbooks do."""
 _MOST_NAMED = 3
 _NO_RANK = 10_000
@@ -122,8 +122,8 @@ def _check_column(checked: CheckedSummary, cells: Mapping[SummaryRow, int]) -> _
     ]
     clear = {row: rank for row, rank in written.items() if row in checked.totals}
     scopes: tuple[Scope, ...] = by_cluster, by_sheet, lambda _: None
-    tried = {}
-    for way in starmap(_Way, product(scopes, (False, True), (False, True))):
+    tried, is_noted = {}, any(_NOTED.search(row.said("reason")) for row in clear)
+    for way in starmap(_Way, product(scopes, (is_noted, not is_noted), (False, True))):
         tried[way] = [way.misfits(clear, totals) for totals in (checked.printed, checked.totals)]
         if not all(tried[way]):
             break
