@@ -185,6 +185,7 @@ class FileFlow(ABC):
             return RedirectResponse("/" if GLANCE in file.answers else again.rstrip("?"), 303)
         answers, asked, mark = said_about(file.answers, sent), self.asked(), self.mark
         edited = any(not k.startswith(DEFAULT) for k, _ in answers.items() ^ file.answers.items())
+        edited = edited and self.goes_on != "keep"  # its form and preview show the edits
         papers = {one.name for one in asked if one.kind == "upload"}
         kept = {one.name for one in asked} - papers
         answers |= {name: value.strip() for name, value in sent.typed if name in kept}

@@ -136,6 +136,7 @@ def would_record(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> 
                     topic=event.topic,
                     recorded_at=at,
                     on=mandate.on,
+                    dated=mandate.dated,
                     on_behalf_of=mandate.on_behalf_of,
                     represented=mandate.represented,
                     source=mandate.source,

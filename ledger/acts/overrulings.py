@@ -26,12 +26,16 @@ def noting_rulings(by: Actor, rulings: Sequence[str]) -> list[Act[Overrulings]]:
 
 
 def overruled_with(ledger: Ledger, position: int) -> AnyRecorded | None:
-    """Return what was overruled in the act of an event, with its text; None if nothing was."""
+    """Return what was overruled in the act of an event, with its text; None if nothing was.
+
+    A copy that a correction made still cites the file of the act that first entered it.
+    """
     journal = ledger.journal
     if not (streams := journal.streams(Overrulings.stream_prefix())):
         return None
-    act = journal.at(position).act
-    for recorded in journal.later(streams, 0, Cut(journal.head()[0])):
-        if recorded.act == act and isinstance(recorded.facts, ReadingOverruled):
+    event = journal.at(position)
+    acts = {event.act, journal.at((event.corrects or event).act_from or position).act}
+    for recorded in reversed(journal.later(streams, 0, Cut(journal.head()[0]))):
+        if recorded.act in acts and isinstance(recorded.facts, ReadingOverruled):
             return journal.at(recorded.position)
     return None

@@ -15,12 +15,13 @@ from ledger.acts.act import ACTIONS, put
 from ledger.acts.combined import Gathering
 from ledger.acts.judging import mark
 from ledger.acts.overrulings import noting_rulings
-from ledger.journal.journal import Act, Mandate, Receipt
+from ledger.journal.journal import PAGE, Act, Cut, Mandate, Receipt
 from ledger.journal.kept import Kept
 from ledger.journal.regulations import Regulations
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor
-from ledger.kernel.refusals import Refused
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event
+from ledger.kernel.refusals import Conflict, Refused
 from ledger.ledger import Ledger
 
 
@@ -39,6 +40,16 @@ class ActSeries(Gathering):
         """Gather the acts, each with its whole mandate."""
         own = [replace(act, mandate=act.under(under)) for act in acts]
         return super().record(own, under=under, **more)
+
+    def since(self, position: int, *, limit: int = PAGE, whole: bool = True) -> list[AnyRecorded]:
+        """Return the next events after a position, with those decided here."""
+        made = (event for event in self._made if event.position > position)
+        return [*super().since(position, limit=limit, whole=whole), *made][:limit]
+
+    def errors(self, streams: Sequence[str], until: Cut) -> list[AnyRecorded]:
+        """Return the declarations of error in some streams, with those decided here."""
+        made = (e for e in self._made if isinstance(e.facts, EnteredInError))
+        return [*super().errors(streams, until), *(e for e in made if e.stream in streams)]
 
     def put(self, name: str, /, **given: object) -> None:
         """Add an act, given its path and body. It is refused as it would be alone."""
@@ -60,6 +71,21 @@ class ActSeries(Gathering):
     def record_all(self, rulings: Sequence[str], beside: Sequence[Write]) -> Receipt:
         """Record the series and what was overruled in its file. Conflict: the ledger changed."""
         acts = [*self.acts, *noting_rulings(self._under.by, rulings)]
+        if any(event.corrects for event in self._made):  # they may name each other by position
+            acts[0] = _only_at(self._made[0].position, acts[0])
         return self._journal.record(
             acts, under=self._under, relies_on=self.relies_on, writes=beside
         )
+
+
+def _only_at(position: int, act: Act[Any]) -> Act[Any]:
+    """Return a gathered act that is a Conflict unless its transaction begins at a position."""
+    decided = act.decision(act.kind(stream=act.stream))
+    one, *others = decided if isinstance(decided, Sequence) else (decided,)
+
+    def placed(first: int) -> Event:
+        if first != position:
+            raise Conflict("sổ vừa có việc mới; hãy xem lại")
+        return one if isinstance(one, Event) else one(first)
+
+    return replace(act, decision=lambda _: (placed, *others))

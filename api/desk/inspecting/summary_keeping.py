@@ -67,6 +67,7 @@ class _Keeping:
                 ledger, hat.actor, flow.results[-1], said=file.answers, rules=flow.rules,
                 typed=flow.typed, file=digest,
             )  # fmt: skip
+            self.paper = self.paper if self.plan.records else None  # a correction cites no new one
 
     def shown(self, request: Request, *, checks: bool, moved: bool = False) -> Response:
         flow, plan = self.flow, self.plan

@@ -15,6 +15,8 @@ from typing import Any
 from api.desk.regulation_form.short_way import typed_draft
 from api.desk.regulation_form.written import WrittenDraft
 from api.pages.starting.preparations import first_year
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.requests import request_of, typed_into
 from ledger.acts.organising.new_codes import code_from_name
 from ledger.acts.series import ActSeries
 from ledger.aggregates.body import BodyKind
@@ -31,8 +33,8 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import Season
-from ledger.kernel.actors import Actor
-from ledger.kernel.events import standing
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
 from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_day, viet_whole
 from ledger.ledger import Ledger
@@ -60,7 +62,7 @@ from ledger.tables.summary_columns import REASON
 _MOST_BUTTONS = 12
 _SCHOOL_BEGINS = 8
 _EARLIEST = date(2000, 1, 1)
-_OF_A_TABLE = (SelfScoreSubmitted, ReviewOpened, CriterionAdjusted, ReviewCompleted)
+_OF_A_TABLE = (ReviewOpened, CriterionAdjusted, ReviewCompleted)
 _LATER = {
     "adjust": "Điều chỉnh: điểm đã được chấm lại sau bản trước",
     "correct": "Sửa sai: sổ đã ghi nhầm theo bản trước",
@@ -78,6 +80,8 @@ class _Card:
     review: LinePoints = field(default_factory=dict)
     before: LinePoints = field(default_factory=dict)
     """The points from which the review begins."""
+    stated: LinePoints = field(default_factory=dict)
+    """The table's review, even if the ledger has it."""
     stage: CardStage = CardStage.EMPTY
     differs: bool = False
     """Whether the ledger has other figures for these layers."""
@@ -210,6 +214,8 @@ class SummarySeason:
         self._season = season = ledger.state(Season, self.season)
         self._first = season.within(date.min)
         self._rules = ledger.regulations.of(season, season.within(ledger.today()))
+        if not self._rules.scoring.self and SummaryScores(self._rows[:1], with_own=True).own:
+            self.left_out.append(f"Điểm tự chấm: {self._rules.title} không có bước tự chấm")
         if chosen and chosen.id != self._rules.id and not self.new_rules:
             self.left_out.append(f"Mốc đã dùng để soát: {season.name} theo {self._rules.title}")
         return True
@@ -232,12 +238,13 @@ class SummarySeason:
         scores = SummaryScores(self._rows[:1], with_own=True)
         headless = self._said.get("keep-headless", "")
         if scores.review:
-            label = "Cụm, khối không có trưởng: Thường trực Hội đồng chấm lại"
+            label = "Cụm, khối không có trưởng: Thường trực Hội đồng chấm"
             self.fields["keep-headless"] = FormField(
                 "keep-headless", "offer", label, value=headless
             )
         draft = typed_draft(self._ledger, paper, first, typed)
         draft.set("scoring.0.scoring.self", "1" if scores.own else "")
+        draft.set("scoring.0.scoring.agreed", "")
         draft.set("scoring.0.scoring.review", "" if headless else "1")
         written = WrittenDraft(draft)
         if written.faults or not (rules := written.checked.rules):
@@ -282,6 +289,7 @@ class SummarySeason:
             self._choose(asked.key, asked.asks, dict(asked.choices))
         if changes.faults:
             return []
+        changes.answers = Answers()  # nothing of the list was chosen on a preview
         changes.record(None)
         if changes.changed:
             self.records.append(f"Đơn vị vào cụm, khối từ {viet_day(self._first)}, theo bảng này")
@@ -320,14 +328,14 @@ class SummarySeason:
         self.left_out[:] = dict.fromkeys(self.left_out)
         if changed := [card for card in cards if card.differs]:
             label = f"Bảng khác sổ ở {named([card.row for card in changed])}. Đó là"
-            corrects = self._choose("keep-later", label, _LATER) == "correct"
-            reason = self._ask("keep-mistake", "Lý do sửa sai", "Chỉ ghi khi sửa sai.")
-            if not corrects:
-                self.fields["keep-mistake"] = replace(self.fields["keep-mistake"], faults=())
-            for card in changed if corrects and reason else ():
-                with self._refusals():
-                    self._take_back(card, reason)
-                    self._compare(card, scores[card.row.table], leaves[card.unit])
+            if not (later := self._choose("keep-later", label, _LATER)):
+                return
+            if later == "correct":
+                reason = self._ask("keep-mistake", "Lý do sửa sai")
+                for card in changed if reason else ():
+                    with self._refusals():
+                        self._correct(card, reason)
+                cards = [card for card in cards if not card.differs]
         self._record([card for card in cards if card.own or card.review], criteria)
 
     def _scale(self, scores: SummaryScores) -> Decimal | None:
@@ -350,7 +358,7 @@ class SummarySeason:
 
     def _compare(self, card: _Card, scores: SummaryScores, leaves: Mapping[str, Leaf]) -> None:
         """Set the layers of a row that its card lacks, or has with other figures."""
-        state, row = self._ledger.state(Scorecard, self.season, card.unit), card.row
+        state, row = self._card(card), card.row
         lacking = []
         leaves = {code: leaves.get(code, leaf) for code, leaf in state.leaves.items()} or leaves
         for column, layer in ((scores.own, Layer.SELF), (scores.review, Layer.REVIEW)):
@@ -362,6 +370,7 @@ class SummarySeason:
                     self.faults.append(str(row.at(column.at, f"{row.unit}: {says}")))
             lacking.append(new or {})
         own, review = lacking
+        card.stated = review
         card.stage, sent = state.stage, state.figures(Layer.SELF)
         is_unreviewed = not state.leaves or state.stage in {CardStage.SUBMITTED, CardStage.RETURNED}
         card.own = own if own != sent or state.stage is CardStage.RETURNED else {}
@@ -369,19 +378,78 @@ class SummarySeason:
         card.review = review if is_unreviewed or review != card.before else {}
         card.differs = bool((card.own and sent) or (card.review and not is_unreviewed))
 
-    def _take_back(self, card: _Card, reason: str) -> None:
-        """Declare as errors a card's events from the first layer that differs."""
-        events = [
-            *standing(self._ledger.journal.history(Scorecard.stream_id(self.season, card.unit)))
-        ]
+    def _correct(self, card: _Card, reason: str) -> None:
+        """Put right the entries that gave a card's wrong figures, the latest first."""
+        (sent, *events), was = self._entries(card), self._card(card)
+        first = card.own or was.figures(Layer.SELF)
+        steps = [e for e in events if isinstance(e.facts, CriterionAdjusted)]
+        last = {e.facts.criterion: e for e in steps}
+        if card.stated and was.stage not in {CardStage.SUBMITTED, CardStage.RETURNED}:
+            for wrong in (e for e in steps[::-1] if e is last[e.facts.criterion]):
+                code, right = wrong.facts.criterion, card.stated[wrong.facts.criterion]
+                is_only = sum(e.facts.criterion == code for e in steps) == 1
+                if right == wrong.facts.before or (is_only and right == first.get(code)):
+                    self.series.put("event.declare-error", position=wrong.position, reason=reason)
+                elif right != wrong.facts.after:
+                    self._replace("cluster.adjust", wrong, {code: right}, reason)
+        elif card.stated:
+            card.differs, card.own = False, {}  # its first review follows, as for any card
+        if sent.facts.entered_by:
+            unmoved = {c: p for c, p in card.stated.items() if c not in last}
+            if any(self._card(card).figures(Layer.REVIEW)[c] != p for c, p in unmoved.items()):
+                self._replace("scorecard.enter", sent, unmoved, reason)
+        elif first != was.figures(Layer.SELF):
+            self._replace("cluster.submit-scores", sent, first, reason)
+        self._add_omitted(card, [sent, *events], reason)
+        self._tell_corrected(card, was)
+
+    def _entries(self, card: _Card) -> Sequence[AnyRecorded]:
+        """Return a card's last first points and their review. Refused: more has happened."""
+        events = standing(self._ledger.journal.history(self._card(card).stream))
         sent = [n for n, e in enumerate(events) if isinstance(e.facts, SelfScoreSubmitted)][-1]
-        wrong = events[sent if card.own or events[sent].facts.entered_by else sent + 1 :]
-        if not all(isinstance(event.facts, _OF_A_TABLE) for event in wrong):
+        if not all(isinstance(event.facts, _OF_A_TABLE) for event in events[sent + 1 :]):
             raise Refused(f"phiếu của {card.unit} đã có việc khác; hãy sửa sai ở lịch sử của phiếu")
-        for event in wrong[::-1]:
-            self.series.put("event.declare-error", position=event.position, reason=reason)
-        layers = "điểm tự chấm và lần chấm lại" if card.own else "lần chấm lại"
-        self._tell(card, f"Bỏ {layers} đã ghi, vì ghi nhầm")
+        return events[sent:]
+
+    def _tell_corrected(self, card: _Card, was: Scorecard) -> None:
+        for layer, name in ((Layer.SELF, "tự chấm"), (Layer.REVIEW, "đã chấm")):
+            old, new = was.figures(layer), self._card(card).figures(layer)
+            if old != new and (card.differs or layer is Layer.SELF):
+                self._tell(card, f"Sửa sai điểm {name}: {_total(old)} thành {_total(new)}")
+
+    def _add_omitted(self, card: _Card, events: Sequence[AnyRecorded], reason: str) -> None:
+        """Add to the last review, with its day and paper, the changes that no entry has."""
+        now = self._card(card).figures(Layer.REVIEW)
+        omitted = {c: p for c, p in card.stated.items() if card.differs and p != now.get(c)}
+        if omitted:
+            reviews = (
+                e for e in events if isinstance(e.facts, CriterionAdjusted | ReviewCompleted)
+            )
+            review = [events[0], *reviews][-1]
+            paper = review.source or next(iter(getattr(review.facts, "documents", ())), None)
+            self.records += [] if paper else [f"Điểm sửa của {card.row.unit}, theo bảng này"]
+            lines = [{"unit": card.unit, "seen": now[x["criterion"]], **x} for x in _lines(omitted)]
+            self.series.put(
+                "cluster.adjust", season=self.season, cluster=card.cluster, lines=lines,
+                reason=f"Sửa sai: {reason}", **_envelope(review),
+                documents=[paper or self._table],
+            )  # fmt: skip
+
+    def _card(self, card: _Card) -> Scorecard:
+        return self._ledger.state(Scorecard, self.season, card.unit)
+
+    def _replace(self, act: str, wrong: AnyRecorded, right: LinePoints, reason: str) -> None:
+        """Record an entry in its own place (ADR 51), with other points and all else as it was."""
+        known = request_of(self._ledger, ACTIONS[act], [wrong])
+        typed = known | typed_into(ACTIONS[act].body, known) | _envelope(wrong)
+        if wrong.represented is Role.MEMBER:  # the act itself names the unit
+            typed |= {"on_behalf_of": None, "represented": None}
+        for line in typed["lines"]:
+            line["points"] = right.get(line["criterion"], line.get("points"))
+            line.update({"seen": wrong.facts.before} if act == "cluster.adjust" else {})
+        typed["corrects"] = {"position": wrong.position, "reason": reason}
+        names = {*ACTIONS[act].parameters, *ACTIONS[act].body.model_fields} & typed.keys()
+        self.series.put(act, **{name: typed[name] for name in names})
 
     def _record(self, cards: Sequence[_Card], criteria: Mapping[str, Sequence[Any]]) -> None:
         """Add criteria, self-scores and reviews, once all that they need is said."""
@@ -390,12 +458,12 @@ class SummarySeason:
             own = self._paper("keep-own", "Văn bản tự chấm", "Bảng tự chấm điểm ngày 16/11")
         if reviewed := [card for card in cards if card.review]:
             dated = head.paper or (f"{head.title} ngày {viet_day(head.day)}" if head.day else "")
-            label, example = "Văn bản của nơi chấm lại", "Biên bản số 3/BB-KTĐ ngày 25/11"
+            label, example = "Văn bản của nơi chấm điểm", "Biên bản số 3/BB-KTĐ ngày 25/11"
             review = self._paper("keep-review", label, example, dated)
             review = review.model_copy(update={"file": self._file})
         days = [paper.date for paper in (own, review) if paper and paper.date]
         if self.is_ready and days != sorted(days):
-            self._wrong("keep-review", "ngày chấm lại ở trước ngày tự chấm")
+            self._wrong("keep-review", "ngày chấm ở trước ngày tự chấm")
         heads = {c.cluster: self._reviewer(c.cluster, days[-1]) for c in reviewed}
         reason, missing = self._reasons(reviewed)
         issuer = self._issuer() if criteria else None
@@ -420,7 +488,7 @@ class SummarySeason:
                     self._review(seen, review, heads[cluster], reason, missing)
         self.records += [f"Điểm tự chấm, ghi thay từng đơn vị, theo {own.printed}"] if own else []
         who = "ghi thay trưởng cụm, khối" if self._rules.scoring.review else "của Thường trực"
-        self.records += [f"Điểm chấm lại, {who}, theo {review.printed}"] if review else []
+        self.records += [f"Điểm đã chấm, {who}, theo {review.printed}"] if review else []
 
     def _reasons(self, reviewed: Sequence[_Card]) -> tuple[str, str]:
         """Ask why points changed, and why self-scores are missing, where the table does not say."""
@@ -502,7 +570,7 @@ class SummarySeason:
                 given | one | {"seen": card.before[one["criterion"]]} for one in _lines(moved)
             ]
             changed = f", trước là {_total(card.before)}; lý do: {why}" if moved else ""
-            self._tell(card, f"Chấm lại {_total(card.review)}{changed}")
+            self._tell(card, f"{'Chấm' if is_first else 'Chấm lại'} {_total(card.review)}{changed}")
         self.series.put(
             "cluster.adjust", season=self.season, cluster=cards[0].cluster, table=steps,
             lines=lines, documents=[paper], on=paper.date, on_behalf_of=head,
@@ -511,6 +579,10 @@ class SummarySeason:
 
     def _tell(self, card: _Card, says: str) -> None:
         self.units[self._names[card.unit]].append(says)
+
+
+def _envelope(of: AnyRecorded) -> dict[str, Any]:
+    return {name: getattr(of, name) for name in ("on", "on_behalf_of", "represented", "source")}
 
 
 def _lines(figures: LinePoints) -> list[dict[str, Any]]:

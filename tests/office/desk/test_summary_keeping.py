@@ -1,5 +1,6 @@
 """The standing body keeps a checked summary as a season, in a ledger that has only just begun."""
 
+from dataclasses import replace
 from datetime import date
 from decimal import Decimal
 from io import BytesIO
@@ -12,11 +13,15 @@ from api.app import create_app
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
 from ledger.acts.act import ACTIONS, put
+from ledger.acts.overrulings import noting_rulings
+from ledger.acts.series import ActSeries
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
+from ledger.journal.journal import Mandate
 from ledger.kernel.events import standing
+from ledger.kernel.refusals import Conflict
 from ledger.operations.first_start.address import new_address
 from ledger.rulebook.regulation import regulation
 from ledger.tables.candidates import NO
@@ -96,6 +101,13 @@ def first_version(clerk: Keeper) -> None:
     clerk.enter(RULES | OWN | REVIEW | said | {"keep-head-KHOI-TRUONG-HOC": "TRUONG-SON-CA"})
 
 
+def mend(clerk: Keeper, table: str) -> str:
+    clerk.keep(table)
+    clerk.press("Kiểm tra", {"keep-later": "correct"})
+    assert clerk.asked == {"later", "mistake"}
+    return clerk.enter({"keep-mistake": "Gõ nhầm"})
+
+
 def test_a_summary_becomes_a_season_once_its_sum_is_settled(clerk, stand, tmp_path):
     head = clerk.recorded
     clerk.check(S02.name, S02.read_bytes())
@@ -105,8 +117,7 @@ def test_a_summary_becomes_a_season_once_its_sum_is_settled(clerk, stand, tmp_pa
     assert "H22" in refused
     assert "J14" not in refused
     clerk.click("Sửa trong bảng")
-    assert "lần nữa" in clerk.press(KEEP, {total: "95"})
-    clerk.press(KEEP)
+    clerk.press(KEEP, {total: "95"})
     heads = {
         "keep-head-KHOI-CAC-PHONG-CHUYEN-MON": "VAN-PHONG-HDND-VA-UBND",
         "keep-head-KHOI-CAC-TRUONG-HOC": "TRUONG-THCS-AN-HOA",
@@ -137,6 +148,11 @@ def test_a_summary_becomes_a_season_once_its_sum_is_settled(clerk, stand, tmp_pa
     assert kinds == {
         "regulation", "season", "unit", "cluster", "criteria", "scorecard", "overruling",
     }  # fmt: skip
+    for event in journal.history(clerk.card(unit).stream):
+        page = clerk.open(f"/events/{event.position}")
+        assert "sửa thành «95»" in page
+        assert "do người ghi chọn" not in page
+    assert sum(event.stream.startswith("overruling") for event in events) == 1
     paper = journal.history(clerk.card(unit).stream)[-1].source
     assert clerk.ledger.file(paper.file)[1] == S02.read_bytes()
 
@@ -166,22 +182,53 @@ def test_groups_become_criteria_and_without_heads_the_standing_body_reviews(cler
     assert "Nộp báo cáo muộn" in clerk.open(f"/seasons/2026/units/{SEN}/scorecard")
     assert "không phải ghi thêm gì" in clerk.keep(GROUPS)
 
+    for row in ("58;54;38;37;96;91", "58;53;38;36;96;89", "58;58;39;36;97;94"):
+        mend(clerk, table := GROUPS.replace("58;55;38;38;96;93", row))
+        assert "không phải ghi thêm gì" in clerk.keep(table)
+        assert {day for _, day, _ in clerk.steps()} == {"16/11", "25/11"}
+
 
 def test_a_later_version_is_an_adjustment_or_a_correction_as_the_clerk_says(clerk):
     first_version(clerk)
     untouched, first = clerk.card("TRUONG-SON-CA").version, clerk.steps()
     clerk.keep(TOTALS.format(96, 94))
-    assert clerk.asked == {"later", "mistake", "review", "reason"}
-    clerk.enter(LATER | {"keep-later": "adjust", "keep-reason": "Bổ sung hồ sơ"})
-    assert clerk.steps() == [*first, ("criterion-adjusted", "02/12", "TRUONG-SON-CA")]
+    clerk.press("Kiểm tra", {"keep-later": "adjust"})
+    assert clerk.asked == {"later", "review", "reason"}
+    clerk.enter(LATER | {"keep-reason": "Bổ sung hồ sơ"})
+    both = [*first, ("criterion-adjusted", "02/12", "TRUONG-SON-CA")]
+    assert clerk.steps() == both
 
     clerk.keep(TOTALS.format(95, 92))
-    said = OWN | REVIEW | {"keep-reason": "Theo hồ sơ"}
-    assert "không gửi lại điểm" in clerk.press("Kiểm tra", said | {"keep-later": "adjust"})
-    clerk.enter({"keep-later": "correct", "keep-mistake": "Gõ nhầm"})
+    clerk.press("Kiểm tra", {"keep-later": "adjust"})
+    assert "không gửi lại điểm" in clerk.press("Kiểm tra", OWN | LATER | {"keep-reason": "Hồ sơ"})
+    assert "Sửa sai điểm đã chấm: 94 thành 92" in mend(clerk, TOTALS.format(95, 92))
+    assert clerk.steps() == both
+    events = standing(clerk.ledger.journal.history(clerk.card().stream))
+    moves = [(e.facts.before, e.facts.after, e.source.printed) for e in (events[2], events[4])]
+    assert moves == [(95, 93, *REVIEW.values()), (93, 92, *LATER.values())]
+    assert events[4].corrects.replaced
+    assert "Gõ nhầm" in clerk.open(f"/seasons/2026/units/{SEN}/scorecard")
+    mend(clerk, TOTALS.format(95, 93))
     assert clerk.steps() == first
-    assert [clerk.card().sum(layer)[0] for layer in (Layer.SELF, Layer.REVIEW)] == [95, 92]
+    assert [clerk.card().sum(layer)[0] for layer in (Layer.SELF, Layer.REVIEW)] == [95, 93]
     assert clerk.card("TRUONG-SON-CA").version == untouched
+
+
+def test_corrections_are_not_recorded_at_other_positions_than_planned(clerk):
+    first_version(clerk)
+    wrong = clerk.ledger.journal.history(clerk.card().stream)[0]
+    series = ActSeries(clerk.ledger, wrong.by)
+    series.put(
+        "cluster.submit-scores", season="2026", cluster="KHOI-TRUONG-HOC",
+        lines=[{"unit": SEN, "criterion": "1", "points": Decimal(95)}],
+        document=wrong.facts.document, corrects={"position": wrong.position, "reason": "Gõ nhầm"},
+    )  # fmt: skip
+    clerk.ledger.journal.record(
+        [replace(*noting_rulings(wrong.by, ["Việc khác"]), caused_by=None)],
+        under=Mandate(by=wrong.by, on=wrong.on),
+    )
+    with pytest.raises(Conflict, match="vừa có việc mới"):
+        series.record_all((), ())
 
 
 def test_a_near_name_is_asked_and_a_unit_without_a_self_score_needs_a_reason(clerk):
@@ -215,8 +262,16 @@ def test_a_table_with_one_total_is_a_review_without_self_scores(clerk):
     assert clerk.asked == {"year"}
     clerk.press("Kiểm tra", {"keep-year": "2026"})
     assert clerk.asked == {"year", "rules", "headless", "review", "issuer"}
-    clerk.enter(RULES | REVIEW | {"keep-headless": "1", "keep-issuer": "-"})
+    shown = clerk.enter(RULES | REVIEW | {"keep-headless": "1", "keep-issuer": "-"})
+    assert "chấm lại" not in shown.lower()
     assert (clerk.card().stage, clerk.card().sum(Layer.REVIEW)[0]) == ("REVIEWED", 93)
+    assert "chờ thẩm định" in clerk.page.main.text
+    assert "Thẩm định điểm" in clerk.open("/")
+    assert "điểm thưởng" not in clerk.open(f"/seasons/2026/units/{SEN}/scorecard")
+
+    steps = clerk.steps()
+    assert "không có bước tự chấm" in mend(clerk, TOTALS.format(96, 94).rpartition("\n")[0])
+    assert (clerk.steps(), clerk.card().sum(Layer.REVIEW)[0]) == (steps, 94)
 
     clerk.ledger.today = lambda: date(2027, 12, 26)
     clerk.keep("NĂM 2027;;\nĐơn vị;Tổng điểm (100 điểm);Xếp thứ\nTrường Hoa Sen;91;1")
