@@ -12,6 +12,7 @@ from api.pages.mending import desk_to_object
 from api.pages.rendering import CutAsked, Page, render
 from ledger.acts.overrulings import overruled_with
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.audit.evidence.glossary import OPEN_NAMES
 from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code
@@ -42,6 +43,7 @@ def event_page(
     happened = answer.event
     title = f"Sự kiện số {position}"
     facts = event_of(happened.topic, answer.facts)
+    rules = ledger.regulations.by_id(happened.regulation or DEFAULT)
     is_open = happened.on_behalf_of and not happened.voided_by and cut.as_of is None
     return render(
         request,
@@ -54,6 +56,7 @@ def event_page(
         overruled=overruled_with(ledger, position),
         objecting=is_open and desk_to_object(ledger, caller_of(request).person, position),
         apart=SHOWN_APART,
+        codes=OPEN_NAMES if rules.scoring.self else OPEN_NAMES | {"SELF": "nơi chấm điểm đơn vị"},
         stored=entry(ledger, position, **cut._asdict()),
         rule=_rule(ledger, happened),
         voids={happened.voided_by: event(ledger, happened.voided_by).event.reason}

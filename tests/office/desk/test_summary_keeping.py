@@ -269,6 +269,8 @@ def test_a_table_with_one_total_is_a_review_without_self_scores(clerk):
     assert "Thẩm định điểm" in clerk.open("/")
     assert "điểm thưởng" not in clerk.open(f"/seasons/2026/units/{SEN}/scorecard")
 
+    entered = clerk.ledger.journal.history(clerk.card().stream)[0]
+    assert "chính đơn vị" not in clerk.open(f"/events/{entered.position}")
     steps = clerk.steps()
     assert "không có bước tự chấm" in mend(clerk, TOTALS.format(96, 94).rpartition("\n")[0])
     assert (clerk.steps(), clerk.card().sum(Layer.REVIEW)[0]) == (steps, 94)
