@@ -31,7 +31,7 @@ def test_faults_are_told_in_four_clicks_and_a_unit_is_explained_in_fifteen(brows
         clerk.click("Soát theo mốc này", "Giữ bảng này làm năm thi đua")
         clerk.type("Văn bản ban hành quy chế", "Quyết định số 1/QĐ-UBND ngày 05/01/2026")
         clerk.type("Văn bản tự chấm", "Bảng tự chấm điểm ngày 16/11/2026")
-        clerk.type("Văn bản của nơi chấm lại", "Biên bản số 3/BB-KTĐ ngày 25/11/2026")
+        clerk.type("Văn bản của nơi chấm điểm", "Biên bản số 3/BB-KTĐ ngày 25/11/2026")
         clerk.type("Lý do", "Khối chấm theo hồ sơ")
         for label in ("Văn phòng HĐND", "Trường THCS", "Tổ dân phố số 1", "UBND phường"):
             clerk.tick(label)
