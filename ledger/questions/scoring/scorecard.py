@@ -322,7 +322,7 @@ def _limits(tally: Tally) -> tuple[str, ...]:
 def _parts(lines: dict[str, LineView], sent: SelfScoreSubmitted) -> TotalParts | None:
     """Return the parts of the last complete layer's total; None on the shipped scale.
 
-    A card with only a total, or one criterion, has no known parts.
+    A card with only a total has no known parts. Of a single criterion, none are said.
     """
     if sent.is_total_only or (sent.scale is None and not sent.gives_surplus):
         return None
@@ -330,12 +330,12 @@ def _parts(lines: dict[str, LineView], sent: SelfScoreSubmitted) -> TotalParts |
         return None
     layer, figures = whole.popitem()
     tally = sent.summing().tally(figures)
-    if len(lines) == 1 and not sent.gives_surplus and not _limits(tally):
-        return None
     counted = (
         f"Điểm các tiêu chí {viet(tally.base)}, điểm thưởng {viet(tally.bonus)}, "
         f"điểm trừ {viet(abs(tally.penalty))}"
     )
+    if len(lines) == 1 and not sent.gives_surplus:
+        counted = f"Phiếu có một tiêu chí: {viet(tally.base)} điểm"
     return TotalParts(
         layer=layer, base=tally.base, bonus=tally.bonus, penalty=tally.penalty,
         limits=_limits(tally), says=". ".join((counted, *_limits(tally))),
