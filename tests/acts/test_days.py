@@ -48,7 +48,7 @@ def test_the_days_of_what_happened_are_told_from_those_that_may_lie_ahead():
     }
     assert own == {
         *((name, False) for name in (
-            "adopted_on", "as_of", "date", "ended_on", "first_day", "held_on", "kept_from",
+            "adopted_on", "as_of", "covered_from", "date", "ended_on", "first_day", "held_on", "kept_from",
             "known_on", "month", "occurred_on", "offence_from", "offence_to", "opened_on", "received_on",
             "registered_on", "sent_on",
         )),

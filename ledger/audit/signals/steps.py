@@ -83,8 +83,8 @@ def _weight(record: ClusterRecord, step: OutcomeStep, ordinary: Collection[int])
     role, facts = step.author.role, [r.facts for r in step.events]
     voids = step.corrector or any(type(one) is EnteredInError for one in facts)
     if role in _DECIDING or (not voids and CouncilScoreDetermined in map(type, facts)):
-        competes = role is Role.STANDING_BODY and step.author.body in record.units
-        return "INTERESTED" if competes else None
+        verifying: Weight = "INTERESTED" if step.author.body in record.units else "OTHER"
+        return None if role in _DECIDING else verifying
     if not voids:
         if all(
             record.present(r) in ordinary or type(r.facts) is ReprimandReversed for r in step.events

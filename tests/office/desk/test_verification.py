@@ -126,12 +126,13 @@ def test_only_the_council_changes_points_where_the_regulation_says_so(office):
     assert len(office.put(VERIFY, COUNCIL, **given).events) == 2
 
 
-@pytest.mark.parametrize("by", [STANDING, COUNCIL])
-def test_a_verification_weighs_as_the_councils_word_and_a_second_one_overrides(ward, by):
+@pytest.mark.parametrize(("by", "strengths"), [(STANDING, ["WEAK"]), (COUNCIL, [])])
+def test_a_verification_is_no_override_and_a_second_one_is(ward, by, strengths):
     ledger, given = ward.stand.ledger, {"document": PAPER, **C1}
     changed = ward.put(VERIFY, by, lines=[line(A)], **given).events[0]
     assert not overrides_in(ledger.reckoning(), SEASON)
-    assert not [s for s in signals(ledger, SEASON).signals if changed.position in s.positions]
+    raised = [s for s in signals(ledger, SEASON).signals if changed.position in s.positions]
+    assert [signal.strength for signal in raised] == strengths
     (moved,) = (one for one in outcome_changes(ledger, SEASON).units if one.unit == A)
     assert changed.position in {e.position for act in moved.acts for e in act.events}
     again = ward.put(VERIFY, by, lines=[line(A, "31", "28")], **given).events[0]
