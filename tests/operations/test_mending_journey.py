@@ -85,9 +85,9 @@ def a_duplicate_unit(clerk: Official) -> None:
     with in_four_clicks(clerk):
         assert "Sẽ bỏ cùng lúc" in clerk.click("Đơn vị ghi trùng, sai tên?")
         clerk.type("Nhầm ở chỗ nào?", "Đây là Tổ dân phố số 5")
-        assert "Xóm Đình là thành viên" in clerk.click("Bỏ 2 việc này")
+        assert "Xóm Đình là thành viên" in clerk.click("Bỏ 3 việc này")
     assert "Xóm Đình" in clerk.click("Sửa nhầm? Trở lại như trước")
-    for button, says in (("Khôi phục", "Đã khôi phục"), ("Bỏ 2 việc này", "Đã bỏ vì ghi nhầm")):
+    for button, says in (("Khôi phục", "Đã khôi phục"), ("Bỏ 3 việc này", "Đã bỏ vì ghi nhầm")):
         clerk.page.fill("#reason", "Xem lại danh sách")
         assert says in clerk.click(button)
         clerk.click("Sửa nhầm? Trở lại như trước")
