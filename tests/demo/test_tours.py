@@ -53,13 +53,24 @@ def record(page, ledger):
 @pytest.mark.rotates
 def test_the_first_page_has_three_doors_and_all_others_behind_one_link(open_page, ledger, width):
     page = open_page(signed_in=False, width=width, scripts=True)
-    assert page.locator("main button:visible").count() == 3
+    assert page.locator("main .door button:visible").count() == 3
+    assert page.locator("main button:visible").count() == 4  # and the check of a summary
     assert viet(explanation(ledger, "2024", "PA").figure) in page.text_content(".example tfoot")
     assert page.evaluate("document.documentElement.scrollWidth") <= width
     assert violations(page) == []
     follow(page, "button[name=person][value='p-pa']")
     assert page.locator(".tour").count() == 0
     assert "Đang chờ Hội đồng quyết định" in page.inner_text("main")
+
+
+def test_the_first_button_leads_to_the_check_of_a_sample_summary(open_page):
+    page = open_page(signed_in=False, scripts=True)
+    page.locator("main button").first.click()
+    page.wait_for_selector("#summary")
+    assert violations(page) == []
+    page.click("button:text-is('Thử với bảng mẫu')")
+    page.wait_for_selector("h1:text-is('Có 3 ô sai')")
+    assert violations(page) == []
 
 
 def test_the_inspector_goes_from_a_signal_to_its_report(open_page):
