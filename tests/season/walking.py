@@ -373,6 +373,12 @@ class Walk:
             return
         assert there, f"{act}\nis refused where the mistakes never were: {says}"
         self.pair(events, there)
+        ours, theirs = (
+            {r.stream for r in one if r.stream.startswith("party-organisation/")}
+            for one in (events, there)
+        )
+        if ours != theirs and len(ours) == len(theirs):
+            self.twin = None  # a mistake has used up the code that the ledger makes of a name
 
     def pair(self, events: Sequence[AnyRecorded], there: Sequence[AnyRecorded]) -> None:
         """Note which events of the twin stand for some of the walk's own."""
