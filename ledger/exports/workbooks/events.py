@@ -43,6 +43,8 @@ def _rows(
             "; ".join(names.on(unit, event.on) for unit in event.units),
             "; ".join(event.units),
         )
+        mends = [*event.corrects.changes] if event.corrects else []
+        mends += [f"Khi xét, {event.corrected.says}"] if event.corrected else []
         last = (
             event.by.role_name,
             names.on(event.by.body, event.on),
@@ -55,7 +57,7 @@ def _rows(
             event.voided_by,
             event.on_behalf_of and names.on(event.on_behalf_of, event.on),
             event.represented_name,
-            names.within("; ".join(event.corrects.changes)) if event.corrects else None,
+            names.within("; ".join(mends)) or None,
             " ".join(o.words(names) for o in answer.contested if event.position in o.events)
             or None,
         )

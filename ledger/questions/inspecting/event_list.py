@@ -33,7 +33,9 @@ from ledger.questions.answer import (
     view_fields,
     voiders,
 )
+from ledger.questions.awarding.award_grounds import CorrectedTotal
 from ledger.questions.inspecting.corrected import is_reasoned, reasoned_acts, superseded
+from ledger.questions.inspecting.history import corrected_step
 
 PAGE_SIZE = 50
 ALL_AT_ONCE = 20_000
@@ -168,6 +170,8 @@ class ListedEvent(EventView):
     units: tuple[str, ...] = ()
     changes: tuple[FigureChange, ...] = ()
     days_late: int = 0
+    corrected: CorrectedTotal | None = None
+    """As in a unit's history."""
 
 
 class EventList(Answer):
@@ -195,7 +199,8 @@ def event_list(
     cut, at = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
     among = _unexplained(ledger, season, cut) if wanted.unexplained else []
-    hidden = _replaced(ledger, season, cut)
+    mended = _mended(ledger, season, cut)
+    hidden = [position for history in mended.values() for position in superseded(history)]
     with ledger.reading() as connection:
         found = partial(
             _found, connection, season, wanted, sorting, cut, among=among, hidden=hidden, size=size
@@ -212,7 +217,7 @@ def event_list(
         total=total,
         page=page,
         pages=pages,
-        events=_listed(ledger, positions, cut),
+        events=_listed(ledger, positions, cut, mended),
     )
 
 
@@ -303,16 +308,15 @@ _CONDITIONS = {
 _OF_CHANGE: dict[Change, str] = {"ANY": _CHANGED, "DOWN": "e.lowered > 0", "UP": "e.raised > 0"}
 
 
-def _replaced(ledger: Ledger, season: str, cut: Cut) -> list[int]:
-    """Return the positions that corrections in place took out of the list."""
+def _mended(ledger: Ledger, season: str, cut: Cut) -> Mapping[str, Sequence[AnyRecorded]]:
+    """Return the histories of the streams that have corrections in place."""
     query = (
         "select distinct stream from reading.event"
         " where voids is not null and stands_at is not null and season in (%s, '')"
     )
     with ledger.glancing() as connection:
         streams = [stream for (stream,) in connection.execute(query, (season,))]
-    histories = ledger.journal.histories(streams, cut).values() if streams else ()
-    return [position for history in histories for position in superseded(history)]
+    return ledger.journal.histories(streams, cut) if streams else {}
 
 
 def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
@@ -377,16 +381,22 @@ def _found(  # noqa: PLR0913 — the parts of one statement
     return (row[0], row[1]) if row else (0, [])
 
 
-def _listed(ledger: Ledger, positions: Sequence[int], cut: Cut) -> tuple[ListedEvent, ...]:
+def _listed(
+    ledger: Ledger, positions: Sequence[int], cut: Cut, mended: Mapping[str, Sequence[AnyRecorded]]
+) -> tuple[ListedEvent, ...]:
     """Return the events at these positions, in this order."""
     found = {r.position: r for r in ledger.journal.chosen(positions)}
     errors = ledger.journal.errors(sorted({r.stream for r in found.values()}), cut)
     by, names = voiders(errors), _criterion_names(ledger, found.values())
-    return tuple(_view(found[at], by.get(at), names) for at in positions)
+    right = {at: corrected_step(ledger, r, mended.get) for at, r in found.items()} if mended else {}
+    return tuple(_view(found[at], by.get(at), names, right.get(at)) for at in positions)
 
 
 def _view(
-    recorded: AnyRecorded, voided_by: int | None, names: Mapping[tuple[str, str], str]
+    recorded: AnyRecorded,
+    voided_by: int | None,
+    names: Mapping[tuple[str, str], str],
+    corrected: CorrectedTotal | None,
 ) -> ListedEvent:
     lines = () if isinstance(recorded.facts, SelfScoreSubmitted) else lines_set(recorded.facts)
     moved = [m for m in lines if m.layer != "SELF" and m.before != m.after]
@@ -404,6 +414,7 @@ def _view(
             for m in moved
         ),
         days_late=max((day - recorded.on).days, 0),
+        corrected=corrected,
     )
 
 

@@ -1,6 +1,6 @@
 """Queries: the events about one unit in a season, or all events of the ledger."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -73,6 +73,8 @@ class EventWhole(Answer):
     papers: tuple[PaperFate, ...] = ()
     proof: ProofView
     """How far this event's own proof has come."""
+    corrected: CorrectedTotal | None = None
+    """As in a unit's history."""
 
 
 def history(
@@ -129,25 +131,35 @@ def history_entries(
                 after=after,
                 person=reference(recorded),
                 person_name=names.get(recorded.position),
-                corrected=_corrected(recorded, known, card) if card else None,
+                corrected=corrected_step(ledger, recorded, lambda _: card) if card else None,
             )
         )
     return tuple(entries)
 
 
-def _corrected(
-    step: AnyRecorded, known: Mapping[int, AnyRecorded], card: Sequence[AnyRecorded]
+def corrected_step(
+    ledger: Ledger, step: AnyRecorded, card_of: Callable[[str], Sequence[AnyRecorded] | None]
 ) -> CorrectedTotal | None:
-    """Return the correction of the total that a step's sentence names."""
+    """Return the correction of the total that a step's sentence names.
+
+    `card_of` gives the history of a scorecard's stream; it may give none if nothing was corrected.
+    """
     match step.facts:
         case AwardNominated() | AwardProposed() | AwardDecided() as e:
-            return corrected_total(e.verdict.points, step.stands_at, card)
+            went_by = e.verdict.points
         case GradeDecided() as e:
-            return corrected_total(e.by_rules.points, step.stands_at, card)
-        case AwardReviewFlagged() as e if e.decided in known:
-            return _corrected(known[e.decided], known, card)
+            went_by = e.by_rules.points
+        case AwardReviewFlagged() as e:
+            return corrected_step(ledger, ledger.journal.at(e.decided), card_of)
         case _:
             return None
+    card = card_of(Scorecard.stream_id(*step.stream.split("/")[1:]))
+    return corrected_total(went_by, step.stands_at, card or ())
+
+
+def _card_if_mended(ledger: Ledger, card: str, cut: Cut) -> Sequence[AnyRecorded]:
+    is_corrected = any(r.corrects for r in ledger.journal.errors([card], cut))
+    return ledger.journal.history(card, cut) if is_corrected else ()
 
 
 def events(
@@ -205,6 +217,7 @@ def event(
         previous_in_stream=_position(stream, at_index - 1),
         next_in_stream=_position(stream, at_index + 1),
         proof=proof_view(ledger, position),
+        corrected=corrected_step(ledger, recorded, lambda card: _card_if_mended(ledger, card, cut)),
     )
 
 

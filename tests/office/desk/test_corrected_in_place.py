@@ -2,12 +2,13 @@
 
 import pytest
 
-from ledger.kernel.values import VIETNAM, viet_day
+from ledger.kernel.values import VIETNAM, viet_day, viet_moment
 from ledger.office.desk import forms
 from tests.acts.conftest import COUNCIL, HEAD, STANDING, A, lines, member
 from tests.conftest import standing
 from tests.office.desk.mistakes import MINUTES, UNSCORED, mend, resent, step, with_clerks_year
 from tests.office.desk.test_recording import confirm
+from tests.pages.conftest import HTML
 
 CARD, OF_A = f"scorecard/2024/{A}", f"/seasons/2024/units/{A}"
 SAID = "đã sửa: 8 thành 8,5 (Phòng Nội vụ, "
@@ -157,6 +158,8 @@ def way(page, says):
 
 
 def test_a_correction_is_named_at_the_award_and_mended_again_after_another(office, clerk, cut):
+    before = office.stand.journal.head()[0]
+    grant = step(office, f"award/2024/{A}", "decided").position
     receipt = confirm(clerk, checked(clerk, cut, {"points": "8,5"}))
     confirm(clerk, checked(clerk, step(office, CARD, "submitted").position, {"on": "03/12/2024"}))
     day = viet_day(office.stand.journal.head()[1].astimezone(VIETNAM).date())
@@ -170,6 +173,16 @@ def test_a_correction_is_named_at_the_award_and_mended_again_after_another(offic
         f"{OF_A}/scorecard",
     ):
         assert f" điểm, đã sửa ngày {day}; đúng là " in clerk.read(page).main.text, page
+    for page in ("/seasons/2024/events", "/seasons/2024/events.csv", f"/events/{grant}"):
+        assert (
+            "Khi xét, sổ ghi nhầm 933,50 điểm, đã sửa" in clerk.client.get(page, headers=HTML).text
+        ), page
+        then = clerk.client.get(f"{page}?as_of={before}", headers=HTML).text
+        assert "933,50" in then, page
+        assert "sổ ghi nhầm" not in then, page
+    rows = clerk.read("/seasons/2024/events?change=ANY").main.all("li", class_="entry")
+    (row,) = (row.text for row in rows if SAID in row.text)
+    assert f"ngày, lúc {viet_moment(office.stand.journal.at(cut).recorded_at)}" in row
     undoing = clerk.read(way(receipt, "Trở lại như trước"))
     assert "Bỏ lần sửa" in undoing.main.one("h1").text
     assert "đã được sửa tiếp" in undoing.main.text
