@@ -255,7 +255,9 @@ def test_one_clerk_enters_a_year_from_papers_and_every_record_is_true(clerk):
     assert [role for _, role in recorders] == ["STANDING_BODY"]
     codes = {event["on_behalf_of"] for event in events if event.get("represented")}
     names = {code: clerk.ask(f"/v1/bodies/{code}")["names"][-1]["name"] for code in codes}
-    for event, day, role, bodies in clerk.entered:
+    for event, day, author, bodies in clerk.entered:
+        # No rating says that an organisation exists since some day; that is the clerk's own entry.
+        role = None if event["stream"].startswith("party-organisation/") else author
         assert (event["on"], event.get("represented")) == (str(day), role), event
         assert role is None or names[event["on_behalf_of"]] in bodies, event
         if event["topic"].startswith("scorecard.self-score"):

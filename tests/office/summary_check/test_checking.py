@@ -1,6 +1,8 @@
 """A summary is checked without a ledger, and each finding stands at its cell."""
 
 import json
+import re
+import shlex
 import sys
 from decimal import Decimal
 
@@ -15,6 +17,7 @@ from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import from_text, regulation
 from ledger.tables.faults import FaultyFiles
 from tests.office.summary_check.summaries import KEPT, S02, checked, found
+from tests.server import CLONE
 
 PARTS = "Đơn vị;Nhóm I (60 điểm);Nhóm II (40 điểm);Điểm thưởng (5 điểm);Điểm trừ;Tổng điểm\n"
 RANKS = "Đơn vị;Tổng điểm;Xếp hạng\n"
@@ -248,3 +251,14 @@ def test_the_command_gives_json_and_a_copy_with_notes(thidua, tmp_path):
     sheet = openpyxl.load_workbook(tmp_path / "out/tonghop-ghi-chu.xlsx").active
     assert "cộng lại là 95" in sheet["H22"].comment.text
     assert sheet["I9"].comment.text.startswith("Lưu ý.")
+
+
+def test_the_three_lines_of_the_readme_find_the_raised_total(thidua, monkeypatch):
+    monkeypatch.chdir(CLONE)
+    lines = re.findall("bin/thidua check (.*)", (CLONE / "README.md").read_text())
+    answers = [thidua(*shlex.split(line, comments=True)) for line in lines]
+    assert [status for status, _ in answers] == [1, 1, 1]
+    for (_, said), words in zip(
+        answers, ("cộng lại là 87", "chưa đạt 90", "từ 87 thành 94"), strict=True
+    ):
+        assert words in said
