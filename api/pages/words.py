@@ -16,6 +16,7 @@ from ledger.questions.awarding.award_register import AWARD_STATUSES
 from ledger.questions.awarding.award_words import AWARDS, RATINGS
 from ledger.questions.awarding.eligibility import fits_lowered, verdict_tone, verdict_words
 from ledger.questions.inspecting.proof import ProofView
+from ledger.questions.plain_words import as_nominated, is_clusters_choice
 from ledger.questions.scoring.reprimand_states import STATES, TURNS
 from ledger.questions.scoring.scorecard import LAYER_FIELDS
 from ledger.rulebook.eligibility import EFFECTS, effects_under
@@ -55,15 +56,9 @@ OUTLOOKS: Final = {
 CONFLICTS: Final = names_of(Conflict)
 
 
-def _is_clusters_choice(event: EventView) -> bool:
-    """Tell whether an event is a nomination that cites a meeting or a paper."""
-    is_nomination = event.topic.startswith("award.nominated.")
-    return is_nomination and (bool(event.documents) or "tại cuộc họp" in event.says)
-
-
 def is_own_decision(event: EventView) -> bool:
     """Tell whether a conflict is warned of: not a meeting's choice, nor the end of a review."""
-    is_routine = event.topic == ReviewCompleted.topic or _is_clusters_choice(event)
+    is_routine = event.topic == ReviewCompleted.topic or is_clusters_choice(event)
     return bool(event.conflict and not is_routine)
 
 
@@ -73,7 +68,7 @@ def attributed(event: EventView) -> str:
         return event.says.replace("Cụm trưởng", event.author.role_name)
     if event.says.startswith("Cụm trưởng "):  # `for_officials` chooses between the two titles
         return event.says.replace("Cụm trưởng", "Cụm, khối trưởng", 1)
-    return event.says
+    return as_nominated(event)
 
 
 def proof_line(proof: ProofView) -> str:

@@ -17,6 +17,7 @@ from ledger.aggregates.reprimand import batch_named
 from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
+from ledger.questions.answer import EventView
 from ledger.questions.organising.directory import NamesView, season_in_words
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
@@ -189,3 +190,17 @@ def role_at(title: str, place: str) -> str:
     'Hội đồng Thi đua - Khen thưởng xã Mẫu'
     """
     return place if title.removesuffix(" TĐKT") in place else f"{title}, {place}"
+
+
+def is_clusters_choice(event: EventView) -> bool:
+    """Tell whether an event is a nomination that cites a meeting or a paper."""
+    is_nomination = event.topic.startswith("award.nominated.")
+    return is_nomination and (bool(event.documents) or "tại cuộc họp" in event.says)
+
+
+def as_nominated(event: EventView) -> str:
+    """Return an event's sentence, without saying that a head nominated itself if its cluster did.
+
+    The event's own sentence stays, because hearing files seal findings that quote it.
+    """
+    return event.says.replace(" tự suy tôn)", ")") if is_clusters_choice(event) else event.says

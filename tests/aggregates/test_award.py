@@ -151,7 +151,7 @@ def test_an_award_for_which_information_is_missing_is_not_said_to_be_against_the
 def test_a_head_that_nominates_its_own_unit_is_accepted_and_shown():
     event = nominate(conflict="OWN_UNIT")(state())
     assert event.conflict == "OWN_UNIT"
-    assert event.words().endswith(" (đơn vị cụm trưởng, khối trưởng)")
+    assert "tự suy tôn" in event.words()
 
 
 @pytest.mark.clause("A.I.3")

@@ -127,7 +127,7 @@ class AwardNominated(
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        own = " (đơn vị cụm trưởng, khối trưởng)" if self.conflict else ""
+        own = " (đơn vị cụm trưởng, khối trưởng tự suy tôn)" if self.conflict else ""
         at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         return f"Cụm, khối suy tôn {self.said.award(self.level)}{at}{_against(self)}{own}"
 

@@ -9,6 +9,7 @@ from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.questions.inspecting.event_list import EventList
 from ledger.questions.organising.directory import NamesView
+from ledger.questions.plain_words import as_nominated
 
 COLUMNS = (
     TabColumn("Số sự kiện", 10), TabColumn("Ngày của việc", 12), TabColumn("Việc đã ghi", 60),
@@ -38,7 +39,7 @@ def _rows(
 ) -> Iterator[tuple[Cell, ...]]:
     for event in answer.events:
         papers = [document.printed for document in event.documents]
-        first = (event.position, event.on, names.within(event.says, event.on, papers))
+        first = (event.position, event.on, names.within(as_nominated(event), event.on, papers))
         units = (
             "; ".join(names.on(unit, event.on) for unit in event.units),
             "; ".join(event.units),
