@@ -12,7 +12,7 @@ from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome
 from ledger.rulebook.regulation import from_text, regulation
 from tests.audit.signals.seasons import FIRST, PAPER, Played
-from tests.questions.test_outcomes import histories, void
+from tests.questions.test_outcomes import deciding, histories, void
 from tests.regulations.ward import PROVINCE, SCHOOLS, WARD
 
 
@@ -24,6 +24,25 @@ def test_a_first_score_is_placed_among_the_first_scores_of_the_rivals():
         played.send(unit, total)
     a = histories(played)["A"]
     assert (a.steps, a.baseline("FIRST_SCORE").outcome.inside) == ([], ())
+
+
+def test_a_cut_decides_for_both_rivals_though_its_meeting_gave_a_third_its_first_points():
+    played = Played()
+    played.quotas(GOV_FLAG=1)
+    for unit in "ABC":
+        played.add("cluster/C1", MemberAdmitted(unit=unit, from_day=FIRST, document=PAPER))
+    played.send("A", 930)
+    played.send("B", 925)
+    begins = played.position + 1
+    played.send("C", 700)
+    cut = played.adjust("A", -10)
+    for history in played.known.values():
+        history[:] = [
+            r.model_copy(update={"act_from": begins}) if r.position >= begins else r
+            for r in history
+        ]
+    upheld = played.adjust("A", 0)
+    assert deciding(played, "FIRST_SCORE") == {"A": [cut, upheld], "B": [cut, upheld]}
 
 
 def test_while_a_layer_lacks_a_line_the_last_whole_one_counts():

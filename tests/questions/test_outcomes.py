@@ -23,8 +23,8 @@ def histories(played, cluster="C1"):
     return cluster_outcomes(played.reckoning(), "2024", cluster, LAST)
 
 
-def deciding(played):
-    acts = deciding_acts(played.reckoning(), "2024", "C1", LAST, "NOTICE")
+def deciding(played, since="NOTICE"):
+    acts = deciding_acts(played.reckoning(), "2024", "C1", LAST, since)
     return {unit: [at for act in own for at in act.decisive] for (unit, _), own in acts.items()}
 
 

@@ -118,7 +118,9 @@ def _causes(
         order[step.position] = 3 if is_back and step.moved else 0 if step.moved else 1
         been.add((step.before, step.total_before))
     ends = {at: telling_events(act)[-1].position for at, act in acts.items()}
-    likely = sorted(acts.keys() - year.idle, key=lambda at: (order.get(ends[at], 2), -at))
+    likely = sorted(
+        acts.keys() - year.idle - history.counted, key=lambda at: (order.get(ends[at], 2), -at)
+    )
     # An act that only set the same points again would uphold them without the first.
     repeating = [at for at in acts if at in year.idle and acts[at][0].topic in SETTING_TOPICS]
     fewest = fewest_that(undo, likely) or fewest_that(undo, likely + repeating)

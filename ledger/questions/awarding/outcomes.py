@@ -121,6 +121,7 @@ class OutcomeHistory:
     """A unit's present outcome and total, and the steps to them from its first score.
 
     `regulations` are all that were applied on the way, by id; they name its awards and grades.
+    `counted` are the first positions of the acts whose first scores its own first baseline counts.
     """
 
     unit: str
@@ -130,6 +131,7 @@ class OutcomeHistory:
     total: Decimal | None = None
     baselines: list[Baseline] = field(default_factory=list)
     steps: list[OutcomeStep] = field(default_factory=list)
+    counted: set[int] = field(default_factory=set)
 
     def baseline(self, kind: BaselineKind) -> Baseline | None:
         """Return the first baseline of a kind."""
@@ -355,7 +357,9 @@ class _Replay:
 
         of_cards = [(Scorecard.part(r.stream, "unit"), r) for r in act if Scorecard.owns(r.stream)]
         returned = {u for u, r in of_cards if type(r.facts) is ScorecardReturned and not r.corrects}
-        first = any(self._is_first_score(unit) for unit, _ in of_cards)
+        scored = {u for u, _ in of_cards if self.known.units[u].score.figure is not None}
+        new_units = {u for u in scored if not self.histories[u].baselines}
+        first = bool(new_units) and lines.keys().isdisjoint(scored - new_units)
         for unit in self.histories if changed else {*returned, *lines}:
             self._note(unit, act, lines.get(unit, {}), first=first, returned=unit in returned)
         for unit, recorded in of_cards:
@@ -383,11 +387,6 @@ class _Replay:
             lines[card.unit] = {criterion: points for criterion, points in gained if points}
         return figures != before
 
-    def _is_first_score(self, unit: str) -> bool:
-        return (
-            not self.histories[unit].baselines and self.known.units[unit].score.figure is not None
-        )
-
     def _note(
         self,
         unit: str,
@@ -399,16 +398,19 @@ class _Replay:
     ) -> None:
         """Add a step to a unit's history if anything changed, or begin it with the first score.
 
-        `first`: the act gave some unit its first score. A place means nothing while the first
-        scores come in, so the history of a unit to which nothing else has happened begins anew.
+        `first`: the act gave some unit its first score, and changed no other unit's points.
+        A place means nothing while the first scores come in, so the history of a unit to which
+        nothing else has happened begins anew.
         """
         member, history = self.known.units[unit], self.histories[unit]
         outcome, total = self.known.outcome(unit), member.score.figure
         self.applied[member.rules.id] = member.rules
+        untouched = not (lines or history.steps) and all(
+            b.kind == "FIRST_SCORE" for b in history.baselines
+        )
+        if first and untouched:
+            history.counted.add(act[0].position)
         if lines or returned or (outcome, total) != (history.outcome, history.total):
-            untouched = not (lines or history.steps) and all(
-                b.kind == "FIRST_SCORE" for b in history.baselines
-            )
             corrector = next((r.corrects.by for r in act if r.corrects), None)
             if corrector and total is None and not history.baselines[1:]:
                 history.baselines, history.steps = [], []  # the card was another unit's
