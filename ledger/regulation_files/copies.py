@@ -45,6 +45,7 @@ def _as_an_office_writes(rules: Regulation) -> dict[str, Any]:
     tables: dict[str, Any] = _without_ours(rules.model_dump(by_alias=True, exclude_defaults=True))
     tables.pop("checked_on", None)
     tables.pop("tie_sources", None)  # they cite the program's own readings
+    tables["scale"]["bonus_inside"] = rules.scale.bonus_inside  # its clause says so
     tables["council"] = tables["quorum"]  # the shipped ones have one quorum for both
     if built := rules.construction:
         tables["paper"] = {

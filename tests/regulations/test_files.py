@@ -198,7 +198,16 @@ def test_the_copy_of_a_shipped_regulation_is_a_sound_file_with_its_rules_and_cla
     assert (checked.faults, checked.rules.id) == ((), "cua-ta")
     assert not re.search(r"R-\d\d", checked.text)
     unsourced = rules.model_copy(update={"tie_sources": {}})
-    assert summary(checked.rules)[1:-2] == summary(unsourced)[1:-2]
+    ours, theirs = (
+        [(part.key, line) for part in summary(one)[1:-2] for line in part.lines]
+        for one in (checked.rules, unsourced)
+    )
+    assert [(key, line.says) for key, line in ours] == [(key, line.says) for key, line in theirs]
+    # The cut to the scale is a reading of the ledger's, which no clause of the copy states.
+    differing = [
+        (one[0], one[1].cited) for one, other in zip(ours, theirs, strict=True) if one != other
+    ]
+    assert differing == [("scale", "mặc định của sổ")] * 2
     for topic in (t for t in topics() if any(c.id == clause_about(t) for c in rules.clauses)):
         assert checked.rules.cited(clause_about(topic)) == rules.cited(clause_about(topic))
 
