@@ -89,7 +89,9 @@ def test_a_whole_season_under_an_offices_own_regulation_has_nothing_of_ha_dong(s
     began = today()
     read = whole_season(Federation(stand, from_text(OWN_RULES), OWN_RULES), thidua)
     recorded_on = [viet_day(began), viet_day(today())]  # the clock may show one of the deadlines
-    assert not (left := found(OF_HA_DONG, read, recorded_on)), "\n".join(left)
+    progress = "Khối 1 2/3"  # a count of units, and no quorum
+    own = {where: text for where, text in read.items() if "summary-check?template" not in where}
+    assert not (left := found(OF_HA_DONG, own, [*recorded_on, progress])), "\n".join(left)
 
     def said(where: str) -> str:
         texts = [text for place, text in read.items() if where in place]

@@ -571,14 +571,20 @@ def is_as_its_own(entry: Entry, ledger: Ledger) -> bool:
 
 
 def names_both(entry: Entry, events: Sequence[AnyRecorded]) -> None:
-    """Each event of an entered act names the clerk, the body, its role and the paper."""
+    """Each event of an entered act names the clerk, the body, its role and the paper.
+
+    An organisation that a list of ratings needs is the clerk's own entry, and cites no paper.
+    """
+    is_list = entry.act.name == "party-rating.record-units"
     for r in events:
+        is_own = is_list and r.stream.startswith("party-organisation/")
         same(
             f"envelope of {r.topic}, from {entry.act}",
             (r.by.person, r.by.body, r.by.role, r.on_behalf_of, r.represented),
-            (*entry.act.by, *entry.act.author[1:]),
+            (*entry.act.by, *((None, None) if is_own else entry.act.author[1:])),
         )
-        same(f"paper of {r.topic}, from {entry.act}", r.source and r.source.printed, entry.paper)
+        paper = None if is_own else entry.paper
+        same(f"paper of {r.topic}, from {entry.act}", r.source and r.source.printed, paper)
 
 
 # 7. No outcome moves unseen
