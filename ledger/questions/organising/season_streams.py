@@ -64,6 +64,7 @@ def _divided(read: Reckoning, season: str) -> Mapping[str, set[str]]:
         naming[CriteriaSet.part(stream, "cluster")].add(stream)
 
     year, divided = read.state(Season, season, undated=True), {}
+    council = [Council.stream_id(year.council)] if year.council else []  # none in a void season
     kinds = [k for k in STREAMS.values() if {*k.stream_key} <= {"season", "cluster", "unit"}]
     for stream, history in read.below(Cluster.stream_prefix(), undated=True).items():
         cluster, state = Cluster.part(stream, "cluster"), Cluster.folded(stream, history)
@@ -76,5 +77,5 @@ def _divided(read: Reckoning, season: str) -> Mapping[str, set[str]]:
                 for unit in units
             }
             shared = (naming[code] for code in (None, cluster, *units))
-            divided[cluster] = own.union([Council.stream_id(year.council)], *shared)
+            divided[cluster] = own.union(council, *shared)
     return divided
