@@ -102,9 +102,12 @@ class Trust(NamedTuple):
 
 def opened(conninfo: str) -> Connection[TupleRow]:
     """Return a connection for reading the journal, in UTC, in autocommit."""
-    return connect(
+    connection = connect(
         conninfo, autocommit=True, patience=CONNECT_SECONDS, application_name="thidua log"
     )
+    # The log's statements are short, so one that goes on and on has frozen halfway.
+    connection.longest = 3 * connection.silent_most
+    return connection
 
 
 def sound(connection: Connection[TupleRow], first: int, last: int, trust: Trust) -> Checked:

@@ -7,6 +7,7 @@ again.
 
 import fcntl
 import os
+import secrets
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
@@ -40,6 +41,16 @@ MANY = 20_000
 _PATIENCE = "select set_config('lock_timeout', '3s', %s)"
 _LOCK = "select pg_advisory_lock(hashtextextended('thidua.log', 0))"
 _LOCK_UNTIL_COMMIT = "select pg_advisory_xact_lock(hashtextextended('thidua.log', 0))"
+# A session bears the name of the file that its integrator has locked, as a lock that all can see.
+_BEAR = "select pg_advisory_lock_shared(728, hashtext(%s))"
+_LEFT_BEHIND = (
+    "select from pg_locks log join pg_locks file using (locktype, database, pid, granted)"
+    " where locktype = 'advisory' and granted"
+    " and database = (select oid from pg_database where datname = current_database())"
+    " and (log.classid::bigint << 32 | log.objid::bigint) = hashtextextended('thidua.log', 0)"
+    " and log.objsubid = 1"
+    " and (file.classid, file.objid, file.objsubid) = (728, hashtext(%s)::oid, 2)"
+)
 # If this host dies without a word, the server ends its session within 20 s instead of two hours.
 _WATCHED = (
     "set tcp_keepalives_idle = 5; set tcp_keepalives_interval = 5; set tcp_keepalives_count = 3;"
@@ -47,6 +58,8 @@ _WATCHED = (
 )
 _HEAD = "select position, exists (select from ledger.entries) from ledger.head"
 _LEAF = "select leaf from ledger.entries where position = %s"
+_BOOT = Path("/proc/sys/kernel/random/boot_id")
+_THIS_PROCESS = secrets.token_hex(16)
 
 Promised = Callable[[int], Iterable[tuple[int, bytes]]]
 """Returns the positions after a given one that were confirmed to users, with their leaves."""
@@ -57,15 +70,20 @@ class Elsewhere(Exception):  # noqa: N818 — an answer to the operator
 
 
 @contextmanager
-def held(directory: Path) -> Iterator[None]:
-    """Lock the log of a directory. Elsewhere: another process has locked it."""
+def held(directory: Path) -> Iterator[str]:
+    """Lock the log of a directory. Elsewhere: another process has locked it.
+
+    Yields a name for the locked file that no copy has, not even on a cloned disk.
+    """
     make_directory(directory / "integrator")
     with (directory / "integrator" / "lock").open("ab") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise Elsewhere(f"một tiến trình khác đang giữ nhật ký trong {directory}") from None
-        yield
+        boot = _BOOT.read_text() if _BOOT.exists() else _THIS_PROCESS
+        file = os.fstat(lock.fileno())
+        yield f"{boot} {file.st_dev} {file.st_ino}"
 
 
 def lock_log(connection: Connection[TupleRow], *, until_commit: bool = False) -> bool:
@@ -105,11 +123,12 @@ class Integrator:
         self._held = ExitStack()
         self._connection: Connection[TupleRow] | None = None
         self._growing: Growing | None = None
+        self._lock_file, self._locked = "", False
 
     def __enter__(self) -> Self:
         """Lock the directory. Elsewhere: another process holds the lock."""
         with ExitStack() as taken:
-            taken.enter_context(held(self._directory))
+            self._lock_file = taken.enter_context(held(self._directory))
             self._growing = taken.enter_context(closing(Growing(growing_file(self._directory))))
             self._held = taken.pop_all()
         return self
@@ -196,20 +215,32 @@ class Integrator:
         return self._growing
 
     def _database(self) -> Connection[TupleRow]:
-        if self._connection is None or self._connection.closed:
-            connection = opened(self._conninfo)
-            try:
-                connection.execute(_WATCHED)
-                if locked := lock_log(connection):
-                    self._connected(connection)
-            except BaseException:
-                connection.close()
-                raise
-            if not locked:
-                connection.close()
-                raise Elsewhere("một tiến trình khác đang tích hợp nhật ký của sổ này")
-            self._connection = connection
+        try:
+            if self._connection is None or self._connection.closed:
+                self._connection = opened(self._conninfo)
+                self._connection.execute(_WATCHED)
+                self._connection.execute(_BEAR, (self._lock_file,))
+                self._lock(self._connection)
+            elif not (self._locked or self._left_behind(self._connection)):
+                self._lock(self._connection)
+        except BaseException:
+            self.disconnect()
+            raise
         return self._connection
+
+    def _lock(self, connection: Connection[TupleRow]) -> None:
+        self._locked = lock_log(connection)
+        if not (self._locked or self._left_behind(connection)):
+            raise Elsewhere("một tiến trình khác đang tích hợp nhật ký của sổ này")
+        self._connected(connection)
+
+    def _left_behind(self, connection: Connection[TupleRow]) -> bool:
+        """Say whether the log's lock is with a session that was opened under our lock file.
+
+        Nobody uses that session, since we have the file now. It is frozen and cannot be ended, so
+        it keeps all other integrators out on our behalf.
+        """
+        return connection.execute(_LEFT_BEHIND, (self._lock_file,)).rowcount > 0
 
     def _waiting(self) -> dict[int, bytes]:
         """Return the promises that are not integrated yet. Alarm: an integrated entry breaks one.

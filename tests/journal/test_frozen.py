@@ -1,9 +1,11 @@
 """A frozen server is given up and a slow one is not; only the primary can have lost events."""
 
 import logging
+import shutil
 import subprocess
 import tempfile
 from contextlib import ExitStack, closing
+from copy import copy as copy_of
 from pathlib import Path
 
 import psycopg
@@ -20,6 +22,7 @@ from ledger.journal.server.pool import Pool
 from ledger.journal.server.postmaster import Postmaster
 from ledger.log.alarm import Alarm
 from ledger.log.comparing import expect_history
+from ledger.log.integrator import Elsewhere
 from ledger.operations.bootstrap import prepare
 from ledger.proofs.signing.promises import Promises, PromisesLost
 from ledger.settings import Settings
@@ -184,6 +187,41 @@ def test_only_what_the_newest_primary_lacks_is_lost(servers, tmp_path):
             with pytest.raises(psycopg.OperationalError, match="máy dự phòng"):
                 check()
         old.ask("select pg_promote()")
+
+
+def test_frozen_sessions_are_given_up_together_and_a_slow_one_is_not(servers, monkeypatch):
+    monkeypatch.setattr(replication, "WAIT_SECONDS", 0.1)
+    with closing(Pool(servers[0].owner, size=2, patience=5, idle_in_transaction=60)) as pool:
+        with pool.connection() as one, pool.connection():
+            one.silent_most, one.longest = 1.5, 20
+        with servers[0].sessions_frozen():
+            with pytest.raises(ConnectionTimeout, match="no sign"), pool.connection() as one:
+                one.execute("select")
+            with pool.connection() as new:
+                new.silent_most = 1.5
+                assert new.execute("select pg_sleep(2.5)").rowcount == 1
+
+
+def test_the_lock_of_a_frozen_session_serves_its_own_directory_and_no_copy(servers, tmp_path):
+    old = servers[0]
+    address = make_conninfo(old.owner, user="thidua_app")
+    with closing(open_ledger(address)) as ledger, ExitStack() as freezing:
+        logged = Logged(Stand(old.owner, address, ledger), tmp_path / "log")
+        size = logged.record(1)
+        with logged.integrator() as first:
+            first.catch_up()
+            freezing.enter_context(machine.frozen(first._database().info.backend_pid))
+        copy = copy_of(logged)
+        copy.directory = shutil.copytree(logged.directory, tmp_path / "copy")
+        with logged.integrator() as restarted, copy.integrator() as second:
+            assert restarted.catch_up() == size
+            with pytest.raises(Elsewhere):
+                second.catch_up()
+            freezing.close()
+            holders = "select pid from pg_locks where locktype = 'advisory' and objsubid = 1"
+            until("the session has ended", lambda: not old.ask(holders))
+            assert logged.record(1) == restarted.catch_up()
+            assert old.ask(holders) == [(restarted._database().info.backend_pid,)]
 
 
 def test_a_service_gives_up_on_a_lock_and_leaves_no_session_waiting(servers):

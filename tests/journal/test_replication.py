@@ -5,7 +5,7 @@ import signal
 import subprocess
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, contextmanager
+from contextlib import ExitStack, closing, contextmanager
 from contextvars import copy_context
 from datetime import timedelta
 from pathlib import Path
@@ -36,6 +36,7 @@ from ledger.settings import Settings
 from tests import server as place
 from tests.api.office import CARD, HELD, LINES, TODAY, UNIT, People, Web, application, furnish
 from tests.conftest import Stand
+from tests.failover.machine import frozen
 from tests.journal.putting import HEAD, PAPER, UNDER, rename, under
 from tests.journal.test_restarts import Restarting
 from tests.log.logged import Logged
@@ -85,6 +86,22 @@ class Primary(Restarting):
                 yield receiver
             finally:
                 receiver.kill()
+
+    @contextmanager
+    def sessions_frozen(self):
+        """Freeze the open sessions, each between two transactions; new ones work."""
+        others = "from pg_stat_activity where backend_type = 'client backend'"
+        with ExitStack() as stack, psycopg.connect(self.owner, autocommit=True) as owner:
+            while True:
+                pids = owner.execute(f"select pid {others} and pid <> pg_backend_pid()").fetchall()
+                stopped = stack.enter_context(frozen(*(pid for (pid,) in pids)))
+                busy = "(state, wait_event) is distinct from ('idle', 'ClientRead')"
+                if not owner.execute(
+                    f"select {others} and pid = any(%s) and {busy}", (stopped,)
+                ).rowcount:
+                    break
+                stack.close()
+            yield
 
     def opened(self, *, patience=0.6, **given):
         ledger = open_ledger(make_conninfo(self.owner, user="thidua_app"), pool=4, **given)

@@ -129,6 +129,7 @@ def connect(
         patient = given | {"connect_timeout": int(max(login, LONG_SILENT_SECONDS))}
         direct = pid == connection.info.backend_pid
         connection.answers = partial(_answers, conninfo, patient, started if direct else None)
+        connection.stuck = partial(_waits_for_client, conninfo, given, pid) if direct else None
         connection.pulse = _PULSES.setdefault((*same.values(), started), connection.pulse)
         beside = partial(connect, conninfo, autocommit=True, **given)
         connection.watch(pid, beside, synchronous=synchronous)
@@ -326,6 +327,15 @@ def _answers(conninfo: str, parameters: dict[str, Any], started: str | None) -> 
     except psycopg.Error as error:
         # The second: the queue of a Unix socket is full of connections that nobody accepts.
         return not (isinstance(error, ConnectionTimeout) or "temporarily unavailable" in str(error))
+
+
+def _waits_for_client(conninfo: str, parameters: dict[str, Any], pid: int) -> bool:
+    """Say whether a session waits for its client; False if the server does not tell."""
+    waiting = "select from pg_stat_activity where pid = %s and wait_event_type = 'Client'"
+    with suppress(psycopg.Error), _opened(conninfo, parameters) as other:
+        other.silent_most = SILENT_SECONDS
+        return other.execute(waiting, (pid,)).rowcount > 0
+    return False
 
 
 def _set(connection: Connection[TupleRow], session: Mapping[str, str]) -> str:

@@ -34,7 +34,7 @@ SILENT_SECONDS = 8.0
 LONG_SILENT_SECONDS = 30.0
 """The same for maintenance, which has more to lose."""
 SERVING_SECONDS = 90.0
-"""How long a running service waits for a lock, a stuck session or a slow statement."""
+"""How long a running service waits for a lock, or for a statement that seems to be running."""
 _BEHIND_SECONDS = 0.2
 """How long a request waits for another one that is asking whether the standbys are back."""
 
@@ -95,7 +95,7 @@ class Standbys:
 class WatchedConnection(Connection[TupleRow]):
     """A connection whose commits raise NotReplicated unless the standbys confirm them in time.
 
-    Any wait raises ConnectionTimeout, and ends the connection, if the server seems frozen.
+    Any wait raises ConnectionTimeout, and ends the connection, if server or session seems frozen.
     """
 
     address: dict[str, Any]
@@ -103,6 +103,8 @@ class WatchedConnection(Connection[TupleRow]):
     pulse: Pulse
     answers: Callable[[], bool] | None = None
     """Asks its server for a sign of life; without it, only its own answer counts as one."""
+    stuck: Callable[[], bool] | None = None
+    """Asks its server whether the session waits for this client."""
     silent_most = LONG_SILENT_SECONDS
     longest = float("inf")
     """How long any wait may take, even on a server that lives."""
@@ -152,16 +154,17 @@ class WatchedConnection(Connection[TupleRow]):
 
     def _limited(self, steps: Generator[Any, Any, T]) -> Generator[Any, Any, T]:
         """Pass on the driver's steps. It wakes ten times a second while the server is silent."""
-        since, not_before, silent, woke = None, 0.0, 0.0, 0.0
+        since, not_before, silent, woke, looked, stuck = None, 0.0, 0.0, 0.0, 0.0, False
         try:
             wanted = next(steps)
             while True:
                 if ready := (yield wanted):
-                    woke = 0.0
+                    woke, stuck = 0.0, False
                 else:
                     now = monotonic()
+                    heard = 0.0 if stuck else self.pulse.heard
                     # If this process was itself suspended, that is not held against the server.
-                    silent = 0.0 if self.pulse.heard >= woke else silent + min(now - woke, 1.0)
+                    silent = 0.0 if heard >= woke else silent + min(now - woke, 1.0)
                     since, woke = since or now, now
                     if silent >= self.silent_most:
                         self.pulse.given_up = now
@@ -172,6 +175,8 @@ class WatchedConnection(Connection[TupleRow]):
                         self._hang_up(f"the statement took more than {self.longest:g} seconds")
                     elif silent >= ASK_SECONDS and self.answers:
                         self.pulse.ask(self.answers)
+                    elif heard >= max(since, looked) + WAIT_SECONDS:
+                        looked, stuck = now, self._is_stuck()
                     elif self._watching and now >= max(since + self._patience(), not_before):
                         self._cancel_if_held_up()
                         pause = BRIEF_WAIT_SECONDS if self._synchronous else LONG_WAIT_SECONDS
@@ -180,6 +185,11 @@ class WatchedConnection(Connection[TupleRow]):
         except StopIteration as end:
             answer: T = end.value
             return answer
+
+    def _is_stuck(self) -> bool:
+        """Say whether session and client wait for each other; then only an answer shows life."""
+        asking = self.pgconn.transaction_status == TransactionStatus.ACTIVE
+        return asking and self.stuck is not None and self.stuck()
 
     def _patience(self) -> float:
         standbys = self.standbys

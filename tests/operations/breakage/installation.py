@@ -208,6 +208,10 @@ class Installation:
                 with suppress(ProcessLookupError):
                     os.kill(process, signal.SIGCONT)
 
+    def sessions_frozen(self):
+        """The sessions that are open stop between two transactions; new ones work."""
+        return self._primary.sessions_frozen()
+
     def failover(self):
         """Promote a copy of the frozen primary in place of its standby; return the old primary."""
         self._standby.close()

@@ -112,3 +112,26 @@ def test_every_place_names_the_cause_and_is_green_after_the_repair(sound, way):
         expect_published(installation, repaired)
         record_and_publish(installation)
         assert f"{ServicePart.HISTORY.value}:" not in installation.service.said()[start:]
+
+
+@pytest.mark.rotates
+def test_acts_and_the_log_go_on_while_the_sessions_that_were_open_stay_frozen(sound):
+    with sound() as installation, ThreadPoolExecutor() as pool:
+        start = len(installation.service.said())
+
+        def record(name):
+            while (status := attempt(installation, name)) != 201:
+                assert (status, time.monotonic() - began < LIMIT_SECONDS) == (503, True)
+
+        record_and_publish(installation)  # the log of each ledger has a session, and its lock
+        with installation.sessions_frozen():
+            began = time.monotonic()
+            list(pool.map(record, installation.names))
+            recorded = time.monotonic() - began
+            expect_published(installation, began)
+            published = time.monotonic() - began
+            sys.stdout.write(
+                f"\nRecorded after {recorded:.0f} s, published after {published:.0f} s\n"
+            )
+            assert not disagreeing(installation, start, None)
+        record_and_publish(installation)
