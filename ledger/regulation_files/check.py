@@ -16,6 +16,7 @@ from ledger.regulation_files.flaws import (
 from ledger.regulation_files.shapes import add_refused, keys_of, sound_part
 from ledger.regulation_files.statements import ReadFile, read
 from ledger.regulation_files.worked_cases import CaseOutcome, work_case
+from ledger.rulebook.laws import undated_laws
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import newer_law
 from ledger.rulebook.working_days import years
@@ -133,7 +134,7 @@ def _built(tables: dict[str, Any], digest: str, faults: FaultList) -> Regulation
 
 def _notes(rules: Regulation) -> tuple[str, ...]:
     """Return what the writer should know, although the file can be issued."""
-    notes = [*newer_law(rules)]
+    notes = [*newer_law(rules), *undated_laws(rules)]
     scale = rules.scale
     if not scale.bonus_inside and scale.highest is None and scale.total != "CRITERIA":
         notes.append(

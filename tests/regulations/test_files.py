@@ -4,6 +4,7 @@ import re
 import time
 import tomllib
 import unicodedata
+from datetime import date
 from hashlib import sha256
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from ledger.regulation_files.copies import copy_of, examples
 from ledger.regulation_files.summary import PARTS, summary
 from ledger.regulation_files.writing import to_toml
 from ledger.rulebook.ballots import votes_needed
+from ledger.rulebook.laws import full_citation
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
 from tests.regulations.ward import PROVINCE, SCHOOLS, WARD
 
@@ -184,11 +186,32 @@ def test_a_file_that_is_no_regulation_is_refused_in_short_time(text):
     assert time.process_time() - began < 2
 
 
+@pytest.mark.parametrize(
+    ("basis", "cited", "noted"),
+    [
+        ("Căn cứ Luật Thi đua khen thưởng năm 2022;", "Luật Thi đua, khen thưởng ngày 15 tháng 6", 0),
+        ("Luật Tổ chức chính quyền địa phương 2015", "Luật Tổ chức chính quyền địa phương ngày 19 tháng 6", 0),
+        ("152/2025/NĐ-CP", "Nghị định số 152/2025/NĐ-CP ngày 14 tháng 6 năm 2025 của Chính phủ", 0),
+        ("Luật Thi đua, khen thưởng ngày 26/11/2003", None, 0),
+        ("Luật Thi đua, khen thưởng năm 2003", None, 1),
+        ("Thông tư số 15/2025/TT-BNV", None, 1),
+        ("Điều lệ Liên đoàn Mẫu", None, 0),
+    ],
+)  # fmt: skip
+def test_a_law_without_a_date_gets_its_date_or_a_note(basis, cited, noted):
+    full = full_citation(basis, date(2026, 1, 1))
+    assert full.startswith(cited) if cited else full is None
+    notes = check(WARD.replace("year = 2026", f'year = 2026\nlegal_bases = ["{basis}"]')).notes
+    assert sum("chưa có ngày ban hành" in note for note in notes) == noted
+
+
 def test_newer_law_is_a_note_and_no_fault():
     based = WARD.replace("year = 2026", 'year = 2026\nlegal_bases = ["152/2025/NĐ-CP"]')
     assert check(based).sound
-    assert "Nghị định số 368/2026/NĐ-CP" in check(based).notes[0]
-    assert "368/2026" not in str(check(based.replace('CP"]', 'CP", "368/2026/NĐ-CP"]')).notes)
+    assert "đã có Nghị định số 368/2026/NĐ-CP" in check(based).notes[0]
+    assert "đã có Nghị định số 368/2026" not in str(
+        check(based.replace('CP"]', 'CP", "368/2026/NĐ-CP"]')).notes
+    )
 
 
 @pytest.mark.parametrize("shipped", SHIPPED)

@@ -18,6 +18,7 @@ from ledger.exports.documents.dispute_decision import dispute_decision
 from ledger.exports.documents.grade_decision import by_council, grade_decision, last_grades
 from ledger.exports.documents.hearing_paper import hearing_paper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
+from ledger.exports.documents.legal_basis import with_laws_dated
 from ledger.exports.documents.minutes import MinutedMeeting, minutes
 from ledger.exports.documents.office import BLANK, Letterhead, OfficeSettings, Particulars
 from ledger.exports.documents.parts import BlankBallot, Notes, PrintedPaper
@@ -33,7 +34,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused, Unknown
-from ledger.kernel.values import viet_day
+from ledger.kernel.values import VIETNAM, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view, season_at
 from ledger.questions.awarding.award_register import homes, register_in
@@ -111,9 +112,17 @@ class Drawing:
         self._sheets: dict[str, HearingSheet] = {}
 
     def paper(self, wanted: WantedPaper, typed: Particulars = NOTHING_TYPED) -> PrintedPaper:
-        """Return a paper, with the objections to its events at its end or above its ballot.
+        """Return a paper. Unknown: the ledger did not have what it is about.
 
-        Unknown: the ledger did not have what it is about.
+        It cites the laws of its own day; while that is open, those of the point in time.
+        """
+        day = typed.date or self.valid_on or self.at.astimezone(VIETNAM).date()
+        return with_laws_dated(self.content(wanted, typed), day)
+
+    def content(self, wanted: WantedPaper, typed: Particulars) -> PrintedPaper:
+        """Return what a paper says, with the objections at its end or above its ballot.
+
+        Its laws have no dates yet, so that a paper can be compared with one of another day.
         """
         paper, every = self._paper(wanted, typed), objections_at(self._ledger, self._read.cut)
         own = concerning(every, {*positions_in(self._sources(wanted))}) if every else ()

@@ -1,8 +1,12 @@
 """The legal basis (căn cứ) of a paper: the season's regulation, and what that one rests on."""
 
 import re
+from dataclasses import replace
+from datetime import date
 
+from ledger.exports.documents.parts import Paragraph, Part, PrintedPaper
 from ledger.rulebook.construction import SourcePaper
+from ledger.rulebook.laws import full_citation
 from ledger.rulebook.regulation import Regulation
 
 _KINDS = {
@@ -41,6 +45,18 @@ def committee_basis(rules: Regulation) -> list[str]:
     own = legal_basis(rules)
     named = " ".join(own).lower()
     return [*(f"Căn cứ {law};" for law in _OF_COMMITTEES if law.lower() not in named), *own]
+
+
+def with_laws_dated(paper: PrintedPaper, day: date) -> PrintedPaper:
+    """Return a paper of a day with the laws among its grounds cited in full, each once."""
+    parts: list[Part] = []
+    for part in paper.parts:
+        if isinstance(part, Paragraph) and part.italic and (law := full_citation(part.text, day)):
+            ground = replace(part, text=f"Căn cứ {law}{part.text[-1]}")
+            parts += [] if ground in parts else [ground]
+        else:
+            parts.append(part)
+    return replace(paper, parts=tuple(parts))
 
 
 def _basis(written: str) -> str:

@@ -90,7 +90,7 @@ class Notes:
 
 @dataclass(frozen=True)
 class Annex:
-    """The title of an annex (phụ lục), which begins a page."""
+    """The title of an annex (phụ lục), which begins a page and counts its pages from 1."""
 
     lines: tuple[str, ...]
     note: str = ""

@@ -13,6 +13,7 @@ from docx.document import Document
 from docx.enum.table import WD_CELL_VERTICAL_ALIGNMENT
 from docx.enum.text import WD_ALIGN_PARAGRAPH
 from docx.oxml import OxmlElement
+from docx.oxml.ns import qn
 from docx.shared import Mm, Pt
 from docx.table import Table as WordTable
 from docx.table import _Cell
@@ -112,9 +113,8 @@ def _add(document: Document, part: Part) -> None:
         case PrintedTable():
             _add_table(document, part)
         case Annex():
-            first, *others = part.lines
-            document.add_paragraph(first, style="Annex").paragraph_format.page_break_before = True
-            for line in others:
+            _begin_section(document)
+            for line in part.lines:
                 document.add_paragraph(line, style="Annex")
             document.add_paragraph(style="Addressee").add_run(part.note).italic = True
         case Notes():
@@ -124,6 +124,14 @@ def _add(document: Document, part: Part) -> None:
             raise TypeError(f"{part.kind}: only forms have this part, and they are only printed")
         case _:
             _add_end(document, part)
+
+
+def _begin_section(document: Document) -> None:
+    """Begin a page that counts as the first. Headers and footers stay those of the letter."""
+    section = document.add_section()._sectPr  # noqa: SLF001 — the library cannot number pages
+    if section.find(qn("w:pgNumType")) is None:
+        numbering = OxmlElement("w:pgNumType", {qn("w:start"): "1"})
+        section.insert_element_before(numbering, "w:cols", "w:titlePg", "w:docGrid")
 
 
 def _add_end(document: Document, part: Closing | Signatures | Receivers) -> None:

@@ -157,6 +157,8 @@
     for l in p.lines { block(above: 5pt, below: 5pt, l) }
   },
   annex: p => {
+    // An annex counts its own pages. Only an update ahead of the break is seen by the next page's header.
+    counter(page).update(0)
     pagebreak()
     set par(first-line-indent: 0pt, justify: false, spacing: 0.5em)
     align(center, { bold(lines(p.lines)); if p.note != "" { linebreak(); emph(p.note) } })

@@ -1,0 +1,58 @@
+"""The full citation of a law that a regulation names without its date, from `laws.toml`."""
+
+import re
+import tomllib
+from datetime import date
+from functools import cache
+from importlib.resources import files
+from typing import Any
+
+from ledger.kernel.values import fold_marks
+from ledger.rulebook.regulation import Regulation
+
+_NAMED = re.compile(
+    r"(?:can cu )?(?P<name>\D*?) ?(?:(?:nam )?(?P<year>\d{4})|(?:so )?(?P<number>\d+/\d{4}/\S+))?"
+    r"(?: cua (?:chinh phu|quoc hoi))?"
+)
+_OF_THE_STATE = re.compile(r"(can cu )?(luat|bo luat|phap lenh|nghi dinh|thong tu|\d+/\d{4}/)")
+_DAY = re.compile(r"\d+[/.-]\d+[/.-]\d{4}|thang \d+ nam \d{4}")
+
+
+def full_citation(basis: str, day: date) -> str | None:
+    """Return how a paper of a day cites a legal basis; None if that says more, or is not known.
+
+    A name without number or year means the law that is in force on that day.
+
+    >>> full_citation("Căn cứ Luật số 06/2022/QH15;", date(2026, 1, 1))
+    'Luật Thi đua, khen thưởng ngày 15 tháng 6 năm 2022'
+    """
+    named = _NAMED.fullmatch(_plain(basis))
+    if named is None:
+        return None
+    for law in reversed(_laws()):
+        number, year = _plain(law["number"]), law["number"].split("/")[1]
+        in_force = "since" in law and law["since"] <= day
+        by_name = named["name"] == _plain(law["name"]) and named["year"] in {None, year}
+        if named["number"] == number if named["number"] else by_name and in_force:
+            return str(law["cited"])
+    return None
+
+
+def undated_laws(rules: Regulation) -> list[str]:
+    """Return a sentence for each law among a regulation's bases that papers cite without a date."""
+    return [
+        f"Căn cứ «{basis}» chưa có ngày ban hành: hãy ghi thêm, để văn bản lập từ sổ dẫn đủ."
+        for basis in (rules.paper.legal_bases if rules.paper else ())
+        if _OF_THE_STATE.match(_plain(basis))
+        and not (_DAY.search(_plain(basis)) or full_citation(basis, date.max))
+    ]
+
+
+def _plain(text: str) -> str:
+    return " ".join(fold_marks(text).replace(",", " ").split()).rstrip(" ;.")
+
+
+@cache
+def _laws() -> list[dict[str, Any]]:
+    raw = files(__package__).joinpath("laws.toml").read_text(encoding="utf-8")
+    return [*tomllib.loads(raw)["laws"]]
