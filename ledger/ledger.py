@@ -190,16 +190,16 @@ class Ledger:
         return Cut(position, valid_on), AsOf(position, known)
 
     def keep_file(
-        self, body: bytes, media_type: str, *, by: Actor, command: str
+        self, body: bytes, media_type: str, *, by: Actor, command: str, content: bytes = b""
     ) -> document_files.StoredFile:
         """Store a document's file by its content, with a command id that no act may use too.
 
         The same id with the same content gets its first result. Refused: the id was used for other
-        content; nothing was stored.
+        content; nothing was stored. `content` is the request, if the file is what came of one.
         """
         address = sha256(body).hexdigest()
         given = {"file": address, "media_type": media_type, "by": by.model_dump(mode="json")}
-        content = canonical(given)
+        content = content or canonical(given)
         mandate = Mandate(by=by, on=self.today(), command=command)
         keyed = Command(by.person, command, fingerprint(content))
         while self.journal.first_answer(mandate, content) is None:

@@ -21,6 +21,7 @@ from ledger.exports.documents.office import OfficeSettings, Particulars
 from ledger.exports.documents.parts import PrintedPaper
 from ledger.exports.documents.printing import PDF, printed
 from ledger.exports.documents.word import DOCX, written
+from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.fields import Called
@@ -206,19 +207,42 @@ def issue(
     idempotency_key: IdempotencyKey,
     body: PaperOrder,
 ) -> IssuedPaper:
-    """Make a paper to be signed, and keep it as it is. The same key gets the same paper."""
-    id_ = sha256(f"{by.person} {idempotency_key}".encode()).hexdigest()[:16]
+    """Make a paper to be signed, and keep it as it is.
+
+    The same key gets the same paper. With other content it is refused, as it is with acts.
+    """
     wanted = WantedPaper(paper, about)
     if body.act is not None and (cut.as_of is not None or cut.valid_on):
         raise Refused(
             "văn bản soạn theo việc chưa ghi thì không lập cho một mốc đã qua", field="act"
         )
+    key = f"{by.person} {idempotency_key}".encode()
+    # Up to 0.4.0 the key alone gave the id, and the request was not remembered.
+    if known := papers.issued_before(ledger, _id_of(key), season, wanted, body.typed):
+        return known
+    request = [season, paper, about, *cut, by.model_dump(), body.model_dump(exclude_none=True)]
+    content = json.dumps(request, sort_keys=True, default=str).encode()
+    mandate = Mandate(by=by, on=ledger.today(), command=idempotency_key)
+    ledger.journal.first_answer(mandate, content)  # refuses a key that served other content
+    id_ = _id_of(key + content)
     if known := papers.issued_before(ledger, id_, season, wanted, body.typed):
         return known  # its act may be recorded by now, and could not be rehearsed again
     coming = _coming(ledger, season, wanted, body, by)
     return papers.issue(
-        ledger, season, wanted, body.typed, by=by, id=id_, coming=coming, **cut._asdict()
+        ledger,
+        season,
+        wanted,
+        body.typed,
+        by=by,
+        id=id_,
+        coming=coming,
+        command=(idempotency_key, content),
+        **cut._asdict(),
     )
+
+
+def _id_of(request: bytes) -> str:
+    return sha256(request).hexdigest()[:16]
 
 
 @router.put(

@@ -46,8 +46,8 @@ _OF_OFFICES = (
 _SIGNED_IN = f"select {_COLUMNS} from desk.papers where signed = any(%s) order by at, id"  # noqa: S608 — constants
 _ONE = f"select {_COLUMNS} from desk.papers where id = %s"  # noqa: S608 — constants
 _NUMBERED = (
-    "select from desk.papers where office = %s and document ->> 'symbol' = %s"
-    " and document ->> 'number' = %s and left(document ->> 'date', 4) = %s"
+    "select from desk.papers where id <> %s and office = %s and document ->> 'symbol' = %s"
+    " and ltrim(document ->> 'number', '0') = ltrim(%s, '0') and left(document ->> 'date', 4) = %s"
 )
 _SAVE = (
     "insert into desk.papers (id, season, kind, about, office, version, typed, position, valid_on,"
@@ -130,13 +130,18 @@ def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn f
     as_of: Moment = None,
     valid_on: date | None = None,
     coming: Sequence[AnyRecorded] = (),
+    command: tuple[str, bytes] | None = None,
 ) -> IssuedPaper:
     """Make a paper to be signed, and keep it as it is; number and day may stay open.
 
     `coming` are the rehearsed events of the act that will cite it. The same id again gets the same
-    paper. NotAllowed: another office issues it. Refused: the number is taken.
+    paper. `command` is a program's key with its request, which are remembered as those of an act.
+    NotAllowed: another office issues it. Refused: the number, the id or the key is taken.
     """
+    digest = digest_of(ledger, season, wanted, coming) if coming else None
     if known := issued_before(ledger, id, season, wanted, typed):
+        if known.drafted != digest:
+            raise _used_for_another()
         return known
     drawn = drawing(ledger, season, as_of=as_of, valid_on=valid_on, coming=coming)
     office = drawn.office(wanted)
@@ -153,10 +158,13 @@ def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn f
     )
     paper, letter = drawn.paper(wanted, typed), drawn.letter(wanted, typed)
     document = _named(paper, letter)
-    _check(ledger, office, document, letter)
-    digest = digest_of(ledger, season, wanted, coming) if coming else None
     id_ = id or new_id()
-    kept = ledger.keep_file(printed(paper, drawn.at), PDF, by=by, command=f"paper-{id_}")
+    _check(document, letter)
+    _expect_free(ledger, id_, office, document)
+    file = printed(paper, drawn.at)
+    kept = ledger.keep_file(file, PDF, by=by, command=f"paper-{id_}")
+    if command:
+        ledger.keep_file(file, PDF, by=by, command=command[0], content=command[1])
     document = document.model_copy(update={"sha256": kept.sha256})
     values = (
         id_, season, wanted.kind.value, wanted.about, office, own.version, typed.model_dump_json(),
@@ -167,6 +175,8 @@ def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn f
         with ledger.glancing() as connection:
             connection.execute(_SAVE, values)
     except UniqueViolation:
+        if known := issued_before(ledger, id, season, wanted, typed):
+            return known  # the same request was sent twice at once
         raise _taken(document) from None
     return issued_paper(ledger, id_)
 
@@ -186,7 +196,7 @@ def issued_before(
     except Unknown:
         return None
     if (known.season, known.wanted, known.typed) != (season, wanted, typed):
-        raise Refused("khóa này đã dùng cho một văn bản khác")
+        raise _used_for_another()
     ledger.journal.wait_replicated()
     return known
 
@@ -258,6 +268,8 @@ def _read(ledger: Ledger, paper: IssuedPaper, file: str, added: Particulars) -> 
 
 
 def _with_file(ledger: Ledger, paper: IssuedPaper, document: DocumentRef, file: str) -> IssuedPaper:
+    if document.key() != paper.document.key():
+        _expect_free(ledger, paper.id, paper.office, document)
     named = document.model_copy(update={"file": file}).model_dump_json(exclude_none=True)
     try:
         with ledger.glancing() as connection:
@@ -342,7 +354,7 @@ def digest_of(
     """
     drawn = Drawing(ledger, season, lambda _: OfficeSettings(), coming=coming)
     try:
-        paper = drawn.paper(wanted, Particulars(date=on if wanted.kind.trait.period else None))
+        paper = drawn.content(wanted, Particulars(date=on if wanted.kind.trait.period else None))
     except LedgerError:
         return ""
     return sha256(repr((paper.about, paper.parts)).encode()).hexdigest()
@@ -378,9 +390,9 @@ def is_outdated(ledger: Ledger, paper: IssuedPaper, *, as_of: Moment = None) -> 
     """
     if paper.drafted:
         return False
-    then = _as_issued(ledger, paper, paper.position).paper(paper.wanted, paper.typed)
+    then = _as_issued(ledger, paper, paper.position).content(paper.wanted, paper.typed)
     try:
-        later = _as_issued(ledger, paper, as_of).paper(paper.wanted, paper.typed)
+        later = _as_issued(ledger, paper, as_of).content(paper.wanted, paper.typed)
     except LedgerError:  # there is nothing left that it could say
         return True
     return then.parts != later.parts
@@ -419,18 +431,26 @@ def _after_title(
     return (f" số {number}/{symbol}" if number else "") + (f" ngày {viet_day(day)}" if day else "")
 
 
-def _check(ledger: Ledger, office: str, document: DocumentRef, letter: Letterhead) -> None:
+def _check(document: DocumentRef, letter: Letterhead) -> None:
     """Refuse to issue a paper without what it must have, all at once."""
     faults = Faults()
     if letter.kind:
         faults.check("/" not in (document.number or ""), _BARE_NUMBER, field="number")
         faults.check(letter.office.symbol, "thể thức văn bản của cơ quan còn thiếu chữ viết tắt")
     faults.refuse()
+
+
+def _expect_free(ledger: Ledger, id_: str, office: str, document: DocumentRef) -> None:
+    """Refuse a number that another paper of the office has in that year; «07» is «7»."""
     if document.number and document.date:
-        key = (office, document.symbol, document.number, str(document.date.year))
+        key = (id_, office, document.symbol, document.number, str(document.date.year))
         with ledger.glancing() as connection:
             if connection.execute(_NUMBERED, key).rowcount:
                 raise _taken(document)
+
+
+def _used_for_another() -> Refused:
+    return Refused("lần gửi này đã lập một văn bản có nội dung khác; hãy lập lại")
 
 
 def _taken(document: DocumentRef) -> Refused:

@@ -78,6 +78,7 @@ def test_the_same_key_issues_once_and_a_number_serves_one_paper_a_year(office):
     assert again == first
     told = problem(office.post(ISSUES, TYPED, HEAD), 422, "refused")
     assert "số 07/TB-CTĐ năm 2024 đã dùng cho văn bản khác" in told["detail"]
+    problem(office.post(ISSUES, {**TYPED, "number": "7"}, HEAD), 422, "refused")
     gone = office.client.delete(f"/v1/papers/{first['id']}", headers=office.writing(HEAD))
     assert gone.status_code == 204
     office.done(office.post(ISSUES, TYPED, HEAD))
@@ -90,6 +91,7 @@ def test_number_and_day_may_stay_open_until_the_signed_file_comes_back(office):
     signed = {"file": keep(office, b"%PDF-1.7 signed"), **TYPED}
     address = f"/v1/papers/{paper['id']}/signed"
     assert "đã dùng" in problem(change(office, address, signed), 422, "refused")["detail"]
+    problem(change(office, address, {**signed, "number": "7"}), 422, "refused")
     signed["number"] = "08"
     other = change(office, f"/v1/papers/{numbered['id']}/signed", signed)
     assert "khác với bản đã lập" in problem(other, 422, "refused")["detail"]
