@@ -8,8 +8,11 @@ mistake is recalled (NĐ 30/2020 Đ.18.3). Decisions based on the document stay 
 register says what happened to it. Stream: `paper/<season>`.
 """
 
-from collections.abc import Sequence
+import re
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
+from datetime import date
+from functools import lru_cache
 from hashlib import sha256
 from typing import Annotated, Literal, NamedTuple, Self
 
@@ -18,7 +21,14 @@ from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import Document, UnitCode
-from ledger.kernel.values import DocumentRef
+from ledger.kernel.values import (
+    PRINTED_DAY,
+    PRINTED_SUBJECT,
+    DocumentRef,
+    fold_marks,
+    printed_day,
+    printed_number,
+)
 
 Fate = Literal["REPLACED", "CORRECTED", "RECALLED"]
 PaperForm = Literal[
@@ -126,14 +136,53 @@ class Noted(NamedTuple):
 
 
 def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
-    """Tell whether two references mean the same document.
+    """Tell whether two references mean the same document: by `key()`, if both have one.
 
-    They are compared by issuer, number, symbol and year if both have them (NĐ 30/2020 Đ.15.1), or
-    else as printed.
+    Forms read no issuer, so many have none. Number and symbol then decide, unless the two name
+    other days or issuers. Without a number, only the same title means the same document.
     """
     if (key := one.key()) and (also := other.key()):
         return key == also
-    return one.printed.casefold() == other.printed.casefold()
+    mine, its = _told(one), _told(other)
+    same_title = one.printed.casefold() == other.printed.casefold()
+    if not (mine.number and its.number):  # issued papers share a title until they are numbered
+        return same_title and len({one.sha256, other.sha256} - {None}) <= 1
+    short, long = sorted((mine.issuer, its.issuer), key=len)
+    same_day = len({mine.day, its.day} - {None}) <= 1
+    return same_title or (mine.number == its.number and same_day and f" {short}" in f" {long}")
+
+
+def distinct_papers(documents: Iterable[DocumentRef]) -> list[DocumentRef]:
+    """Return each document once, as it was first written."""
+    first: list[DocumentRef] = []
+    for document in documents:
+        if not any(same_paper(document, earlier) for earlier in first):
+            first.append(document)
+    return first
+
+
+class _Told(NamedTuple):
+    """What a reference says of its document, in its fields or else in its title."""
+
+    number: str
+    day: date | None
+    issuer: str
+
+
+@lru_cache(maxsize=4096)  # lists compare each document with all others
+def _told(document: DocumentRef) -> _Told:
+    title = document.printed
+    read = printed_number(title)
+    number, symbol = document.number or read.get("number"), document.symbol or read.get("symbol")
+    issuer = (
+        document.issuer or PRINTED_DAY.sub("", PRINTED_SUBJECT.sub("", title)).partition(" của ")[2]
+    )
+    words = "".join(f"{word} " for word in re.findall(r"\w+", fold_marks(issuer)))
+    return _Told(
+        fold_marks(f"{number.lstrip('0')}/{symbol}") if number and symbol else "",
+        document.date or printed_day(title),
+        words.replace("uy ban nhan dan", "ubnd"),
+    )
 
 
 def paper_code(document: DocumentRef) -> str:

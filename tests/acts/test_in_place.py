@@ -193,6 +193,14 @@ def test_it_changes_something_within_the_range_and_by_the_same_paper(office, oth
     assert says in refusal(Refused, lambda: cut(office, **other, **mends(wrong)), office)
 
 
+def test_after_the_lock_the_same_paper_may_be_typed_in_another_way(office):
+    opened(office, A)
+    long, short = {"printed": "Biên bản số 5/BB-CTĐ"}, {"printed": "BB số 05/BB-CTĐ"}
+    wrong = cut(office, source=long, documents=[long]).position
+    locked(office)
+    assert cut(office, points="9", source=short, documents=[short], **mends(wrong)).position > wrong
+
+
 def test_it_needs_a_reason_and_an_entry_of_its_kind_that_still_counts(office):
     sent, wrong = opened(office, A), cut(office).position
     unreasoned = mends(wrong, reason=None)

@@ -9,6 +9,7 @@ from ledger.aggregates.paper import (
     DocumentRecalled,
     DocumentReplaced,
     PaperRegister,
+    distinct_papers,
     same_paper,
 )
 from ledger.kernel.values import DocumentRef
@@ -92,3 +93,27 @@ def test_papers_are_the_same_by_their_key_else_as_printed():
     assert not same_paper(FULL, FULL.model_copy(update={"date": date(2025, 1, 2)}))
     assert same_paper(DocumentRef(printed="QĐ 900"), FULL)
     assert not same_paper(OTHER, FULL)
+
+
+@pytest.mark.parametrize(
+    ("other", "same"),
+    [
+        ("QĐ số 077/QĐ-UBND", True),
+        ("QĐ 77/QĐ-UBND ngày 5 tháng 12 năm 2024 của Chủ tịch Ủy ban nhân dân phường An", True),
+        ("Quyết định số 77/QĐ-UBND ngày 05/12/2024 của UBND phường Anh", False),
+        ("Quyết định số 77/QĐ-UBND ngày 05/12/2023", False),
+        ("Quyết định số 77/QĐ-HĐTĐKT ngày 05/12/2024", False),
+        ("Công văn về việc đính chính Quyết định số 77/QĐ-UBND", False),
+    ],
+)
+def test_without_a_key_number_and_symbol_decide_unless_day_or_issuer_differ(other, same):
+    one = DocumentRef(printed="Quyết định số 77/QĐ-UBND ngày 05/12/2024 của UBND phường An")
+    other = DocumentRef(printed=other)
+    assert same_paper(one, other) is same_paper(other, one) is same
+    assert distinct_papers([one, other]) == ([one] if same else [one, other])
+
+
+def test_issued_papers_without_a_number_are_told_apart_by_their_files():
+    one, other = (DocumentRef(printed="Quyết định về việc khen", sha256=c * 64) for c in "ab")
+    assert same_paper(one, one)
+    assert not same_paper(one, other)

@@ -19,8 +19,10 @@ def pick(s: Any) -> Put | None:
 
 def known_paper(s: Any) -> dict[str, Any]:
     """Return one of few papers, with a key or without, so that one is spoken of again."""
-    told = paper(s.one(1, 2, 3, 101, 102))
-    if s.rng.random() < 0.4:
+    told, way = paper(s.one(1, 2, 3, 101, 102)), s.rng.random()
+    if way > 0.7:
+        told["printed"] = told["printed"].replace("Văn bản số ", "VB 0")
+    elif way < 0.4:
         number = s.one("7", "07", "8")
         told |= {
             "issuer": "UBND quận",

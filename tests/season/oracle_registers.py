@@ -25,11 +25,16 @@ WHO["calendar.issue-address"] = WHO["calendar.revoke-address"] = SUBSCRIBERS
 
 
 def same_paper(one: dict[str, Any], other: dict[str, Any]) -> bool:
-    """Tell whether two references are the same paper: by key where both have one, else as
-    printed."""
+    """Tell whether two references are the same paper: by key where both have one, else by
+    number and symbol, or as printed."""
     if key_of(one) and key_of(other):
         return bool(key_of(one) == key_of(other))
-    return bool(one["printed"].casefold() == other["printed"].casefold())
+    numbers = [
+        f"{paper['number']}/{paper['symbol']}" if key_of(paper) else paper["printed"].split()[-1]
+        for paper in (one, other)
+    ]
+    same_number = "/" in numbers[0] and numbers[0].lstrip("0") == numbers[1].lstrip("0")
+    return bool(same_number or one["printed"].casefold() == other["printed"].casefold())
 
 
 def gone(known: list[Fact], paper: dict[str, Any]) -> bool:

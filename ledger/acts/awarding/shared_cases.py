@@ -18,6 +18,7 @@ from ledger.aggregates.conduct import (
     DisciplineRecorded,
     ProsecutionRecorded,
 )
+from ledger.aggregates.paper import same_paper
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.events import AnyRecorded, Chronicle, EnteredInError, Event, standing, voided
 from ledger.kernel.refusals import Refused
@@ -47,7 +48,7 @@ def records_of(desk: Desk, season: str, unit: str, code: str) -> Records:
 def has_case(record: Sequence[AnyRecorded], code: str, own: Sequence[AnyRecorded]) -> bool:
     """Return whether a record has the same case as `own` under this code, not a different one."""
     there, here = (_beginning(standing(r), code) for r in (record, own))
-    return there is not None and here is not None and _paper(there) == _paper(here)
+    return there is not None and here is not None and _began_alike(there, here)
 
 
 def on_case(
@@ -222,8 +223,9 @@ def _beginning(record: Sequence[AnyRecorded], code: str) -> AnyRecorded | None:
     return None
 
 
-def _paper(began: AnyRecorded) -> tuple[str, object]:
-    return began.topic, began.facts.document
+def _began_alike(one: AnyRecorded, other: AnyRecorded) -> bool:
+    mine, its = one.facts.document, other.facts.document
+    return one.topic == other.topic and (same_paper(mine, its) if mine and its else mine is its)
 
 
 def _takes(decision: Callable[[Conduct], Event], record: Conduct) -> bool:

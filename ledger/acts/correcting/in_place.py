@@ -47,6 +47,7 @@ from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged
 from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.meeting import MeetingHeld
+from ledger.aggregates.paper import distinct_papers, same_paper
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.role_binding import RoleBinding, RoleGranted
@@ -504,7 +505,7 @@ def _is_locked(desk: Desk, recorded: AnyRecorded) -> bool:
 
 def _must_go_by_the_paper(desk: Desk, wrong: AnyRecorded, right: AnyRecorded) -> None:
     """Refuse a correction after the lock, unless it copies the same body's paper rightly."""
-    had, has = ({d.printed for d in event_view(r).documents} for r in (wrong, right))
+    had, has = (event_view(r).documents for r in (wrong, right))
     under = clause_about("score.agree")
     if desk.mandate.by.role not in ABOVE_THE_LOCK or not (wrong.entered_for or had):
         says = f"phiếu đã khóa, nên chỉ còn sửa được việc chép từ văn bản. {TO_THE_COUNCIL}"
@@ -513,12 +514,11 @@ def _must_go_by_the_paper(desk: Desk, wrong: AnyRecorded, right: AnyRecorded) ->
         raise Refused("phiếu đã khóa, nên phải dẫn văn bản đã chép nhầm", under=under)
     names = differing(wrong.facts, right.facts) if wrong.topic == right.topic else []
     before, after = ((r.subject, _figures(r.facts, names)) for r in (wrong, right))
-    sources = {r.source.printed for r in (wrong, right) if r.source}
-    if before != after and (len(sources) > 1 or not had <= has):
-        raise Refused(
-            f"phiếu đã khóa, chỉ sửa điểm theo đúng văn bản đã dẫn: {'; '.join(sorted(had))}",
-            under=under,
-        )
+    sources = distinct_papers(r.source for r in (wrong, right) if r.source)
+    still_cited = all(any(same_paper(old, new) for new in has) for old in had)
+    if before != after and (len(sources) > 1 or not still_cited):
+        cited = "; ".join(sorted({document.printed for document in had}))
+        raise Refused(f"phiếu đã khóa, chỉ sửa điểm theo đúng văn bản đã dẫn: {cited}", under=under)
     moves_own_sheet = wrong.stream != right.stream and wrong.represented in {None, Role.MEMBER}
     if wrong.entered_for not in {None, right.entered_for} and not moves_own_sheet:
         says = f"phiếu đã khóa, nên vẫn phải ghi thay {wrong.entered_for}. {TO_THE_COUNCIL}"

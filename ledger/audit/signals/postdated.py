@@ -7,12 +7,13 @@ from itertools import product
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.paper import same_paper
 from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_STAKE, STAKES, SignalKind, SignalView
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.values import printed_day, viet_day
+from ledger.kernel.values import DocumentRef, printed_day, viet_day
 from ledger.questions.answer import documents_of
 
 POSTDATED = SignalKind(
@@ -26,13 +27,14 @@ _CITING: tuple[type[State], ...] = (Scorecard, Award, Conduct)
 def postdated(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each such paper in a cluster; strong if its points decide an award."""
     of, cluster = record.dossier, record.code
-    citing: dict[tuple[str, date], list[tuple[AnyRecorded, UnitRecord]]] = defaultdict(list)
+    citing: dict[tuple[DocumentRef, date], list[tuple[AnyRecorded, UnitRecord]]] = defaultdict(list)
     for unit, kind in product(record.units.values(), _CITING):
         for r in of.streams.get(kind.stream_id(of.code, unit.code), ()):
             for paper in documents_of(r.facts):
                 if (dated := paper.date or printed_day(paper.printed)) and dated > r.on:
-                    citing[paper.printed, dated].append((r, unit))
-    for (printed, day), cited in citing.items():
+                    known = (one for one, day in citing if day == dated and same_paper(one, paper))
+                    citing[next(known, paper), dated].append((r, unit))
+    for (paper, day), cited in citing.items():
         cited.sort(key=lambda one: one[0].order)
         first, positions = cited[0][0], {r.position for r, _ in cited}
         units = {unit.code: unit for _, unit in cited}
@@ -49,7 +51,7 @@ def postdated(record: ClusterRecord) -> Iterator[SignalView]:
         others = f" và {len(units) - 1} đơn vị khác" if len(units) > 1 else ""
         yield POSTDATED.seen(
             f"Việc ngày {viet_day(first.on)} của {main.name}{others} dẫn một văn bản mà "
-            f"{(day - first.on).days} ngày sau mới ban hành: {printed}.",
+            f"{(day - first.on).days} ngày sau mới ban hành: {paper.printed}.",
             cluster=cluster,
             units=[*dict.fromkeys((main.code, *units))],
             about=[cluster, str(first.stands_at), f"{day:%Y%m%d}"],

@@ -5,8 +5,9 @@ With more units it is a common table. A reprimand is left out for the units that
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from itertools import combinations
+from itertools import combinations, product
 
+from ledger.aggregates.paper import same_paper
 from ledger.audit.signals.self_scores import SentScore
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.values import DocumentRef, fold_marks
@@ -34,8 +35,7 @@ def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
         if not 1 < len(by_unit) <= _MOST_UNITS:
             continue
         units = [by_code[code] for code in by_unit]
-        titles = [{title for one in cited for title in _titles(one)} for cited in by_unit.values()]
-        differ = any(one.isdisjoint(other) for one, other in combinations(titles, 2))
+        differ = not all(_share(*two) for two in combinations(by_unit.values(), 2))
         named = f"{', '.join(unit.name for unit in units[:-1])} và {units[-1].name}"
         printed = dict.fromkeys(f"«{cited[0].printed}»" for cited in by_unit.values())
         how = f"dưới tên khác nhau: {', '.join(printed)}" if differ else f"là {next(iter(printed))}"
@@ -49,8 +49,10 @@ def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
         )
 
 
-def _titles(document: DocumentRef) -> Iterator[object]:
-    """Yield what two references to one document have in common: the printed text or the key."""
-    yield " ".join(fold_marks(document.printed).split())
-    if key := document.key():
-        yield key
+def _share(mine: Sequence[DocumentRef], its: Sequence[DocumentRef]) -> bool:
+    """Tell whether two units cite a file as the same document, or under the same title."""
+    return any(
+        same_paper(one, other)
+        or fold_marks(one.printed).split() == fold_marks(other.printed).split()
+        for one, other in product(mine, its)
+    )

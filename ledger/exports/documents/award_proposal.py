@@ -4,6 +4,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ledger.aggregates.award.procedure_events import AwardBallotRecorded
+from ledger.aggregates.paper import distinct_papers, same_paper
 from ledger.exports.documents.council import annex, grounded
 from ledger.exports.documents.legal_basis import legal_basis
 from ledger.exports.documents.office import Letterhead
@@ -145,15 +146,16 @@ def _ballot_notes(council: ProposingCouncil, found: Sequence[AwardProgress]) -> 
 def _sessions(council: ProposingCouncil, ballots: Sequence[AwardBallotRecorded]) -> list[str]:
     """Return a ground for each ballot: its session, who took part, and the record of its count."""
     held = council.proceedings.sessions() if council.proceedings else {}
-    grounds = []
+    grounds, records = [], distinct_papers(ballot.document for ballot in ballots)
     for ballot in ballots:
+        record = next(one for one in records if same_paper(one, ballot.document))
         session = held.get(ballot.meeting or "")
         at = f" tại phiên họp ngày {viet_day(session.held_on)}" if session else ""
         written = f", {ballot.in_writing} gửi ý kiến bằng văn bản" if ballot.in_writing else ""
         came = "" if ballot.present is None else f"có mặt {ballot.present}/"
         grounds.append(
             f"Căn cứ kết quả bỏ phiếu của Hội đồng{at} ({came}{ballot.members} "
-            f"thành viên{written}), theo {ballot.document.printed};"
+            f"thành viên{written}), theo {record.printed};"
         )
     return [*dict.fromkeys(grounds)]
 

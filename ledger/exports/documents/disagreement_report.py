@@ -9,7 +9,7 @@ from ledger.exports.documents.parts import (
     PrintedRow,
     PrintedTable,
 )
-from ledger.exports.documents.scores import ClusterNames, most, sentence
+from ledger.exports.documents.scores import ClusterNames, most, papers, sentence
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, SideView
 
@@ -84,9 +84,7 @@ def sides(sheet: HearingSheet, known: ClusterNames, size: float = 12) -> Printed
         )
         for side in sheet.sides
     ]
-    documents = [
-        "; ".join(dict.fromkeys(p.document.printed for p in side.papers)) for side in sheet.sides
-    ]
+    documents = [papers([p.document for p in side.papers]) for side in sheet.sides]
     names = [Cell(side_named(side, known), "center", bold=True) for side in sheet.sides]
     rows = [
         PrintedRow(

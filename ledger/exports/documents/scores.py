@@ -6,6 +6,7 @@ from datetime import date
 from decimal import Decimal
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.paper import distinct_papers, same_paper
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
@@ -174,13 +175,16 @@ def why(step: FigureStep, besides: DocumentRef | None = None) -> str:
     `besides` is the paper that says so, which does not cite itself.
     """
     reason = "lý do đã được xóa theo quyết định" if step.erased else step.reason
-    parts = [reason, papers([one for one in step.documents if one != besides])]
+    parts = [
+        reason,
+        papers([one for one in step.documents if not (besides and same_paper(one, besides))]),
+    ]
     return " ".join(sentence(part) for part in parts if part) or "Không ghi lý do."
 
 
 def papers(documents: Sequence[DocumentRef]) -> str:
     """Return the names of documents."""
-    return "; ".join(dict.fromkeys(document.printed for document in documents))
+    return "; ".join(dict.fromkeys(one.printed for one in distinct_papers(documents)))
 
 
 def sentence(text: str) -> str:

@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from datetime import date, datetime
 
 from ledger.aggregates.body import BodyKind
+from ledger.aggregates.paper import distinct_papers
 from ledger.aggregates.scorecard import Scorecard
 from ledger.exports.documents.office import Letterhead, OfficeSettings, Particulars
 from ledger.exports.documents.parts import (
@@ -169,7 +170,7 @@ class _Wording:
         written = _day(event.first_recorded_at)
         when = f"Ngày {viet_day(event.on)}"
         when += f"; ghi vào sổ ngày {viet_day(written)}" if written != event.on else ""
-        papers = [*dict.fromkeys(paper.printed for paper in event.documents)]
+        papers = [*dict.fromkeys(paper.printed for paper in distinct_papers(event.documents))]
         about = (*event.stream.split("/")[1:], event.author.body)
         what = [sentence(for_officials(event.says, self.names, event.on, about=about, keep=papers))]
         if Scorecard.owns(event.stream) and units != (about[1],):

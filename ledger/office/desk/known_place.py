@@ -38,6 +38,7 @@ from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, spellings, standing
+from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.desk.meetings import offered
 from ledger.office.desk.represented import last_source, represented
@@ -776,17 +777,11 @@ class KnownPlace:
     def _card(self) -> Scorecard:
         return self._ledger.state(Scorecard, self.season, self._scored)
 
-    @property
-    def forwarded(self) -> frozenset[str]:
-        """Return the documents of criticism and reminder of the season, as they are printed."""
-        return frozenset(self.units_reprimanded)
-
     @cached_property
-    def units_reprimanded(self) -> Mapping[str, frozenset[str]]:
-        """Return the units that each of these documents names."""
-        units: dict[str, frozenset[str]] = {}
+    def units_reprimanded(self) -> Mapping[DocumentRef, frozenset[str]]:
+        """Return the units that each document of criticism or reminder of the season names."""
+        units: dict[DocumentRef, frozenset[str]] = {}
         for batch in self._ledger.states(ReprimandBatch, self.season).values():
             for paper in batch.documents.values():
-                printed = paper.document.printed
-                units[printed] = units.get(printed, frozenset()).union(paper.units)
+                units[paper.document] = units.get(paper.document, frozenset()).union(paper.units)
         return units

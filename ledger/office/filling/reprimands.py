@@ -3,8 +3,10 @@
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
-from ledger.kernel.values import numbers_cited, viet_day
+from ledger.aggregates.paper import same_paper
+from ledger.kernel.values import DocumentRef, numbers_cited, printed_day, printed_number, viet_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed, with_values
@@ -61,17 +63,22 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of a month's documents with those of a file, without those known already."""
     table.name_ignored()
     names = choices.named_in_season(*choices.names("unit"))
-    known = {plain(printed): units for printed, units in choices.units_reprimanded.items()}
     form, papers, again = FilledForm(typed), {}, []
     for printed, paper in _papers(table, names).items():
         if paper.is_stopped:
             form.doubts.append(f"chưa ghi văn bản {shown(printed)}: {STOPPED}")
             continue
-        if plain(printed) not in known:
+        own = _reference(printed, paper.row)
+        known = [
+            units
+            for one, units in choices.units_reprimanded.items()
+            if same_paper(one, own) or (not own.key() and plain(one.printed) == plain(printed))
+        ]
+        if not known:
             papers[printed] = paper
             continue
         again.append(printed)
-        if more := [names[unit] for unit in paper.units if unit not in known[plain(printed)]]:
+        if more := [names[unit] for unit in paper.units if not any(unit in of for of in known)]:
             form.doubts.append(
                 f"văn bản {printed} đã có trong sổ, nhưng không nêu {', '.join(more)}"
             )
@@ -89,10 +96,17 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     return form
 
 
+def _reference(printed: str, row: RowReading) -> DocumentRef:
+    """Return the document of a row, to be compared with others; its form checks it later."""
+    day = printed_day(f"ngày {row.text('date')}")  # `value` would report an unreadable day again
+    details: dict[str, Any] = {"date": day, "issuer": row.said("issuer") or None}
+    return DocumentRef.model_construct(printed=printed, **details | printed_number(printed))
+
+
 def lacking_reprimands(choices: Choices, unit: str, reasons: Iterable[str]) -> Iterator[str]:
     """Yield a warning for each reason of a cut that cites a reprimand which the ledger lacks."""
     for reason in filter(_kinds, dict.fromkeys(reasons)):
-        known = (printed for printed, units in choices.units_reprimanded.items() if unit in units)
+        known = (one.printed for one, units in choices.units_reprimanded.items() if unit in units)
         numbers = {number for printed in known for number in numbers_cited(printed)}
         if (cited := numbers_cited(reason)) and numbers.isdisjoint(cited):
             yield (
@@ -141,7 +155,7 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
                 _stop(papers, row, printed)
                 printed = ""
                 continue
-            printed = row.said("printed") if own else printed
+            printed = _as_first_written(papers, row) if own else printed
             paper = papers.setdefault(printed, _Paper(row)) if printed else None
             other = [
                 column
@@ -163,9 +177,17 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
     return papers
 
 
+def _as_first_written(papers: Mapping[str, _Paper], row: RowReading) -> str:
+    """Return the title of a row's document, as the first row of that document has it."""
+    own = _reference(row.said("printed"), row)
+    return next(
+        (t for t, one in papers.items() if same_paper(_reference(t, one.row), own)), own.printed
+    )
+
+
 def _stop(papers: dict[str, _Paper], row: RowReading, above: str) -> None:
     """Stop the document of a row that cannot be used; without a number, it is the one above."""
-    if row.text("units") and (printed := row.said("printed") or above):
+    if row.text("units") and (printed := _as_first_written(papers, row) or above):
         papers.setdefault(printed, _Paper(row)).is_stopped = True
 
 

@@ -17,6 +17,7 @@ from ledger.aggregates.cluster import (
     MemberAdmitted,
     MemberLeft,
 )
+from ledger.aggregates.paper import same_paper
 from ledger.aggregates.unit import Unit, UnitDissolved, UnitKind, UnitRegistered
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Refused
@@ -196,11 +197,16 @@ def _same_cluster(check: Check, row: FileRow) -> None:
         check.fault(At(table, row, "cluster"), says)
 
 
+def _names(cell: object, document: DocumentRef | None) -> bool:
+    """Tell whether a cell names a document."""
+    return bool(cell and document and same_paper(DocumentRef(printed=str(cell)), document))
+
+
 def _stated_before(check: Check, stream: str, column: str, value: object) -> bool:
     """Tell whether another year's files said this about a cluster known from earlier."""
 
     def fits(e: ClusterEstablished) -> bool:
-        return value == (e.from_day if column == "from" else e.document.printed)
+        return value == e.from_day if column == "from" else _names(value, e.document)
 
     return column != "kind" and check.recorded(stream, ClusterEstablished, fits=fits) is not None
 
@@ -445,9 +451,10 @@ def _same_membership(check: Check, row: FileRow, last: date | None, held: Bindin
             )
             by = left or admitted
             check.differs(At(table, row, "to"), held.to_day, by, by_declaring(by))
-    paper = admitted.facts.document.printed if admitted else None
-    if row["decision"] is not None and row["decision"] != paper:
-        check.differs(At(table, row, "decision"), paper, admitted, by_declaring(admitted))
+    paper = admitted.facts.document if admitted else None
+    if row["decision"] is not None and not _names(row["decision"], paper):
+        stated = paper.printed if paper else None
+        check.differs(At(table, row, "decision"), stated, admitted, by_declaring(admitted))
     return len(check.faults) == before
 
 

@@ -9,6 +9,7 @@ from ledger.aggregates.award.procedure_events import AwardBallotRecorded
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.grade import GradeDecided, UnitGrade
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
+from ledger.aggregates.paper import same_paper
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, Recorded, standing
 from ledger.questions.organising.council_size import ballot_notes, faults_of_count
@@ -98,14 +99,9 @@ class Proceedings:
 
 def _last_cited(events: Sequence[Recorded[Any]]) -> list[Recorded[Any]]:
     """Return the events that cite the last one's document; of a unit and award only the last."""
-    cited = [r for r in events if _document(r) == _document(events[-1])]
+    cited = [r for r in events if same_paper(r.facts.document, events[-1].facts.document)]
     last = {(r.stream, getattr(r.facts, "level", None)): r for r in cited}
     return sorted(last.values(), key=lambda r: r.order)
-
-
-def _document(recorded: AnyRecorded) -> tuple[str, str | None]:
-    """Return what tells documents apart, also issued ones whose number and day stayed open."""
-    return recorded.facts.document.printed, recorded.facts.document.sha256
 
 
 def _voters(ballot: AwardBallotRecorded) -> tuple[object, ...]:

@@ -19,6 +19,7 @@ from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import Objections
+from ledger.aggregates.paper import same_paper
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set
@@ -223,7 +224,7 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
             spans = (ClusterSpan(cluster, span, span),)
             found.append(Override(season, tuple(links), spans, is_clerical))
         if mended:
-            excused = {at for at in slips & retyped.keys() if retyped[at].source == act[0].source}
+            excused = {at for at in slips & retyped.keys() if _same_source(retyped[at], act[0])}
             found = _together(found, {*mended, act[0].act}, span[1], excused)
     return found
 
@@ -254,7 +255,14 @@ def _keeps_to_the_paper(link: OverrideLink) -> bool:
     """Tell whether another body's act still stands, from the same paper. A void one does not."""
     if link.kind != "OTHERS" or not link.earlier:
         return True
-    return type(link.event.facts) is not EnteredInError and link.event.source == link.earlier.source
+    return type(link.event.facts) is not EnteredInError and _same_source(link.event, link.earlier)
+
+
+def _same_source(one: AnyRecorded, other: AnyRecorded) -> bool:
+    """Tell whether two events were entered from one document with one file, or both from none."""
+    if one.source and other.source:
+        return same_paper(one.source, other.source) and one.source.file == other.source.file
+    return one.source is other.source
 
 
 def _is_first_entry(act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> bool:
@@ -299,7 +307,7 @@ class _Settled:
         for r in act:
             for declared in [*self.dropped.get(r.topic, ())]:
                 void = self.at[declared.facts.position]
-                is_same = r.subject == void.subject or (r.source and r.source == void.source)
+                is_same = r.subject == void.subject or (r.source and _same_source(r, void))
                 if is_same and r.by.body == declared.by.body and _is_soon(r, declared):
                     self.dropped[r.topic].remove(declared)
                     if {one.act for one in self._rested(void, declared.position)} <= self.retyping:

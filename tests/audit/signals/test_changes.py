@@ -227,6 +227,13 @@ def test_a_paper_without_a_date_goes_by_the_day_in_its_title(paper, strength):
     assert season.strength(postdated) == strength
 
 
+def test_a_later_paper_that_was_typed_in_two_ways_is_one_signal_with_all_its_points():
+    season = Played(A="893")
+    for kind, points in (("Biên bản số", "4"), ("BB", "3")):
+        season.adjust("A", points, documents=[{"printed": f"{kind} 5/BB ngày 31/12/2099"}])
+    assert season.strength(postdated) == "STRONG"
+
+
 @pytest.mark.parametrize(
     ("own", "others", "total", "strength"),
     [

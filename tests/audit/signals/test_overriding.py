@@ -159,7 +159,10 @@ def test_typing_again_hides_nothing_if_a_decision_was_made_in_between(desk):
 
 
 @pytest.mark.parametrize("voided", [False, True])
-@pytest.mark.parametrize(("source", "listed"), [(MINUTES, "OTHERS"), (OTHER, "OTHERS OUTCOME")])
+@pytest.mark.parametrize(
+    ("source", "listed"),
+    [(MINUTES, "OTHERS"), ({"printed": "BB số 01/BB"}, "OTHERS"), (OTHER, "OTHERS OUTCOME")],
+)
 def test_a_slip_is_mended_from_the_same_paper(desk, voided, source, listed):
     wrong = desk.inspect(STANDING, **FOR_INSPECTORATE)
     how = {} if voided and desk.void(wrong) else instead_of(wrong)

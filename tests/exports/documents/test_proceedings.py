@@ -1,12 +1,14 @@
 """The papers that end a year say what was voted and decided, and who may sign them."""
 
 import re
-from datetime import date
+from dataclasses import replace
+from datetime import UTC, date, datetime
 from hashlib import sha256
 from io import BytesIO
 
 import docx
 import pytest
+from pypdf import PdfReader
 
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
@@ -50,6 +52,7 @@ code = "TOT"
 name = "Tốt"
 threshold = "700.00"
 """
+NOON = datetime(2026, 12, 26, 5, tzinfo=UTC)
 PERSONS = {
     "TVHD-01": ("Hoàng Văn Mẫu", "Chủ tịch UBND phường"),
     "TVHD-02": ("Lê Thị Mẫu", "Trưởng phòng Văn hóa - Xã hội"),
@@ -303,6 +306,45 @@ def test_a_second_decision_does_not_grant_again_what_the_first_did(ended):
         assert [row[1].split()[-1] for row in listed] == [unit]
 
 
+def test_a_decision_that_was_typed_in_two_ways_is_drawn_whole(ward):
+    award(ward, "Quyết định số 76/QĐ-UBND ngày 26/12/2026", **{A: "DEFERRED"})
+    award(ward, "Quyết định số 77/QĐ-UBND ngày 26/12/2026", **{B: "GRANTED"})
+    award(ward, "QĐ số 077/QĐ-UBND", **{C: "GRANTED"})
+    assert [row[1].split()[-1] for row in cells(drawn(ward, AWARDING))[1:]] == [B, C]
+    assert "Chưa xét" not in said(ward, AWARDING)
+
+
+def test_a_decision_cites_the_laws_of_its_day_and_its_digest_has_no_dates(ended):
+    drawing, local = (
+        papers.drawing(ended.stand.ledger, SEASON),
+        "Căn cứ Luật Tổ chức chính quyền địa phương",
+    )
+    for day, dated in ((15, "19 tháng 02"), (16, "16 tháng 6")):
+        paper = drawing.paper(AWARDING, Particulars(date=date(2025, 6, day)))
+        assert [part.text for part in paper.parts[1:3]] == [
+            f"{local} ngày {dated} năm 2025;",
+            "Căn cứ Luật Thi đua, khen thưởng ngày 15 tháng 6 năm 2022;",
+        ]
+    # Papers that earlier releases drafted are compared with their acts by this digest.
+    assert papers.digest_of(ended.stand.ledger, SEASON, AWARDING, ()) == (
+        "1ee7bb7631e50ee4bbc15b0c911303e768e94322f47714f1fb812e9b5610c2ab"
+    )
+
+
+def test_each_annex_counts_its_own_pages(ended):
+    paper = drawn(ended, AWARDING)
+    *letter, title, table = paper.parts
+    long = replace(table, rows=table.rows[1:] * 50)
+    paper = replace(paper, parts=(*letter, title, long, title, long))
+    pages = [page.extract_text() for page in PdfReader(BytesIO(printed(paper, NOON))).pages]
+    tops = [page.split()[0] for page in pages]
+    assert tops[tops.index("DANH") :] == ["DANH", "2", "DANH", "2"]
+    sections = docx.Document(BytesIO(written(paper))).sections
+    starts = [section._sectPr.xpath("w:pgNumType/@w:start") for section in sections]
+    assert starts == [[], ["1"], ["1"]]
+    assert all(section.different_first_page_header_footer for section in sections)
+
+
 @pytest.mark.parametrize(
     ("wanted", "by", "body"),
     [
@@ -352,6 +394,12 @@ def test_the_committees_paper_is_issued_by_it_or_the_standing_body_and_offered_t
         papers.issue(ledger, SEASON, AWARDING, typed, by=COUNCIL)
     issued = papers.issue(ledger, SEASON, AWARDING, typed, by=STANDING)
     assert issued.office == DISTRICT.body
+    sheet = paper_drafts.citing(AWARDING.kind).model_validate(
+        {"lines": [{"unit": C, "level": "GK-PHUONG", "outcome": "GRANTED"}]}
+    )
+    coming = paper_drafts.drafted_as(ledger, SEASON, AWARDING, sheet, DISTRICT)
+    with pytest.raises(Refused, match="nội dung khác"):  # as a form that is sent again
+        papers.issue(ledger, SEASON, AWARDING, typed, by=STANDING, id=issued.id, coming=coming)
     assert issued.document.printed == "Quyết định số 05/QĐ-UBND ngày 26/12/2026"
     kept = ledger.keep_file(b"%PDF-1.7 signed", "application/pdf", by=DISTRICT, command="signed")
     papers.keep_signed(ledger, issued, kept.sha256, DISTRICT)
