@@ -17,6 +17,7 @@ class Column(NamedTuple):
     `asked`: if the headings of two columns fit, a person says which is meant. Otherwise the better
     heading is taken, and the other column is named as left out.
     `above`: the paper's head may give one value for all rows instead, such as the year.
+    `personal`: it is meant for a person's data, so no ruling quotes its cells (ADR 14).
     """
 
     name: str
@@ -26,6 +27,7 @@ class Column(NamedTuple):
     headings: tuple[str, ...] = ()
     asked: bool = False
     above: bool = False
+    personal: bool = False
 
     @property
     def called(self) -> str:
@@ -33,9 +35,9 @@ class Column(NamedTuple):
         return self.headings[0] if self.headings else self.name
 
 
-def spare(name: str, reader: Reader, *headings: str) -> Column:
+def spare(name: str, reader: Reader, *headings: str, personal: bool = False) -> Column:
     """Return a column that may be missing."""
-    return Column(name, reader, optional=True, blank=True, headings=headings)
+    return Column(name, reader, optional=True, blank=True, headings=headings, personal=personal)
 
 
 def whole_header(sheet: Sheet, columns: Sequence[Column]) -> Header | None:

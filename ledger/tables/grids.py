@@ -31,6 +31,8 @@ class SheetGrid:
     meanings: dict[int, str] = field(default_factory=dict)
     offered: dict[str, None] = field(default_factory=dict)
     """The usual headings of the columns that the reader knows."""
+    personal: set[str] = field(default_factory=set)
+    """The usual headings of the columns that are meant for persons."""
     header_rows: tuple[int, ...] = ()
     values: dict[tuple[int, int], str] = field(default_factory=dict)
 

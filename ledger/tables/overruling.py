@@ -13,6 +13,7 @@ from hashlib import sha256
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.grids import IGNORED, ROW_ROLES, SheetGrid
+from ledger.tables.personal import looks_personal
 from ledger.tables.questions import RULING, Answers, Preview
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, letters
 
@@ -73,7 +74,11 @@ def not_followed(preview: Preview) -> Iterator[FileFault]:
 
 
 def rulings_said(preview: Preview) -> list[str]:
-    """Return in Vietnamese each thing that was overruled, with its file and sheet."""
+    """Return in Vietnamese each thing that was overruled, with its file and sheet.
+
+    This is recorded, so it has no person's data (ADR 14). A row is named by its number, and a cell
+    is quoted only if it is read, in a column that is not meant for persons.
+    """
     return [
         f"{FileFault(file, 0, '', '', sheet=name).place}, {says}"
         for (file, name), sheet in preview.sheets.items()
@@ -87,11 +92,24 @@ def _said(sheet: Sheet) -> Iterator[str]:
         read_as = "bỏ qua" if heading == IGNORED else f"đọc là «{shown(heading)}»"
         yield f"cột {letters(at)}: {read_as}"
     for row in sheet.rows if grid.ruled_rows or grid.ruled_cells else ():
-        texts = [" ".join(words(cell).split()) for cell in row.cells or ()]
         if role := grid.ruled_rows.get(row.number):
             read_as = "bỏ qua" if role == "out" else f"đọc là {ROW_ROLES[role].lower()}"
-            yield f"dòng {row.number} «{shown(' '.join(filter(None, texts)))}»: {read_as}"
+            yield f"dòng {row.number}: {read_as}"
         for (number, at), value in grid.ruled_cells.items():
             if number == row.number:
-                was, now = "".join(texts[at : at + 1]), " ".join(value.split())
-                yield f"ô {letters(at)}{number}: «{was or EMPTIED}» sửa thành «{now or EMPTIED}»"
+                was = "".join(map(words, (row.cells or ())[at : at + 1]))
+                yield f"ô {letters(at)}{number}: {_change(grid, number, at, was, value)}"
+
+
+def _change(grid: SheetGrid, row: int, column: int, *texts: str) -> str:
+    """Return what a cell said and what it says now, as far as that may be recorded."""
+    meaning = grid.meanings.get(column)
+    if meaning in grid.personal:
+        return f"đã sửa ở cột «{meaning}»"
+    if meaning is None or grid.role(row)[0] == "out":
+        return "đã sửa, ở chỗ sổ không đọc"
+    was, now = (
+        "thông tin cá nhân" if looks_personal(text) else f"«{' '.join(text.split()) or EMPTIED}»"
+        for text in texts
+    )
+    return f"{was} sửa thành {now}"

@@ -52,7 +52,14 @@ _KIND = re.compile(
 """What kind of body it is, or whose party organisation: offices write it or leave it out."""
 _NEEDED = frozenset(("name", "award"))
 COLUMNS = tuple(
-    Column(name, a_text, name not in _NEEDED, headings=tuple(headings), above=name == "award")
+    Column(
+        name,
+        a_text,
+        name not in _NEEDED,
+        headings=tuple(headings),
+        above=name == "award",
+        personal=name in {"name", "position"},
+    )
     for name, headings in HEADINGS.items()
 )
 _NAME_HEADINGS = frozenset(map(plain, HEADINGS["name"]))

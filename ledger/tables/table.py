@@ -343,6 +343,8 @@ class TableReading:
         needed = [c.name for c in self.columns if not c.optional]
         self.sheets = _explained(sheets, {h: usual.get(c, IGNORED) for h, c in meanings.items()})
         self.years = years
+        for sheet in sheets.sheets:
+            sheet.grid.personal.update(c.called for c in self.columns if c.personal)
         found = [
             SheetLayout.of(sheet, header, written)
             for sheet, written in zip(self.sheets.visible, sheets.visible, strict=True)

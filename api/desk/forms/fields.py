@@ -388,6 +388,10 @@ class _Drawing:
         given["faults"] += tuple(one for says in items for one in says)
         if groups is None:
             return FormField(kind="lines", value="\n".join(typed), **given)
+        if self._choices and any(marks_of(field, Topics)):  # only the latest events are offered
+            others = (at for at in typed if not any(at in group.names for group in groups))
+            chosen = {at: says for one in others for at, says in self._choices.event(one).items()}
+            groups = (ChoiceGroup("Đã chọn", chosen), *groups) if chosen else groups
         kind = "ordered" if ORDERED in marks_of(field, type(ORDERED)) else "checks"
         return FormField(kind=kind, groups=groups, values=typed, **given)
 

@@ -34,6 +34,7 @@ from api.pages.rendering import Page, called, render, sentence_about
 from api.pages.scrutiny.same_matters import not_among
 from api.pages.starting.preparations import next_preparation
 from api.pages.starting.up_next import up_next
+from ledger.acts.correcting.remaining_names import still_to_erase
 from ledger.acts.days import out_of_order
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import record_as_seen
@@ -338,6 +339,9 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         return RedirectResponse(hat.link(f"/corrections/{events[0].position}/receipt"), 303)
     adopted = any(isinstance(event.facts, RegulationAdopted) for event in events)
     onward = after_act(ledger, hat, form.act, form.place, names)
+    if positions := still_to_erase(form.notices):
+        order, council = action_of("erasure.order"), form.place["council"]
+        onward = [(order.says, hat.form_of(order.name, council=council, positions=positions))]
     onward = onward or next_preparation(ledger, hat.actor.person)
     waiting = up_next(ledger, hat, form.place.get("season"), form.place.get("cluster"))
     work = (one for items in waiting.values() for one in items)

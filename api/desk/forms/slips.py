@@ -108,7 +108,11 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
         and opened_after(ledger, choices.season)
     ):
         asked.setdefault("season", choices.season)  # without it, the act is the next head's
-    typed = proposed(action, choices, {**asked, **known})
+    lists = (
+        one for one in request.query_params.multi_items() if one[0] in action.body.model_fields
+    )
+    typed = [(name, value) for name, value in lists if value != asked[name]]  # all but the last
+    typed += proposed(action, choices, {**asked, **known})
     typed = with_tariff(typed, act, charged(ledger, act, where), choices)
     typed = [*as_proposed(ledger, act, choices.season, typed, asked)]
     cut, at = ledger.cut(None)

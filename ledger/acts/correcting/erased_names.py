@@ -7,7 +7,6 @@ rule for whether a text names somebody (`desk.names_in`).
 from collections.abc import Iterator
 
 from ledger.acts.policy import TABLE
-from ledger.aggregates.meeting import Meeting, MeetingHeld
 from ledger.journal.statements import Write
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
@@ -43,10 +42,6 @@ _UNTITLE = """
     update desk.forms set typed = cleared.typed, version = version + 1 from cleared
      where forms.id = cleared.id and forms.typed <> cleared.typed
 """
-_MINUTES = (
-    "select season, about, document ->> 'printed' from desk.papers"
-    " where office = %s and kind = 'council-minutes' order by at"
-)
 _NAMING = """
     select 'letterhead', office, '', count(*) from desk.letterheads
      where desk.cleared(settings, %(name)s) <> settings group by office
@@ -71,17 +66,14 @@ _NAMING = """
      where ended is null and (person = %(person)s or desk.names_in(letters::text, %(name)s))
     union all
     select 'table', '', '', count(*) from desk.office_files
-    union all
-    select 'kept', '', '', count(*) from ledger.files where media_type ~ 'officedocument'
     order by 1, 2, 3
 """
 _SAYS = {
     "letterhead": "thể thức văn bản của {office}: ô có tên này bị để trống",
-    "paper": "{n} văn bản đã lập của {office}: ô có tên này bị để trống, tệp đã lập giữ nguyên",
+    "paper": "{n} văn bản đã lập của {office}: ô có tên này bị để trống",
     "field": "bản nháp «{act}» của {office}: {n} ô nêu người này bị để trống",
     "file": "bản nháp «{act}» của {office}: {n} tệp bị đổi tên; hãy xem lại nội dung tệp",
     "form": "{n} bản nháp «{act}» của {office} bị xóa, vì là của riêng hoặc về chính người này",
-    "kept": "{n} tệp Word, Excel đã lưu trong sổ giữ nguyên, và có thể có tên này",
     "letter": "{n} thư chưa gửi bị xóa",
     "table": "{n} bảng tính đang chờ nạp bị xóa, vì có thể có tên này; cần thì gửi lại",
 }
@@ -92,6 +84,13 @@ def earlier_names(ledger: Ledger, council: str, person: str) -> list[str]:
     query = "select name from ledger.earlier_names where (council, person) = (%s, %s) order by 1"
     with ledger.glancing() as connection:
         return [name for (name,) in connection.execute(query, (council, person)) if name]
+
+
+def mail_addresses(ledger: Ledger, person: str) -> list[str]:
+    """Return the e-mail addresses of a person's accounts; they are erased with the name."""
+    query = "select email from ledger.accounts where person = %s and email is not null order by 1"
+    with ledger.glancing() as connection:
+        return [address for (address,) in connection.execute(query, (person,))]
 
 
 def names_in(ledger: Ledger, text: str, name: str) -> bool:
@@ -112,17 +111,6 @@ def marking_fields(council: str, person: str) -> Write:
 def clearing_titles(council: str, person: str) -> Write:
     """Return the statement that empties a member's title on forms; it runs before the erasure."""
     return _UNTITLE, (council, person)
-
-
-def kept_in_minutes(ledger: Ledger, council: str, person: str) -> Iterator[str]:
-    """Yield in Vietnamese the issued minutes of sessions in which a person sat (ADR 38)."""
-    with ledger.glancing() as connection:
-        rows = connection.execute(_MINUTES, (council,)).fetchall()
-    for season, meeting, printed in rows:
-        history = ledger.journal.history(Meeting.stream_id(season, meeting))
-        sessions = (r.facts for r in history if isinstance(r.facts, MeetingHeld))
-        if any(person in {*held.members, held.secretary} for held in sessions):
-            yield f"«{printed}» của phiên họp Hội đồng đã lập: tệp giữ nguyên, vẫn có tên này"
 
 
 def touched(ledger: Ledger, person: str, name: str) -> Iterator[str]:

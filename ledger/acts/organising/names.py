@@ -16,11 +16,12 @@ from ledger.acts.administering.administrators import keep_administrator
 from ledger.acts.correcting.erased_names import (
     clearing_titles,
     earlier_names,
-    kept_in_minutes,
+    mail_addresses,
     marking_fields,
     names_in,
     touched,
 )
+from ledger.acts.correcting.remaining_names import remaining
 from ledger.acts.needed import Needed, Paper, Reason
 from ledger.acts.rights import STANDING_BODY
 from ledger.aggregates.name_register import ERASED, NameRegister
@@ -109,7 +110,8 @@ def erase_person(
     """Erase a person's name; the event says by which law and document, but not whose.
 
     The accounts with which that person signs in go with it. So does the name wherever it stands in
-    drafts, letterheads and the records of issued papers; the result lists these.
+    drafts, letterheads and the records of issued papers; the result lists these, and the events and
+    files in which the name remains.
     """
     version, held = _held(desk, council, person)
     linked = accounts_of(desk.ledger, person)
@@ -125,7 +127,7 @@ def erase_person(
     )
     concerned = chain(
         *(touched(desk.ledger, person, name) for name in names),
-        kept_in_minutes(desk.ledger, council, person),
+        remaining(desk.ledger, person, [*names, *mail_addresses(desk.ledger, person)]),
     )
     notices = tuple(dict.fromkeys(concerned)) if names else ()
     receipt = desk.record(

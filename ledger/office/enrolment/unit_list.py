@@ -138,10 +138,11 @@ UNIT_LIST = Layout(
         spare(
             "person", _a_name, "Người liên hệ", "Cán bộ phụ trách", "Người phụ trách", "Đầu mối",
             "Cán bộ đầu mối", "Đầu mối liên hệ", "Cán bộ thi đua", "Họ và tên", "Họ tên",
+            personal=True,
         ),
         spare(
             "email", _an_email, "Thư điện tử", "Email", "E-mail", "Địa chỉ email", "Địa chỉ thư",
-            "Địa chỉ thư điện tử", "Hộp thư",
+            "Địa chỉ thư điện tử", "Hộp thư", personal=True,
         ),
         spare("party", _a_name, "Tổ chức đảng", "Chi bộ", "Chi bộ, đảng bộ", "Đảng bộ, chi bộ"),
         spare(

@@ -34,6 +34,7 @@ from ledger.tables.cells import a_day, a_text
 from ledger.tables.headings import plain
 from ledger.tables.names import is_collective, unit_in_head, unit_named
 from ledger.tables.paper_head import is_signing, paper_head
+from ledger.tables.personal import A_PERSON
 from ledger.tables.shorthand import AWARD_BEGINS, several
 from ledger.tables.table import RowReading, SheetLayout, TableReading
 
@@ -67,7 +68,9 @@ COLUMNS = (
         "Ngày ban hành", "Ngày quyết định", "Ngày ký", "Ngày",
     )),
     Column("issuer", a_text, optional=True, headings=("Cơ quan ban hành", "Nơi ban hành")),
-    Column("person", a_text, optional=True, headings=("Họ và tên", "Họ tên", "Cá nhân")),
+    Column("person", a_text, optional=True, personal=True, headings=(
+        "Họ và tên", "Họ tên", "Cá nhân",
+    )),
 )  # fmt: skip
 _KIND_IN: Mapping[str, ResultKind] = {
     "title": "AWARD",
@@ -79,12 +82,6 @@ _A_YEAR = re.compile(r"(?i)(?:năm (?:học )?)?20\d\d(?:\W+20\d\d)?")
 _DECISION_BEGINS = r"quyết định|qđ (?:số|\d)|(?<!/)\d+/qđ"
 _A_GRADE = re.compile(r"(?:khong )?hoan thanh|xep loai|k?ht\w*nv$")
 _OF_PERSONS = re.compile(r"chien s[iy] thi dua|cstd|lao dong tien tien|ky niem chuong")
-_A_PERSON = re.compile(
-    r"(?:ông|bà|đồng chí|đ/c|nguyễn|trần|lê|phạm|hoàng|huỳnh|phan|vũ|võ|đặng|bùi|đỗ|hồ|ngô|dương"
-    r"|lý|đinh|trịnh|đào|mai|cao|lương|lưu|tạ)\b",
-    re.IGNORECASE,
-)
-"""Begins the name of a person: a form of address, or a common family name."""
 
 
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
@@ -159,7 +156,7 @@ def _rows_of_units(
         is_personal = row.said("person") or any(
             _OF_PERSONS.match(plain(row.text(c))) for c in _KIND_IN
         )
-        if not row.ruled and (is_personal or (not unit and _A_PERSON.match(name))):
+        if not row.ruled and (is_personal or (not unit and A_PERSON.match(name))):
             if _is_signer(row):
                 table.leave_out(row, "phần ký tên")
                 continue

@@ -126,6 +126,21 @@ def test_a_list_of_units_is_recorded_with_its_rulings_and_its_signed_paper(at_de
     assert "«Trường Sen» sửa thành" in seen.open(f"/events/{note.position - 1}")
 
 
+def test_a_ruling_quotes_no_person_in_a_column_of_units(at_desk):
+    browser = at_desk(STANDING.person)
+    rows = [(unit, "Khối Trường") for unit in ("Trường Sen - bà Lan", "Lò Một", "Trường Mai")]
+    files = {"file": ("ds.xlsx", workbook(("Đơn vị", "Cụm, khối"), *rows, sheet="DS"))}
+    seen = Previewing(browser, browser.send(f"/desk/{HAT}/unit-list?season=2024", files=files))
+    seen.rule(A2="Trường Sen", A3="Lò Hai", _3="Bỏ qua")
+    seen.press("Ghi vào sổ")
+    rulings = browser.ledger.journal.at(noted(browser)[0].position).facts.rulings
+    assert [says.partition("», ")[2] for says in rulings[:3]] == [
+        "ô A2: thông tin cá nhân sửa thành «Trường Sen»",
+        "dòng 3: bỏ qua",
+        "ô A3: đã sửa, ở chỗ sổ không đọc",
+    ]
+
+
 def test_the_files_of_a_season_are_recorded_with_their_rulings(clerk, directory):  # noqa: F811
     seen = Previewing(clerk, load_season(clerk, directory))
     assert "sửa thành" in seen.press("Đọc lại", {seen.named("-C2")[1]: "Tên đã sửa"})

@@ -1,16 +1,24 @@
 """An erased name goes from the whole desk, however it is written, and nothing else goes with it."""
 
 import json
+from io import BytesIO
 from unicodedata import normalize
 
+import docx
 import psycopg
 import pytest
 
+from ledger.acts.correcting.remaining_names import remaining
+from ledger.aggregates.overruling import Overrulings, ReadingOverruled
 from ledger.exports.documents.office import OfficeSettings, Particulars
+from ledger.journal.journal import Act, Mandate
 from ledger.kernel.refusals import Refused
 from ledger.office.desk import forms, letterheads, papers, shared, uploads
 from ledger.proofs.paper_signatures.trust import TrustItem
-from tests.acts.conftest import HEAD, PAPER, STANDING, A, member
+from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, A, member
+from tests.acts.test_corrections import DECLARE
+from tests.acts.test_erasures import ORDER
+from tests.office.desk.test_office_files import to, workbook
 from tests.office.desk.test_recording import confirm
 
 NAME = "Nguyễn Văn An"
@@ -77,7 +85,8 @@ def test_letterheads_and_issued_papers_lose_only_the_fields_with_the_name(named)
     left = letterheads.letterhead(ledger, "C1").settings
     assert left == OfficeSettings(receivers=("Lưu: VT",), **kept)
     assert papers.issued_paper(ledger, "x").typed == Particulars(chair=typed["chair"])
-    assert ["Cụm thi đua số 1" in says for says in told] == [True, True]
+    assert ["Cụm thi đua số 1" in says for says in told] == [True, True, False]
+    assert told[-1].startswith("1 tệp là ảnh, bản quét hoặc không đọc được")
 
 
 def test_no_table_of_the_desk_keeps_the_name(named):
@@ -154,3 +163,64 @@ def test_a_sheet_left_open_does_not_save_the_erased_name_again(named, at_desk):
     with ledger.glancing() as connection:
         assert NAME not in str(connection.execute("table desk.saves").fetchall())
     assert saved(opened(), **{note: "Chủ tịch"})[note] == "Chủ tịch"
+
+
+def test_texts_of_a_stored_ledger_are_named_and_their_order_is_offered(named, at_desk):
+    ledger, clerk = named.stand.ledger, at_desk(STANDING.person)
+    with psycopg.connect(named.stand.owner, autocommit=True) as connection:
+        connection.execute(
+            "insert into ledger.accounts (issuer, subject, person, salt, email)"
+            " values ('x', 'x', 'n-777', sha256(''), 'vanthu@example.vn')"
+        )
+    old = (
+        f"ô C2: «Văn An» sửa thành «{NAME}»", "dòng 3 «Nguyễn Văn Anh»: bỏ qua",
+        "ô D2: «vanthu@» sửa thành «vanthu@example.vn»", f"dòng 4 «{normalize('NFD', NAME.upper())}»",
+    )  # fmt: skip
+    first = clerk.recorded + 1
+    for says in old:
+        noted = Act(Overrulings, "overruling/PNV", lambda _, s=says: ReadingOverruled(rulings=(s,)))
+        ledger.journal.record([noted], under=Mandate(by=STANDING, on=ledger.today()))
+    paper = {"printed": "Đơn của Nguyen Van An"}
+    named.put(
+        "unit.register",
+        STANDING,
+        code="MOI",
+        name="Xã Mới",
+        from_day=ledger.today(),
+        document=paper,
+    )
+    reason = {"reason": "theo đơn của Nguyễn Văn\nAn", "position": clerk.recorded}
+    named.put(DECLARE, STANDING, **reason)
+    erasable = [first, first + 2, first + 3, first + 5]
+
+    typed = {"o.council": "HD", "o.person": "n-777", "document.printed": "QĐ 1"}
+    path = "/desk/PNV:STANDING_BODY/acts/person.erase"
+    check = clerk.send(path, law=LAW["law"], reason="yêu cầu", **typed)
+    for page in (check, receipt := confirm(clerk, check, _sure="1")):
+        assert f"phần chữ của sự kiện số {', '.join(map(str, erasable))};" in page.main.text
+        assert f"sự kiện số {first + 4}, trong phần không xóa được" in page.main.text
+    form = clerk.read(to(receipt, "Xóa theo luật")).main
+    boxes = [one.attributes for one in form.all("input", name="positions")]
+    ticked = sorted(int(box["value"]) for box in boxes if "checked" in box)
+    assert ticked == erasable
+    named.put("erasure.order", COUNCIL, council="HD", positions=ticked, **ORDER)
+    assert len([*remaining(ledger, "n-777", [NAME, "vanthu@example.vn"])]) == 1
+
+
+def test_files_are_searched_by_their_content_and_pictures_are_counted(named):
+    ledger, letter, word = named.stand.ledger, docx.Document(), BytesIO()
+    letter.add_paragraph("Chủ trì")
+    letter.add_paragraph("Nguyễn V").add_run("ăn An")
+    letter.save(word)
+    files = (word.getvalue(), workbook(("Nguyễn Văn Anh",)), b"\x89PNG\r\n", b"%PDF-1.7", b"PK")
+    kept = [
+        ledger.keep_file(body, "application/pdf", by=HEAD, command=f"tep-{n}").sha256
+        for n, body in enumerate(files)
+    ]
+    uploads.keep(ledger, draft(ledger, ["x"]), "a.upload", "a.xlsx", "x", workbook((1, NAME, 2)))
+    told = named.put("person.erase", STANDING, **LAW, **OF).notices
+    assert sorted(says.partition(":")[0].partition(" «")[0] for says in told) == [
+        "3 tệp là ảnh, bản quét hoặc không đọc được",
+        "tệp kèm bản nháp",
+        f"tệp đã lưu, mã bắt đầu bằng {kept[0][:12]}",
+    ]

@@ -7,7 +7,7 @@ from io import BytesIO
 import openpyxl
 import pytest
 
-from ledger.acts.correcting.erased_names import touched
+from ledger.acts.correcting.remaining_names import remaining
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.office.filling.recognising import LETTERS, FileGlance, glance_at
@@ -376,7 +376,9 @@ def test_a_table_is_kept_as_its_paper_unless_the_clerk_declines(office, at_desk,
     clerk.press("Ghi vào sổ")
     file = browser.ledger.journal.at(browser.recorded).facts.document.file
     assert (file and browser.ledger.file(file)[1]) == (book if keeps else None)
-    assert any("giữ nguyên" in s for s in touched(browser.ledger, "x", "Lê Một")) is bool(keeps)
+    assert not [*remaining(browser.ledger, "x", ["Lê Một"])]
+    told = remaining(browser.ledger, "x", ["Đảng ủy Mẫu"])
+    assert any(says.startswith("tệp kèm sự kiện số") for says in told) is bool(keeps)
 
 
 @pytest.mark.parametrize("person", ["", "Lê Thị Mai"])
