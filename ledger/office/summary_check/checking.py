@@ -8,7 +8,7 @@ from ledger.office.summary_check.awards import check_awards, check_rules
 from ledger.office.summary_check.findings import OPEN, CellFinding, CheckedSummary
 from ledger.office.summary_check.order import by_cluster, by_sheet, check_ranks, grouped, named
 from ledger.office.summary_check.sums import check_sums
-from ledger.office.summary_check.versions import check_changes, is_version_of
+from ledger.office.summary_check.versions import check_changes
 from ledger.rulebook.regulation import Regulation
 from ledger.tables.candidates import column_of
 from ledger.tables.faults import FaultyFiles, FileFault
@@ -37,6 +37,7 @@ def check_files(
     be read, or has no summary.
     """
     results: list[CheckedSummary] = []
+    units: list[set[str]] = []
     faults = []
     for name, raw in files:
         try:
@@ -48,11 +49,13 @@ def check_files(
             faults.append(FileFault(name, 0, "", NO_SUMMARY, accepts=_NEEDED))
             continue
         checked = check_summary(name, summary, rules)
-        if earlier := next((one for one in results[::-1] if is_version_of(checked, one)), None):
-            check_changes(checked, earlier)
+        own = {bare_name(row.unit) for row in summary.rows}
+        if earlier := [one for one, its in zip(results, units, strict=True) if _alike(own, its)]:
+            check_changes(checked, earlier[-1])
         elif results:
             checked.understood.append("không so với tệp trước, vì hai tệp có các đơn vị khác nhau")
         results.append(checked)
+        units.append(own)
     if faults:
         raise FaultyFiles(tuple(faults))
     return results
@@ -91,16 +94,17 @@ def check_summary(
     return checked
 
 
+def _alike(units: set[str], others: set[str]) -> bool:
+    """Tell whether two tables have most of their units in common."""
+    return len(units & others) * 2 > min(len(units), len(others))
+
+
 def _check_twice(checked: CheckedSummary) -> None:
     """Find units with several rows. A sheet that repeats most units of another is no such case."""
     rows = checked.summary.rows
     names = {row: bare_name(row.unit).removeprefix(_SCHOOL) for row in rows}
     units = {own[0].table: {names[row] for row in own} for own in grouped(rows, by_sheet)}
-    repeating = {
-        frozenset((a, b))
-        for a, b in combinations(units, 2)
-        if len(units[a] & units[b]) * 2 > min(len(units[a]), len(units[b]))
-    }
+    repeating = {frozenset((a, b)) for a, b in combinations(units, 2) if _alike(units[a], units[b])}
     for first, *others in grouped(rows, names.__getitem__):
         for row in (r for r in others if frozenset((r.table, first.table)) not in repeating):
             sheet = "" if row.table is first.table else f" của trang «{first.table.sheet.name}»"

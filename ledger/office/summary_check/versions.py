@@ -13,12 +13,6 @@ from ledger.tables.summaries import SummaryRow, SummaryTable
 _WORDS = {"award": "đề nghị khen thưởng", "grade": "xếp loại"}
 
 
-def is_version_of(later: CheckedSummary, earlier: CheckedSummary) -> bool:
-    """Tell whether two summaries have most of their units in common."""
-    units, others = ({bare_name(r.unit) for r in one.summary.rows} for one in (later, earlier))
-    return len(units & others) * 2 > min(len(units), len(others))
-
-
 def check_changes(checked: CheckedSummary, earlier: CheckedSummary) -> None:
     """Find what differs from an earlier version, and who gained or lost a place or an award."""
     checked.earlier, rows = earlier.file, checked.summary.rows
