@@ -777,9 +777,14 @@ class KnownPlace:
     def _card(self) -> Scorecard:
         return self._ledger.state(Scorecard, self.season, self._scored)
 
+    @property
+    def forwarded(self) -> frozenset[str]:
+        """Return the documents of criticism and reminder of the season, as they are printed."""
+        return frozenset(document.printed for document in self.units_reprimanded)
+
     @cached_property
     def units_reprimanded(self) -> Mapping[DocumentRef, frozenset[str]]:
-        """Return the units that each document of criticism or reminder of the season names."""
+        """Return the units that each of these documents names."""
         units: dict[DocumentRef, frozenset[str]] = {}
         for batch in self._ledger.states(ReprimandBatch, self.season).values():
             for paper in batch.documents.values():

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
 from ledger.aggregates.paper import same_paper
@@ -58,6 +59,19 @@ class _Paper:
     is_stopped: bool = False
     """One of its rows has an error. It waits as a whole: no unit can be added to it later."""
 
+    @cached_property
+    def document(self) -> DocumentRef | None:
+        """Return the document as its first row has it; None if its form will refuse that."""
+        row = self.row
+        day = printed_day(f"ngày {row.text('date')}")  # `value` would report a bad day again
+        details: dict[str, Any] = {"date": day, "issuer": row.said("issuer") or None}
+        try:
+            return DocumentRef(
+                printed=row.said("printed"), **details | printed_number(row.said("printed"))
+            )
+        except ValueError:
+            return None
+
 
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of a month's documents with those of a file, without those known already."""
@@ -68,11 +82,12 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         if paper.is_stopped:
             form.doubts.append(f"chưa ghi văn bản {shown(printed)}: {STOPPED}")
             continue
-        own = _reference(printed, paper.row)
+        own = paper.document
         known = [
             units
             for one, units in choices.units_reprimanded.items()
-            if same_paper(one, own) or (not own.key() and plain(one.printed) == plain(printed))
+            if own
+            and (same_paper(one, own) or (not own.key() and plain(one.printed) == plain(printed)))
         ]
         if not known:
             papers[printed] = paper
@@ -94,13 +109,6 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     form.is_empty = not papers
     form.is_known = bool(again) and not (papers or table.faults or form.doubts)
     return form
-
-
-def _reference(printed: str, row: RowReading) -> DocumentRef:
-    """Return the document of a row, to be compared with others; its form checks it later."""
-    day = printed_day(f"ngày {row.text('date')}")  # `value` would report an unreadable day again
-    details: dict[str, Any] = {"date": day, "issuer": row.said("issuer") or None}
-    return DocumentRef.model_construct(printed=printed, **details | printed_number(printed))
 
 
 def lacking_reprimands(choices: Choices, unit: str, reasons: Iterable[str]) -> Iterator[str]:
@@ -179,10 +187,11 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
 
 def _as_first_written(papers: Mapping[str, _Paper], row: RowReading) -> str:
     """Return the title of a row's document, as the first row of that document has it."""
-    own = _reference(row.said("printed"), row)
-    return next(
-        (t for t, one in papers.items() if same_paper(_reference(t, one.row), own)), own.printed
-    )
+    if own := _Paper(row).document:
+        for title, paper in papers.items():
+            if paper.document and same_paper(paper.document, own):
+                return title
+    return row.said("printed")
 
 
 def _stop(papers: dict[str, _Paper], row: RowReading, above: str) -> None:
