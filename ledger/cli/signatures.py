@@ -36,10 +36,13 @@ def signatures_command(
     items, faults = items_of_folder(certificates or Settings().certificates)
     trust, verdicts = trust_store(items), set()
     faults += (
+        f"không dùng mục có dấu vân tay {o.fingerprint}: {o.fault}" for o in items if o.fault
+    )
+    faults += (
         f"chứng thư gốc có dấu vân tay {one.fingerprint} chưa được tin; nếu nơi cấp xác nhận, "
         "hãy lấy dấu đó làm tên tệp"
         for one in items
-        if one.kind == "ROOT" and one.fingerprint not in trust.roots
+        if one.kind == "ROOT" and one.fingerprint not in trust.roots and not one.fault
     )
     if not items:
         faults.append("chưa có chứng thư nào: lệnh này chỉ đọc thư mục của --certificates")

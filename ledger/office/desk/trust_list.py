@@ -1,6 +1,6 @@
 """The administrator's list of certificates (chứng thư tin cậy): shown, confirmed and removed."""
 
-from datetime import datetime
+from datetime import UTC, datetime
 from typing import NamedTuple
 
 from cryptography import x509
@@ -9,6 +9,9 @@ from ledger.journal.certificates import StoredTrustItem
 from ledger.kernel.refusals import Refused
 from ledger.ledger import Ledger
 from ledger.proofs.paper_signatures.trust import NAMED_ROOTS, items_of_folder
+
+_LAST_DAY = datetime(9999, 12, 31, tzinfo=UTC)
+"""A certificate without an end lasts to this day's last second, which has no local time."""
 
 
 class TrustLine(NamedTuple):
@@ -27,7 +30,8 @@ class TrustLine(NamedTuple):
     def unconfirmed(self) -> bool:
         """Whether it is a root that counts only once its fingerprint is confirmed."""
         item = self.stored.item
-        return item.kind == "ROOT" and not item.confirmed and item.fingerprint not in NAMED_ROOTS
+        is_trusted = item.confirmed or item.fingerprint in NAMED_ROOTS
+        return item.kind == "ROOT" and not is_trusted and not item.fault
 
 
 def trust_lines(ledger: Ledger) -> list[TrustLine]:
@@ -62,7 +66,8 @@ def _line(stored: StoredTrustItem) -> TrustLine:
         name = _called(listed.issuer)
         return TrustLine(stored, name, name, listed.last_update_utc)
     own = x509.load_der_x509_certificate(stored.item.der)
-    return TrustLine(stored, _called(own.subject), _called(own.issuer), own.not_valid_after_utc)
+    until = min(own.not_valid_after_utc, _LAST_DAY)
+    return TrustLine(stored, _called(own.subject), _called(own.issuer), until)
 
 
 def _called(name: x509.Name) -> str:

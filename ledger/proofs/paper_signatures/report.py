@@ -10,7 +10,7 @@ PaperVerdict = Literal[
 ]
 """A file gets the first of these that holds for one of its signatures."""
 
-REPORT_VERSION = 3
+REPORT_VERSION = 4
 """Raise it when the same file and certificates give another report; stored reports then lapse."""
 _HEADER_WITHIN = 1_024
 
@@ -46,6 +46,8 @@ class SignatureReport(Struct, frozen=True, kw_only=True):
     """Not given where the signer is the root."""
     revoked: bool = False
     """With a valid signature: it was revoked after a time that the signer only claims."""
+    revoked_in_retrospect: bool = False
+    """It was revoked after signing, as invalid from before."""
     revocation_checked: bool = False
     missing: NameSpan | None = None
     """The issuer at which the chain ends without a trusted root."""

@@ -10,12 +10,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta, timezone
 from io import BytesIO
-from itertools import pairwise
 from typing import Any, NamedTuple
 
-from asn1crypto import algos, core, crl, keys
+from asn1crypto import algos, core, keys
 from asn1crypto.x509 import Certificate, Name
-from cryptography import x509
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import padding, rsa
@@ -35,6 +33,8 @@ from pyhanko_certvalidator.sig_validate import (
 )
 
 from ledger.proofs.paper_signatures.report import NameSpan, SignatureReport, TrustStore
+from ledger.proofs.paper_signatures.revocation import Revocations
+from ledger.proofs.paper_signatures.trust import fault_of
 
 _FORMATS = ("/adbe.pkcs7.detached", "/ETSI.CAdES.detached")
 _TIMESTAMP = "/ETSI.RFC3161"
@@ -42,6 +42,8 @@ _USAGE = KeyUsageConstraints(key_usage={"non_repudiation", "digital_signature"})
 _ENCODINGS = {"bmp_string": "utf-16-be", "universal_string": "utf-32-be"}
 _MALFORMED = (ValueError, TypeError, KeyError)
 _HEX = re.compile(rb"<[0-9a-f]*>")
+_UTC = re.compile(r"Z[0']+\s*$")
+"""LibreOffice ends a time with `Z'`, others with `Z00'00'`; pyHanko takes only `Z`."""
 _EVER = datetime.max.replace(tzinfo=UTC)
 _LOCAL = timezone(timedelta(hours=7))
 
@@ -107,6 +109,7 @@ class _Checker:
     def __init__(self, pdf: bytes, trust: TrustStore) -> None:
         self._digits, self._trust = pdf.lower(), trust
         self._known = {one.sha256: one for one in map(Certificate.load, trust.certificates)}
+        self._revocations = Revocations(trust.revocation_lists)
 
     async def report(self, signature: EmbeddedPdfSignature) -> SignatureReport:
         """Return how a signature stood when it was made."""
@@ -115,12 +118,8 @@ class _Checker:
         with suppress(*_MALFORMED):
             stamped = await self._stamped_at(signature)
         del signature.signer_info["unsigned_attrs"]  # so that pyHanko does not judge it again
-        if signature.evaluate_signature_coverage() < SignatureCoverageLevel.ENTIRE_REVISION:
-            signature.sig_object.pop("/M", None)  # anybody may have written it after signing
-        at = stamped or signature.self_reported_timestamp
-        with suppress(KeyError, PdfReadError):  # the CMS of some tools has local time as UTC
-            at = stamped or parse_pdf_date(signature.sig_object["/M"], strict=False)
-        at = at and at.replace(tzinfo=at.tzinfo or _LOCAL)
+        claimed = _claimed_at(signature)
+        at = stamped or claimed
         moment = at or datetime.now(UTC)
         status = await async_validate_pdf_signature(
             signature, self._context(moment), key_usage_settings=_USAGE, skip_diff=True
@@ -142,32 +141,36 @@ class _Checker:
             status.valid and status.intact and clear and _HEX.fullmatch(self._digits, before, after)
         ):
             return report
-        chain = (
-            [*status.validation_path.iter_certs(include_root=True)]
-            if status.validation_path
-            else []
-        )
+        path = status.validation_path
+        chain = [*path.iter_certs(include_root=True)] if path else []
         if at and any(
             not one.not_valid_before <= at <= one.not_valid_after for one in [*chain[1:], signer]
         ):
             return replace(report, verdict="EXPIRED")
-        if not status.trusted:
+        if not (path and status.trusted):
             return self._untrusted(report, signer, has_chain=bool(chain))
-        revoked = self._revoked(chain, moment)
+        standings = await self._revocations.of(path)
+        revoked = any(one.is_revoked(moment) for one in standings)
+        covered = {await one.is_covered(moment) for one in standings} == {True}
         # Whoever has a revoked key can claim any earlier time.
-        since = not stamped and any(self._revoked(chain, _EVER))
+        since = not stamped and any(one.is_revoked(_EVER) for one in standings)
         return replace(
             report,
-            verdict="EXPIRED" if any(revoked) else "VALID",
+            verdict="EXPIRED" if revoked else "VALID",
             root=chain[0].sha256.hex(),
             root_name=str(chain[0].subject.native.get("common_name", "")) if chain[1:] else None,
-            revoked=any(revoked) or since,
-            revocation_checked=any(revoked) or ({*revoked} == {False} and not since),
+            revoked=revoked or since,
+            revoked_in_retrospect=any(one.is_revoked_in_retrospect(moment) for one in standings),
+            revocation_checked=revoked or (covered and not since),
         )
 
     def _learn(self, signed_data: Any) -> None:  # noqa: ANN401 — asn1crypto has no types
-        for one in signed_data["certificates"]:
-            if one.name == "certificate":
+        """Note the certificates in a signature, and take out those that pyHanko would trip on."""
+        carried = signed_data["certificates"]
+        for index, one in reversed([*enumerate(carried)]):
+            if one.name == "certificate" and fault_of(one.chosen):
+                del carried[index]
+            elif one.name == "certificate":
                 self._known.setdefault(one.chosen.sha256, one.chosen)
 
     def _context(self, moment: datetime) -> ValidationContext:
@@ -192,19 +195,16 @@ class _Checker:
                 **await generic_cms.validate_tst_signed_data(token, self._context(at), imprint)
             )
             if status.intact and status.trusted and status.validation_path:
-                chain = [*status.validation_path.iter_certs(include_root=True)]
-                # Whoever has the key of a revoked service can stamp any earlier time.
-                if not any(self._revoked(chain, datetime.now(UTC))):
+                # Whoever has a service's lost key can stamp any earlier time.
+                standings, now = (
+                    await self._revocations.of(status.validation_path),
+                    datetime.now(UTC),
+                )
+                if not any(
+                    s.is_revoked(at) or s.is_revoked(now, distrusted=True) for s in standings
+                ):
                     return at
         return None
-
-    def _revoked(self, chain: Sequence[Certificate], at: datetime) -> list[bool | None]:
-        """Return whether each certificate below the root was revoked; None where no list tells."""
-        answers = []
-        for issuer, certificate in pairwise(chain):
-            said = {_listed(one, issuer, certificate, at) for one in self._trust.revocation_lists}
-            answers.append(True if True in said else False if False in said else None)
-        return answers
 
     def _untrusted(
         self, report: SignatureReport, last: Certificate, *, has_chain: bool
@@ -236,34 +236,19 @@ class _Checker:
         return None
 
 
-def _listed(der: bytes, issuer: Certificate, certificate: Certificate, at: datetime) -> bool | None:
-    """Return whether a list has a certificate as revoked by some time; None if it cannot tell.
-
-    pyHanko would distrust every signature made after a list has lapsed, and ignore its entries.
-    """
-    signed = crl.CertificateList.load(der)
-    if signed.issuer != issuer.subject:
-        return None
-    try:
-        DefaultSignatureValidator().validate_signature(
-            signed.signature,
-            signed["tbs_cert_list"].dump(),
-            issuer.public_key,
-            signed["signature_algorithm"],
-        )
-    except (InvalidSignature, ValueError):
-        return None
-    listed = x509.load_der_x509_crl(der)
-    is_current = at <= (listed.next_update_utc or listed.last_update_utc)
-    entry = listed.get_revoked_certificate_by_serial_number(abs(certificate.serial_number))
-    if entry and entry.revocation_date_utc <= at:
-        reasons = {e.value.reason for e in entry.extensions if isinstance(e.value, x509.CRLReason)}
-        may_be_lifted = x509.ReasonFlags.certificate_hold in reasons and not is_current
-        return None if may_be_lifted or x509.ReasonFlags.remove_from_crl in reasons else True
-    # A critical extension marks a delta or a partial list. Expired certificates drop off lists.
-    is_whole = not any(extension.critical for extension in listed.extensions)
-    covers = is_whole and at <= listed.last_update_utc <= certificate.not_valid_after
-    return False if covers else None
+def _claimed_at(signature: EmbeddedPdfSignature) -> datetime | None:
+    """Return the time that the signer states. Takes `/M` out, as pyHanko fails on an odd one."""
+    written = signature.sig_object.get_and_apply("/M", str)
+    signature.sig_object.pop("/M", None)
+    at: datetime | None = signature.self_reported_timestamp  # some tools give local time as UTC
+    # Anybody may have written an `/M` that the signature does not cover.
+    if (
+        written
+        and signature.evaluate_signature_coverage() >= SignatureCoverageLevel.ENTIRE_REVISION
+    ):
+        with suppress(PdfReadError, ValueError):
+            at = parse_pdf_date(_UTC.sub("Z", written), strict=False)
+    return at and at.replace(tzinfo=at.tzinfo or _LOCAL)
 
 
 class _AsTokensSign(DefaultSignatureValidator):

@@ -8,8 +8,9 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Literal, NamedTuple
 
+from asn1crypto import cms, core, crl, keys, pkcs12
+from asn1crypto.x509 import Certificate
 from cryptography import x509
-from cryptography.hazmat.primitives.serialization import Encoding, pkcs7
 
 from ledger.kernel.refusals import Refused
 from ledger.proofs.paper_signatures.report import TrustStore
@@ -21,8 +22,15 @@ NAMED_ROOTS = {
 }
 """By the SHA-256 of their DER."""
 ENDINGS = (".crt", ".cer", ".pem", ".der", ".p7b", ".crl")
-_PEM = re.compile(rb"-----BEGIN (?:CERTIFICATE|X509 CRL|PKCS7)-----([^-]+)")
-_MALFORMED = (ValueError, x509.InvalidVersion, x509.DuplicateExtension)
+_MISTAKEN = (".p7c", ".p7m", ".pfx", ".p12", ".key")
+"""Endings that are also read in a folder, so that nobody believes such a file to count."""
+_PEM = re.compile(rb"-----BEGIN (?:CERTIFICATE|X509 CRL|PKCS7|CMS)-----([^-]+)")
+_MALFORMED = (
+    ValueError, TypeError, KeyError, AttributeError, RecursionError,
+    x509.InvalidVersion, x509.DuplicateExtension, x509.UnsupportedGeneralNameType,
+)  # fmt: skip
+_EMPTY = "không chứa chứng thư hay danh sách thu hồi nào"
+_PRIVATE = "chứa khóa bí mật, không được đưa cho ai"
 
 
 class TrustItem(NamedTuple):
@@ -37,14 +45,34 @@ class TrustItem(NamedTuple):
         """Its SHA-256."""
         return sha256(self.der).hexdigest()
 
+    @property
+    def fault(self) -> str | None:
+        """Why no verdict can use it, in Vietnamese."""
+        return fault_of(
+            (crl.CertificateList if self.kind == "LIST" else Certificate).load(self.der)
+        )
+
     def has_fingerprint(self, typed: str) -> bool:
         """Tell whether a text is its fingerprint, in either case and with any separators."""
         return re.sub(r"[\W_]", "", typed).lower() == self.fingerprint
 
 
+def fault_of(item: Certificate | crl.CertificateList) -> str | None:
+    """Return in Vietnamese why pyHanko cannot index an item; it would then fail on every paper."""
+    try:
+        _ = item.issuer.hashable, isinstance(item, Certificate) and item.subject.hashable
+    except _MALFORMED:
+        return "có tên chứa ký tự hỏng"
+    try:
+        _ = isinstance(item, Certificate) and (item.public_key.sha1, item.key_identifier)
+    except _MALFORMED:
+        return "có khóa hoặc phần mở rộng sổ không đọc được"
+    return None
+
+
 def trust_store(items: Iterable[TrustItem]) -> TrustStore:
     """Return what a reader is to trust."""
-    items = [*items]
+    items = [one for one in items if not one.fault]
     return TrustStore(
         frozenset({*NAMED_ROOTS, *(one.fingerprint for one in items if one.confirmed)}),
         tuple(one.der for one in items if one.kind != "LIST"),
@@ -55,34 +83,64 @@ def trust_store(items: Iterable[TrustItem]) -> TrustStore:
 def items_in(name: str, file: bytes) -> list[TrustItem]:
     """Return the authorities' certificates and lists in a file of DER, PEM or PKCS #7.
 
-    Signers' own certificates are left out, since they name persons. Refused: nothing is left.
+    Signers' own certificates are left out, since they name persons. An item with a `fault` is
+    returned only beside a sound one. Refused, with the cause: there is no sound one.
     """
     try:
         blocks = [b64decode(block) for block in _PEM.findall(file)] or [file]
-        items = [item for der in blocks for item in _items(der)]
+        parts = [part for der in blocks for part in _unpacked(der)]
+        items = [*filter(None, map(_item, parts))]
+        if not all(one.fault for one in items):
+            return items
+        cause = items[0].fault if items else "là chứng thư của người ký" if parts else _EMPTY
     except _MALFORMED:
-        raise Refused(
-            f"«{name}» không phải chứng thư hay danh sách thu hồi; nhận tệp {', '.join(ENDINGS)}"
-        ) from None
-    if not items:
-        raise Refused(f"«{name}» là chứng thư của người ký; sổ chỉ cần chứng thư của nơi cấp")
-    return items
+        cause = _mistaken_for(file)
+    raise Refused(
+        f"«{name}» {cause}; sổ nhận chứng thư và danh sách thu hồi của nơi cấp, "
+        f"trong tệp {', '.join(ENDINGS)}"
+    )
 
 
-def _items(der: bytes) -> list[TrustItem]:
+def _unpacked(der: bytes) -> list[bytes]:
+    """Return the certificates and lists in a PKCS #7 bundle; anything else as it is."""
+    if _content_type(der) != "signed_data":
+        return [der]
+    bundle = cms.ContentInfo.load(der)["content"]
+    parts = *bundle["certificates"], *bundle["crls"]
+    signed = (one.chosen.contents for one in parts if one.name in {"certificate", "crl"})
+    return [core.Sequence(contents=one).dump() for one in signed]  # never encoded anew
+
+
+def _content_type(der: bytes) -> str:
+    with suppress(*_MALFORMED):
+        return str(cms.ContentInfo.load(der)["content_type"].native)
+    return ""
+
+
+def _item(der: bytes) -> TrustItem | None:
     with suppress(ValueError):
         listed = x509.load_der_x509_crl(der)
         _ = listed.issuer, listed.extensions  # these are parsed on first use
-        return [TrustItem("LIST", der)]
-    try:
-        certificates = [x509.load_der_x509_certificate(der)]
-    except ValueError:
-        certificates = pkcs7.load_der_pkcs7_certificates(der)
-    return [
-        TrustItem("ROOT" if one.subject == one.issuer else "ISSUER", one.public_bytes(Encoding.DER))
-        for one in certificates
-        if any(isinstance(e.value, x509.BasicConstraints) and e.value.ca for e in one.extensions)
-    ]
+        return TrustItem("LIST", der)
+    own = x509.load_der_x509_certificate(der)
+    if any(isinstance(e.value, x509.BasicConstraints) and e.value.ca for e in own.extensions):
+        return TrustItem("ROOT" if own.subject == own.issuer else "ISSUER", der)
+    return None
+
+
+def _mistaken_for(file: bytes) -> str:
+    """Return in Vietnamese what a file is that has no certificate to read."""
+    if b"PRIVATE KEY-----" in file:
+        return _PRIVATE
+    for secret in pkcs12.Pfx, keys.PrivateKeyInfo, keys.EncryptedPrivateKeyInfo, keys.RSAPrivateKey:
+        with suppress(*_MALFORMED):
+            if [*secret.load(file).native]:
+                return _PRIVATE
+    with suppress(ValueError):
+        kinds = map(_content_type, [file, *map(b64decode, _PEM.findall(file))])
+        if any("enveloped" in kind or "encrypted" in kind for kind in kinds):
+            return "đã được mã hóa nên sổ không mở được"
+    return "không phải chứng thư hay danh sách thu hồi, hoặc đã hỏng" if file else _EMPTY
 
 
 def items_of_folder(folder: Path | None) -> tuple[list[TrustItem], list[str]]:
@@ -96,7 +154,7 @@ def items_of_folder(folder: Path | None) -> tuple[list[TrustItem], list[str]]:
         paths = sorted(folder.iterdir()) if folder else []
     except OSError:
         return [], [f"không mở được thư mục chứng thư {folder}"]
-    for path in (path for path in paths if path.suffix.lower() in ENDINGS):
+    for path in (path for path in paths if path.suffix.lower() in ENDINGS + _MISTAKEN):
         try:
             items += (
                 one._replace(confirmed=one.kind == "ROOT" and one.has_fingerprint(path.stem))

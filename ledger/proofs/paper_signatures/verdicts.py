@@ -147,6 +147,8 @@ def _notes(pdf: bytes, report: PdfReport) -> Iterator[str]:
 def _notes_on(pdf: bytes, one: SignatureReport) -> Iterator[str]:
     if one.verdict == "EXPIRED":
         state = "đã bị thu hồi" if one.revoked else "đã hết hạn hoặc chưa có hiệu lực"
+        if one.revoked_in_retrospect:
+            state = "đã lộ khóa hoặc mất hiệu lực, theo danh sách thu hồi lập sau đó"
         yield f"Khi ký, chứng thư của người ký hoặc của nơi cấp {state}."
     if missing := _name(pdf, one.missing):
         where = (

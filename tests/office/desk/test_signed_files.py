@@ -1,10 +1,13 @@
 """The paper fills in the form, and the administrator says whom to trust."""
 
+import re
+from datetime import UTC, datetime
 from hashlib import sha256
 from io import BytesIO
 
 from docx import Document
 
+from ledger.demo.authority import certified
 from tests.acts.conftest import ADMIN, STANDING
 from tests.office.desk.test_recording import DESK, NEW, confirm
 from tests.proofs.paper_signatures.signing import (
@@ -12,6 +15,9 @@ from tests.proofs.paper_signatures.signing import (
     LINE,
     SIGNER,
     authority,
+    bundle,
+    misnamed_root,
+    mistaken_files,
     revocations,
     saved_anew,
     sign,
@@ -64,6 +70,18 @@ def test_another_root_counts_from_its_confirmation_until_its_removal(office, at_
     admin.send(TRUST, _remove=root.fingerprint)
     assert verdict() == "Chưa xác định được nơi cấp"
     at_desk(STANDING.person).send(f"{DESK}/certificates", 403, files)
+
+
+def test_each_file_that_is_of_no_use_is_named_with_its_cause(office, at_desk):
+    admin, mistaken = at_desk(ADMIN.person), mistaken_files()
+    page = admin.send(TRUST, 422, [("files", (name, mistaken[name][0])) for name in mistaken])
+    for name, (_, cause) in mistaken.items():
+        assert re.search(f"«{name}» [^;]*{cause}", page.main.text)
+    endless = certified("Gốc vô hạn", until=datetime(9999, 12, 31, 23, 59, 59, tzinfo=UTC))
+    file = bundle(endless, misnamed_root(), lists=[revocations(endless)])
+    text = admin.send(TRUST, files=[("files", ("a.p7b", file))]).main.text
+    assert "Danh sách thu hồi: Gốc vô hạn" in text
+    assert (text.count("chưa được tin"), text.count("Sổ không dùng, vì")) == (1, 1)
 
 
 def test_the_folder_is_copied_without_a_restart_and_its_faults_are_shown(office, at_desk, tmp_path):

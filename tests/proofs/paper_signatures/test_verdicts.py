@@ -11,25 +11,30 @@ from datetime import date
 from io import BytesIO
 from pathlib import Path
 from random import Random
+from types import SimpleNamespace
 
 import pytest
 from asn1crypto import algos
+from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import padding, utils
 from cryptography.hazmat.primitives.serialization import Encoding, pkcs7
 from msgspec import msgpack
+from pyhanko.pdf_utils.generic import TextStringObject
 from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
 from pyhanko.sign.fields import SigFieldSpec, append_signature_field
-from pyhanko.sign.signers import SimpleSigner
+from pyhanko.sign.signers import SimpleSigner, pdf_byterange
+from pyhanko_certvalidator.registry import SimpleCertificateStore
 from pypdf import PdfReader
 from pypdf.annotations import Rectangle
 from pypdf.generic import NameObject, NumberObject, RectangleObject, StreamObject
 
+from ledger.demo import authority as invented
 from ledger.demo.authority import certified, painted_over
 from ledger.kernel.refusals import Refused
 from ledger.proofs.paper_signatures.heads import head_in
 from ledger.proofs.paper_signatures.pdf_process import report_on
 from ledger.proofs.paper_signatures.reader import pdf_reader
-from ledger.proofs.paper_signatures.trust import items_in, items_of_folder, trust_store
+from ledger.proofs.paper_signatures.trust import TrustItem, items_in, items_of_folder, trust_store
 from ledger.proofs.paper_signatures.verdicts import verdict_on
 from tests.proofs.paper_signatures.signing import (
     AT,
@@ -38,6 +43,9 @@ from tests.proofs.paper_signatures.signing import (
     LINE,
     SIGNER,
     authority,
+    bundle,
+    misnamed_root,
+    mistaken_files,
     numbered,
     paper,
     revocations,
@@ -243,6 +251,129 @@ def test_only_a_revocation_before_signing_counts_and_only_a_list_for_that_time_c
     assert not judged(file, revocations(own.issuer)).revocation_checked
 
 
+def scope(*, at=None, people=False, authorities=False, reasons=None):
+    names = at and [x509.UniformResourceIdentifier(at)]
+    return x509.IssuingDistributionPoint(
+        names, None, people, authorities, reasons and frozenset(reasons),
+        indirect_crl=False, only_contains_attribute_certs=False,
+    )  # fmt: skip
+
+
+HERE, ELSEWHERE = "http://ca.invalid/a.crl", "http://ca.invalid/b.crl"
+LOST = {x509.ReasonFlags.key_compromise}
+NOT_LOST = (
+    {*x509.ReasonFlags} - LOST - {x509.ReasonFlags.unspecified, x509.ReasonFlags.remove_from_crl}
+)
+HELD = {"why": "certificate_hold", "on": AT - 5 * DAY, "issued": AT - 4 * DAY}
+DELTA = x509.DeltaCRLIndicator(1)
+CLEAR, UNCHECKED, REVOKED = ("VALID", True), ("VALID", False), ("EXPIRED", True)
+# A list with `on` has the signer's certificate.
+LISTS = {
+    "the key lost before signing": (REVOKED, [{"on": AT + DAY, "why": "key_compromise", "since": AT - DAY}]),
+    "the key lost after signing": (CLEAR, [{"on": AT + 2 * DAY, "why": "key_compromise", "since": AT + DAY}]),
+    "a later list tells of an earlier loss": (REVOKED, [{"on": AT + DAY}, {"on": AT + DAY, "since": AT - DAY, "issued": AT + 60 * DAY}]),
+    "revoked at the second of signing": (REVOKED, [{"on": AT}]),
+    "revoked, then dropped from the lists": (REVOKED, [HELD | {"why": "superseded"}, {"issued": AT - DAY}, {}]),
+    "on hold": (REVOKED, [HELD]),
+    "on hold, says a later list": (REVOKED, [{"issued": AT - DAY}, HELD | {"issued": AT + DAY}]),
+    "a hold lifted before signing": (CLEAR, [HELD, {"issued": AT - DAY}, {}]),
+    "a hold lifted after signing": (REVOKED, [HELD, {}]),
+    "a hold lifted and set again": (REVOKED, [HELD, {"issued": AT - 3 * DAY}, HELD | {"issued": AT - DAY}]),
+    "a hold lifted by a delta": (UNCHECKED, [HELD, HELD | {"why": "remove_from_crl", "issued": AT - DAY, "scope": DELTA}]),
+    "a hold and a silent delta": (REVOKED, [HELD, {"issued": AT - DAY, "scope": DELTA}]),
+    "a hold on a lapsed list": (UNCHECKED, [HELD | {"on": AT - 9 * DAY, "issued": AT - 8 * DAY}]),
+    "a list for persons": (CLEAR, [{"scope": scope(people=True)}]),
+    "a list for authorities": (UNCHECKED, [{"scope": scope(authorities=True)}]),
+    "the certificate's own list": (CLEAR, [{"scope": scope(at=HERE)}]),
+    "revoked on its own list": (REVOKED, [{"scope": scope(at=HERE), "on": AT - DAY}]),
+    "another list": (UNCHECKED, [{"scope": scope(at=ELSEWHERE)}]),
+    "revoked on another list": (REVOKED, [{"scope": scope(at=ELSEWHERE), "on": AT - DAY}]),
+    "a list for one reason": (UNCHECKED, [{"scope": scope(reasons=LOST)}]),
+    "two lists for all reasons": (CLEAR, [{"scope": scope(reasons=LOST)}, {"scope": scope(reasons=NOT_LOST)}]),
+    "a delta alone": (UNCHECKED, [{"scope": DELTA}]),
+    "revoked on a delta": (REVOKED, [{"scope": DELTA, "on": AT - DAY}]),
+    "an unknown critical extension": (UNCHECKED, [{"scope": x509.UnrecognizedExtension(x509.ObjectIdentifier("2.999.1"), b"\5\0")}]),
+}  # fmt: skip
+
+
+@pytest.fixture(scope="module")
+def listed():
+    """A signer whose certificate names its list and has expired since, and their paper."""
+    point = x509.DistributionPoint([x509.UniformResourceIdentifier(HERE)], None, None, None)
+    issuer = certified("Nơi cấp cũ", authority().root, issues=True, until=AT + 90 * DAY)
+    signer = certified("Ký", issuer, x509.CRLDistributionPoints([point]), until=AT + 90 * DAY)
+    return issuer, signer, sign(by=signer)
+
+
+@pytest.mark.parametrize("case", LISTS)
+def test_lists_tell_how_a_certificate_stood_at_signing_without_the_network(
+    listed, case, monkeypatch
+):
+    (issuer, signer, file), (expected, lists) = listed, LISTS[case]
+    for call in "socket.getaddrinfo", "socket.socket.connect":
+        monkeypatch.setattr(call, lambda *_, **__: pytest.fail("the network was used"))
+    other, root = authority().person, revocations(authority().root)
+    lists = [revocations(issuer, other, *[signer][: "on" in how], **how) for how in lists]
+    answer = judged(file, TrustItem("ISSUER", issuer.der), root, *lists)
+    assert (answer.verdict, answer.revocation_checked) == expected
+
+
+def test_an_issuers_key_that_was_lost_before_signing_spoils_the_signature():
+    own = authority()
+    lost = revocations(own.root, own.issuer, on=AT + DAY, why="ca_compromise", since=AT - DAY)
+    answer = judged(sign(), lost)
+    assert (answer.verdict, "đã lộ khóa" in answer.notes[0]) == ("EXPIRED", True)
+
+
+def test_long_lists_are_read_within_the_limits():
+    own = authority()
+    many = [SimpleNamespace(certificate=SimpleNamespace(serial_number=n)) for n in range(1, 20_000)]
+    lists = [revocations(own.issuer, *many, own.person, on=AT + DAY)] * 30
+    with pdf_reader(trust_store([*own.items, revocations(own.root), *lists]), seconds=5) as read:
+        assert [(s.verdict, s.revocation_checked) for s in read(sign()).signatures] == [CLEAR]
+
+
+def test_earlier_stamps_of_a_revoked_service_hold_only_if_its_key_is_said_to_be_safe():
+    own, file = authority(), sign()
+    for how, holds in (
+        ({"why": "superseded"}, True),
+        ({"why": "cessation_of_operation"}, True),
+        ({"why": "unspecified"}, True),
+        ({"why": "superseded", "on": AT - DAY}, False),
+        ({"why": "superseded", "since": AT - DAY}, False),
+        ({"why": "key_compromise"}, False),
+    ):
+        answer = judged(file, revocations(own.root, own.clock, **{"on": AT + DAY} | how))
+        assert answer.signatures[0].timestamped == holds, how
+
+
+def test_a_certificate_with_a_damaged_name_spoils_no_paper(monkeypatch):
+    odd = misnamed_root()
+    stored = TrustItem("ROOT", odd.der, confirmed=True), revocations(odd)
+    assert judged(sign(), *stored).verdict == "VALID"
+    carried = SimpleCertificateStore()
+    carried.certs[b""] = odd.for_pyhanko()[0]
+    monkeypatch.setattr(invented, "SimpleCertificateStore", lambda: carried)
+    assert odd.der.hex().upper().encode() in (file := sign())
+    assert judged(file).verdict == "VALID"
+
+
+@pytest.mark.parametrize(
+    ("written", "at"),
+    [
+        ("D:20241205030000Z'", AT),  # LibreOffice 7.4 under UTC
+        ("D:20241205030000Z00'00'", AT),
+        ("D:20241205100000+07'00'", AT),
+        ("D:20241205100000", AT),
+        ("5/12/2024", None),
+    ],
+)
+def test_the_way_a_time_is_written_does_not_spoil_a_signature(monkeypatch, written, at):
+    monkeypatch.setattr(pdf_byterange, "pdf_date", lambda _: TextStringObject(written))
+    answer = judged(sign(at=None))
+    assert (answer.verdict, answer.signatures[0].signed_at) == ("VALID", at)
+
+
 def test_a_time_is_only_claimed_without_a_timestamp_or_with_that_of_a_revoked_service():
     revoked = revocations(authority().root, authority().clock, on=AT + DAY)
     for answer in judged(sign(at=None)), judged(sign(), revoked):
@@ -344,13 +475,16 @@ def test_certificates_come_in_any_usual_format_and_a_persons_own_is_not_taken():
     pem = b"".join(one.public_bytes(Encoding.PEM) for one in chain).replace(b"\n", b"\r\n")
     for file in pem, pkcs7.serialize_certificates(chain, Encoding.DER):
         assert sorted(one.kind for one in items_in("a", file)) == ["ISSUER", "ROOT"]
-    for file, says in (
-        (own.person.der, "của người ký"),
-        (b"", "không phải"),
-        (paper(), "không phải"),
-    ):
-        with pytest.raises(Refused, match=says):
-            items_in("a", file)
+    listed = revocations(own.issuer)
+    assert items_in("a", bundle(lists=[listed])) == [listed]
+    mixed = trust_store(items_in("a", bundle(own.issuer, misnamed_root(), lists=[listed])))
+    assert (mixed.certificates, mixed.revocation_lists) == ((own.issuer.der,), (listed.der,))
+
+
+def test_a_file_that_is_of_no_use_is_refused_with_its_cause():
+    for name, (file, cause) in mistaken_files().items():
+        with pytest.raises(Refused, match=f"«{name}» [^;]*{cause}"):
+            items_in(name, file)
 
 
 def test_the_command_needs_no_ledger_and_trusts_a_root_that_is_named_after_its_fingerprint(
@@ -362,9 +496,13 @@ def test_the_command_needs_no_ledger_and_trusts_a_root_that_is_named_after_its_f
             env={"THIDUA_CERTIFICATES": str(tmp_path), "THIDUA_DATA": str(tmp_path / "none")},
             capture_output=True, check=False,
         )  # fmt: skip
+        for name, (_, cause) in mistaken_files().items():
+            assert re.search(f"«{name}» [^;]*{cause}", done.stderr.decode())
         return done.returncode, json.loads(done.stdout)["verdict"]
 
     root, issuer = authority().items
+    for name, (body, _) in mistaken_files().items():
+        (tmp_path / name).write_bytes(body)
     for name, body in ("a.pdf", sign()), ("root.crt", root.der), ("issuer.CER", issuer.der):
         (tmp_path / name).write_bytes(body)
     assert run() == (1, "UNKNOWN_ISSUER")

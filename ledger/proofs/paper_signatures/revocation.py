@@ -1,0 +1,165 @@
+"""When a certificate was out of force, by revocation lists (danh sách thu hồi).
+
+pyHanko's validator judges each list: its signer, its scope and its entry. What several lists
+mean for a moment in the past is decided here; ADR 54 says why.
+"""
+
+import re
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+from typing import Any, NamedTuple
+
+from asn1crypto import core, crl
+from asn1crypto.x509 import Certificate
+from pyhanko_certvalidator import ValidationContext
+from pyhanko_certvalidator.errors import CRLValidationError, RevokedError
+from pyhanko_certvalidator.path import ValidationPath
+from pyhanko_certvalidator.policy_decl import NO_REVOCATION, CertRevTrustPolicy, FreshnessReqType
+from pyhanko_certvalidator.revinfo.validate_crl import verify_crl
+from pyhanko_certvalidator.sig_validate import DefaultSignatureValidator
+
+_NEVER_STALE = CertRevTrustPolicy(
+    NO_REVOCATION,
+    freshness=timedelta(days=100 * 365),
+    freshness_req_type=FreshnessReqType.MAX_DIFF_REVOCATION_VALIDATION,
+)
+_KEY_IS_SAFE = {"unspecified", "affiliation_changed", "superseded", "cessation_of_operation"}
+"""Revoked for one of these stated reasons, a time service's earlier stamps hold (RFC 3161 §4)."""
+_ENTRY = rb"\x30(?:[\x00-\x7f]|\x81.|\x82..)%s[\x17\x18]"
+"""How an entry begins in DER: a sequence, the serial number, a time."""
+_UNUSABLE = (CRLValidationError, ValueError, TypeError, NotImplementedError, OverflowError)
+
+
+class _Listing(NamedTuple):
+    """What one list says of a certificate. `revoked` is None if the list alone cannot tell."""
+
+    der: bytes
+    issued: datetime
+    lapses: datetime
+    revoked: bool | None
+    revoked_on: datetime
+    since: datetime
+    reason: str | None
+
+
+class _Standing(NamedTuple):
+    """What the lists say of one certificate."""
+
+    path: ValidationPath
+    listings: Sequence[_Listing]
+
+    def is_revoked(self, at: datetime, *, distrusted: bool = False) -> bool:
+        """Tell whether it was out of force. `distrusted`: and its key may be in other hands."""
+        return any(
+            one.revoked
+            and one.since <= at
+            and not (distrusted and one.reason in _KEY_IS_SAFE)
+            and not (one.reason == "certificate_hold" and self._may_be_lifted(one, at))
+            for one in self.listings
+        )
+
+    def is_revoked_in_retrospect(self, at: datetime) -> bool:
+        """Tell whether a later revocation reaches back to a time."""
+        return any(one.since <= at < one.revoked_on for one in self.listings)
+
+    async def is_covered(self, at: datetime) -> bool:
+        """Tell whether lists would show a revocation by then. Expired certificates drop off."""
+        later = [one for one in self.listings if at <= one.issued <= self.path.last.not_valid_after]
+        if any(one.revoked is not None for one in later):
+            return True
+        # Lists that are each for some reasons may cover all of them together.
+        return await _judged(self.path, [_Excerpt(o.der, self.path.last) for o in later]) is False
+
+    def _may_be_lifted(self, hold: _Listing, at: datetime) -> bool:
+        return hold.lapses < at or any(
+            one.revoked is False and hold.issued < one.issued <= at for one in self.listings
+        )
+
+
+class Revocations:
+    """The lists that a ledger has. Each is read once for a certificate."""
+
+    def __init__(self, lists: Sequence[bytes]) -> None:
+        self._lists, self._read = lists, dict[tuple[bytes, ...], _Standing]()
+
+    async def of(self, path: ValidationPath) -> list[_Standing]:
+        """Return the standing of each certificate below the root of a valid path."""
+        if not path.pkix_len:
+            return []
+        above = await self.of(path.copy_and_drop_leaf()) if path.pkix_len > 1 else []
+        if (
+            key := tuple(one.sha256 for one in path.iter_certs(include_root=True))
+        ) not in self._read:
+            own = (der for der in self._lists if _issuer(der) == path.last.issuer)
+            self._read[key] = _Standing(path, [await _listing(der, path) for der in own])
+        return [*above, self._read[key]]
+
+
+def _issuer(der: bytes) -> object:
+    return crl.CertificateList.load(der).issuer
+
+
+async def _listing(der: bytes, path: ValidationPath) -> _Listing:
+    excerpt = _Excerpt(der, path.last)
+    tbs, revoked = excerpt.data["tbs_cert_list"], await _judged(path, [excerpt])
+    on = since = issued = tbs["this_update"].native
+    reason = None
+    if revoked:
+        entry = tbs["revoked_certificates"][0]
+        on, invalid = entry["revocation_date"].native, entry.invalidity_date_value
+        since = min(on, invalid.native) if invalid else on  # RFC 5280 §5.3.2
+        reason = entry.crl_reason_value and entry.crl_reason_value.native
+    return _Listing(der, issued, tbs["next_update"].native or issued, revoked, on, since, reason)
+
+
+class _ListWithEntry(crl.CertificateList):  # type: ignore[misc]
+    """An issuer's entry counts also in a delta list, or in a list for other certificates."""
+
+    delta_crl_indicator_value = issuing_distribution_point_value = None
+
+
+class _Excerpt:
+    """A list without the entries of other certificates, and the bytes that its issuer signed."""
+
+    def __init__(self, der: bytes, certificate: Certificate) -> None:
+        serial = re.escape(certificate["tbs_certificate"]["serial_number"].dump())
+        entries = crl.CertificateList.load(der)["tbs_cert_list"]["revoked_certificates"].contents
+        entry = re.search(_ENTRY % serial, entries, re.DOTALL)
+        self.data = (_ListWithEntry if entry else crl.CertificateList).load(der)
+        tbs = self.data["tbs_cert_list"]
+        self.signed: bytes = core.Sequence(contents=tbs.contents).dump()
+        tbs["revoked_certificates"] = entry and [
+            crl.RevokedCertificate.load(entries[entry.start() :])
+        ]
+
+
+class _OverWholeLists(DefaultSignatureValidator):
+    """Checks the signature of an excerpt against its whole list."""
+
+    def __init__(self, excerpts: Sequence[_Excerpt]) -> None:
+        self._signed = {one.data.signature: one.signed for one in excerpts}
+
+    def validate_signature(self, signature: bytes, **given: Any) -> None:  # type: ignore[override]  # noqa: ANN401
+        """Raise InvalidSignature unless the issuer signed that list."""
+        super().validate_signature(signature, **given | {"signed_data": self._signed[signature]})
+
+
+async def _judged(path: ValidationPath, excerpts: Sequence[_Excerpt]) -> bool | None:
+    """Return whether lists revoke the end of a path, at any time; None if they cannot tell."""
+    root, *_ = issuers = [*path.iter_certs(include_root=True)][:-1]
+    context = ValidationContext(
+        trust_roots=[root],
+        other_certs=issuers[-1:],
+        crls=[one.data for one in excerpts],
+        allow_fetching=False,
+        revinfo_policy=_NEVER_STALE,
+        signature_validator=_OverWholeLists(excerpts),
+    )
+    context.record_validation(issuers[-1], path)  # valid at signing, though it may have expired
+    try:
+        await verify_crl(path.last, path, context, use_deltas=False)
+    except RevokedError:
+        return True
+    except _UNUSABLE:
+        return None
+    return False
