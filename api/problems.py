@@ -12,6 +12,7 @@ from starlette.exceptions import HTTPException
 from starlette.requests import Request
 from starlette.responses import Response
 
+from ledger.journal.clock import ClockWrong
 from ledger.journal.server.replication import is_not_replicated
 from ledger.kernel.json_input import in_vietnamese
 from ledger.kernel.refusals import (
@@ -299,7 +300,7 @@ def _titled(header: str) -> str:
 
 def _away(request: Request, error: Exception) -> Response:
     says = "Cơ sở dữ liệu đang bận hoặc đang khởi động lại; hãy gửi lại yêu cầu này sau ít giây."
-    if isinstance(error, PromisesBroken | KeyUnusable) or is_not_replicated(error):
+    if isinstance(error, PromisesBroken | KeyUnusable | ClockWrong) or is_not_replicated(error):
         says = str(error)
     headers = {"Retry-After": str(RETRY_AFTER_SECONDS)}
     return respond(request, problem(503, says), headers)

@@ -14,6 +14,7 @@ from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.journal import document_files
 from ledger.journal.application import LedgerApplication, bound
 from ledger.journal.certificates import Certificates
+from ledger.journal.clock import Clocks
 from ledger.journal.event_rows import MOMENT
 from ledger.journal.history_marks import OfThisHistory
 from ledger.journal.inserting import Command
@@ -76,6 +77,7 @@ class Ledger:
         self.kept = Kept(recorder)
         self.certificates = Certificates(recorder, certificates)
         self.today = today
+        self.clock = recorder.clock
         self.log = log
         self._recorder, self._named = recorder, named
         self._expected: frozenset[str] = frozenset()
@@ -86,7 +88,11 @@ class Ledger:
 
         A date that either clock has reached is not in the future, even if the other clock is slow.
         """
-        return max(self.today(), self._recorder.now().astimezone(VIETNAM).date())
+        return max(self.today(), self.clocks().now.astimezone(VIETNAM).date())
+
+    def clocks(self) -> Clocks:
+        """Return the database's time, and what it is compared with."""
+        return self._recorder.clocks()
 
     @contextmanager
     def reading(self) -> Iterator[Connection[Any]]:
@@ -112,7 +118,7 @@ class Ledger:
         head, at = self._recorder.moment(None)
         if as_of is None:
             return Cut(head, valid_on), AsOf(head, at)
-        if as_of > at and as_of > (now := self._recorder.now()):
+        if as_of > at and as_of > (now := self.clocks().now):
             if as_of == end_of_day(now.astimezone(VIETNAM).date()):
                 return Cut(head, valid_on), AsOf(head, at)  # today, up to now
             raise Refused("mốc thời gian được hỏi còn ở tương lai", field="as_of")
@@ -228,6 +234,10 @@ class Ledger:
     def at_given_times(self, time: Callable[[], datetime]) -> "Ledger":
         """Return the owner's ledger for loading the demo, which gives the times (ADR 44)."""
         return Ledger(self._recorder.at_given_times(time), self.today, self.log, named=self._named)
+
+    def setting_back(self) -> "Ledger":
+        """Return the owner's ledger for confirming a clock that is behind the last event."""
+        return Ledger(self._recorder.setting_back(), self.today, self.log, named=self._named)
 
     def unkept(self, addresses: Sequence[str]) -> set[str]:
         """Return those of some SHA-256 values for which no file is stored."""

@@ -78,6 +78,7 @@ _REPAIRS = {
     ServicePart.KEYS: (
         "Đừng dừng dịch vụ. Khóa bị mất thì chép lại thư mục keys của sổ từ nơi cất khóa."
     ),
+    ServicePart.CLOCK: "Chưa ghi được. Chỉnh đồng hồ của máy dịch vụ và máy PostgreSQL.",
     ServicePart.STANDBY: "Chưa ghi được. Chạy lại máy dự phòng, hoặc nối lại mạng đến nó.",
 }
 """The first thing to do when a part fails."""

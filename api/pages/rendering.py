@@ -78,7 +78,7 @@ from ledger.questions.inspecting.attribution import (
     objections_at,
     respelt_since,
 )
-from ledger.questions.inspecting.proof import proof_view
+from ledger.questions.inspecting.proof import doubted_by, proof_view, set_back_by
 from ledger.questions.inspecting.signatures import AS_ISSUED, signatures_of
 from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.organising.directory import NamesView, names_over_time, season_in_words
@@ -235,6 +235,7 @@ def render(
         proof=proof,
         offers=to_do,
         invented=invented,
+        day_in_use=request.app.state.ledger.today(),
         tour=strip(request, template, given) if invented and caller else None,
         **given,
     )
@@ -791,6 +792,8 @@ def _environment() -> Environment:
         close_review=close_review_link,
         corrections_said=lambda event: corrections_said(_DRAWN.get().ledger, event),
         replacement=lambda event: replacement(_DRAWN.get().ledger, event.voided_by),
+        doubted_by=lambda position: doubted_by(_DRAWN.get().ledger, position),
+        set_back_by=lambda position, at: set_back_by(_DRAWN.get().ledger, position, at),
         entry_of=lambda stream, **facts: entry_of(_DRAWN.get().ledger, stream, **facts),
         undone_by=lambda position: undone_by(_DRAWN.get().ledger, position),
         meant_by=lambda position: meant_by(_DRAWN.get().ledger, position),

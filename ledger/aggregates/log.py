@@ -1,6 +1,6 @@
 """Log (nhật ký minh bạch): which key signs the entries of events, and which log publishes them.
 
-    EntriesBegun, AppKeyReplaced*, AppKeyRecovered*, SuccessorBegun*
+    EntriesBegun, AppKeyReplaced*, AppKeyRecovered*, SuccessorBegun*, ClockConfirmed*
 
 A new ledger has entries from its first event on. A ledger with older events gets an entry for each
 of them in one act. The entries prove that these events have not changed since that day, not that
@@ -32,6 +32,12 @@ AppKey = Annotated[
 ]
 KeyBefore = Annotated[Text, Called("Khóa cũ")]
 Root = Annotated[Text, Called("Gốc của cây")]
+FirstDoubtful = Annotated[
+    Position, Called("Giờ sai từ sự kiện", "Chỉ nêu khi sổ đã ghi trong lúc đồng hồ sai.", 305)
+]
+LastDoubtful = Annotated[
+    Position, Called("Giờ sai đến sự kiện", "Bỏ trống là đến sự kiện mới nhất.", 310)
+]
 
 
 class Older(NamedTuple):
@@ -176,6 +182,41 @@ class SuccessorBegun(
         )
 
 
+class ClockConfirmed(Event, topic="log.clock-confirmed.v1", called="xác nhận giờ của sổ"):
+    """The clock is right now; the events from `first` to `last` bear a doubtful time (ADR 60).
+
+    `set_back_from` is the time of the event before, if this one is earlier. `apart` is how many
+    minutes the service's clock is ahead of the database's, if they differ.
+    """
+
+    identity = ()
+    rests_on = ()
+
+    first: FirstDoubtful | None = None
+    last: LastDoubtful | None = None
+    set_back_from: Annotated[Text | None, Called("Giờ của sổ trước khi lùi")] = None
+    apart: Annotated[int, Called("Số phút máy dịch vụ nhanh hơn")] = 0
+    reason: StatedText = None
+
+    @property
+    def doubtful(self) -> range:
+        """Return the positions of the events with a doubtful time."""
+        return range(self.first, self.last + 1) if self.first and self.last else range(0)
+
+    @property
+    def consequences(self) -> list[str]:
+        """Return in Vietnamese what it says of the times of other events."""
+        upto = f" đến số {self.last}" if self.last != self.first else ""
+        doubtful = [f"sự kiện số {self.first}{upto} mang giờ không chắc"] if self.first else []
+        back = [f"giờ của sổ được lùi lại từ {self.set_back_from}"] if self.set_back_from else []
+        return [*doubtful, *back]
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        apart = [f"máy chạy dịch vụ lệch {abs(self.apart)} phút"] if self.apart else []
+        return "; ".join(["Xác nhận đồng hồ của sổ đang đúng", *self.consequences, *apart])
+
+
 def viet_seen(seen: Iterable[Seen]) -> str:
     """Return in Vietnamese who has seen how much of the log."""
     return "; ".join(
@@ -209,7 +250,8 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
 
     `begun` is the last position whose entry was added later. `app` is the public key announced
     last, None while the first one signs; `retired` are the ids of replaced keys. `origin` is the
-    name of the latest successor, None while the first log continues.
+    name of the latest successor, None while the first log continues. `doubtful` and `apart` are
+    what was said when the clock was confirmed.
     """
 
     final = (
@@ -221,6 +263,8 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
     app: str | None = None
     retired: frozenset[str] = frozenset()
     origin: str | None = None
+    doubtful: tuple[range, ...] = ()
+    apart: int = 0
 
     @classmethod
     def folded(
@@ -323,6 +367,40 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
             reason=reason,
         )
 
+    def confirm_clock(
+        self,
+        *,
+        first: int | None,
+        last: int | None,
+        reason: str | None,
+        head: int,
+        ahead: Sequence[int] = (),
+        set_back_from: str | None = None,
+        apart: int = 0,
+    ) -> ClockConfirmed:
+        """Vouch for the clock, and name the events that were recorded while it was wrong.
+
+        `head` is the last position. `ahead` are those of the events whose time has not come: they
+        are doubtful whether named or not, so that nothing can be dated before them unseen.
+        """
+        faults = Faults()
+        faults.check(reason, "phải nêu lý do", field="reason")
+        faults.check(first or not last, "phải nêu giờ sai từ sự kiện nào", field="first")
+        says = f"sổ mới có {head} sự kiện"
+        if faults.check((first or 0) <= head, says, field="first") and last:
+            in_order = (first or 0) <= last <= head
+            faults.check(in_order, f"phải từ số {first or 1} đến số {head}", field="last")
+        faults.refuse()
+        named = [first, last or head] if first else []
+        ends = [*named, *(n for n in ahead if not any(n in known for known in self.doubtful))]
+        return ClockConfirmed(
+            first=min(ends, default=None),
+            last=max(ends, default=None),
+            set_back_from=set_back_from,
+            apart=apart,
+            reason=reason,
+        )
+
     def _new_key(self, app: str, signing: str | None, *, has_signed: bool) -> str:
         """Return a public key in its normal form; refuse it if it cannot be announced.
 
@@ -353,6 +431,8 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
                 return replace(self, app=app, retired=self.retired | {before})
             case SuccessorBegun(origin=origin):
                 return replace(self, origin=origin)
+            case ClockConfirmed(doubtful=doubtful, apart=apart):
+                return replace(self, doubtful=(*self.doubtful, doubtful), apart=apart)
             case _:
                 return self
 

@@ -17,6 +17,7 @@ from pydantic import ValidationError
 from ledger.cli import program
 from ledger.cli.opening import UNKNOWN, complain, refusal_lines
 from ledger.cli.usage import usage_error
+from ledger.journal.clock import ClockWrong
 from ledger.journal.migrations import EditedMigration
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.kernel.json_input import field_name, in_vietnamese
@@ -76,6 +77,7 @@ def main() -> None:
         sys.exit(2)
     except (
         CannotRun,
+        ClockWrong,
         ServerUnavailable,
         EditedMigration,
         KeyUnusable,

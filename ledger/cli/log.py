@@ -14,6 +14,7 @@ from typing import Annotated
 import typer
 
 from ledger.acts.act import ACTIONS, put
+from ledger.audit.verification import verify_ledger
 from ledger.cli.opening import As, actor, complain, recording, say
 from ledger.journal.server.embedded import running_at
 from ledger.kernel.values import DocumentRef, viet_moment
@@ -38,8 +39,10 @@ from ledger.operations.bootstrap import (
     settle_log,
 )
 from ledger.operations.bootstrap import remote_signer as elsewhere
+from ledger.operations.bootstrap.opening import configured
+from ledger.operations.bootstrap.verification_request import verification_request
 from ledger.operations.health import LedgerHealth, ServicePart, in_time
-from ledger.operations.probes import LATE_SECONDS, ROOM_BYTES, full_disk
+from ledger.operations.probes import LATE_SECONDS, ROOM_BYTES, full_disk, why_clock_wrong
 from ledger.operations.successor_log import adopt, succeed
 from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.promises import last_promised
@@ -124,6 +127,51 @@ TELL_WITNESSES = (
     "đường riêng. Nhân chứng thêm dòng này vào tệp --logs của mình rồi khởi động lại; chưa đủ nhân "
     "chứng làm việc đó thì chưa có điểm kiểm mới:\nlog {}"
 )
+
+
+@log_app.command("clock")
+def clock_command(
+    who: AsAdmin = None,
+    reason: Reason = None,
+    first: Annotated[
+        int | None, typer.Option("--from", min=1, help="Giờ sai từ sự kiện số mấy.")
+    ] = None,
+    last: Annotated[
+        int | None, typer.Option("--to", min=1, help="Đến sự kiện số mấy; bỏ trống là mới nhất.")
+    ] = None,
+) -> None:
+    """Xác nhận đồng hồ đang đúng, và khai những sự kiện đã ghi với giờ sai.
+
+    Chỉnh đồng hồ trước. Không kèm --as: chỉ xem giờ của sổ và những sự kiện mang giờ sai.
+    """
+    settings = Settings()
+    with addresses(settings, there=True) as where:
+        request = verification_request(settings, where.owner, signatures=False)
+        if ruled_out := verify_ledger(request).mistimed:
+            says = f"Sự kiện số {ruled_out[0]} đến số {ruled_out[-1]} mang giờ trái với giờ đã ký."
+            say(says)
+            first, last = (first, last) if first or last else (ruled_out[0], ruled_out[-1])
+        if who is None:
+            return _say_clocks(settings)
+        with recording(as_owner=True) as ledger:
+            action = ACTIONS["log.confirm-clock"]
+            body = action.body(reason=reason, first=first, last=last)
+            receipt = put(ledger.setting_back(), action.name, {}, body, by=actor(who))
+        for says in (receipt.events[0].facts.words(), *receipt.notices):
+            say(says)
+        if log := open_log(settings, where.service, keyring(settings)):
+            log.catch_up()  # only a cosignature that is earlier takes back a false one
+    return None
+
+
+def _say_clocks(settings: Settings) -> None:
+    with configured(settings) as ledger, ledger.glancing() as connection:
+        clocks = ledger.clocks()
+        say(f"Theo đồng hồ của sổ, bây giờ là {viet_moment(clocks.now)}.")
+        if clocks.is_behind and (ahead := ledger.journal.recorded_after(clocks.now)):
+            say(f"Từ sự kiện số {ahead[0].position} sổ mang giờ chưa đến.")
+        say(why_clock_wrong(connection, ledger.clock) or "Sổ đang nhận ghi theo giờ này.")
+    say("Để xác nhận giờ này là đúng: thêm --as NGƯỜI:CƠ_QUAN:ADMIN --reason LÝ_DO.")
 
 
 @log_app.command("status")

@@ -1,6 +1,7 @@
 """Programs that run separately, often on other machines: a witness, and the log's signer."""
 
 import secrets
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Annotated
 
@@ -10,6 +11,7 @@ from starlette.applications import Starlette
 from ledger.cli.opening import complain, content_of, say
 from ledger.kernel import durable
 from ledger.kernel.system_errors import is_there
+from ledger.kernel.values import viet_moment
 from ledger.log.appointment import Appointment, secret_file
 from ledger.log.beginning import witness_file
 from ledger.log.serving import signer_app, witness_app
@@ -60,6 +62,12 @@ def witness_command(
         bool,
         typer.Option("--independent", help="Với --invite: cơ quan đó không vận hành các sổ."),
     ] = False,
+    clock_is_right: Annotated[
+        bool,
+        typer.Option(
+            "--clock-is-right", help="Chỉ cho đồng ký tiếp, sau khi đã chỉnh đồng hồ chạy nhanh."
+        ),
+    ] = False,
 ) -> None:
     """Chạy một nhân chứng (C2SP tlog-witness) tại HOST:PORT; lần đầu tự tạo khóa và kho riêng.
 
@@ -78,13 +86,16 @@ def witness_command(
     secret = secret_file(log_directory(settings))
     if invite is None and (called is not None or independent):
         raise CannotRun("--called và --independent chỉ đi cùng --invite")
-    if logs is None and invite is None and not is_there(secret):
+    if logs is None and invite is None and not (is_there(secret) or clock_is_right):
         raise CannotRun("cần --logs, hoặc in lời mời trước bằng «thidua witness --invite ĐỊA_CHỈ»")
     known = [] if logs is None else _logs(content_of(logs), str(logs))
     key = _key(keys, file, name)
     if begin and not is_there(file):
         Witness.begin(file)
     witness = Witness(file, key, known, posix_seconds, complain)
+    if clock_is_right:
+        witness.trust_clock()
+        return say(f"nhân chứng đồng ký tiếp từ {viet_moment(datetime.now(UTC))}")
     if invite is not None:
         durable.write_first(secret, secrets.token_hex(32).encode(), mode=0o600)
         appointment = Appointment(invite, key.vkey, secret.read_text(), called or "", independent)

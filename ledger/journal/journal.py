@@ -478,6 +478,11 @@ class Journal:
         """Return the last position recorded at or before an instant."""
         return self._recorder.position_at(at)
 
+    def recorded_after(self, at: datetime) -> list[AnyRecorded]:
+        """Return the events that bear a later time than an instant, in order."""
+        where = "where recorded_at > %s order by notification_id + 0"
+        return self._recorder.select(where, (at,), whole=False)
+
     def _between(self, span: PositionSpan) -> list[AnyRecorded]:
         where = "where notification_id between %s and %s order by notification_id"
         return self._recorder.select(where, span, whole=True)

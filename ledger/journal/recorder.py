@@ -28,6 +28,8 @@ from psycopg import Connection, Cursor, Pipeline
 from psycopg.pq import TransactionStatus
 from psycopg.rows import tuple_row
 
+from ledger.aggregates.log import STREAM, ClockConfirmed
+from ledger.journal.clock import DOUBTED, LEEWAY, Clocks, ClockWatch, ClockWrong
 from ledger.journal.decided_events import Sealing
 from ledger.journal.entries import Made, SignedEntries
 from ledger.journal.event_rows import (
@@ -68,12 +70,18 @@ AHEAD = 16
 ONLY_ACTS = "only an act records events; use ledger.public.put"
 """What the library's ways of writing answer."""
 
-_ADVANCE_TO = (
-    "update ledger.head set position = position + %s,"
-    " recorded_at = greatest(least(%s, clock_timestamp()), recorded_at)"
-    " returning position, recorded_at"
+_ADVANCE = f"select head, at, clock_timestamp(), {DOUBTED} from ledger.advance(%s)"
+_AS_OWNER = (
+    "update ledger.head set position = position + %s, recorded_at = {}"
+    f" returning position, recorded_at, clock_timestamp(), {DOUBTED}"
 )
+_ADVANCE_TO = _AS_OWNER.format("greatest(least(%s, clock_timestamp()), recorded_at)")
 """Draws positions at a given time, which is kept between the last event and now."""
+_ADVANCE_BACK = _AS_OWNER.format(
+    "case when recorded_at > clock_timestamp() + %s then clock_timestamp()"
+    " else greatest(clock_timestamp(), recorded_at) end"
+)
+"""Draws positions now, even if the last event lies far in the future."""
 
 DATABASE_AWAY = (
     OperationalError,
@@ -82,10 +90,11 @@ DATABASE_AWAY = (
     psycopg.InterfaceError,
     psycopg.errors.ReadOnlySqlTransaction,
     PromisesBroken,
+    ClockWrong,
 )
 """Errors of the system, not answers to the user: the database is unavailable, restarting, accepts
-no writes, has no free connection or no word from its standbys, or a recorded event could not be
-promised (503).
+no writes, has no free connection or no word from its standbys, a recorded event could not be
+promised, or the clock may be wrong (503).
 """
 
 
@@ -169,7 +178,8 @@ class LedgerRecorder(PostgresApplicationRecorder):
         self.read_models = read_models
         self.entries = entries
         self.turns = Turns(self.connection)
-        self._given_time: Callable[[], datetime] | None = None
+        self.clock = ClockWatch()
+        self._advance: Callable[[int], Write] = lambda many: (_ADVANCE, (many,))
 
     def at_given_times(self, time: Callable[[], datetime]) -> Self:
         """Return a recorder on the same connections that takes its times from the caller (ADR 44).
@@ -177,7 +187,13 @@ class LedgerRecorder(PostgresApplicationRecorder):
         The database refuses its appends unless the connections are the owner's.
         """
         twin = copy(self)
-        twin._given_time = time  # noqa: SLF001 — it is our own
+        twin._advance = lambda many: (_ADVANCE_TO, (many, time()))  # noqa: SLF001 — it is our own
+        return twin
+
+    def setting_back(self) -> Self:
+        """Return the same for the one event with which the owner may lower the time (ADR 60)."""
+        twin = copy(self)
+        twin._advance = lambda many: (_ADVANCE_BACK, (many, LEEWAY))  # noqa: SLF001 — it is our own
         return twin
 
     def create_table(self) -> NoReturn:
@@ -215,10 +231,10 @@ class LedgerRecorder(PostgresApplicationRecorder):
 
         Nothing was recorded if this raises VersionTaken, CommandTaken or Overtaken (concurrency
         conflicts), EntriesNotBegun (the older events have no entries), KeysMoved (another key must
-        sign by now), KeyUnknown (that key is not available here) or Refused (the ledger has moved).
-        If the connection is lost at the commit, it is unknown whether the act was recorded. Then
-        the library's OperationalError is raised, and the journal checks before it tries again.
-        The same holds if the standbys do not confirm the commit.
+        sign by now), KeyUnknown (that key is not available here), ClockWrong or Refused (the ledger
+        has moved). If the connection is lost at the commit, it is unknown whether the act was
+        recorded. Then the library's OperationalError is raised, and the journal checks before it
+        tries again. The same holds if the standbys do not confirm the commit.
         """
         self.entries.ready()
         self._expect_standbys()
@@ -324,10 +340,7 @@ class LedgerRecorder(PostgresApplicationRecorder):
         self, cursor: Cursor[Row], pipeline: Pipeline, act: Append
     ) -> tuple[Sequence[AnyRecorded], Made]:
         cursor.execute("begin")
-        if self._given_time is None:
-            cursor.execute("select head, at from ledger.advance(%s)", (act.many,))
-        else:
-            cursor.execute(_ADVANCE_TO, (act.many, self._given_time()))
+        cursor.execute(*self._advance(act.many))
         looking = cursor.connection.cursor(row_factory=tuple_row)
         if act.relies_on:
             looking.execute(_RELIED_ON, (list(act.relies_on),))
@@ -336,7 +349,8 @@ class LedgerRecorder(PostgresApplicationRecorder):
         # After a sync the server counts this session as idle: if we hang here with the append lock,
         # it ends the idle transaction, and the other writers continue.
         pipeline.sync()
-        head, at = _only(cursor)
+        head, at, clock, is_doubted = _only(cursor)
+        clocks = Clocks.at(clock, at)
         if self._pool.standbys.absent:  # found out while this act waited for the lock
             raise NotReplicated
         if act.relies_on:
@@ -346,6 +360,11 @@ class LedgerRecorder(PostgresApplicationRecorder):
                     raise Overtaken(stream)
         span = PositionSpan(head - act.many + 1, head)
         recorded, rows = act.sealing(span.first, at)
+        if rows[0].topic == ClockConfirmed.topic:
+            clocks.refuse_behind()
+            cursor.execute(*clocks.settling())
+        elif is_doubted or not self.clock.follows(clocks):
+            self.clock.expect_right(cursor.connection)
         if act.many < AHEAD and not act.further:
             entries = self.entries.made(linking, rows)
             insert(cursor, rows, act.command, span, (*entries.writes(), *act.writes))
@@ -472,24 +491,16 @@ class LedgerRecorder(PostgresApplicationRecorder):
             cursor.execute(MOMENT, (position,))
             return _only(cursor)
 
-    def now(self) -> datetime:
-        """Return the database's time."""
+    def clocks(self) -> Clocks:
+        """Return the database's time, and what it is compared with."""
         with self.connection() as connection:
-            cursor = connection.cursor(row_factory=tuple_row)
-            cursor.execute("select clock_timestamp()")
-            at: datetime = _only(cursor)[0]
-        return at
+            return Clocks.of(connection)
 
     def position_at(self, at: datetime) -> int:
         """Return the last position recorded at or before an instant, 0 for none."""
         with self.connection() as connection:
             cursor = connection.cursor(row_factory=tuple_row)
-            cursor.execute(
-                "select notification_id from ledger.events where recorded_at <= %s"
-                " order by recorded_at desc, notification_id desc limit 1",
-                (at,),
-            )
-            row = cursor.fetchone()
+            row = cursor.execute(_POSITION_AT, {"at": at, "log": STREAM}).fetchone()
         return int(row[0]) if row else 0
 
 
@@ -500,6 +511,14 @@ def _only(cursor: Cursor[Row]) -> Row:
     return row
 
 
+# Times fall only at events of the log's stream, so they rise from the last such event on.
+_POSITION_AT = """
+    select notification_id from ledger.events where recorded_at <= %(at)s
+       and notification_id + 0 >= coalesce((select notification_id from ledger.events
+            where originator_id = %(log)s and recorded_at <= %(at)s
+            order by originator_version desc limit 1), 0)
+     order by recorded_at desc, notification_id desc limit 1
+"""
 _LEAVES = "select position, leaf from ledger.entries where position = any(%s) order by position"
 _COMMAND = (
     f"select fingerprint, first, last, {SYNCHRONOUS} from ledger.commands"

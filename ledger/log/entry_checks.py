@@ -15,6 +15,7 @@ from typing import NamedTuple
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
+from ledger.aggregates.log import ClockConfirmed
 from ledger.journal.canonical import read_canonical
 from ledger.journal.server.connecting import CONNECT_SECONDS, connect
 from ledger.log.alarm import Alarm
@@ -65,6 +66,12 @@ class CheckedEntry(NamedTuple):
     version: int
     previous: bytes | None
     at: datetime
+    topic: str = ""
+
+    @property
+    def sets_clock(self) -> bool:
+        """Whether its time may be earlier than that of the entry before."""
+        return self.topic == ClockConfirmed.topic
 
 
 Checked = tuple[list[CheckedEntry], Alarm | None]
@@ -162,7 +169,7 @@ def _as_made(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -> Checked
     message = message_over(unsigned, trust.origin)
     if app is None or (trust.signatures and not verify(app, message, sig)):
         return None
-    return CheckedEntry(data, leaf, oid, row.version, previous, row.recorded_at)
+    return CheckedEntry(data, leaf, oid, row.version, previous, row.recorded_at, row.topic)
 
 
 def _read(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -> CheckedEntry:
@@ -195,7 +202,7 @@ def _read(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -> CheckedEnt
     message = Entry.message_of(trust.origin, data)
     if trust.signatures and not verify(trust.apps[entry.k], message, entry.sig):
         raise Alarm("SIGNATURE", f"sự kiện số {position}: chữ ký của ứng dụng sai", position)
-    return CheckedEntry(data, leaf, entry.oid, entry.ov, entry.p, entry.at)
+    return CheckedEntry(data, leaf, entry.oid, entry.ov, entry.p, entry.at, row.topic)
 
 
 def _copied(row: RecordedRow) -> bool:

@@ -2,7 +2,7 @@
 
 A witness that does not answer is asked again at growing intervals, and the others do not wait for
 it. It is an alarm if a witness refuses because it has cosigned a larger tree, or one that ours does
-not extend.
+not extend. A cosignature that bears another time than ours is not used: one of the two is false.
 
 The address in a policy is the witness's submission prefix, which must offer add-checkpoint only.
 The witness may serve checkpoints at another address, its monitoring prefix.
@@ -12,9 +12,12 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from functools import partial
 from typing import NamedTuple, TypeVar
 
+from ledger.journal.clock import LEEWAY
+from ledger.kernel.values import viet_moment
 from ledger.log.alarm import Alarm
 from ledger.log.web import (
     AWAY,
@@ -48,6 +51,8 @@ T = TypeVar("T")
 PATIENCE_SECONDS = 5
 """How long to wait for a witness to answer."""
 _LONGEST_PAUSE_SECONDS = 15
+_LAST_SECOND = 2**37
+"""The latest time that is shown; a witness may sign any."""
 UNTOLD = b""
 """Stands for the root of a checkpoint if a witness reported only the size."""
 _TRIES = 3  # another feeder may have changed the size meanwhile; then this is retried
@@ -76,6 +81,12 @@ class _Door:
     size: int = 0
     failures: int = 0
     not_before: int = 0
+    other_time: str | None = None
+    """How the time of its last cosignature differed from ours; empty if it did not."""
+
+    def is_due(self, now: int) -> bool:
+        """Tell whether its pause is over, or began before the clock was set back."""
+        return not now < self.not_before <= now + _LONGEST_PAUSE_SECONDS
 
 
 class Feeder:
@@ -101,15 +112,23 @@ class Feeder:
         Alarm: a witness has cosigned another tree, or a larger one.
         """
         now = self._clock()
-        due = [door for door in self._doors if door.not_before <= now]
+        due = [door for door in self._doors if door.is_due(now)]
         lines = _at_once(partial(self._asked, note=note, read=read), due)
         return tuple(line for line in lines if line)
 
-    def ask_again(self, note: Note, read: TileReader) -> None:
-        """Show a published checkpoint to the witnesses that were away, to see if they are back."""
+    def ask_again(self, note: Note, read: TileReader, *, for_time: bool = False) -> None:
+        """Show a published checkpoint to the witnesses that were away, to see if they are back.
+
+        `for_time`: to all remote ones too, to learn their time.
+        """
         now = self._clock()
-        due = [door for door in self._doors if door.failures and door.not_before <= now]
-        _at_once(partial(self._asked, note=note, read=read), due)
+        doors = (door for door in self._doors if door.failures or (for_time and door.elsewhere))
+        _at_once(partial(self._asked, note=note, read=read), [d for d in doors if d.is_due(now)])
+
+    def other_time(self) -> str | None:
+        """Return how the remote witnesses' time differs: empty if one has ours, None if unknown."""
+        heard = (door.other_time for door in self._doors if door.other_time is not None)
+        return min(heard, default=None)
 
     def kept(self, origin: str, newest: Note | None = None) -> Mapping[str, Checkpoint]:
         """Return the checkpoint that each witness has cosigned last, if the witness answers.
@@ -139,6 +158,7 @@ class Feeder:
     def _asked(self, door: _Door, note: Note, read: TileReader) -> SignatureLine | None:
         try:
             line = _cosignature(door, note, read)
+            self._compare_time(door, line)
         except _Unusable as reason:
             self._away(door, str(reason))
             return None
@@ -146,12 +166,27 @@ class Feeder:
         self.troubles.pop(door.name, None)
         return line
 
+    def _compare_time(self, door: _Door, line: SignatureLine) -> None:
+        if not door.elsewhere:
+            return
+        door.other_time, theirs, ours = "", line.cosigned_at(), self._clock()
+        if abs(theirs - ours) > LEEWAY.total_seconds():
+            there, here = (_moment(at) for at in (theirs, ours))
+            door.other_time = (
+                f"nhân chứng {printable(door.name)} chỉ {there}, máy của sổ chỉ {here}"
+            )
+            raise _Unusable(f"đồng hồ ở đó chỉ {there}, ở đây chỉ {here}")
+
     def _away(self, door: _Door, reason: str) -> None:
         pause = min(2**door.failures, _LONGEST_PAUSE_SECONDS)
         door.failures, door.not_before = door.failures + 1, self._clock() + pause
         self.troubles[door.name] = Trouble(
             "WITNESS_AWAY", f"nhân chứng {printable(door.name)}: {reason}"
         )
+
+
+def _moment(seconds: int) -> str:
+    return viet_moment(datetime.fromtimestamp(min(seconds, _LAST_SECOND), UTC))
 
 
 def _at_once(ask: Callable[[_Door], T], doors: Sequence[_Door]) -> list[T]:

@@ -202,6 +202,10 @@ class Integrator:
         self._publisher.expect(self.size)
         self._publisher.write(*self._tree.partial())
 
+    def database(self) -> Connection[TupleRow]:
+        """Return its connection."""
+        return self._database()
+
     def disconnect(self) -> None:
         """Close the connection, which releases the lock in the database."""
         if self._connection:

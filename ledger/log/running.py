@@ -8,13 +8,16 @@ import json
 import sqlite3
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Self
 
 import psycopg
 
+from ledger.aggregates.log import ClockConfirmed
+from ledger.journal.clock import note_witnesses
+from ledger.journal.log_history import log_history
 from ledger.kernel import durable
 from ledger.kernel.system_errors import NO_ROOM, in_words
 from ledger.log.advice import ALARMS, TROUBLES
@@ -68,6 +71,8 @@ class RunningLog:
         self._feeder = Feeder(_NOBODY, None, clock)
         self._note: Note | None = None
         self._status = b""
+        self._asks_time = False
+        self._other_time: str | None = None
         self._say: Say = lambda _: None
         self.troubles: tuple[Trouble, ...] = ()
 
@@ -77,6 +82,7 @@ class RunningLog:
         try:
             with _as_troubles(troubles):
                 self._publish_next(self._integrator.catch_up())
+                self._note_time()
         except Alarm:
             raise
         except BaseException as fault:
@@ -122,7 +128,7 @@ class RunningLog:
 
         If another process runs this log, this one reports it once and waits to take over.
         """
-        said, self._say = False, say
+        said, self._say, self._asks_time = False, say, True
         while not stop.is_set():
             try:
                 with self._integrator:
@@ -146,13 +152,17 @@ class RunningLog:
 
     def _publish_next(self, size: int) -> None:
         published = self._published()
+        for_time, self._asks_time = self._asks_time, False
         if not size or (published and published.size >= size):
-            if self._feeder.troubles and (newest := self._view.published()):
-                self._feeder.ask_again(newest.note, self._integrator.read)
+            if (for_time or self._feeder.troubles) and (newest := self._view.published()):
+                self._read_policy()
+                self._feeder.ask_again(newest.note, self._integrator.read, for_time=for_time)
             return self._stamp_published()
         if self._note is None or Checkpoint.parse(self._note.text).size != size:
             self._note = self._signed(size)
         policy = self._read_policy()
+        if self._witness and self._is_clock_confirmed(published.size if published else 0):
+            self._witness.trust_clock()
         lines = self._feeder.cosigned(self._note, self._integrator.read)
         # Each round's cosignature bears another time, and a note may have one line of each key.
         by_key = {(line.name, line.key_id): line for line in (*self._note.signatures, *lines)}
@@ -162,6 +172,21 @@ class RunningLog:
             self._note = None
             self._stamp_published()
         return None
+
+    def _is_clock_confirmed(self, after: int) -> bool:
+        """Tell whether the administrator has vouched for the clock, which the local witness has."""
+        history = log_history(self._integrator.database())
+        return any(r.position > after and isinstance(r.facts, ClockConfirmed) for r in history)
+
+    def _note_time(self) -> None:
+        """Tell those who record whether the remote witnesses have our time, when that changes."""
+        other = self._feeder.other_time()
+        if other is not None and (
+            self._other_time is None or bool(other) != bool(self._other_time)
+        ):
+            with suppress(psycopg.ProgrammingError):  # the log was upgraded before its ledger
+                note_witnesses(self._integrator.database(), other)
+            self._other_time = other
 
     def _signed(self, size: int) -> Note:
         """Return the checkpoint of a size, signed by the log, after publishing its tiles."""

@@ -38,14 +38,14 @@ class StampAway(Exception):  # noqa: N818 — the world
 class Authority:
     """A time-stamping authority at an address."""
 
-    def __init__(self, url: str, clock: Callable[[], int], roots: Path | None = None) -> None:
+    def __init__(self, url: str, clock: Callable[[], float], roots: Path | None = None) -> None:
         """Take the address, a clock in seconds, and a PEM file with the trusted root certificates.
 
         Without it, the only check is that the answer belongs to our note and request.
         """
         self._url, self._clock = url, clock
         self._roots = [] if roots is None else x509.load_pem_x509_certificates(roots.read_bytes())
-        self._not_before = 0
+        self._not_before = 0.0
         self._away: StampAway | None = None
 
     def stamp(self, note: bytes) -> bytes | None:

@@ -119,7 +119,7 @@ class Growing:
         """Return the tree with these leaves, up to the first invalid one, and why it is invalid.
 
         Each leaf must follow its stream's last entry, and must not be recorded before the last
-        leaf.
+        leaf, unless it sets the clock.
         """
         streams: dict[bytes, tuple[int, bytes]] = {}
         alarm, at, taken = None, self._at, 0
@@ -215,7 +215,7 @@ def _broken(
         return Alarm("CHAIN", f"sự kiện số {position}: {says}", position)
     if leaf.previous != previous:
         return Alarm("CHAIN", f"sự kiện số {position}: không nối vào mục trước", position)
-    if leaf.at < at:
+    if leaf.at < at and not leaf.sets_clock:
         seconds = (at - leaf.at).total_seconds()
         says = f"ghi sớm hơn sự kiện trước {seconds:.6f} giây"
         return Alarm("TIME", f"sự kiện số {position}: {says}", position)

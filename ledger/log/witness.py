@@ -138,6 +138,11 @@ class Witness:
             self._say(f"bắt đầu làm chứng cho {what} {new_key.text()}")
         return answer
 
+    def trust_clock(self) -> None:
+        """Cosign again, though the clock is behind that of an earlier cosignature."""
+        with self._one, self._transaction() as connection:
+            connection.execute("update cosigned set at = min(at, ?)", (self._clock(),))
+
     def last(self, origin: str) -> Last | None:
         """Return the checkpoint cosigned last for a log."""
         with self._transaction() as connection:
@@ -187,7 +192,9 @@ class Witness:
         (before,) = connection.execute("select coalesce(max(at), 0) from cosigned").fetchone()
         if now < before:
             return WebResponse.saying(
-                AWAY, f"đồng hồ của nhân chứng chạy lùi {before - now} giây: không đồng ký"
+                AWAY,
+                f"đồng hồ của nhân chứng chạy lùi {before - now} giây: không đồng ký. Nếu giờ đã "
+                "đúng: «thidua witness --clock-is-right», hoặc «thidua log clock» nếu ở tại chỗ",
             )
         line = sign(request.note.text, self.key.signer, self.key.sign, now)
         logs = [signed for signed in request.note.signatures if any(map(signed.by, known))]

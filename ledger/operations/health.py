@@ -16,6 +16,7 @@ from typing import Any, TypeVar
 
 import psycopg
 
+from ledger.journal.clock import ClockWatch, ClockWrong
 from ledger.journal.server.replication import is_not_replicated
 from ledger.journal.server.standbys import missing_standby
 from ledger.kernel.patience import within
@@ -65,6 +66,7 @@ class ServicePart(Enum):
     CHECKPOINT = "điểm kiểm"
     STANDBY = "máy dự phòng đồng bộ"
     ACTS = "việc ghi"
+    CLOCK = "đồng hồ"
 
     @property
     def code(self) -> str:
@@ -110,6 +112,7 @@ class LedgerHealth:
         """
         self._settings, self._service, self._shared = settings, service or "", shared
         self._found: Faults = {}
+        self._clock = ClockWatch()
         self._began, self._is_away = -float("inf"), False
         self.checks: dict[ServicePart, Check] = {
             ServicePart.PROMISES: lambda: probes.why_promises_closed(promise_file(settings)),
@@ -159,6 +162,7 @@ class LedgerHealth:
                 ServicePart.HISTORY: self._lost(connection),
                 ServicePart.CHECKPOINT: probes.why_unproven(view, self._began, connection),
                 ServicePart.STANDBY: self._standby(connection),
+                ServicePart.CLOCK: probes.why_clock_wrong(connection, self._clock),
             }
             if not found[ServicePart.HISTORY]:
                 found |= self._credentials(connection)
@@ -235,6 +239,7 @@ class ServiceHealth(LedgerHealth):
         """
         super().__init__(settings, service)
         self._ledger, self._keyring, self._promises = ledger, keys, promises
+        self._clock = ledger.clock
         self._began = time.monotonic() if since is None else self._began
         self._standby_due = self._known_until = 0.0
         self._standby_found: str | None = None
@@ -306,8 +311,9 @@ class ServiceHealth(LedgerHealth):
             if isinstance(one, PromisesBroken):
                 lost = isinstance(one, PromisesLost)
                 return ServicePart.HISTORY if lost else ServicePart.PROMISES, lambda: _words(chain)
-            if isinstance(one, KeyUnusable):
-                return ServicePart.KEYS, lambda: _words(chain)
+            if isinstance(one, KeyUnusable | ClockWrong):
+                part = ServicePart.CLOCK if isinstance(one, ClockWrong) else ServicePart.KEYS
+                return part, lambda: _words(chain)
             if isinstance(one, DATABASE_AWAY):
                 waited = ServicePart.STANDBY, "không kịp xác nhận việc ghi"
                 away = ServicePart.DATABASE, _primary(chain)
@@ -462,9 +468,13 @@ _FOLLOWING = {
     ),
     ServicePart.DATABASE: (ServicePart.REPORTS,),
     ServicePart.DATABASE_DISK: (ServicePart.REPORTS,),
+    ServicePart.CLOCK: (ServicePart.CHECKPOINT,),
 }  # fmt: skip
 """The parts that fail only because another one does."""
-_STOPPING = {*_NEEDED, ServicePart.STANDBY, ServicePart.HISTORY, ServicePart.KEYS, ServicePart.ACTS}
+_STOPPING = {
+    *_NEEDED, ServicePart.STANDBY, ServicePart.HISTORY, ServicePart.KEYS, ServicePart.ACTS,
+    ServicePart.CLOCK,
+}  # fmt: skip
 """The parts that explain a failed act."""
 _FIRST_STEP = "select from ledger.advance(0)"
 _DISK_FULL = "53100"

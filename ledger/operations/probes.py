@@ -16,6 +16,7 @@ from typing import Any
 import psycopg
 from psycopg.conninfo import conninfo_to_dict, timeout_from_conninfo
 
+from ledger.journal.clock import ClockWatch, ClockWrong
 from ledger.journal.entries import SignedEntries
 from ledger.journal.known_keys import KeyUnknown
 from ledger.journal.server.addresses import for_role, servers_of
@@ -120,6 +121,17 @@ def why_key_refused(connection: psycopg.Connection[Any], keys: Keyring) -> str |
     return None
 
 
+def why_clock_wrong(connection: psycopg.Connection[Any], clock: ClockWatch) -> str | None:
+    """Return why the database's clock may not date events."""
+    try:
+        clock.expect_right(connection)
+    except ClockWrong as wrong:
+        return str(wrong)
+    except psycopg.ProgrammingError:
+        pass  # the database is not migrated yet
+    return None
+
+
 def login_seconds(service: str) -> int:
     """Return how long `connect_briefly` may take: the timeout holds for each host.
 
@@ -195,6 +207,7 @@ def log_trouble(view: LogView | None, since: float) -> str | None:
     """
     if view is None:
         return None
+    since = since if since <= time.time() else 0  # the clock was set back
     alarm = view.alarm() if _written(view.directory / "alarm.json") >= since else None
     return alarm or "; ".join(in_the_way(view.directory / "status.json", since)) or None
 

@@ -4,6 +4,7 @@ import re
 
 import psycopg
 
+from ledger.journal.clock import ClockWrong
 from ledger.journal.migrations import EditedMigration
 from ledger.journal.server.connecting import cause
 from ledger.journal.server.programs import ServerUnavailable
@@ -15,6 +16,7 @@ from ledger.proofs.signing.promises import PromisesBroken
 
 _FOR_OPERATORS = (
     CannotRun, ServerUnavailable, EditedMigration, KeyUnusable, MerkleError, PromisesBroken,
+    ClockWrong,
 )  # fmt: skip
 _LOST = re.compile(r'database "(so_\w+_[0-9a-f]{6})" does not exist')
 """What PostgreSQL says of a missing database that `add_ledger` has named."""

@@ -527,6 +527,10 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
         given(Log, stream="log/1"), lambda s: s.recover_key("không phải khóa", lost="x", **NOTHING),
         "app; reason; document",
     )],
+    "Log.confirm_clock": [(
+        given(Log, stream="log/1"), lambda s: s.confirm_clock(first=None, last=9, reason=None, head=5),
+        "reason; first; last",
+    )],
     "Log.succeed": [(
         given(Log, stream="log/1"), lambda s: s.succeed(
             log.Behind("so.vi-du", 9, "gốc", (), "2024-12-01"), origin="o", log="k", **NOTHING

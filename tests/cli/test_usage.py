@@ -66,7 +66,8 @@ def test_the_list_of_a_groups_commands_cuts_no_sentence_short(said):
 
 
 @pytest.mark.parametrize(
-    "command", ["log run", "log rebuild", "log succeed", "log succeed --as an:VP:ADMIN"]
+    "command",
+    ["log run", "log rebuild", "log clock", "log succeed", "log succeed --as an:VP:ADMIN"],
 )
 def test_no_command_of_the_log_begins_a_ledger(said, tmp_path, command):
     assert said("keys", "new")[0] == 0

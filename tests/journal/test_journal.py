@@ -171,7 +171,9 @@ def test_the_time_is_the_databases_and_never_goes_back(stand):
 def test_a_clock_that_was_set_back_does_not_turn_time_back(stand):
     stand.journal.decide(Unit, UNIT, rename, under=UNDER)
     with psycopg.connect(stand.owner) as connection:
-        connection.execute("update ledger.head set recorded_at = recorded_at + interval '1 hour'")
+        connection.execute(
+            "update ledger.head set recorded_at = recorded_at + interval '4 minutes'"
+        )
     ahead = stand.journal.head()[1]
     (event,) = stand.journal.decide(Unit, UNIT, rename, under=UNDER).events
     assert event.recorded_at == ahead

@@ -153,7 +153,7 @@ def test_a_clock_that_runs_backward_at_the_database_moves_no_event_back(logged):
     """The head's time never goes back, so neither do entries: recorded_at is that of the event before."""
     logged.record(1)
     as_superuser(
-        logged.stand, "update ledger.head set recorded_at = recorded_at + interval '1 hour'"
+        logged.stand, "update ledger.head set recorded_at = recorded_at + interval '4 minutes'"
     )
     logged.record(2)
     assert logged.round() == set()

@@ -29,6 +29,7 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     "report-sharing.withdraw": (("ADMIN",), SHARES),
     "app-key.recover": (("ADMIN",), PROVES),
     "app-key.replace": (("ADMIN",), PROVES),
+    "log.confirm-clock": (("ADMIN",), PROVES),
     "award.close-review": (
         ("COUNCIL", "STANDING_BODY"),
         "moves no figure and no verdict; tests/acts/test_closed_flags.py",
@@ -138,5 +139,6 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
 NOT_REACHED = {
     "log.begin": "needs a ledger from before signed entries; tests/format_1",
     "app-key.replace": "needs a second key on the service's disk; tests/format_1",
+    "log.confirm-clock": "follows a wrong clock; tests/operations/breakage/test_clocks.py",
 }
 """The acts that no walk puts, and why."""

@@ -1,14 +1,15 @@
-"""Acts on the transparency log (nhật ký minh bạch): what is signed, and by which key."""
+"""Acts on the transparency log (nhật ký minh bạch): what is signed, by which key, and when."""
 
 from ledger.acts.act import Desk, act
+from ledger.acts.needed import Reason
 from ledger.acts.policy import KEY_RECOVER, Scope, require
 from ledger.acts.rights import ADMIN
-from ledger.aggregates.log import STREAM, AppKey, Log
+from ledger.aggregates.log import STREAM, AppKey, FirstDoubtful, LastDoubtful, Log
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.terms import Document, ReasonText
-from ledger.kernel.values import DocumentRef
+from ledger.kernel.values import DocumentRef, viet_moment
 from ledger.ledger import Ledger
 
 
@@ -52,6 +53,47 @@ def replace_app_key(
             app, signing=signing, document=document, reason=reason, has_signed=has_signed
         ),
     )
+
+
+@act(
+    "log.confirm-clock",
+    "clock-confirmations",
+    says="Xác nhận giờ của sổ",
+    may=(ADMIN,),
+    locks="Từ đây sổ ghi theo giờ này; giờ đã ghi thì không sửa được.",
+)
+def confirm_clock(
+    desk: Desk,
+    *,
+    reason: Reason = None,
+    first: FirstDoubtful | None = None,
+    last: LastDoubtful | None = None,
+) -> Receipt:
+    """Vouch for a clock that has jumped, and name the events that bear a wrong time.
+
+    If the last event lies in the future, only `thidua log clock` can record it.
+    """
+    clocks, journal = desk.ledger.clocks(), desk.ledger.journal
+    ahead = journal.recorded_after(clocks.now) if clocks.is_behind else []
+    minutes = round((clocks.service - clocks.now).total_seconds() / 60)
+    receipt = desk.decide(
+        Log,
+        STREAM,
+        lambda log: log.confirm_clock(
+            first=first,
+            last=last,
+            reason=reason,
+            head=journal.head()[0],
+            ahead=[recorded.position for recorded in ahead],
+            set_back_from=viet_moment(clocks.last) if clocks.is_behind else None,
+            apart=minutes if clocks.are_apart() else 0,
+        ),
+    )
+    notices = [f"Theo đồng hồ của sổ, bây giờ là {viet_moment(clocks.now)}."]
+    today = desk.ledger.today()
+    if days := [str(r.position) for r in ahead if r.on > today and not r.dated]:
+        notices.append(f"Sự kiện số {', '.join(days)} mang ngày chưa đến: hãy dùng «Sửa sai».")
+    return receipt._replace(notices=tuple(notices))
 
 
 def recover(ledger: Ledger, by: Actor, reason: str, document: DocumentRef) -> Receipt:

@@ -2,7 +2,7 @@
 
 The bundle contains the streams up to the ends that this event recorded, and the first published
 checkpoint that covers all of them. So the same bundle can be created again at any time, byte for
-byte, until a part of it is lawfully erased.
+byte, until a part of it is lawfully erased or its time is declared doubtful.
 """
 
 import json
@@ -15,6 +15,7 @@ from typing import Any
 from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade, StreamHead
 from ledger.aggregates.issued_regulation import IssuedRegulation
+from ledger.aggregates.log import STREAM, ClockConfirmed
 from ledger.aggregates.season import Season
 from ledger.audit.evidence.assembling import Materials, StoredRow, assembled
 from ledger.audit.evidence.awards import rules_name
@@ -82,6 +83,7 @@ def bundle(ledger: Ledger, position: int) -> bytes:
     log = published_log(ledger)
     whole = [head.stream for head in facts.streams]
     single = [position, *(facts.story.events if facts.story else ())]
+    single += _later_doubts(ledger, position)
     with ledger.reading() as connection:
         rows = sealed(connection, whole, position, [position])
         rows = sealed(connection, whole, position, [*single, *positions_referred_to(rows)])
@@ -112,6 +114,14 @@ def bundle(ledger: Ledger, position: int) -> bytes:
             extra=_rules(rows) | _stamp(log, size),
         )
     )
+
+
+def _later_doubts(ledger: Ledger, made: int) -> list[int]:
+    """Return the log's events after a bundle's making, as far as they doubt an earlier time."""
+    later = [r for r in ledger.journal.histories([STREAM])[STREAM] if r.position > made]
+    steps = (r for r in later if isinstance(r.facts, ClockConfirmed))
+    last = max((r.position for r in steps if 0 < (r.facts.first or 0) <= made), default=0)
+    return [r.position for r in later if r.position <= last]
 
 
 def _about(facts: EvidenceBundleMade) -> dict[str, str]:

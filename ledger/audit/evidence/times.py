@@ -10,10 +10,13 @@ early it can have been recorded, in two ways:
 An event may still be older than the cosignature of the tree before it, because people continue
 recording while the log signs and asks its witnesses. If entries were made later than their events
 (in ledgers older than entries), they prove the time only from then on, and a remark says so.
+
+After a wrong clock, a recorded step names the events that bear a doubtful time. These rules then
+hold among all other events, so none of them can be dated before another (ADR 60).
 """
 
 from bisect import bisect_left
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import NamedTuple
 
@@ -27,7 +30,28 @@ WRONG = 300
 """How wrong an unsynchronised clock may be, in seconds, before it is reported."""
 
 BEGUN = "log.entries-begun.v1"
+CLOCK_CONFIRMED = "log.clock-confirmed.v1"
 _SECOND = 1_000_000
+
+
+class ClockSteps(NamedTuple):
+    """The positions at which the clock was confirmed, and the doubtful events that each names."""
+
+    doubtful: Mapping[int, range]
+
+    def doubts(self, position: int) -> bool:
+        """Tell whether an event bears a doubtful time; no step can say so of a later one."""
+        return any(position < step and position in named for step, named in self.doubtful.items())
+
+    def standing(self, bounds: Sequence[Bound]) -> list[Bound]:
+        """Return the bounds without those that the witnesses took back, by an earlier time later.
+
+        The ledger's word alone voids none, so a witness with a true clock shows a false date.
+        """
+        for step in self.doubtful:
+            since = min((at for size, at in bounds if size >= step), default=None)
+            bounds = [b for b in bounds if since is None or b.size >= step or b.at <= since + WRONG]
+        return [*bounds]
 
 
 class RecordingWindow(NamedTuple):
@@ -82,15 +106,19 @@ def check_times(
     begun = _begun(events, findings)
     times = {event.position: microseconds(event.entry.at) for event in events}
     times |= {position: microseconds(at) for position, at in ends.items()}
-    slow = _slow(bounds, times)
-    around = list(windows(bounds, times.get, slow))
+    steps = _clock_steps(events, findings)
+    times = {position: at for position, at in times.items() if not steps.doubts(position)}
+    slow = _slow(standing := steps.standing(bounds), times)
+    around = list(windows(standing, times.get, slow))
     sizes = [window.upto for window in around if window.upto is not None]
     latest = None
     widths: list[int] = []
     open_ended = 0
     for event in events:
-        at = times[event.position]
         where = f"sự kiện {event.position}"
+        if (at := times.get(event.position)) is None:
+            findings.remark(where, "mang giờ không chắc: được ghi trong lúc đồng hồ sai")
+            continue
         if latest is not None and at < latest:
             says = f"ghi sớm hơn {_seconds(latest - at)} giây so với một sự kiện đứng trước"
             findings.add(TAMPERED, where, says)
@@ -114,6 +142,21 @@ def check_times(
     if open_ended:
         says = f"{open_ended} sự kiện không có đủ mốc giờ của nhân chứng ở cả hai phía"
         findings.remark("thời gian", says)
+
+
+def _clock_steps(events: list[Shown], findings: BundleFindings) -> ClockSteps:
+    """Return where the clock was confirmed, and remark on what that says of other events."""
+    doubtful = {}
+    for event in (event for event in events if event.topic == CLOCK_CONFIRMED):
+        first, last, back = map(event.facts.get, ("first", "last", "set_back_from"))
+        named = range(first, last + 1) if isinstance(first, int) and isinstance(last, int) else None
+        doubtful[event.position], where = named or range(0), f"sự kiện {event.position}"
+        if named:
+            findings.remark(where, f"khai rằng sự kiện {first} tới {last} mang giờ không chắc")
+        if back:
+            says = f"giờ của sổ được lùi từ {back} về {moment(int(event.entry.at.timestamp()))}"
+            findings.remark(where, f"{says}; giờ của các sự kiện sau dựa vào lời khai này")
+    return ClockSteps(doubtful)
 
 
 def _slow(bounds: Iterable[Bound], times: Mapping[int, int]) -> int:

@@ -17,6 +17,10 @@ TRUST = "trust"
 """A published checkpoint lacks signatures of the log or its witnesses."""
 FORK = "fork"
 """The ledger does not continue a history that was signed, cosigned, promised or kept."""
+TIMES = "times"
+"""An event bears a time that the witnesses' cosignatures rule out."""
+CLOCK = "clock"
+"""Events bear a time that has not come: it or the clock is wrong."""
 ERASED = "erased"
 """Not an error: data erased by a lawful order."""
 REMARK = "remark"
@@ -25,6 +29,7 @@ _CODES = {
     REMARK: codes.SOUND,
     REGULATION: codes.UNDECIDED,
     GONE: codes.UNDECIDED,
+    CLOCK: codes.UNDECIDED,
     TRUST: codes.UNTRUSTED,
     FORK: codes.FORKED,
     ERASED: codes.ERASED,

@@ -13,8 +13,8 @@ from statistics import median_low
 
 from ledger.audit.evidence.checkpoint_checks import Bound
 from ledger.audit.evidence.times import SKEW as SKEW_SECONDS  # noqa: F401 — programs import it
-from ledger.audit.evidence.times import WRONG, windows
-from ledger.audit.verification.finding import FORK, TRUST, Discrepancy
+from ledger.audit.evidence.times import WRONG, ClockSteps, windows
+from ledger.audit.verification.finding import FORK, TIMES, TRUST, Discrepancy
 from ledger.audit.verification.marks import SOUND, Marks
 from ledger.audit.verification.tree import KeptTree
 from ledger.kernel.system_errors import is_there
@@ -26,6 +26,8 @@ from ledger.proofs.merkle.note import Note, Verify
 from ledger.proofs.merkle.policy import Opened, Policy
 from ledger.proofs.merkle.reading import HASH_BYTES, MalformedText, MerkleError, bytes_of
 from ledger.proofs.signing.promises import every_promise
+
+_NO_STEPS = ClockSteps({})
 
 
 @dataclass
@@ -183,12 +185,18 @@ def _signer(known: KeptCheckpoints, file: Path) -> None:
             known.findings.append(Discrepancy(TRUST, "người ký", f"không đọc được {file}: {error}"))
 
 
-def check_times(marks: Marks, kept: KeptCheckpoints, begun: int) -> Iterator[Discrepancy]:
+def check_times(
+    marks: Marks, kept: KeptCheckpoints, begun: int, steps: ClockSteps = _NO_STEPS
+) -> Iterator[Discrepancy]:
     """Find events recorded at a time that the checkpoints around them rule out.
 
     The events up to `begun` were given entries later, which prove nothing about their times.
     """
-    for window in windows(kept.bounds, marks.recorded, WRONG):
+
+    def recorded(position: int) -> int | None:
+        return None if steps.doubts(position) else marks.recorded(position)
+
+    for window in windows(steps.standing(kept.bounds), recorded, WRONG):
         first = max(window.after, begun, marks.after)
         last = marks.upto if window.upto is None else min(window.upto, marks.upto)
         if first >= last:
@@ -200,10 +208,10 @@ def check_times(marks: Marks, kept: KeptCheckpoints, begun: int) -> Iterator[Dis
             continue
         for n, at in enumerate(times):
             position = first + n + 1
-            if at and not early <= at <= late:
+            if at and not early <= at <= late and not steps.doubts(position):
                 side = "sớm hơn lúc cây trước nó" if at < early else "muộn hơn lúc cây có nó"
                 says = f"mang giờ {side} được đồng ký"
-                yield Discrepancy("times", f"vị trí {position}", says)
+                yield Discrepancy(TIMES, f"vị trí {position}", says)
 
 
 _BEGINNING, _END = -(2**62), 2**62

@@ -1,11 +1,18 @@
 """The order of the journal: no gaps in positions and versions, and no decreasing times."""
 
 from collections.abc import Iterator
+from contextlib import suppress
 
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
-from ledger.audit.verification.finding import Discrepancy
+from ledger.aggregates.log import ClockConfirmed
+from ledger.audit.evidence.times import ClockSteps
+from ledger.audit.verification.finding import CLOCK, REMARK, Discrepancy
+from ledger.journal.clock import Clocks
+from ledger.journal.log_history import log_history
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import viet_moment
 
 SHOWN = 20
 """How many missing positions are listed."""
@@ -57,12 +64,41 @@ def check_order(
     )
     if backwards.fetchone() is None:
         return
+    doubtful = [
+        range(n.start, min(n.stop, at)) for at, n in clock_steps(connection).doubtful.items()
+    ]
     for position, stream in connection.execute(
         "select notification_id, originator_id from (select notification_id, originator_id,"
         " recorded_at, lag(recorded_at) over (order by notification_id) earlier"
-        " from ledger.events where notification_id >= %s) e where recorded_at < earlier",
-        (after,),
+        " from ledger.events where not exists (select from unnest(%s::bigint[], %s::bigint[])"
+        " d (first, stop) where notification_id >= first and notification_id < stop))"
+        " e where recorded_at < earlier and notification_id > %s",
+        ([n.start for n in doubtful], [n.stop for n in doubtful], after),
     ):
         yield Discrepancy(
             "order", f"vị trí {position}", f"giờ ghi của {stream} sớm hơn sự kiện trước đó"
         )
+
+
+def check_clock(connection: Connection[TupleRow], head: int) -> Iterator[Discrepancy]:
+    """Find a last event that lies in the future, and remark on the doubtful times on record."""
+    for step in _confirmations(connection):
+        for says in step.facts.consequences:
+            yield Discrepancy(REMARK, f"vị trí {step.position}", f"đã khai: {says}")
+    if head and (clocks := Clocks.of(connection)).is_behind:
+        says = (
+            f"sổ đã ghi đến {viet_moment(clocks.last)}, mà bây giờ là {viet_moment(clocks.now)}; "
+            "nếu đồng hồ đang đúng, hãy chạy «thidua log clock»"
+        )
+        yield Discrepancy(CLOCK, f"vị trí {head}", says)
+
+
+def clock_steps(connection: Connection[TupleRow]) -> ClockSteps:
+    """Return where the clock was confirmed."""
+    return ClockSteps({step.position: step.facts.doubtful for step in _confirmations(connection)})
+
+
+def _confirmations(connection: Connection[TupleRow]) -> list[AnyRecorded]:
+    with suppress(ValueError, LookupError, RecursionError):  # reported where all events are read
+        return [r for r in log_history(connection) if isinstance(r.facts, ClockConfirmed)]
+    return []

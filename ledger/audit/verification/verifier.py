@@ -3,7 +3,7 @@
 These are the invariants, each with the module that checks it:
 
 1.  Positions are 1, 2, 3, … up to the head, versions likewise in each stream, and no event was
-    recorded earlier than the one before it (`order`).
+    recorded earlier than the one before it, unless that one is declared doubtful (`order`).
 2.  Every event is canonical JSON, its columns repeat what it says, and its erasable part is the one
     it commits to, or was erased by an order on record (`rows`, `erasable_parts`).
 3.  Every event has an entry that the application signed. The entry commits to the event and to the
@@ -60,7 +60,15 @@ from ledger.audit.verification.entries import (
 )
 from ledger.audit.verification.erasable_parts import check_parts, open_parts
 from ledger.audit.verification.files import check_files, check_named_files
-from ledger.audit.verification.finding import GONE, REMARK, SIGNED, TRUST, UNREADABLE, Discrepancy
+from ledger.audit.verification.finding import (
+    GONE,
+    REMARK,
+    SIGNED,
+    TIMES,
+    TRUST,
+    UNREADABLE,
+    Discrepancy,
+)
 from ledger.audit.verification.kept_checkpoints import (
     KeptCheckpoints,
     check_promises,
@@ -68,7 +76,7 @@ from ledger.audit.verification.kept_checkpoints import (
     read_kept_checkpoints,
 )
 from ledger.audit.verification.marks import Marks
-from ledger.audit.verification.order import check_order
+from ledger.audit.verification.order import check_clock, check_order, clock_steps
 from ledger.audit.verification.persons import check_accounts, check_names
 from ledger.audit.verification.read_models import check_read_models, count_rows
 from ledger.audit.verification.regulations import check_regulations, taken_over
@@ -150,6 +158,11 @@ class VerificationResult:
     """The newest trusted checkpoint, from which a later verification can go on."""
     noted: list[Discrepancy] = field(default_factory=list)
     """Remarks on single events, which are no errors."""
+
+    @property
+    def mistimed(self) -> list[int]:
+        """Return in order the positions of the events whose time the witnesses rule out."""
+        return sorted(int(f.where.split()[-1]) for f in self.findings if f.check == TIMES)
 
     @property
     def code(self) -> int:
@@ -382,11 +395,13 @@ class _Snapshot:
         marks, kept = self.marks, self.kept
         begun = _trees_at_beginning(self.connection)
         yield from check_tree(marks, self.begin, [*kept.kept, *begun], kept.trusted, published)
-        yield from check_times(marks, kept, max((one.size for one in begun), default=0))
+        older = max((one.size for one in begun), default=0)
+        yield from check_times(marks, kept, older, clock_steps(self.connection))
         if self.request.promises:
             known = max(marks.after, kept.trusted.size if kept.trusted else 0)
             yield from check_promises(marks, known, self.request.promises, self.promised)
         if self.request.view:
+            yield from check_clock(self.connection, self.head)
             yield from check_earlier_promises(marks, self.request.view, self.followers)
 
     def _check_references(self, found: Found, others: _OtherTables) -> Iterator[Discrepancy]:

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, datetime
 from typing import Any, Literal, NamedTuple, Self
 
+from ledger.journal.clock import DOUBTED
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import VIETNAM
@@ -58,7 +59,7 @@ _KEPT = (
     f" where s.season = place ->> 'season' and s.ends_on > current_date - {SHARED_DAYS}))"
     f" and ({_IS_TYPED} or id in (select id from desk.office_files))"
 )
-CLEAR = f"delete from desk.forms where not ({_KEPT})"  # noqa: S608 — constants
+CLEAR = f"delete from desk.forms where not ({_KEPT}) and not {DOUBTED}"  # noqa: S608 — constants
 """Removes forms whose time is over. It runs whenever anybody signs in, or works on a form."""
 _UNTIL = (
     "select greatest(coalesce(%s::date, current_date), max(ends_on)) + %s"

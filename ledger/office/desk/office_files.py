@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
+from ledger.journal.clock import DOUBTED
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import BESIDE_TABLE, CLEAR, COLUMNS, Form, new_id
@@ -21,6 +22,7 @@ TAKEN_BY = "_taken_by"
 _COLUMNS = "id, person, body, role, act, place, name, content, answers, meanings, sent"
 _CLEAR = (
     f"delete from desk.office_files where sent < clock_timestamp() - interval '{KEPT_DAYS} days'"  # noqa: S608 — constants
+    f" and not {DOUBTED}"
 )
 _KEEP = (
     "insert into desk.office_files (id, person, body, role, act, place, name, content, meanings,"

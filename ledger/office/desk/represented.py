@@ -74,7 +74,7 @@ def last_source(ledger: Ledger, by: Actor, body: str, act: Action) -> DocumentRe
         return None
     events = ledger.journal.with_its_act(last := ledger.journal.at(position))
     is_own = any(last.source == getattr(r.facts, n, None) for r in events for n in OWN_PAPERS)
-    is_recent = datetime.now(UTC) - last.recorded_at < _AT_ONE_SITTING
+    is_recent = abs(datetime.now(UTC) - last.recorded_at) < _AT_ONE_SITTING
     is_over = any(isinstance(r.facts, ReviewCompleted) for r in events)
     is_spent = is_own or (is_over and not _CHANGES.isdisjoint(act.records))
     return last.source if is_recent and not is_spent else None

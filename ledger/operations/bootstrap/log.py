@@ -139,7 +139,7 @@ def open_log(settings: Settings, service: str, keys: Keyring) -> RunningLog | No
         enter_witness(settings, keys)
     except (CannotRun, MerkleError, OSError) as reason:  # the log goes on with the policy it has
         warn(f"chưa ghi được nhân chứng của {settings.witness} vào chính sách: {reason}")
-    authority = settings.tsa and Authority(settings.tsa, posix_seconds, settings.tsa_roots)
+    authority = settings.tsa and Authority(settings.tsa, time.monotonic, settings.tsa_roots)
     return RunningLog(
         directory,
         name_of(directory) or origin,

@@ -462,7 +462,7 @@ def _is_carried(r: AnyRecorded) -> bool:
 
 
 def _is_soon(r: AnyRecorded, earlier: AnyRecorded) -> bool:
-    return r.recorded_at - earlier.first_recorded_at <= GRACE
+    return abs(r.recorded_at - earlier.first_recorded_at) <= GRACE
 
 
 def _day(r: AnyRecorded) -> date:

@@ -4,7 +4,8 @@ from dataclasses import replace
 from datetime import datetime
 from time import monotonic, sleep
 
-from ledger.aggregates.log import STREAM, EntriesBegun, SuccessorBegun
+from ledger.aggregates.log import STREAM, ClockConfirmed, EntriesBegun, SuccessorBegun
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.kernel.values import Value, viet_moment
 from ledger.ledger import Ledger
@@ -94,8 +95,7 @@ def log_state_view(ledger: Ledger) -> LogStateView:
 
 def _followed(ledger: Ledger) -> str:
     """Return which log this one follows and what is known to be missing; else nothing."""
-    history = ledger.journal.histories([STREAM])[STREAM]
-    begun = [r.facts for r in history if isinstance(r.facts, SuccessorBegun)]
+    begun = [r.facts for r in _log_events(ledger) if isinstance(r.facts, SuccessorBegun)]
     return "".join(
         f" Nhật ký này nối tiếp nhật ký {event.before} từ sau sự kiện số {event.position}: "
         f"{event.lacks}."
@@ -179,6 +179,9 @@ def _view(ledger: Ledger, state: ProofState) -> ProofView:
         )
     elif signed := _signed_much_later(ledger, state):
         says += f" Giờ ghi do sổ tự khai: chỉ được chứng thực từ {viet_moment(signed)}."
+    for step in clock_steps(ledger):
+        if state.position >= (step.facts.first or step.position):
+            says += f" Theo sự kiện số {step.position}: {'; '.join(step.facts.consequences)}."
     return ProofView(
         position=state.position,
         state=state.state,
@@ -204,17 +207,29 @@ def _signed_much_later(ledger: Ledger, state: ProofState) -> datetime | None:
 
 def _since(ledger: Ledger, position: int) -> datetime | None:
     """Return when an older event got its log entry; None: when it was recorded."""
-    begun = ledger.kept.answer({"log"}, "entries begun", lambda: _begun(ledger))
-    return next((at for last, at in begun if position <= last), None)
+    begun = (r for r in _log_events(ledger) if isinstance(r.facts, EntriesBegun))
+    return next((r.recorded_at for r in begun if position <= r.facts.last), None)
 
 
-def _begun(ledger: Ledger) -> list[tuple[int, datetime]]:
-    """Return up to which events entries were made later, and when."""
-    return [
-        (recorded.facts.last, recorded.recorded_at)
-        for recorded in ledger.journal.histories([STREAM])[STREAM]
-        if isinstance(recorded.facts, EntriesBegun)
-    ]
+def clock_steps(ledger: Ledger) -> list[AnyRecorded]:
+    """Return the confirmations of the clock that say something of other events' times."""
+    steps = (r for r in _log_events(ledger) if isinstance(r.facts, ClockConfirmed))
+    return [r for r in steps if r.facts.consequences]
+
+
+def doubted_by(ledger: Ledger, position: int) -> int | None:
+    """Return the position of the event that declares another's time doubtful."""
+    return next((r.position for r in clock_steps(ledger) if position in r.facts.doubtful), None)
+
+
+def set_back_by(ledger: Ledger, position: int, at: datetime) -> int | None:
+    """Return the position of the step that let an event be earlier than one before it."""
+    steps = (r.position for r in clock_steps(ledger) if r.facts.set_back_from)
+    return next((n for n in steps if n < position and at < ledger.cut(n - 1)[1].recorded_at), None)
+
+
+def _log_events(ledger: Ledger) -> tuple[AnyRecorded, ...]:
+    return ledger.kept.answer({"log"}, "log", lambda: ledger.journal.histories([STREAM])[STREAM])
 
 
 def _said(state: ProofState) -> str:

@@ -1,0 +1,168 @@
+"""Whether the database's clock may date events (ADR 60).
+
+It is compared with the last event, the service's clock, the monotonic clock and the witnesses.
+What only one process can see is noted in `desk.clocks`, so that all others refuse too.
+"""
+
+import socket
+import time
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from psycopg import Connection
+from psycopg.rows import tuple_row
+
+from ledger.journal.log_history import log_state
+from ledger.journal.server.replication import UNCONFIRMED
+from ledger.journal.statements import Write
+from ledger.kernel.values import viet_moment
+
+LEEWAY = timedelta(minutes=5)
+"""By how much two clocks may differ."""
+
+DOUBTED = "exists (select from desk.clocks where doubt is not null)"
+"""An SQL condition: something speaks against the clock, so nothing may be deleted for its age."""
+
+_WITNESS = "witness"
+_BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
+_BOOT = _BOOT_ID.read_text("ascii").strip() if _BOOT_ID.exists() else socket.gethostname()
+# An act under way has already moved the head to its own time.
+_CLOCKS = """
+    select clock_timestamp(), case when recorded_at > clock_timestamp() then recorded_at else
+           coalesce((select recorded_at from ledger.events order by notification_id desc limit 1),
+                    recorded_at) end
+      from ledger.head
+"""
+_NOTED = "select seen_by, anchor, doubt from desk.clocks order by seen_by"
+_NOTE = (
+    f"insert into desk.clocks select %s, %s::float8, %s, %s::float8 where {UNCONFIRMED}"
+    " on conflict (seen_by) do "
+)
+_REPLACE = "update set (anchor, doubt, jumped) = (excluded.anchor, excluded.doubt, excluded.jumped)"
+_SETTLE = (
+    "insert into desk.clocks select seen_by, jumped from desk.clocks"
+    " where doubt is not null and seen_by <> %s union all select %s, %s::float8"
+    f" on conflict (seen_by) do {_REPLACE}"
+)
+_STOPPED = (
+    "Sổ tạm dừng ghi vì giờ có thể sai: {}. Đồng hồ sai thì chỉnh lại là sổ tự ghi tiếp; giờ đã "
+    "đúng thì {}"
+)
+_CONFIRM = "người quản trị làm việc «Xác nhận giờ của sổ», hoặc chạy «thidua log clock»"
+_SET_BACK = "người vận hành chạy «thidua log clock» để đưa giờ của sổ về đúng"
+
+
+def _running() -> float:
+    """Return the seconds of a clock that nobody sets, and that runs while the machine sleeps."""
+    return time.clock_gettime(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC))
+
+
+_AT_START = time.time() - _running()
+
+
+class ClockWrong(Exception):
+    """Nothing was recorded, because the time may be wrong; says in Vietnamese what to do."""
+
+
+class Clocks(NamedTuple):
+    """The clocks at one moment."""
+
+    now: datetime
+    """The database's, which dates events."""
+    last: datetime
+    """When the last event was recorded."""
+    service: datetime
+    anchor: float
+    """`now` less the monotonic clock, in seconds: it changes only when a clock is set."""
+
+    @classmethod
+    def at(cls, now: datetime, last: datetime) -> "Clocks":
+        """Add this machine's clocks to what the database has just said."""
+        return cls(now, last, datetime.now(UTC), now.timestamp() - _running())
+
+    @classmethod
+    def of(cls, connection: Connection[Any]) -> "Clocks":
+        """Read them all."""
+        (row,) = connection.cursor(row_factory=tuple_row).execute(_CLOCKS)
+        return cls.at(*row)
+
+    @property
+    def is_behind(self) -> bool:
+        """Whether the last event lies in the future."""
+        return self.last - self.now > LEEWAY
+
+    def are_apart(self, minutes: int = 0) -> bool:
+        """Tell whether the service's clock is not so many minutes ahead of the database's."""
+        return abs(self.service - self.now - timedelta(minutes=minutes)) > LEEWAY
+
+    def has_jumped(self, anchor: float | None) -> bool:
+        """Tell whether the database's clock was set since it had this anchor."""
+        return anchor is not None and abs(self.anchor - anchor) > LEEWAY.total_seconds()
+
+    def settling(self) -> Write:
+        """Return the statement that ends all doubts, because these clocks are right."""
+        return _SETTLE, (_BOOT, _BOOT, self.anchor)
+
+    def refuse_behind(self) -> None:
+        """Raise ClockWrong if the last event lies in the future."""
+        if self.is_behind:
+            says = f"bây giờ là {viet_moment(self.now)}, mà sổ đã ghi đến {viet_moment(self.last)}"
+            raise ClockWrong(_STOPPED.format(says, _SET_BACK))
+
+
+class ClockWatch:
+    """Follows the clock of one ledger's database from the start of this process."""
+
+    def __init__(self) -> None:
+        """Begin with the clock that the machine had at that start."""
+        self._anchor: float | None = _AT_START
+        self._has_read = False
+
+    def follows(self, clocks: Clocks) -> bool:
+        """Tell, without the database, whether the clocks simply ran on since the last look."""
+        if clocks.is_behind or clocks.are_apart() or clocks.has_jumped(self._anchor):
+            return False
+        self._anchor, self._has_read = clocks.anchor, True
+        return True
+
+    def expect_right(self, connection: Connection[Any]) -> None:
+        """Raise ClockWrong if anything speaks against the clock; note a jump for all others."""
+        clocks = Clocks.of(connection)
+        doubts = self._doubts(connection, clocks)
+        clocks.refuse_behind()
+        if clocks.are_apart() and clocks.are_apart(log_state(connection).apart):
+            ours, theirs = viet_moment(clocks.service), viet_moment(clocks.now)
+            doubts = [f"máy chạy dịch vụ chỉ {ours}, máy cơ sở dữ liệu chỉ {theirs}"]
+        if doubts:
+            raise ClockWrong(_STOPPED.format(doubts[0], _CONFIRM))
+        self._anchor = clocks.anchor
+
+    def _doubts(self, connection: Connection[Any], clocks: Clocks) -> list[str]:
+        """Bring this machine's note up to date, and return the doubts of all."""
+        noted = {by: note for by, *note in connection.cursor(row_factory=tuple_row).execute(_NOTED)}
+        anchor, doubt = noted.pop(_BOOT, (None, None))
+        is_first, self._has_read = not self._has_read, True
+        if self._anchor is not None:  # a clock that was wrong from the start is no measure
+            lag = clocks.anchor - self._anchor - (clocks.now - clocks.last).total_seconds()
+            if lag > LEEWAY.total_seconds() or (is_first and clocks.are_apart()):
+                self._anchor = None
+        if not doubt and (anchor is None or clocks.has_jumped(anchor)):
+            anchor = self._anchor
+        if anchor is not None and clocks.has_jumped(anchor) and not doubt:
+            before = clocks.now - timedelta(seconds=clocks.anchor - anchor)
+            doubt = f"đồng hồ đã nhảy từ {viet_moment(before)} sang {viet_moment(clocks.now)}"
+            connection.execute(_NOTE + _REPLACE, (_BOOT, anchor, doubt, clocks.anchor))
+        elif doubt and not clocks.has_jumped(anchor):
+            connection.execute(_NOTE + _REPLACE, (_BOOT, anchor, doubt := None, None))
+        return [says for says in (doubt, *(other for _, other in noted.values())) if says]
+
+
+def note_witnesses(connection: Connection[Any], doubt: str | None) -> None:
+    """Note that the witnesses have another time; None: they agree, which ends every doubt."""
+    if doubt:
+        connection.execute(_NOTE + "nothing", (_WITNESS, None, doubt, None))
+    elif connection.execute("select from desk.clocks where seen_by = %s", (_WITNESS,)).rowcount:
+        with connection.transaction():
+            connection.execute(*Clocks.of(connection).settling())
+            connection.execute("delete from desk.clocks where seen_by = %s", (_WITNESS,))
