@@ -19,6 +19,7 @@ from ledger.audit.signals.query import signals
 from ledger.audit.verification import VerificationResult, verify_ledger
 from ledger.journal.application import LedgerApplication
 from ledger.journal.batches import Batch, BatchProjection, BatchRunner, BatchView
+from ledger.journal.clock import ClockWrong
 from ledger.journal.journal import Receipt
 from ledger.journal.notifications import HistoryChanged
 from ledger.journal.server.programs import ServerUnavailable
@@ -71,6 +72,7 @@ __all__ = [
     "BatchView",
     "BundleFindings",
     "CannotRun",
+    "ClockWrong",
     "Conflict",
     "HistoryChanged",
     "Invalid",

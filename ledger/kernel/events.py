@@ -241,8 +241,8 @@ class Recorded(Value, Generic[E]):
     """An event in its envelope, as the journal returns it.
 
     `position` counts all events of the journal and `version` those of the stream, both from 1
-    without gaps. `recorded_at` is the database's clock under the append lock, in UTC; it never goes
-    backwards. `on` is the effective date, of the act or its document. `dated` says that the author
+    without gaps. `recorded_at` is the database's clock under the append lock, in UTC; it falls only
+    by ADR 60. `on` is the effective date, of the act or its document. `dated` says that the author
     gave it; otherwise it was filled in and only says when the act was entered. `commitment` binds
     the erasable part. `erased` says that this part was deleted, and `erased_by` by which order;
     None means that there is no order. `by` recorded the event; if that was `on_behalf_of` a body,

@@ -8,6 +8,7 @@ import pytest
 from eventsourcing.persistence import ProgrammingError
 
 from ledger.aggregates.log import STREAM, ClockConfirmed, Log
+from ledger.aggregates.unit import Unit
 from ledger.audit.evidence.checkpoint_checks import Bound
 from ledger.audit.evidence.times import ClockSteps
 from ledger.audit.verification import Request, verify_ledger
@@ -19,7 +20,7 @@ from ledger.log.serving import witness_app
 from ledger.log.witness import Witness
 from ledger.office.desk.forms import CLEAR
 from tests.failover.cluster import until
-from tests.journal.putting import UNDER
+from tests.journal.putting import UNDER, rename
 from tests.log.logged import LOG, WITNESS, as_superuser
 from tests.log.trees import Clock, served
 from tests.opening import KEY, open_ledger
@@ -154,10 +155,9 @@ def test_only_the_owner_sets_the_time_back_and_only_by_that_event(spoiled, as_ow
             Log, STREAM, lambda _: ClockConfirmed(), under=UNDER
         )
     with monkeypatch.context() as other_act:
-        other_act.setattr(spoiled.stand, "ledger", as_owner.setting_back())
         other_act.setattr(clock, "LEEWAY", timedelta(days=400))
         with pytest.raises(Exception, match="goes back only with an event that says so"):
-            spoiled.record()
+            as_owner.setting_back().journal.decide(Unit, "unit/U0", rename, under=UNDER)
     assert spoiled.stand.journal.head()[0] == 3
 
 
