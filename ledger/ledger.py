@@ -88,7 +88,7 @@ class Ledger:
 
         A date that either clock has reached is not in the future, even if the other clock is slow.
         """
-        return max(self.today(), self.clocks().now.astimezone(VIETNAM).date())
+        return max(self.today(), self._recorder.now().astimezone(VIETNAM).date())
 
     def clocks(self) -> Clocks:
         """Return the database's time, and what it is compared with."""
@@ -118,7 +118,7 @@ class Ledger:
         head, at = self._recorder.moment(None)
         if as_of is None:
             return Cut(head, valid_on), AsOf(head, at)
-        if as_of > at and as_of > (now := self.clocks().now):
+        if as_of > at and as_of > (now := self._recorder.now()):
             if as_of == end_of_day(now.astimezone(VIETNAM).date()):
                 return Cut(head, valid_on), AsOf(head, at)  # today, up to now
             raise Refused("mốc thời gian được hỏi còn ở tương lai", field="as_of")

@@ -491,6 +491,10 @@ class LedgerRecorder(PostgresApplicationRecorder):
             cursor.execute(MOMENT, (position,))
             return _only(cursor)
 
+    def now(self) -> datetime:
+        """Return the database's time."""
+        return self.clocks().now
+
     def clocks(self) -> Clocks:
         """Return the database's time, and what it is compared with."""
         with self.connection() as connection:

@@ -122,6 +122,7 @@ def test_r03_two_ledgers_on_one_server_share_nothing(stand):
         "ledger.only_for_owner",
         "ledger.refuse",
         "ledger.signed_in_turn",
+        "ledger.time_set_back",
         "ledger.title_goes_with_name",
     ]
     with pytest.raises(NotImplementedError):
