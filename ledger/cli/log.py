@@ -46,11 +46,14 @@ from ledger.operations.probes import LATE_SECONDS, ROOM_BYTES, full_disk, why_cl
 from ledger.operations.successor_log import adopt, succeed
 from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.promises import last_promised
+from ledger.questions.inspecting.proof import doubted_by
 from ledger.settings import Settings
 
 AsAdmin = Annotated[str | None, typer.Option("--as", help="Người làm: NGƯỜI:CƠ_QUAN:ADMIN.")]
 Reason = Annotated[str | None, typer.Option("--reason", help="Vì sao.")]
 Paper = Annotated[str | None, typer.Option("--document", help="Theo văn bản nào, như in trên đó.")]
+
+_YES = {"đúng", "dung"}
 
 log_app = typer.Typer(help="Nhật ký minh bạch.", no_args_is_help=True)
 
@@ -151,8 +154,12 @@ def clock_command(
             says = f"Sự kiện số {ruled_out[0]} đến số {ruled_out[-1]} mang giờ trái với giờ đã ký."
             say(says)
             first, last = (first, last) if first or last else (ruled_out[0], ruled_out[-1])
+        if who is None or sys.stdin.isatty():
+            _say_clocks(settings)
         if who is None:
-            return _say_clocks(settings)
+            return say("Để xác nhận giờ này là đúng: thêm --as NGƯỜI:CƠ_QUAN:ADMIN --reason LÝ_DO.")
+        if sys.stdin.isatty() and input("Giờ này có đúng không? Gõ «đúng»: ").lower() not in _YES:
+            raise CannotRun("chưa ghi gì; hãy chỉnh đồng hồ rồi chạy lại")
         with recording(as_owner=True) as ledger:
             action = ACTIONS["log.confirm-clock"]
             body = action.body(reason=reason, first=first, last=last)
@@ -168,10 +175,10 @@ def _say_clocks(settings: Settings) -> None:
     with configured(settings) as ledger, ledger.glancing() as connection:
         clocks = ledger.clocks()
         say(f"Theo đồng hồ của sổ, bây giờ là {viet_moment(clocks.now)}.")
-        if clocks.is_behind and (ahead := ledger.journal.recorded_after(clocks.now)):
-            say(f"Từ sự kiện số {ahead[0].position} sổ mang giờ chưa đến.")
+        ahead = ledger.journal.recorded_after(clocks.now) if clocks.is_behind else []
+        if first := next((r.position for r in ahead if not doubted_by(ledger, r.position)), None):
+            say(f"Từ sự kiện số {first} sổ mang giờ chưa đến.")
         say(why_clock_wrong(connection, ledger.clock) or "Sổ đang nhận ghi theo giờ này.")
-    say("Để xác nhận giờ này là đúng: thêm --as NGƯỜI:CƠ_QUAN:ADMIN --reason LÝ_DO.")
 
 
 @log_app.command("status")

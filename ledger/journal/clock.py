@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from psycopg import Connection
+from psycopg.pq import TransactionStatus
 from psycopg.rows import tuple_row
 
 from ledger.journal.log_history import log_state
@@ -22,7 +23,7 @@ LEEWAY = timedelta(minutes=5)
 """By how much two clocks may differ."""
 
 DOUBTED = "exists (select from desk.clocks where doubt is not null)"
-"""An SQL condition: something speaks against the clock, so nothing may be deleted for its age."""
+"""An SQL condition: a doubt is noted, so nothing may be recorded, or deleted for its age."""
 
 _WITNESS = "witness"
 _BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
@@ -39,6 +40,8 @@ _NOTE = (
     f"insert into desk.clocks select %s, %s::float8, %s, %s::float8 where {UNCONFIRMED}"
     " on conflict (seen_by) do "
 )
+"""Never to be committed with an act, which would then not wait for the standbys either."""
+_OVER = "update desk.clocks set doubt = null where seen_by = %s"
 _REPLACE = "update set (anchor, doubt, jumped) = (excluded.anchor, excluded.doubt, excluded.jumped)"
 _SETTLE = (
     "insert into desk.clocks select seen_by, jumped from desk.clocks"
@@ -46,8 +49,8 @@ _SETTLE = (
     f" on conflict (seen_by) do {_REPLACE}"
 )
 _STOPPED = (
-    "Sổ tạm dừng ghi vì giờ có thể sai: {}. Đồng hồ sai thì chỉnh lại là sổ tự ghi tiếp; giờ đã "
-    "đúng thì {}"
+    "Sổ tạm dừng ghi vì giờ có thể sai: {}. Đồng hồ sai thì hãy chỉnh lại; giờ đã đúng mà sổ vẫn "
+    "dừng thì {}"
 )
 _CONFIRM = "người quản trị làm việc «Xác nhận giờ của sổ», hoặc chạy «thidua log clock»"
 _SET_BACK = "người vận hành chạy «thidua log clock» để đưa giờ của sổ về đúng"
@@ -154,7 +157,8 @@ class ClockWatch:
             doubt = f"đồng hồ đã nhảy từ {viet_moment(before)} sang {viet_moment(clocks.now)}"
             connection.execute(_NOTE + _REPLACE, (_BOOT, anchor, doubt, clocks.anchor))
         elif doubt and not clocks.has_jumped(anchor):
-            connection.execute(_NOTE + _REPLACE, (_BOOT, anchor, doubt := None, None))
+            is_alone, doubt = connection.info.transaction_status == TransactionStatus.IDLE, None
+            connection.execute(f"{_OVER} and {UNCONFIRMED}" if is_alone else _OVER, (_BOOT,))
         return [says for says in (doubt, *(other for _, other in noted.values())) if says]
 
 

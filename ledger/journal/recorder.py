@@ -363,7 +363,8 @@ class LedgerRecorder(PostgresApplicationRecorder):
         if rows[0].topic == ClockConfirmed.topic:
             clocks.refuse_behind()
             cursor.execute(*clocks.settling())
-        elif is_doubted or not self.clock.follows(clocks):
+        elif rows[0].stream != STREAM and (is_doubted or not self.clock.follows(clocks)):
+            # A lost key or a restored copy must be mended before the clock can be confirmed.
             self.clock.expect_right(cursor.connection)
         if act.many < AHEAD and not act.further:
             entries = self.entries.made(linking, rows)

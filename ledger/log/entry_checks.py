@@ -18,6 +18,7 @@ from psycopg.rows import TupleRow
 from ledger.aggregates.log import ClockConfirmed
 from ledger.journal.canonical import read_canonical
 from ledger.journal.server.connecting import CONNECT_SECONDS, connect
+from ledger.journal.server.replication import WatchedConnection
 from ledger.log.alarm import Alarm
 from ledger.proofs.merkle.reading import MalformedText
 from ledger.proofs.merkle.tree import leaf_hash
@@ -107,14 +108,11 @@ class Trust(NamedTuple):
         return all(k != reign.k for reign in self.reigns[1:])
 
 
-def opened(conninfo: str) -> Connection[TupleRow]:
+def opened(conninfo: str) -> WatchedConnection:
     """Return a connection for reading the journal, in UTC, in autocommit."""
-    connection = connect(
+    return connect(
         conninfo, autocommit=True, patience=CONNECT_SECONDS, application_name="thidua log"
     )
-    # The log's statements are short, so one that goes on and on has frozen halfway.
-    connection.longest = 3 * connection.silent_most
-    return connection
 
 
 def sound(connection: Connection[TupleRow], first: int, last: int, trust: Trust) -> Checked:

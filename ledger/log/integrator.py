@@ -221,7 +221,9 @@ class Integrator:
     def _database(self) -> Connection[TupleRow]:
         try:
             if self._connection is None or self._connection.closed:
-                self._connection = opened(self._conninfo)
+                self._connection = connection = opened(self._conninfo)
+                # Its statements are short, so one that goes on and on has frozen halfway.
+                connection.longest = 3 * connection.silent_most
                 self._connection.execute(_WATCHED)
                 self._connection.execute(_BEAR, (self._lock_file,))
                 self._lock(self._connection)

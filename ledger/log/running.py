@@ -82,7 +82,9 @@ class RunningLog:
         try:
             with _as_troubles(troubles):
                 self._publish_next(self._integrator.catch_up())
-                self._note_time()
+            if all(trouble.code not in {"DATABASE_AWAY", "ELSEWHERE"} for trouble in troubles):
+                with _as_troubles(troubles):
+                    self._note_time()
         except Alarm:
             raise
         except BaseException as fault:

@@ -7,7 +7,7 @@ import psycopg
 import pytest
 from eventsourcing.persistence import ProgrammingError
 
-from ledger.aggregates.log import STREAM, ClockConfirmed, Log
+from ledger.aggregates.log import STREAM, ClockConfirmed, Log, SuccessorBegun
 from ledger.aggregates.unit import Unit
 from ledger.audit.evidence.checkpoint_checks import Bound
 from ledger.audit.evidence.times import ClockSteps
@@ -17,15 +17,17 @@ from ledger.journal.clock import Clocks, ClockWrong
 from ledger.log.beginning import policy_file
 from ledger.log.running import Running
 from ledger.log.serving import witness_app
+from ledger.log.timestamps import StampAway
 from ledger.log.witness import Witness
 from ledger.office.desk.forms import CLEAR
 from tests.failover.cluster import until
-from tests.journal.putting import UNDER, rename
+from tests.journal.putting import PAPER, UNDER, rename
 from tests.log.logged import LOG, WITNESS, as_superuser
 from tests.log.trees import Clock, served
 from tests.opening import KEY, open_ledger
 
 YEAR = 365 * 86_400
+FALLS = {("order", "vị trí 4")}
 
 
 def confirm(ledger, **facts):
@@ -76,7 +78,11 @@ def test_a_witness_with_another_time_stops_recording_until_they_agree(spoiled, e
     with pytest.raises(ClockWrong, match="nhân chứng tinh chỉ"):
         spoiled.record()
     spoiled.clock.now += 1
-    assert spoiled.round(witness=None) == set()
+
+    def away(_):
+        raise StampAway("mất mạng")
+
+    assert spoiled.round(witness=None, stamp=away) == {"STAMP_AWAY"}
     assert spoiled.record() == 3
 
 
@@ -123,6 +129,22 @@ def test_a_service_whose_clock_is_not_the_databases_records_only_once_confirmed(
     assert logged.record() == 3
 
 
+def test_the_act_that_ends_a_doubt_still_waits_for_the_standbys(stand):
+    noted = clock._BOOT, stand.ledger.clocks().anchor, "nhảy"
+    as_superuser(stand, ("insert into desk.clocks values (%s, %s, %s)", noted))
+    with psycopg.connect(stand.service) as act:
+        act.execute("set local synchronous_commit = on")
+        stand.ledger.clock.expect_right(act)
+        assert act.execute("show synchronous_commit").fetchone() == ("on",)
+    assert not ask(stand, f"select where {clock.DOUBTED}")
+
+
+def test_a_restored_copy_can_begin_its_log_before_its_time_is_set_back(spoiled, monkeypatch):
+    recorded_ahead(spoiled, monkeypatch)
+    begun = SuccessorBegun(before="a", position=3, root="r", origin="b", log="k", document=PAPER)
+    assert spoiled.stand.journal.decide(Log, STREAM, lambda _: begun, under=UNDER).position == 4
+
+
 def test_no_draft_is_deleted_for_its_age_while_the_clock_is_in_doubt(stand):
     as_superuser(
         stand,
@@ -161,9 +183,12 @@ def test_only_the_owner_sets_the_time_back_and_only_by_that_event(spoiled, as_ow
     assert spoiled.stand.journal.head()[0] == 3
 
 
-@pytest.mark.parametrize(("first", "found"), [(2, set()), (3, {("order", "vị trí 4")})])
+@pytest.mark.parametrize(
+    ("first", "says", "found"),
+    [(2, "sang năm", set()), (3, "sang năm", FALLS), (2, None, FALLS)],
+)
 def test_a_step_must_name_every_event_that_it_is_dated_before(
-    spoiled, as_owner, monkeypatch, first, found
+    spoiled, as_owner, monkeypatch, first, says, found
 ):
     recorded_ahead(spoiled, monkeypatch)
     assert ("clock", "vị trí 3") in findings(spoiled)
@@ -172,7 +197,7 @@ def test_a_step_must_name_every_event_that_it_is_dated_before(
         "insert into desk.guesses values ('x', 9, now() + interval '1 year')",
         "insert into desk.sessions (id, person, seen) values (sha256(''), 'p', now() + '1 year')",
     )
-    confirm(as_owner.setting_back(), first=first, last=3)
+    confirm(as_owner.setting_back(), first=first, last=3, set_back_from=says)
     spoiled.record()
     assert findings(spoiled) == found
     assert ask(spoiled.stand, "select from desk.guesses union all select from desk.sessions") == 0
@@ -187,3 +212,5 @@ def test_only_the_witness_can_take_back_its_time():
     assert steps.standing(fallen) == [fallen[0], fallen[2]]
     assert ClockSteps({}).standing(fallen) == fallen
     assert not ClockSteps({9: range(2, 99)}).doubts(9)
+    *_, of_the_step, _ = steps.windows(rising, lambda _: 0, 5)
+    assert (of_the_step.after, of_the_step.earliest) == (8, (true + 600) * 1_000_000)

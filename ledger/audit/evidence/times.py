@@ -53,6 +53,14 @@ class ClockSteps(NamedTuple):
             bounds = [b for b in bounds if since is None or b.size >= step or b.at <= since + WRONG]
         return [*bounds]
 
+    def windows(
+        self, bounds: Sequence[Bound], recorded: Callable[[int], int | None], slow: int
+    ) -> "Iterator[RecordingWindow]":
+        """Yield the same as `windows`. For a doubtful end of a tree, its cosignature stands in."""
+        standing = self.standing(bounds)
+        ends = {size: (at - WRONG) * _SECOND for size, at in sorted(standing, reverse=True)}
+        return windows(standing, lambda n: ends[n] if self.doubts(n) else recorded(n), slow)
+
 
 class RecordingWindow(NamedTuple):
     """When the events between two sizes of the log were recorded.
@@ -108,8 +116,8 @@ def check_times(
     times |= {position: microseconds(at) for position, at in ends.items()}
     steps = _clock_steps(events, findings)
     times = {position: at for position, at in times.items() if not steps.doubts(position)}
-    slow = _slow(standing := steps.standing(bounds), times)
-    around = list(windows(standing, times.get, slow))
+    slow = _slow(bounds, times)
+    around = list(steps.windows(bounds, times.get, slow))
     sizes = [window.upto for window in around if window.upto is not None]
     latest = None
     widths: list[int] = []

@@ -13,7 +13,7 @@ from statistics import median_low
 
 from ledger.audit.evidence.checkpoint_checks import Bound
 from ledger.audit.evidence.times import SKEW as SKEW_SECONDS  # noqa: F401 — programs import it
-from ledger.audit.evidence.times import WRONG, ClockSteps, windows
+from ledger.audit.evidence.times import WRONG, ClockSteps
 from ledger.audit.verification.finding import FORK, TIMES, TRUST, Discrepancy
 from ledger.audit.verification.marks import SOUND, Marks
 from ledger.audit.verification.tree import KeptTree
@@ -192,11 +192,7 @@ def check_times(
 
     The events up to `begun` were given entries later, which prove nothing about their times.
     """
-
-    def recorded(position: int) -> int | None:
-        return None if steps.doubts(position) else marks.recorded(position)
-
-    for window in windows(steps.standing(kept.bounds), recorded, WRONG):
+    for window in steps.windows(kept.bounds, marks.recorded, WRONG):
         first = max(window.after, begun, marks.after)
         last = marks.upto if window.upto is None else min(window.upto, marks.upto)
         if first >= last:

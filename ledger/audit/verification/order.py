@@ -64,8 +64,9 @@ def check_order(
     )
     if backwards.fetchone() is None:
         return
+    steps = (step for step in _confirmations(connection) if step.facts.set_back_from)
     doubtful = [
-        range(n.start, min(n.stop, at)) for at, n in clock_steps(connection).doubtful.items()
+        range(s.facts.doubtful.start, min(s.facts.doubtful.stop, s.position)) for s in steps
     ]
     for position, stream in connection.execute(
         "select notification_id, originator_id from (select notification_id, originator_id,"
