@@ -40,6 +40,7 @@ class _Listing(NamedTuple):
     revoked_on: datetime
     since: datetime
     reason: str | None
+    has_entry: bool
 
 
 class _Standing(NamedTuple):
@@ -65,6 +66,7 @@ class _Standing(NamedTuple):
     async def is_covered(self, at: datetime) -> bool:
         """Tell whether lists would show a revocation by then. Expired certificates drop off."""
         later = [one for one in self.listings if at <= one.issued <= self.path.last.not_valid_after]
+        later = [one for one in later if one.revoked or not one.has_entry]  # a lifted hold has one
         if any(one.revoked is not None for one in later):
             return True
         # Lists that are each for some reasons may cover all of them together.
@@ -109,13 +111,20 @@ async def _listing(der: bytes, path: ValidationPath) -> _Listing:
         on, invalid = entry["revocation_date"].native, entry.invalidity_date_value
         since = min(on, invalid.native) if invalid else on  # RFC 5280 §5.3.2
         reason = entry.crl_reason_value and entry.crl_reason_value.native
-    return _Listing(der, issued, tbs["next_update"].native or issued, revoked, on, since, reason)
+    lapses = tbs["next_update"].native or issued
+    return _Listing(der, issued, lapses, revoked, on, since, reason, excerpt.has_entry)
 
 
 class _ListWithEntry(crl.CertificateList):  # type: ignore[misc]
     """An issuer's entry counts also in a delta list, or in a list for other certificates."""
 
     delta_crl_indicator_value = issuing_distribution_point_value = None
+
+
+class _Listed(Certificate):  # type: ignore[misc]
+    """Its issuer's entry counts whichever lists the certificate names."""
+
+    crl_distribution_points_value = None
 
 
 class _Excerpt:
@@ -125,6 +134,7 @@ class _Excerpt:
         serial = re.escape(certificate["tbs_certificate"]["serial_number"].dump())
         entries = crl.CertificateList.load(der)["tbs_cert_list"]["revoked_certificates"].contents
         entry = re.search(_ENTRY % serial, entries, re.DOTALL)
+        self.has_entry = entry is not None
         self.data = (_ListWithEntry if entry else crl.CertificateList).load(der)
         tbs = self.data["tbs_cert_list"]
         self.signed: bytes = core.Sequence(contents=tbs.contents).dump()
@@ -156,8 +166,10 @@ async def _judged(path: ValidationPath, excerpts: Sequence[_Excerpt]) -> bool | 
         signature_validator=_OverWholeLists(excerpts),
     )
     context.record_validation(issuers[-1], path)  # valid at signing, though it may have expired
+    is_listed = any(one.has_entry for one in excerpts)
+    certificate = _Listed.load(path.last.dump()) if is_listed else path.last
     try:
-        await verify_crl(path.last, path, context, use_deltas=False)
+        await verify_crl(certificate, path, context, use_deltas=False)
     except RevokedError:
         return True
     except _UNUSABLE:

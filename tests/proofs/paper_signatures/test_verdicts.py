@@ -290,6 +290,7 @@ LISTS = {
     "revoked on another list": (REVOKED, [{"scope": scope(at=ELSEWHERE), "on": AT - DAY}]),
     "a list for one reason": (UNCHECKED, [{"scope": scope(reasons=LOST)}]),
     "two lists for all reasons": (CLEAR, [{"scope": scope(reasons=LOST)}, {"scope": scope(reasons=NOT_LOST)}]),
+    "a delta that only lifts a hold": (UNCHECKED, [{"why": "remove_from_crl", "on": AT - DAY, "scope": DELTA}]),
     "a delta alone": (UNCHECKED, [{"scope": DELTA}]),
     "revoked on a delta": (REVOKED, [{"scope": DELTA, "on": AT - DAY}]),
     "an unknown critical extension": (UNCHECKED, [{"scope": x509.UnrecognizedExtension(x509.ObjectIdentifier("2.999.1"), b"\5\0")}]),
@@ -316,6 +317,15 @@ def test_lists_tell_how_a_certificate_stood_at_signing_without_the_network(
     lists = [revocations(issuer, other, *[signer][: "on" in how], **how) for how in lists]
     answer = judged(file, TrustItem("ISSUER", issuer.der), root, *lists)
     assert (answer.verdict, answer.revocation_checked) == expected
+
+
+def test_an_entry_counts_though_the_certificate_names_who_issues_its_lists():
+    own = authority()
+    named = [x509.DirectoryName(own.issuer.certificate.subject)]
+    point = x509.DistributionPoint([x509.UniformResourceIdentifier(HERE)], None, None, named)
+    signer = certified("Ký", own.issuer, x509.CRLDistributionPoints([point]))
+    answer = judged(sign(by=signer), revocations(own.issuer, signer, why="key_compromise"))
+    assert answer.verdict == "EXPIRED"
 
 
 def test_an_issuers_key_that_was_lost_before_signing_spoils_the_signature():
