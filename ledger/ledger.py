@@ -201,7 +201,7 @@ class Ledger:
         """Store a document's file by its content, with a command id that no act may use too.
 
         The same id with the same content gets its first result. Refused: the id was used for other
-        content; nothing was stored. `content` is the request, if the file is what came of one.
+        content; nothing was stored. `content` replaces the file in the command's fingerprint.
         """
         address = sha256(body).hexdigest()
         given = {"file": address, "media_type": media_type, "by": by.model_dump(mode="json")}

@@ -222,7 +222,8 @@ def issue(
         return known
     request = [season, paper, about, *cut, by.model_dump(), body.model_dump(exclude_none=True)]
     content = json.dumps(request, sort_keys=True, default=str).encode()
-    mandate = Mandate(by=by, on=ledger.today(), command=idempotency_key)
+    command = f"{idempotency_key} của văn bản"  # the paper's act may have the same key
+    mandate = Mandate(by=by, on=ledger.today(), command=command)
     ledger.journal.first_answer(mandate, content)  # refuses a key that served other content
     id_ = _id_of(key + content)
     if known := papers.issued_before(ledger, id_, season, wanted, body.typed):
@@ -236,7 +237,7 @@ def issue(
         by=by,
         id=id_,
         coming=coming,
-        command=(idempotency_key, content),
+        command=(command, content),
         **cut._asdict(),
     )
 

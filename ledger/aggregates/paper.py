@@ -141,14 +141,14 @@ def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
     Forms read no issuer, so many have none. Number and symbol then decide, unless the two name
     other days or issuers. Without a number, only the same title means the same document.
     """
+    mine, its = _identity(one), _identity(other)
     if (key := one.key()) and (also := other.key()):
-        return key == also
-    mine, its = _told(one), _told(other)
+        return key[1:] == also[1:] and mine.issuer == its.issuer
     same_title = one.printed.casefold() == other.printed.casefold()
     if not (mine.number and its.number):  # issued papers share a title until they are numbered
         return same_title and len({one.sha256, other.sha256} - {None}) <= 1
     short, long = sorted((mine.issuer, its.issuer), key=len)
-    same_day = len({mine.day, its.day} - {None}) <= 1
+    same_day = all(len({*both} - {None}) <= 1 for both in zip(mine.when, its.when, strict=True))
     return same_title or (mine.number == its.number and same_day and f" {short}" in f" {long}")
 
 
@@ -161,32 +161,41 @@ def distinct_papers(documents: Iterable[DocumentRef]) -> list[DocumentRef]:
     return first
 
 
-class _Told(NamedTuple):
+class _Identity(NamedTuple):
     """What a reference says of its document, in its fields or else in its title."""
 
     number: str
-    day: date | None
+    when: tuple[date | None, int | None]
+    """Its day and its year."""
     issuer: str
 
 
+_AFTER_SYMBOL = re.compile(
+    r"(?i)^\s*((?:phường|xã|thị trấn|thị xã|quận|huyện|thành phố|tỉnh) .+?(?= năm \d|[(,]|$))?"
+    r"\s*(?:năm (\d{4}))?"
+)
+"""The place and the year that may follow a symbol: «12/BC-UBND phường Mẫu năm 2024»."""
+
+
 @lru_cache(maxsize=4096)  # lists compare each document with all others
-def _told(document: DocumentRef) -> _Told:
+def _identity(document: DocumentRef) -> _Identity:
     title = document.printed
     read = printed_number(title)
     number, symbol = document.number or read.get("number"), document.symbol or read.get("symbol")
-    issuer = (
-        document.issuer or PRINTED_DAY.sub("", PRINTED_SUBJECT.sub("", title)).partition(" của ")[2]
-    )
+    bare = PRINTED_DAY.sub("", PRINTED_SUBJECT.sub("", title))
+    place, year = _AFTER_SYMBOL.findall(bare.partition(symbol)[2] if symbol else "")[0]
+    issuer = document.issuer or bare.partition(" của ")[2] or place
+    day = document.date or printed_day(title)
     words = "".join(f"{word} " for word in re.findall(r"\w+", fold_marks(issuer)))
-    return _Told(
+    return _Identity(
         fold_marks(f"{number.lstrip('0')}/{symbol}") if number and symbol else "",
-        document.date or printed_day(title),
+        (day, day.year if day else int(year) if year else None),
         words.replace("uy ban nhan dan", "ubnd"),
     )
 
 
 def paper_code(document: DocumentRef) -> str:
-    """Return the code under which a document is found, the same for all events that cite it.
+    """Return the code under which a document is found, the same for all who cite it alike.
 
     It is made from issuer, number, symbol and year, or else from the text as printed.
     """

@@ -117,3 +117,23 @@ def test_issued_papers_without_a_number_are_told_apart_by_their_files():
     one, other = (DocumentRef(printed="Quyết định về việc khen", sha256=c * 64) for c in "ab")
     assert same_paper(one, one)
     assert not same_paper(one, other)
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "same"),
+    [
+        ("Báo cáo số 12/BC-UBND phường Tân An", "Báo cáo số 12/BC-UBND phường Bình Hòa", False),
+        ("Báo cáo số 12/BC-UBND phường Tân An", "BC 12/BC-UBND của UBND phường Tân An", True),
+        ("Công văn số 5/UBND năm 2023", "Công văn số 5/UBND năm 2024", False),
+        ("Công văn số 5/UBND năm 2023", "CV số 5/UBND ngày 02/01/2024", False),
+        ("Công văn số 5/UBND năm 2024", "CV số 5/UBND ngày 02/01/2024", True),
+        ("QĐ số 7/QĐ-UBND khen thưởng năm 2023", "Quyết định số 7/QĐ-UBND ngày 02/01/2024", True),
+    ],
+)
+def test_a_place_or_a_year_after_the_symbol_tells_documents_apart(one, other, same):
+    assert same_paper(DocumentRef(printed=one), DocumentRef(printed=other)) == same
+
+
+def test_an_issuer_is_the_same_in_full_and_in_short():
+    full, short = ({"issuer": f"{body} quận"} for body in ("Ủy ban nhân dân", "UBND"))
+    assert same_paper(FULL.model_copy(update=full), FULL.model_copy(update=short))

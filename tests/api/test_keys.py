@@ -79,14 +79,21 @@ def test_a_key_repeats_its_request_and_refuses_any_other(office, name):
     request, *changes = REQUESTS[name]
     first = office.done(send(office, **request)).json()
     head = office.ledger.journal.head()
-    of_others = [other for other, *_ in REQUESTS.values() if other is not request]
+    is_paper = name.startswith("paper")  # papers have keys of their own
+    alike = (one for of, (one, *_) in REQUESTS.items() if of.startswith("paper") == is_paper)
+    of_others = [other for other in alike if other is not request]
     for other in (*({**request, **change} for change in (*changes, OTHER_ROLE)), *of_others):
         assert refuses_the_key(send(office, **other)), other
     again = send(office, **request)
     assert again.is_success
     assert again.json() | {"again": True} == first | {"again": True}
     assert office.ledger.journal.head() == head
-    assert len(papers.issued_papers(office.ledger, "2024")) == name.startswith("paper")
+    assert len(papers.issued_papers(office.ledger, "2024")) == is_paper
+
+
+def test_a_paper_and_its_act_may_have_one_key(office):
+    office.done(send(office, url=NOTICE, json={}))
+    office.done(send(office, **REQUESTS["scorecard.adjust"][0]))
 
 
 def test_a_key_from_an_earlier_release_still_gets_its_paper_although_an_act_had_it_too(office):
