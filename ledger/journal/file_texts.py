@@ -47,7 +47,8 @@ def _text(file: bytes) -> tuple[str, bool]:
     if file.startswith(b"PK"):
         with ZipFile(BytesIO(file)) as parts:
             xml = b" ".join(parts.read(n) for n in parts.namelist() if n.endswith(".xml")).decode()
-        return unescape(re.sub(r"<[^<>]*>", "", _BREAK.sub(" ", xml))), True
+            has_picture = any("/media/" in name for name in parts.namelist())
+        return unescape(re.sub(r"<[^<>]*>", "", _BREAK.sub(" ", xml))), not has_picture
     if b"%PDF-" in file[:2048]:
         from pypdf import PdfReader  # noqa: PLC0415 — only this process needs it
 

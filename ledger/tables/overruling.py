@@ -80,10 +80,15 @@ def rulings_said(preview: Preview) -> list[str]:
     is quoted only if it is read, in a column that is not meant for persons.
     """
     return [
-        f"{FileFault(file, 0, '', '', sheet=name).place}, {says}"
+        f"{FileFault(_unnamed(file), 0, '', '', sheet=_unnamed(name)).place}, {says}"
         for (file, name), sheet in preview.sheets.items()
         for says in _said(sheet)
     ]
+
+
+def _unnamed(name: str) -> str:
+    """Return the name of a file or a sheet, unless it seems to have a person's."""
+    return "(có tên người)" if name and looks_personal(name.replace("_", " ")) else name
 
 
 def _said(sheet: Sheet) -> Iterator[str]:

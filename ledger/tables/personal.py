@@ -15,6 +15,8 @@ A_PERSON = re.compile(rf"(?:{_ADDRESS}|{_FAMILY})\b", re.IGNORECASE)
 _CONTACT = re.compile(r"\S@\S|(?<![\d/.,-])(?:0|\+84)(?:[ .]?\d){9,10}\b")
 _ADDRESSED = re.compile(rf"\b(?:{_ADDRESS})\W+(?=(\w))", re.IGNORECASE)
 _NAMED = re.compile(rf"\b(?:{_FAMILY}|thị) (?=(\w))", re.IGNORECASE)
+_ASIDE = re.compile(r"[(,:;]| [-–] ")
+"""Ends a body's own name, which may honour a person."""
 
 
 def looks_personal(text: str) -> bool:
@@ -22,9 +24,12 @@ def looks_personal(text: str) -> bool:
 
     >>> [*map(looks_personal, ("Lê Một", "Xã Mẫu (ông Một)", "mot@example.vn", "0900 000 001"))]
     [True, True, True, True]
+    >>> looks_personal("Trường Sen (Nguyễn Văn An)"), looks_personal("Xã Mẫu, liên hệ Lê Một")
+    (True, True)
     >>> [*map(looks_personal, ("Phường Nguyễn Trãi", "Hồ sơ đủ", "01.02.2026", "0,5"))]
     [False, False, False, False]
     """
     text = normalize("NFC", text)
-    next_letters = _ADDRESSED.findall(text) + ([] if is_collective(text) else _NAMED.findall(text))
+    aside = "".join(_ASIDE.split(text, 1)[1:]) if is_collective(text) else text
+    next_letters = _ADDRESSED.findall(text) + _NAMED.findall(aside)
     return bool(_CONTACT.search(text)) or any(map(str.isupper, next_letters))

@@ -10,14 +10,18 @@ from time import monotonic
 
 from ledger.acts.correcting.erased_names import names_in
 from ledger.acts.policy import TABLE
+from ledger.acts.scope import scope_of
+from ledger.aggregates.name_register import NameRegister
 from ledger.journal.file_texts import texts_of
 from ledger.kernel.values import fold_marks
 from ledger.ledger import Ledger
 from ledger.questions.inspecting.document import file_citations
 
 _ERASABLE = "tên hoặc địa chỉ thư của người này còn trong phần chữ của sự kiện số "
-_OTHER = "[^bcfghj-np-tv-xz]"
-"""Any letter but the consonants that never have a mark."""
+_BETWEEN = r"(?:[^a-z]|\\[nrt])*"
+"""What may stand between two words. JSON writes a line break with a letter."""
+_MARKED = r"(?:{}|\\3\d\d|[^ -~])(?:\\\d\d\d|[^ -~]){{0,5}}"
+"""A letter with any marks, as text or as the bytes that PostgreSQL escapes."""
 _IN_EVENTS = """
     select * from (select position, true, body from ledger.erasable
                    union all select notification_id, false, state from ledger.events)
@@ -26,13 +30,14 @@ _IN_EVENTS = """
 """
 _FILES = (
     "select sha256 from ledger.files union select sha256 from desk.uploads u"
-    " join desk.forms f on f.id = u.form where not desk.goes_with(f, %s) order by 1"
+    " join desk.forms f on f.id = u.form where not desk.goes_with(f, %s)"
+    " and f.role <> 'INSPECTOR' order by 1"
 )
 _PLACES = """
     select document ->> 'printed', '' from desk.papers
      where %(file)s = any (replaced || signed || sha256)
     union select '', act from desk.uploads u join desk.forms f on f.id = u.form
-     where sha256 = %(file)s
+     where sha256 = %(file)s and f.role <> 'INSPECTOR'
     order by 1, 2
 """
 _SECONDS, _MOST_CACHED = 20, 100_000
@@ -40,7 +45,7 @@ _SEARCHED: dict[tuple[str, int], bool | None] = {}
 """Whether a file has some names, by its SHA-256 and their hash; None: it cannot be told."""
 
 
-def remaining(ledger: Ledger, person: str, names: Sequence[str]) -> Iterator[str]:
+def remaining(ledger: Ledger, council: str, person: str, names: Sequence[str]) -> Iterator[str]:
     """Yield in Vietnamese the events and files that keep any of some names, without the names."""
     with ledger.glancing() as connection:
         likely = connection.execute(_IN_EVENTS, (_likely(names),)).fetchall()
@@ -50,9 +55,17 @@ def remaining(ledger: Ledger, person: str, names: Sequence[str]) -> Iterator[str
         for at, is_erasable, body in likely
         if _has(ledger, re.sub(r"\\[nrt]|\0", " ", body.decode(errors="replace")), names)
     ]
-    if erasable := ", ".join(str(at) for at, is_erasable in events if is_erasable):
+    texts = ledger.journal.chosen([at for at, is_erasable in events if is_erasable])
+    whose = {
+        r.position: scope_of(ledger, r, ledger.today()).council or council
+        for r in texts
+        if not NameRegister.owns(r.stream)
+    }
+    if erasable := ", ".join(str(at) for at, of in whose.items() if of == council):
         yield f"{_ERASABLE}{erasable}; muốn xóa, hãy ghi việc «{TABLE['erasure.order'].says}»"
-    if fixed := ", ".join(str(at) for at, is_erasable in events if not is_erasable):
+    if others := ", ".join(str(at) for at, of in whose.items() if of != council):
+        yield f"tên này còn ở sự kiện số {others}, mà chỉ Hội đồng khác xóa được"
+    if fixed := ", ".join(str(at) for at, is_text in events if not (is_text and at in whose)):
         yield f"tên này còn ở sự kiện số {fixed}, trong phần không xóa được"
     found = _search(ledger, files, names)
     for file in filter(found.get, files):
@@ -60,7 +73,7 @@ def remaining(ledger: Ledger, person: str, names: Sequence[str]) -> Iterator[str
     if unread := [*found.values()].count(None):
         yield f"{unread} tệp là ảnh, bản quét hoặc không đọc được: giữ nguyên, có thể có tên này"
     if left := len(files) - len(found):
-        yield f"{left} tệp chưa dò kịp, có thể có tên này; mở lại trang kiểm tra thì sổ dò tiếp"
+        yield f"{left} tệp chưa dò kịp, có thể có tên này; trước khi xóa, kiểm tra lại thì dò tiếp"
 
 
 def still_to_erase(notices: Iterable[str]) -> list[str]:
@@ -76,10 +89,14 @@ def _has(ledger: Ledger, text: str, names: Sequence[str]) -> bool:
 def _likely(names: Sequence[str]) -> str:
     """Return a pattern that every spelling of the names matches, and little else.
 
-    It spares most texts the exact rule, which is slow. JSON writes a line break with a letter.
+    It spares most texts the exact rule, which is slow.
     """
-    plain = (re.sub(_OTHER, " ", fold_marks(name)).split() for name in names)
-    return "|".join(rf"(?:{_OTHER}|\\[nrt])*".join(consonants) for consonants in plain)
+    words = (re.findall("[a-z]+", fold_marks(name)) for name in names)
+    return "|".join(_BETWEEN.join(map(_spelt, of_name)) for of_name in words)
+
+
+def _spelt(word: str) -> str:
+    return "".join(_MARKED.format(c) if c in "adeiouy" else c for c in word)
 
 
 def _search(ledger: Ledger, files: Sequence[str], names: Sequence[str]) -> dict[str, bool | None]:
@@ -87,7 +104,7 @@ def _search(ledger: Ledger, files: Sequence[str], names: Sequence[str]) -> dict[
     key, until, likely = hash(tuple(names)), monotonic() + _SECONDS, _likely(names)
     if len(_SEARCHED) > _MOST_CACHED:
         _SEARCHED.clear()
-    if new := [file for file in files if (file, key) not in _SEARCHED]:
+    while monotonic() < until and (new := [f for f in files if (f, key) not in _SEARCHED]):
         with closing(texts_of(map(ledger.certificates.pdf, new))) as texts:
             for file, (text, is_whole) in zip(new, texts, strict=False):
                 has = re.search(likely, text, re.IGNORECASE) and _has(ledger, text, names)

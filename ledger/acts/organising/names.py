@@ -127,7 +127,7 @@ def erase_person(
     )
     concerned = chain(
         *(touched(desk.ledger, person, name) for name in names),
-        remaining(desk.ledger, person, [*names, *mail_addresses(desk.ledger, person)]),
+        remaining(desk.ledger, council, person, [*names, *mail_addresses(desk.ledger, person)]),
     )
     notices = tuple(dict.fromkeys(concerned)) if names else ()
     receipt = desk.record(

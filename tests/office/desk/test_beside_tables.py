@@ -129,11 +129,13 @@ def test_a_list_of_units_is_recorded_with_its_rulings_and_its_signed_paper(at_de
 def test_a_ruling_quotes_no_person_in_a_column_of_units(at_desk):
     browser = at_desk(STANDING.person)
     rows = [(unit, "Khối Trường") for unit in ("Trường Sen - bà Lan", "Lò Một", "Trường Mai")]
-    files = {"file": ("ds.xlsx", workbook(("Đơn vị", "Cụm, khối"), *rows, sheet="DS"))}
+    table = workbook(("Đơn vị", "Cụm, khối"), *rows, sheet="Lê Thị Mai")
+    files = {"file": ("DS_Lê_Mai.xlsx", table)}
     seen = Previewing(browser, browser.send(f"/desk/{HAT}/unit-list?season=2024", files=files))
     seen.rule(A2="Trường Sen", A3="Lò Hai", _3="Bỏ qua")
     seen.press("Ghi vào sổ")
     rulings = browser.ledger.journal.at(noted(browser)[0].position).facts.rulings
+    assert "Lê" not in str(rulings)
     assert [says.partition("», ")[2] for says in rulings[:3]] == [
         "ô A2: thông tin cá nhân sửa thành «Trường Sen»",
         "dòng 3: bỏ qua",

@@ -1,6 +1,7 @@
 """An erased name goes from the whole desk, however it is written, and nothing else goes with it."""
 
 import json
+import re
 from io import BytesIO
 from unicodedata import normalize
 
@@ -8,11 +9,12 @@ import docx
 import psycopg
 import pytest
 
-from ledger.acts.correcting.remaining_names import remaining
+from ledger.acts.correcting.remaining_names import _likely, remaining
 from ledger.aggregates.overruling import Overrulings, ReadingOverruled
 from ledger.exports.documents.office import OfficeSettings, Particulars
 from ledger.journal.journal import Act, Mandate
 from ledger.kernel.refusals import Refused
+from ledger.kernel.values import fold_marks
 from ledger.office.desk import forms, letterheads, papers, shared, uploads
 from ledger.proofs.paper_signatures.trust import TrustItem
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, A, member
@@ -204,7 +206,18 @@ def test_texts_of_a_stored_ledger_are_named_and_their_order_is_offered(named, at
     ticked = sorted(int(box["value"]) for box in boxes if "checked" in box)
     assert ticked == erasable
     named.put("erasure.order", COUNCIL, council="HD", positions=ticked, **ORDER)
-    assert len([*remaining(ledger, "n-777", [NAME, "vanthu@example.vn"])]) == 1
+    assert len([*remaining(ledger, "HD", "n-777", [NAME, "vanthu@example.vn"])]) == 1
+
+
+@pytest.mark.parametrize("name", ["Đỗ Ý", "Đào Duy", NAME])
+def test_the_quick_search_finds_every_spelling_and_passes_over_other_texts(named, name):
+    spellings = name, normalize("NFD", name.upper()), fold_marks(name).replace(" ", "_")
+    query = "select encode(%s, 'escape') ~* %s"
+    with named.stand.ledger.glancing() as connection:
+        for text in (*spellings, "Biên bản họp cụm"):
+            (found,) = connection.execute(query, (text.encode(), _likely([name]))).fetchone()
+            in_file = bool(re.search(_likely([name]), text, re.IGNORECASE))
+            assert found == in_file == (text in spellings), text
 
 
 def test_files_are_searched_by_their_content_and_pictures_are_counted(named):
