@@ -8,6 +8,7 @@ from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL, LOCKED
 from ledger.acts.correcting.objections import OBJECTING
 from ledger.acts.scope import is_author, taken_away
 from ledger.aggregates.dispute import HearingFileFrozen
+from ledger.aggregates.name_register import NameErased
 from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, Scorecard
 from ledger.kernel.actors import Role
 from ledger.kernel.events import EnteredInError, standing
@@ -18,9 +19,9 @@ from ledger.questions.organising.present_roles import PresentRole, at_work
 from ledger.questions.organising.season_streams import season_of
 
 COMPUTED = frozenset(
-    kind.topic for kind in (HearingFileFrozen, LineRecomputed, RecomputationFlagged)
+    kind.topic for kind in (HearingFileFrozen, LineRecomputed, RecomputationFlagged, NameErased)
 )
-"""The topics of events that go with their causes."""
+"""The topics of events that nobody mends: they go with their causes, or cannot be undone."""
 
 
 class Author(Protocol):

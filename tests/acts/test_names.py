@@ -189,8 +189,15 @@ def test_what_is_refused_about_an_erasure_records_and_erases_nothing(disciplined
 def test_an_erasure_does_not_repeat_the_name_it_erases(disciplined, field):
     slip = {"printed": f"ĐN 1 của {NAME.upper()}"} if field == "document" else f"{NAME} yêu cầu"
     refused = disciplined.refused(Refused, "person.erase", STANDING, **(LAW | {field: slip}), **OF)
-    assert NAME not in refused.says
+    assert (NAME in refused.says, refused.field) == (False, field)
     assert told(disciplined, COUNCIL) == NAME
+
+
+def test_an_erasure_is_not_taken_back_since_the_name_would_stay_gone(disciplined):
+    erased = disciplined.put("person.erase", STANDING, **LAW, **OF).events[0].position
+    asked = {"position": erased, "reason": "nhầm người"}
+    refused = disciplined.refused(Refused, "event.declare-error", STANDING, **asked)
+    assert "không lấy lại được" in refused.says
 
 
 def test_the_register_says_what_happened_without_the_name():

@@ -171,9 +171,12 @@ def flagged(decision: Fact, flag: Fact) -> None:
 
 def stands_and_falls(target: Fact) -> bool:
     """Tell whether a fact is nothing to declare by itself: a hearing file is void with the report
-    it was frozen with, a computed line moves with its cause; an address is revoked, for good."""
+    it was frozen with, a computed line moves with its cause; an address is revoked and a name is
+    erased, for good."""
     frozen = target["what"] in {"hearing file frozen", "line recomputed", "recomputation flagged"}
-    return frozen or bool(target["stream"].startswith("calendar-feed/"))
+    return (
+        frozen or target["what"] == "name erased" or target["stream"].startswith("calendar-feed/")
+    )
 
 
 def locked(history: list[Fact], known: list[Fact], target: Fact) -> bool:

@@ -112,4 +112,5 @@ def _must_approve(desk: Desk, approver: Actor) -> None:
     try:
         require(desk.ledger, says, None, APPROVES, approver, on, desk.scope)
     except NotAllowed as not_allowed:
-        desk.faults.add(Refused(not_allowed.says, field="approver"))
+        add = "chưa có ai thì người quản trị «Thêm người» với một trong các vai trò đó"
+        desk.faults.add(Refused(f"{not_allowed.says}; {add}", field="approver"))

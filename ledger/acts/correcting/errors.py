@@ -32,6 +32,7 @@ from ledger.aggregates.conduct import (
 from ledger.aggregates.dispute import CouncilDecisionIssued, HearingFileFrozen
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.meeting import MeetingHeld
+from ledger.aggregates.name_register import NameErased
 from ledger.aggregates.objection import Objections
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.role_binding import RoleBinding
@@ -218,6 +219,12 @@ def _must_be_declarable(desk: Desk, meant: AnyRecorded) -> None:
         )
     if (kind := kind_of(meant.stream)) in FINAL:
         raise Refused(FINAL[kind], field="position")
+    if isinstance(meant.facts, NameErased):
+        raise Refused(
+            "tên đã xóa không lấy lại được, nên việc xóa không tuyên bố ghi nhầm; nếu xóa nhầm "
+            "người, hãy thêm người đó như người mới",
+            field="position",
+        )
     own = Objections.stream_id(desk.mandate.by.body)
     if Objections.owns(meant.stream) and meant.stream != own:
         raise NotAllowed("chỉ nơi đã phản đối mới rút được lời phản đối")

@@ -118,13 +118,11 @@ def erase_person(
     also, beside = unlinking(person, linked) if linked else ([], [])
     if also:
         version |= keep_administrator(desk, also[0], "person")
-    texts = [law, reason, *(document.model_dump(mode="json").values() if document else ())]
+    paper = " ".join(map(str, document.model_dump(mode="json").values())) if document else None
     names = [held.name, *earlier_names(desk.ledger, council, person)] if held and held.name else []
-    desk.faults.check(
-        not any(names_in(desk.ledger, str(text), name) for name in names for text in texts if text),
-        "căn cứ, lý do và văn bản không được nêu chính tên phải xóa",
-        field="law",
-    )
+    for field, text in {"law": law, "reason": reason, "document": paper}.items():
+        has_name = text and any(names_in(desk.ledger, text, name) for name in names)
+        desk.faults.check(not has_name, "không được nêu chính tên phải xóa", field=field)
     concerned = chain(
         *(touched(desk.ledger, person, name) for name in names),
         remaining(desk.ledger, council, person, [*names, *mail_addresses(desk.ledger, person)]),

@@ -48,7 +48,10 @@ def confirm_root(ledger: Ledger, fingerprint: str, typed: str, person: str) -> N
         if (item.kind, item.fingerprint) == ("ROOT", fingerprint) and item.has_fingerprint(typed):
             ledger.certificates.add([item._replace(confirmed=True)], person)
             return
-    raise Refused("dấu vân tay không khớp; cần đủ 64 ký tự của dấu SHA-256 do nơi cấp công bố")
+    raise Refused(
+        "dấu vân tay không khớp; cần đủ 64 ký tự của dấu SHA-256 do nơi cấp công bố. Đã chép đúng "
+        "mà vẫn không khớp thì chứng thư có thể là giả"
+    )
 
 
 def remove_item(ledger: Ledger, fingerprint: str) -> None:

@@ -90,9 +90,12 @@ def items_in(name: str, file: bytes) -> list[TrustItem]:
         blocks = [b64decode(block) for block in _PEM.findall(file)] or [file]
         parts = [part for der in blocks for part in _unpacked(der)]
         items = [*filter(None, map(_item, parts))]
-        if not all(one.fault for one in items):
+        if b"PRIVATE KEY-----" in file:
+            cause = _PRIVATE
+        elif not all(one.fault for one in items):
             return items
-        cause = items[0].fault if items else "là chứng thư của người ký" if parts else _EMPTY
+        else:
+            cause = items[0].fault if items else "là chứng thư của người ký" if parts else _EMPTY
     except _MALFORMED:
         cause = _mistaken_for(file)
     raise Refused(

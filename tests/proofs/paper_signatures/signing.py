@@ -118,6 +118,7 @@ def mistaken_files():
         "b.p7m": (envelope.encrypt(Encoding.PEM, []), "đã được mã hóa"),
         "c.pfx": (pkcs12.serialize_key_and_certificates(b"", own.key, own.certificate, None, locked), secret),
         "d.key": (key(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()), secret),
+        "k.pem": (authority().root.certificate.public_bytes(Encoding.PEM) + key(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()), secret),
         "e.der": (key(Encoding.DER, PrivateFormat.PKCS8, locked), secret),
         "f.der": (key(Encoding.DER, PrivateFormat.TraditionalOpenSSL, NoEncryption()), secret),
         "g.p7b": (bundle(), "không chứa"),
