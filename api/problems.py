@@ -91,6 +91,7 @@ class ProblemKind(NamedTuple):
     title: str
 
 
+CLOCK = ProblemKind("clock", "Cần xem lại đồng hồ")
 KINDS: Mapping[int, ProblemKind] = {
     400: ProblemKind("bad-request", "Yêu cầu thiếu thông tin bắt buộc"),
     401: ProblemKind("unauthenticated", "Anh/chị chưa đăng nhập"),
@@ -302,8 +303,9 @@ def _away(request: Request, error: Exception) -> Response:
     says = "Cơ sở dữ liệu đang bận hoặc đang khởi động lại; hãy gửi lại yêu cầu này sau ít giây."
     if isinstance(error, PromisesBroken | KeyUnusable | ClockWrong) or is_not_replicated(error):
         says = str(error)
+    kind = CLOCK if isinstance(error, ClockWrong) else None
     headers = {"Retry-After": str(RETRY_AFTER_SECONDS)}
-    return respond(request, problem(503, says), headers)
+    return respond(request, problem(503, says, kind=kind), headers)
 
 
 def _failure(request: Request, _: Exception) -> Response:

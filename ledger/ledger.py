@@ -77,7 +77,7 @@ class Ledger:
         self.kept = Kept(recorder)
         self.certificates = Certificates(recorder, certificates)
         self.today = today
-        self.clock = recorder.clock
+        self.clock, self.sets_back = recorder.clock, False
         self.log = log
         self._recorder, self._named = recorder, named
         self._expected: frozenset[str] = frozenset()
@@ -237,7 +237,9 @@ class Ledger:
 
     def setting_back(self) -> "Ledger":
         """Return the owner's ledger for confirming a clock that is behind the last event."""
-        return Ledger(self._recorder.setting_back(), self.today, self.log, named=self._named)
+        twin = Ledger(self._recorder.setting_back(), self.today, self.log, named=self._named)
+        twin.sets_back = True
+        return twin
 
     def unkept(self, addresses: Sequence[str]) -> set[str]:
         """Return those of some SHA-256 values for which no file is stored."""

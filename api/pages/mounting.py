@@ -19,8 +19,9 @@ from api.pages.scrutiny import outcomes, overrides
 from api.pages.scrutiny import routes as scrutiny
 from api.pages.starting import guide, start
 from api.pages.working_year import calendars, duties
-from api.problems import Problem
+from api.problems import CLOCK, Problem
 from api.sign_in.guard import POLICY
+from ledger.acts.administering.log import administrators
 
 
 def mount(app: FastAPI) -> None:
@@ -61,6 +62,10 @@ def _explorer(_: Request) -> Response:
 def _problem_page(request: Request, problem: Problem) -> Response:
     # Drawn where nothing may wait for the database; the start page knows more.
     demo = not request.app.state.identity.no_choice(request, None)
+    caller, confirmers = getattr(request.state, "caller", None), None
+    if problem.title == CLOCK.title:  # the database is well
+        everybody = administrators(request.app.state.ledger)
+        confirmers = [one for one in everybody if caller and one.person == caller.person]
     return render(
         request,
         "problem.html",
@@ -68,5 +73,6 @@ def _problem_page(request: Request, problem: Problem) -> Response:
         status=problem.status,
         problem=problem,
         demo=demo,
+        confirmers=confirmers,
         asked=asked_cut(request, problem),
     )

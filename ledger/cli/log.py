@@ -14,6 +14,7 @@ from typing import Annotated
 import typer
 
 from ledger.acts.act import ACTIONS, put
+from ledger.acts.administering.log import administrators
 from ledger.audit.verification import verify_ledger
 from ledger.cli.opening import As, actor, complain, recording, say
 from ledger.journal.server.embedded import running_at
@@ -155,9 +156,9 @@ def clock_command(
             say(says)
             first, last = (first, last) if first or last else (ruled_out[0], ruled_out[-1])
         if who is None or sys.stdin.isatty():
-            _say_clocks(settings)
+            _say_clocks(settings, asks=who is None)
         if who is None:
-            return say("Để xác nhận giờ này là đúng: thêm --as NGƯỜI:CƠ_QUAN:ADMIN --reason LÝ_DO.")
+            return
         if sys.stdin.isatty() and input("Giờ này có đúng không? Gõ «đúng»: ").lower() not in _YES:
             raise CannotRun("chưa ghi gì; hãy chỉnh đồng hồ rồi chạy lại")
         with recording(as_owner=True) as ledger:
@@ -168,10 +169,9 @@ def clock_command(
             say(says)
         if log := open_log(settings, where.service, keyring(settings)):
             log.catch_up()  # only a cosignature that is earlier takes back a false one
-    return None
 
 
-def _say_clocks(settings: Settings) -> None:
+def _say_clocks(settings: Settings, *, asks: bool) -> None:
     with configured(settings) as ledger, ledger.glancing() as connection:
         clocks = ledger.clocks()
         say(f"Theo đồng hồ của sổ, bây giờ là {viet_moment(clocks.now)}.")
@@ -179,6 +179,10 @@ def _say_clocks(settings: Settings) -> None:
         if first := next((r.position for r in ahead if not doubted_by(ledger, r.position)), None):
             say(f"Từ sự kiện số {first} sổ mang giờ chưa đến.")
         say(why_clock_wrong(connection, ledger.clock) or "Sổ đang nhận ghi theo giờ này.")
+        if asks:
+            say("Nếu giờ này đúng, người quản trị chạy lại lệnh vừa rồi và thêm:")
+            for admin in administrators(ledger):
+                say(f'  --as {admin.person}:{admin.body}:ADMIN --reason "đồng hồ đã đúng"')
 
 
 @log_app.command("status")

@@ -35,7 +35,7 @@ _CLOCKS = """
                     recorded_at) end
       from ledger.head
 """
-_NOTED = "select seen_by, anchor, doubt from desk.clocks order by seen_by"
+_NOTED = "select seen_by, anchor, jumped, doubt from desk.clocks order by seen_by"
 _NOTE = (
     f"insert into desk.clocks select %s, %s::float8, %s, %s::float8 where {UNCONFIRMED}"
     " on conflict (seen_by) do "
@@ -50,10 +50,10 @@ _SETTLE = (
 )
 _STOPPED = (
     "Sổ tạm dừng ghi vì giờ có thể sai: {}. Đồng hồ sai thì hãy chỉnh lại; giờ đã đúng mà sổ vẫn "
-    "dừng thì {}"
+    "dừng thì người quản trị {}"
 )
-_CONFIRM = "người quản trị làm việc «Xác nhận giờ của sổ», hoặc chạy «thidua log clock»"
-_SET_BACK = "người vận hành chạy «thidua log clock» để đưa giờ của sổ về đúng"
+_CONFIRM = "làm việc «Xác nhận giờ của sổ»"
+SET_BACK = "chạy «thidua log clock» trên máy giữ sổ, rồi làm theo lời chỉ dẫn"
 
 
 def _running() -> float:
@@ -111,7 +111,7 @@ class Clocks(NamedTuple):
         """Raise ClockWrong if the last event lies in the future."""
         if self.is_behind:
             says = f"bây giờ là {viet_moment(self.now)}, mà sổ đã ghi đến {viet_moment(self.last)}"
-            raise ClockWrong(_STOPPED.format(says, _SET_BACK))
+            raise ClockWrong(_STOPPED.format(says, SET_BACK))
 
 
 class ClockWatch:
@@ -144,7 +144,7 @@ class ClockWatch:
     def _doubts(self, connection: Connection[Any], clocks: Clocks) -> list[str]:
         """Bring this machine's note up to date, and return the doubts of all."""
         noted = {by: note for by, *note in connection.cursor(row_factory=tuple_row).execute(_NOTED)}
-        anchor, doubt = noted.pop(_BOOT, (None, None))
+        anchor, jumped, doubt = noted.pop(_BOOT, (None, None, None))
         is_first, self._has_read = not self._has_read, True
         if self._anchor is not None:  # a clock that was wrong from the start is no measure
             lag = clocks.anchor - self._anchor - (clocks.now - clocks.last).total_seconds()
@@ -152,14 +152,15 @@ class ClockWatch:
                 self._anchor = None
         if not doubt and (anchor is None or clocks.has_jumped(anchor)):
             anchor = self._anchor
-        if anchor is not None and clocks.has_jumped(anchor) and not doubt:
+        is_new = not doubt or clocks.has_jumped(jumped)
+        if anchor is not None and clocks.has_jumped(anchor) and is_new:
             before = clocks.now - timedelta(seconds=clocks.anchor - anchor)
             doubt = f"đồng hồ đã nhảy từ {viet_moment(before)} sang {viet_moment(clocks.now)}"
             connection.execute(_NOTE + _REPLACE, (_BOOT, anchor, doubt, clocks.anchor))
         elif doubt and not clocks.has_jumped(anchor):
             is_alone, doubt = connection.info.transaction_status == TransactionStatus.IDLE, None
             connection.execute(f"{_OVER} and {UNCONFIRMED}" if is_alone else _OVER, (_BOOT,))
-        return [says for says in (doubt, *(other for _, other in noted.values())) if says]
+        return [says for says in (doubt, *(other for *_, other in noted.values())) if says]
 
 
 def note_witnesses(connection: Connection[Any], doubt: str | None) -> None:

@@ -50,7 +50,7 @@ SIGNATURES = {
 CLASSES = {
     "Actor", "BundleFindings", "CannotRun", "Conflict", "Invalid", "Ledger", "LedgerError", "NotAllowed", "Receipt",
     "Refused", "Role", "Scenario", "Settings", "Stale", "Unknown", "VerificationResult", "VerifierInput",
-    "KeyUnusable", "ServerUnavailable", "Batch", "BatchProjection", "BatchRunner", "BatchView", "HistoryChanged",
+    "ClockWrong", "KeyUnusable", "ServerUnavailable", "Batch", "BatchProjection", "BatchRunner", "BatchView", "HistoryChanged",
     "LedgerApplication", "Recorded",
 }  # fmt: skip
 

@@ -1,6 +1,7 @@
 """The administrator's page on backups: the last one, a button for the next, and what to copy."""
 
 from http import HTTPStatus
+from os.path import getmtime
 
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
@@ -57,6 +58,6 @@ def _page(request: Request, ledger: Ledger, hat: Hat, wrong: str = "") -> Respon
         names=names_now(ledger),
         last=last_backup(ledger),
         folder=folder,
-        files=sorted(folder.glob("*.backup")) if folder else [],
+        files=sorted(folder.glob("*.backup"), key=getmtime) if folder else [],
         wrong=wrong,
     )

@@ -51,7 +51,7 @@ from ledger.audit.signals.override_list import overrides_foreseen
 from ledger.audit.signals.query import signals_raised
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.refusals import LedgerError, Unknown
-from ledger.kernel.values import position_written, viet
+from ledger.kernel.values import position_written, viet, viet_moment
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.choices import Choices
@@ -77,6 +77,8 @@ from ledger.questions.supposing.foreseen import (
 )
 from ledger.questions.supposing.foreseen_findings import findings_caused
 from ledger.rulebook.leadership import leaders_called
+
+_PAUSE_DAYS = 60
 
 router = page_router("/desk/{hat}")
 
@@ -176,6 +178,15 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
     )
 
 
+def _after_pause(ledger: Ledger) -> list[str]:
+    """Ask about the date before the first act in months: a wrong clock looks just the same."""
+    clocks = ledger.clocks()
+    if (days := (clocks.now - clocks.last).days) < _PAUSE_DAYS or not ledger.journal.head()[0]:
+        return []
+    says = f"Theo đồng hồ của sổ, bây giờ là {viet_moment(clocks.now)}, sau lần ghi trước {days}"
+    return [f"{says} ngày. Nếu giờ này sai, đừng ghi: hãy chỉnh đồng hồ của máy giữ sổ"]
+
+
 def _number(written: str) -> int:
     return position_written(written) or 0
 
@@ -227,6 +238,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         notices=[
             *(found.rehearsal.notices if found.rehearsal else ()),
             *overtaken,
+            *_after_pause(ledger),
             *departing,
             *signed.notices,
             *_flaws(own),

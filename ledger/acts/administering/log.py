@@ -1,13 +1,17 @@
 """Acts on the transparency log (nhật ký minh bạch): what is signed, by which key, and when."""
 
+from collections.abc import Iterator
+
 from ledger.acts.act import Desk, act
 from ledger.acts.needed import Reason
 from ledger.acts.policy import KEY_RECOVER, Scope, require
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.log import STREAM, AppKey, FirstDoubtful, LastDoubtful, Log
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.journal.clock import SET_BACK
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import Refused
 from ledger.kernel.terms import Document, ReasonText
 from ledger.kernel.values import DocumentRef, viet_moment
 from ledger.ledger import Ledger
@@ -74,6 +78,9 @@ def confirm_clock(
     If the last event lies in the future, only `thidua log clock` can record it.
     """
     clocks, journal = desk.ledger.clocks(), desk.ledger.journal
+    now, latest = viet_moment(clocks.now), viet_moment(clocks.last)
+    if clocks.is_behind and not desk.ledger.sets_back:
+        raise Refused(f"bây giờ là {now}, mà sổ đã ghi đến {latest}; nếu giờ đúng, hãy {SET_BACK}")
     ahead = journal.recorded_after(clocks.now) if clocks.is_behind else []
     minutes = round((clocks.service - clocks.now).total_seconds() / 60)
     receipt = desk.decide(
@@ -85,14 +92,14 @@ def confirm_clock(
             reason=reason,
             head=journal.head()[0],
             ahead=[recorded.position for recorded in ahead],
-            set_back_from=viet_moment(clocks.last) if clocks.is_behind else None,
+            set_back_from=latest if clocks.is_behind else None,
             apart=minutes if clocks.are_apart() else 0,
         ),
     )
-    notices = [f"Theo đồng hồ của sổ, bây giờ là {viet_moment(clocks.now)}."]
-    today = desk.ledger.today()
-    if days := [str(r.position) for r in ahead if r.on > today and not r.dated]:
-        notices.append(f"Sự kiện số {', '.join(days)} mang ngày chưa đến: hãy dùng «Sửa sai».")
+    notices = [f"Theo đồng hồ của sổ, bây giờ là {now}; lần ghi trước là {latest}"]
+    named = (r for r in ahead if r.position in receipt.events[0].facts.doubtful)
+    if any(r.on > desk.ledger.today() and not r.dated for r in named):
+        notices.append("Việc nào để trống ngày thì đã mang ngày sai: hãy «Sửa sai» và ghi rõ ngày")
     return receipt._replace(notices=tuple(notices))
 
 
@@ -122,7 +129,7 @@ def begin_by_itself(ledger: Ledger) -> Receipt | None:
     This is recorded in an administrator's name. None: no entry is missing, or there is no
     administrator.
     """
-    admin = _administrator(ledger) if ledger.journal.wants_entries() else None
+    admin = next(administrators(ledger), None) if ledger.journal.wants_entries() else None
     if admin is None:
         return None
     return ledger.journal.begin_entries(
@@ -133,10 +140,9 @@ def begin_by_itself(ledger: Ledger) -> Receipt | None:
     )
 
 
-def _administrator(ledger: Ledger) -> Actor | None:
-    """Return today's administrator, the first one by person code if there are several."""
+def administrators(ledger: Ledger) -> Iterator[Actor]:
+    """Yield today's administrators, in the order of their codes."""
     for binding in ledger.states(RoleBinding).values():
         for body, role in binding.held(ledger.today()):
             if role is Role.ADMIN:
-                return Actor(person=binding.code(1), body=body, role=role)
-    return None
+                yield Actor(person=binding.code(1), body=body, role=role)

@@ -22,7 +22,10 @@ _WAIT = (
     f"case when g.failed < {FREE} then 0"
     f" else least({FIRST_WAIT} * 2 ^ least(g.failed - {FREE}, 10), {LONGEST_WAIT}) end"
 )
-_CLEAR = f"delete from desk.guesses where last < clock_timestamp() - interval '{FORGOTTEN}'"  # noqa: S608 — constants
+_CLEAR = (
+    f"delete from desk.guesses where last < clock_timestamp() - interval '{FORGOTTEN}'"  # noqa: S608 — constants
+    f" or last > clock_timestamp() + interval '{LONGEST_WAIT} seconds'"  # the clock was set back
+)
 _COUNT = (
     "insert into desk.guesses as g (name) values (%s)"  # noqa: S608 — constants
     " on conflict (name) do update set failed = g.failed + 1, last = clock_timestamp()"

@@ -36,6 +36,7 @@ from ledger.questions.answer import (
 from ledger.questions.awarding.award_grounds import CorrectedTotal
 from ledger.questions.inspecting.corrected import is_reasoned, reasoned_acts, superseded
 from ledger.questions.inspecting.history import corrected_step
+from ledger.questions.inspecting.proof import clock_steps, doubted_by
 
 PAGE_SIZE = 50
 ALL_AT_ONCE = 20_000
@@ -170,6 +171,7 @@ class ListedEvent(EventView):
     units: tuple[str, ...] = ()
     changes: tuple[FigureChange, ...] = ()
     days_late: int = 0
+    has_doubtful_time: bool = False
     corrected: CorrectedTotal | None = None
     """As in a unit's history."""
 
@@ -389,7 +391,12 @@ def _listed(
     errors = ledger.journal.errors(sorted({r.stream for r in found.values()}), cut)
     by, names = voiders(errors), _criterion_names(ledger, found.values())
     right = {at: corrected_step(ledger, r, mended.get) for at, r in found.items()} if mended else {}
-    return tuple(_view(found[at], by.get(at), names, right.get(at)) for at in positions)
+    views = tuple(_view(found[at], by.get(at), names, right.get(at)) for at in positions)
+    if clock_steps(ledger):  # a doubtful time makes nobody late
+        for view in views:
+            if doubted_by(ledger, view.corrects.act_from if view.corrects else view.position):
+                view.days_late, view.has_doubtful_time = 0, True
+    return views
 
 
 def _view(

@@ -67,7 +67,7 @@ def test_a_start_behind_the_last_event_waits_for_the_right_clock(machine):
     machine.set(-YEAR)
     with machine.served():
         assert "sổ đã ghi đến" in machine.act().json()["detail"]
-        assert machine.post("/v1/clock-confirmations", {"reason": "đúng"}).status_code == 503
+        assert machine.post("/v1/clock-confirmations", {"reason": "đúng"}).status_code == 422
         machine.set()
         assert is_now(machine, machine.witnessed_act())
     assert machine.thidua("verify")[0] == 0
@@ -92,7 +92,8 @@ def test_one_step_brings_back_true_times_and_proofs(machine, wrong):
         if "ahead" in wrong:  # then the ledger knows which events are meant
             named, (status, said) = (), machine.thidua("verify")
             assert (status, "thidua log clock" in said) == (2, True), said
-            assert f"Từ sự kiện số {first} " in machine.thidua("log", "clock")[1]
+            said = machine.thidua("log", "clock")[1]
+            assert (f"Từ sự kiện số {first} " in said, "--as admin:PNV:" in said) == (True, True)
         status, said = machine.thidua("log", "clock", *ADMIN, *named)
         declared = f"số {first} đến số {first + 1} mang giờ không chắc"
         assert (status, declared in said) == (0, True), said
