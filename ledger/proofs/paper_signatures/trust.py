@@ -91,7 +91,7 @@ def items_in(name: str, file: bytes) -> list[TrustItem]:
         parts = [part for der in blocks for part in _unpacked(der)]
         items = [*filter(None, map(_item, parts))]
         if b"PRIVATE KEY-----" in file:
-            cause = _PRIVATE
+            cause: str | None = _PRIVATE
         elif not all(one.fault for one in items):
             return items
         else:
