@@ -235,7 +235,7 @@ def render(
         proof=proof,
         offers=to_do,
         invented=invented,
-        day_in_use=request.app.state.ledger.today(),
+        day_in_use=None if template.startswith("guide/") else request.app.state.ledger.today(),
         tour=strip(request, template, given) if invented and caller else None,
         **given,
     )

@@ -45,6 +45,8 @@ def upgraded(postgres):
     with server.database(postgres) as owner:
         migrate(owner, shipped()[:5])
         ensure_read_models(owner)
+        with psycopg.connect(owner) as connection:  # today's writer stands in, and asks this table
+            connection.execute("create schema desk; create table desk.clocks (doubt text)")
         old = LedgerRecorder(LedgerDatastore(owner), ReadModelsInStep(PROJECTIONS), NoEntries())
         ledger = Ledger(old, lambda: TODAY)
         init(ledger, person=BOSS.person, body=BOSS.body, council="HD", from_day=date(2024, 1, 1))
@@ -58,6 +60,7 @@ def upgraded(postgres):
         ledger.close()
         with psycopg.connect(owner) as connection:
             assert connection.execute("select to_regclass('ledger.entries')").fetchone() == (None,)
+            connection.execute("drop schema desk cascade")
         migrate(owner)
         yield owner, make_conninfo(owner, user="thidua_app")
 

@@ -17,7 +17,7 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.values import fold_marks
 from ledger.office.desk import forms, letterheads, papers, shared, uploads
 from ledger.proofs.paper_signatures.trust import TrustItem
-from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, A, member
+from tests.acts.conftest import ADMIN, COUNCIL, HEAD, PAPER, STANDING, A, member
 from tests.acts.test_corrections import DECLARE
 from tests.acts.test_erasures import ORDER
 from tests.office.desk.test_office_files import to, workbook
@@ -169,11 +169,11 @@ def test_a_sheet_left_open_does_not_save_the_erased_name_again(named, at_desk):
 
 def test_texts_of_a_stored_ledger_are_named_and_their_order_is_offered(named, at_desk):
     ledger, clerk = named.stand.ledger, at_desk(STANDING.person)
+    role = {"body": A, "role": "MEMBER", "from_day": ledger.today()}
+    named.put("role.grant", ADMIN, person="n-777", **role)
+    named.put("account.link", ADMIN, person="n-777", identity_issuer="https://x", account="x")
     with psycopg.connect(named.stand.owner, autocommit=True) as connection:
-        connection.execute(
-            "insert into ledger.accounts (issuer, subject, person, salt, email)"
-            " values ('x', 'x', 'n-777', sha256(''), 'vanthu@example.vn')"
-        )
+        connection.execute("update ledger.accounts set email = 'vanthu@example.vn'")
     old = (
         f"ô C2: «Văn An» sửa thành «{NAME}»", "dòng 3 «Nguyễn Văn Anh»: bỏ qua",
         "ô D2: «vanthu@» sửa thành «vanthu@example.vn»", f"dòng 4 «{normalize('NFD', NAME.upper())}»",

@@ -259,7 +259,7 @@ def test_from_a_new_ledger_to_a_proposal_that_is_fit_to_sign(clerk):
     paper = " | ".join(part.text for part in (*word.paragraphs, *cells))
     for says in (
         "Kính gửi: Chủ tịch UBND phường Mẫu.",
-        "Căn cứ Luật Thi đua, khen thưởng;",
+        "Căn cứ Luật Thi đua, khen thưởng ngày 15 tháng 6 năm 2022;",
         "số 15/QĐ-UBND ngày 01/01/2026 của UBND phường Mẫu ban hành Quy chế thi đua phường Mẫu.",
         "Trường Sen (103,00 điểm, đứng thứ 1 Khối các trường) không được đề nghị: người đứng đầu",
         "Đề nghị Chủ tịch UBND phường Mẫu tặng:",
