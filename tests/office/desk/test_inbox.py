@@ -376,8 +376,8 @@ def test_a_table_is_kept_as_its_paper_unless_the_clerk_declines(office, at_desk,
     clerk.press("Ghi vào sổ")
     file = browser.ledger.journal.at(browser.recorded).facts.document.file
     assert (file and browser.ledger.file(file)[1]) == (book if keeps else None)
-    assert not [*remaining(browser.ledger, "x", ["Lê Một"])]
-    told = remaining(browser.ledger, "x", ["Đảng ủy Mẫu"])
+    assert not [*remaining(browser.ledger, "HD", "x", ["Lê Một"])]
+    told = remaining(browser.ledger, "HD", "x", ["Đảng ủy Mẫu"])
     assert any(says.startswith("tệp kèm sự kiện số") for says in told) is bool(keeps)
 
 
