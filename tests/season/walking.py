@@ -334,6 +334,8 @@ class Walk:
         if left == own and kind not in {0, 403} and by_itself:
             named = staying & {r.position for r in own}
             assert named, f"{act}\nstays without a word, but rests on {mistake}: {says}"
+        if left:  # what rests on this act is named on the page of its own correction
+            staying |= _staying(self.ledger, left[0].position)
         if left and not self._take_back(left):
             self.twin = None
 
