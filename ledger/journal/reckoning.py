@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import wraps
-from typing import Any, Concatenate, NamedTuple, ParamSpec, TypeVar, cast
+from typing import Any, Concatenate, Literal, NamedTuple, ParamSpec, TypeVar, cast
 
 from ledger.journal.journal import Cut, Journal
 from ledger.journal.regulations import Regulations
@@ -24,6 +24,8 @@ S = TypeVar("S", bound=State)
 T = TypeVar("T")
 Histories = dict[str, tuple[AnyRecorded, ...]]
 _Call = tuple[Callable[..., Any], tuple[Hashable, ...]]
+_Form = Literal["list", "events", "whole events"]
+"""What was read under a name. The id of a stream with an empty code is also a prefix."""
 MOST_EVENTS, MOST_RESULTS = 60_000, 6_000
 """A memory with more is replaced by an empty one. A season of 600 units fits."""
 
@@ -47,7 +49,7 @@ class ReckonedMemory:
 
     begun: int
     changes: list[Sequence[str]] = field(default_factory=list)
-    stored: dict[tuple[str, bool], _Result] = field(default_factory=dict)
+    stored: dict[tuple[str, _Form], _Result] = field(default_factory=dict)
     results: dict[_Call, _Result] = field(default_factory=dict)
     events: int = 0
 
@@ -125,7 +127,9 @@ class Reckoning:
         """Return in order the ids of streams that begin with a prefix, which ends in a slash."""
         if not prefix.endswith("/"):
             raise ValueError(f"{prefix} is no prefix of streams")
-        listed = self._read([prefix], lambda _: {prefix: self._journal.streams(prefix, self.cut)})
+        listed = self._read(
+            [prefix], "list", lambda _: {prefix: self._journal.streams(prefix, self.cut)}
+        )
         added = [stream for stream in self._coming if stream.startswith(prefix)]
         return sorted({*listed[prefix], *added}) if added else listed[prefix]
 
@@ -138,7 +142,9 @@ class Reckoning:
         """
         known = Cut(self.cut.position)
         found = self._read(
-            streams, lambda unread: self._journal.histories(unread, known, whole=whole), whole=whole
+            streams,
+            "whole events" if whole else "events",
+            lambda unread: self._journal.histories(unread, known, whole=whole),
         )
         if self.valid_on and not undated:
             found = {s: tuple(filter(self.cut.keeps, history)) for s, history in found.items()}
@@ -177,28 +183,28 @@ class Reckoning:
     def _read(
         self,
         names: Sequence[str],
+        form: _Form,
         load: Callable[[Sequence[str]], dict[str, tuple[T, ...]]],
-        *,
-        whole: bool = False,
     ) -> dict[str, tuple[T, ...]]:
         """Return what the journal has under some names; only what has changed is loaded."""
         self._names.update(names)
         memory, at = self._memory, self.cut.position
-        known = {name: memory.stored.get((name, whole), _NOTHING) for name in names}
+        known = {name: memory.stored.get((name, form), _NOTHING) for name in names}
         found = {name: result.value for name, result in known.items()}
         unread = [n for n, r in known.items() if r is _NOTHING or n in self._changed_since(r.at)]
         found |= load(unread) if unread else {}
         for name, result in known.items():
             if result.at < at:
                 memory.events += len(found[name]) - len(result.value)
-                memory.stored[name, whole] = _Result(at, found[name], ())
+                memory.stored[name, form] = _Result(at, found[name], ())
         return found
 
     def _goes_on(self, name: str) -> bool:
         """Tell whether a stream that was read has events after the position that `at` was given."""
-        if self._until is None or name.endswith("/"):
+        if self._until is None:
             return False
-        stored = (self._memory.stored.get((name, whole), _NOTHING) for whole in (False, True))
+        forms: tuple[_Form, ...] = ("events", "whole events")
+        stored = (self._memory.stored.get((name, form), _NOTHING) for form in forms)
         return any(one.value[-1].position > self._until for one in stored if one.value)
 
     # Working out

@@ -71,6 +71,14 @@ def test_only_what_read_a_changed_stream_or_list_runs_again(ask, change):
     assert ask(versions) == ([1, 2, 1], ["all", "PC"])
 
 
+@pytest.mark.parametrize("list_first", [True, False])
+def test_a_stream_with_an_empty_code_is_not_the_list_of_its_kind(ask, change, list_first):
+    change("PA")
+    asked = [((versions,), [1]), ((version, ""), 0)]
+    for question, answer in asked if list_first else reversed(asked):
+        assert ask(*question)[0] == answer
+
+
 def test_a_caught_refusal_is_not_kept_and_an_equal_tuple_changes_nothing(ask, change):
     assert ask(exists, "PA") == (False, ["exists"])
     change("PA")
