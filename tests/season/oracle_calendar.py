@@ -164,11 +164,13 @@ def hangs_on(meeting: Fact | None, kind: str) -> date:
 
 
 def _undated(batch: Fact) -> bool:
-    """Tell whether a batch was entered for the office on the day of one of its month's papers."""
+    """Tell whether a batch was entered for the office with no covering paper, on the day of one of
+    its month's papers."""
     body = batch["put"].body
     day = body.get("sent_on") or batch["on"]
     days = [one["document"].get("date") for one in body.get("documents", ())]
-    return bool(body.get("on_behalf_of")) and day in days and f"{day:%Y-%m}" == body["month"]
+    is_bare = bool(body.get("on_behalf_of")) and not body.get("source")
+    return is_bare and day in days and f"{day:%Y-%m}" == body["month"]
 
 
 def duties(history: list[Fact], cluster: str, on: date) -> dict[str, tuple[str, int]]:
