@@ -486,7 +486,10 @@ def awards(season: str, walk: Any) -> None:
     for row in fed_rows:
         history = standing(walk.ledger.journal.history(f"award/{season}/{row['unit']}"))
         steps = [r.facts for r in history if isinstance(r.facts, _STEPS)]
-        papers = [e.document.printed for e in steps if e.level == row["level"] and e.document]
+        steps = [e for e in steps if e.level == row["level"]]
+        if not any(isinstance(e, AwardDecided) for e in steps):  # a void grant is not cancelled
+            steps = [e for e in steps if not isinstance(e, AwardCancelled)]
+        papers = [e.document.printed for e in steps if e.document]
         same(f"document of {row['unit']}", row["document"], papers[-1] if papers else None)
 
 
