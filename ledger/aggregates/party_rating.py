@@ -192,7 +192,10 @@ class PartyRatingCancelled(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Rating:
-    """The current rating, with the positions of the events it rests on."""
+    """The current rating, with the positions of the events it rests on.
+
+    `order` is that of the last of them. Of two ratings, it tells the later one.
+    """
 
     level: PartyLevel
     status: Status
@@ -202,6 +205,7 @@ class Rating:
     covers: tuple[str, ...]
     positions: tuple[int, ...]
     evaluator: Rater | None = None
+    order: tuple[int, int] = (0, 0)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -344,23 +348,19 @@ class PartyRating(
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Return the rating after one more event."""
-        at = recorded.position
         match recorded.facts:
             case PartyRatingRecorded() as e:
-                return replace(self, rating=_rating(e, e.level, at))
+                rating = _rating(e, e.level)
             case PartyRatingRevised() as e:
-                before = self.rating.positions if self.rating else ()
-                return replace(self, rating=_rating(e, e.after, *before, at))
+                rating = _rating(e, e.after, *(self.rating.positions if self.rating else ()))
             case PartyRatingCoverageCertified(units=units) if self.rating:
-                covers = (*self.rating.covers, *units)
-                positions = (*self.rating.positions, at)
-                return replace(
-                    self, rating=replace(self.rating, covers=covers, positions=positions)
-                )
+                rating = replace(self.rating, covers=(*self.rating.covers, *units))
             case PartyRatingCancelled():
                 return replace(self, rating=None)
             case _:
                 return self
+        positions = (*rating.positions, recorded.position)
+        return replace(self, rating=replace(rating, positions=positions, order=recorded.order))
 
 
 def _rating(

@@ -11,7 +11,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
 from functools import lru_cache
-from operator import itemgetter
 from typing import Any, ClassVar, NamedTuple, get_args
 
 from psycopg import Connection
@@ -159,6 +158,7 @@ class RatingFacts(StateDraft[PartyRating]):
             "rating": rating.level,
             "status": rating.status,
             "positions": rating.positions,
+            "order": rating.order,
         }
         if rating.evaluator is not None:
             facts["rated_by"] = rating.evaluator
@@ -247,13 +247,13 @@ def case(known: KnownFacts, on: date | None = None) -> UnitCase:
     first one's goes by the first.
     """
     found: dict[str, Any] = {}
-    ratings: list[tuple[bool, int, Mapping[str, Any]]] = []
+    ratings: list[Mapping[str, Any]] = []
     position = known.moved
     for text, moved_at in known.facts:
         said = _said(text)
         position = max(position, moved_at)
         if "rating" in said:
-            ratings.append((said["status"] == "OFFICIAL", max(said["positions"]), said))
+            ratings.append(said)
         else:
             found.update(said)
     rating, rested_on, rated_by = _rating(ratings, found.get("replacement"))
@@ -336,14 +336,14 @@ def _day_of_season(days: tuple[date, date] | None, on: date | None) -> date | No
 
 
 def _rating(
-    ratings: list[tuple[bool, int, Mapping[str, Any]]], replacement: list[Any] | None
+    ratings: list[Mapping[str, Any]], replacement: list[Any] | None
 ) -> tuple[Any, tuple[int, ...], Any]:
     """Return the effective rating, its events, and who rated.
 
     An official one before a provisional one, the latest of them.
     """
     if ratings:
-        said = max(ratings, key=itemgetter(0, 1))[2]
+        said = max(ratings, key=lambda one: (one["status"] == "OFFICIAL", one["order"]))
         return said["rating"], tuple(said["positions"]), said.get("rated_by")
     if replacement:
         return replacement[0], tuple(replacement[1]), None

@@ -5,10 +5,13 @@ import re
 import pytest
 from pydantic_core import to_jsonable_python
 
+from ledger.audit.evidence.awards import case_of
+from ledger.audit.evidence.card import card_of
 from ledger.audit.signals.query import signals
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
+from ledger.projections.eligibility import case, known_now
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.disagreements.dispute import dispute, hearing_file
@@ -22,10 +25,11 @@ from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
 from ledger.questions.working_year.calendar import findings_of_season
 from ledger.questions.working_year.year import year as year_of
-from tests.acts.conftest import HEAD_UNIT, STANDING, A, Office, lines, member
+from tests.acts.conftest import HEAD_UNIT, PAPER, PARTY, STANDING, A, Office, lines, member
 from tests.acts.typed_year import B, TypedYear
 from tests.conftest import standing
 from tests.regulations.ward import under
+from tests.season.verifying import shown
 
 BY_PLACE = """
 id = "theo-thu-hang"
@@ -104,6 +108,23 @@ def test_queries_answer_as_in_a_twin_that_was_typed_rightly(
         assert answer == twin[query], query
     assert not decided or hearing_file(year.ledger, year.season, "YK").reproduced
     stand.check()
+
+
+def test_a_corrected_rating_does_not_overtake_a_later_one_of_the_same_unit(office):
+    year, of = TypedYear(office), {"document": PAPER, "day": 2}
+    rated = of | {"status": "OFFICIAL", "rated_by": "Quận ủy", "as_of": "2024-11-30"}
+    year.put("", "party-rating.record", PARTY, organisation=f"DB-{B}", level="EXCELLENT", **rated)
+    for name, unit in (("", A), ("covered", HEAD_UNIT)):
+        year.put(
+            name, "party-rating.certify-coverage", PARTY, organisation=f"DB-{B}", units=[unit],
+            certified_by="Quận ủy", **of,
+        )  # fmt: skip
+    year.put("", "party-rating.record", PARTY, organisation=f"DB-{A}", level="GOOD", **rated)
+    year.mend("covered", day=3)
+    events = shown(year.ledger)
+    with year.ledger.reading() as connection:
+        ours = case(known_now(connection, "2024", [A]).known[A]).facts.party_rating
+    assert ours == case_of(events, office.of(A), card_of([])).rating == "GOOD"
 
 
 def test_a_correction_without_effect_is_no_step_of_any_outcome(office):

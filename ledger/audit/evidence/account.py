@@ -121,7 +121,7 @@ class _Account:
                 outcome.append(self.summed_up(e, *matter, *brief))
         yield Passage(1, "Kết quả", outcome)
 
-        steps = sorted(filter(self.is_step, self.at.values()), key=_place)
+        steps = sorted(filter(self.is_step, self.at.values()), key=lambda e: e.order)
         marked = [self.summed_up(e) for e in steps if any(self.marks(e))]
         yield Passage(
             1, "Việc bị phản đối, sửa, vô hiệu hoặc ghi đè", marked or ["Không thấy trong gói."]
@@ -288,10 +288,6 @@ def _replaced(e: Shown) -> list[Any]:
 
 def _is_copy(e: Shown) -> bool:
     return bool(_replaced(e)) and not _correction(e).get("changes")
-
-
-def _place(e: Shown) -> tuple[int, int]:
-    return _correction(e).get("stands_at", e.position), e.position
 
 
 def _act(e: Shown) -> tuple[object, ...]:

@@ -186,7 +186,7 @@ def case_of(events: Sequence[Shown], about: dict[str, str], card: ReplayedCard) 
 
 def _ratings(
     events: Sequence[Shown], season: str, unit: str
-) -> Iterator[tuple[bool, int, str, str]]:
+) -> Iterator[tuple[bool, tuple[int, int], str, str]]:
     """Yield a unit's current party ratings: official, when last changed, level, by whom."""
     prefix = f"party-rating/{season}/"
     streams = dict.fromkeys(e.stream for e in events if e.stream.startswith(prefix))
@@ -204,7 +204,7 @@ def _ratings(
                 rating = None
         if rating is not None and unit in rating["covers"]:
             official, by = rating["status"] == "OFFICIAL", rating.get("evaluator", "")
-            yield official, valid[-1].position, rating["level"], by
+            yield official, valid[-1].order, rating["level"], by
 
 
 def verdicts(

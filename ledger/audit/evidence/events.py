@@ -54,6 +54,11 @@ class Shown(NamedTuple):
         facts: dict[str, Any] = self.envelope["facts"]
         return facts
 
+    @property
+    def order(self) -> tuple[int, int]:
+        """Return the key by which events are sorted as they happened; no correction moves it."""
+        return self.envelope.get("corrects", {}).get("stands_at", self.position), self.position
+
 
 def hex_line(data: bytes, place: str) -> bytes:
     """Return the 32 bytes that a part contains as one line of hex digits."""

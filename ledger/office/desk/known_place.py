@@ -510,7 +510,7 @@ class KnownPlace:
     @property
     def last_rating(self) -> Rating | None:
         """Return the rating of the season that was recorded last."""
-        return max(self.ratings.values(), key=lambda r: r.positions[-1], default=None)
+        return max(self.ratings.values(), key=lambda r: r.order, default=None)
 
     @cached_property
     def unscored(self) -> list[AwaitedScore]:
