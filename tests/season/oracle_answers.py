@@ -201,6 +201,9 @@ def moved_awards(history: list[Fact], made: list[Fact], act: Any) -> list[Fact]:
         for level in granted(known, unit):
             asked = level, award_of(known, unit)["asked"]
             was, now = eligibility(history, unit), eligibility(after, unit)
+            grant = award_of(counting(after), unit)["decided"].get(level)
+            if grant and not grant["moved"] and grant["verdict"] == seen(now, *asked):
+                continue  # it is as it was granted, and the flag fell with the mistake
             if seen(was, *asked) != seen(now, *asked):
                 stream = f"award/{SEASON}/{unit}"
                 because = next(f["at"] for f in made if may_speak_of(f["stream"], unit))
