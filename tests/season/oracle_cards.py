@@ -16,6 +16,7 @@ from tests.season.oracle_facts import (
     of_year,
     quorate,
     table_for,
+    withdrawals,
 )
 from tests.season.oracle_figures import LOCKED, card_of, in_range, point
 from tests.season.oracle_formulas import CannotError, exact_of, two_places
@@ -247,9 +248,7 @@ def may_move(history: list[Fact], known: list[Fact], c: Any, unit: str, place: A
         and unit in paper["units"]
         and STARTS <= paper["date"] <= ENDS
         and not any(
-            of(known, "paper withdrawn", batch=b, code=k)
-            for b, k in everywhere(history, known, place)
-            if (b, k) == place or of(known, "batch forwarded", batch=b)
+            withdrawals(known, batch=b, code=k) for b, k in everywhere(history, known, place)
         )
         and not c.papers.keys() & set(everywhere(history, known, place))
     )
@@ -271,8 +270,7 @@ def everywhere(history: list[Fact], known: list[Fact], place: Any) -> list[Any]:
 def withdrawn_at(history: list[Fact], known: list[Fact], position: int) -> Any:
     """Return the places of the paper whose withdrawal stands at a position, and where it was ever
     withdrawn; None when none stands there."""
-    found = [f for f in of(known, "paper withdrawn") if f["at"] == position]
-    if not found or not of(known, "batch forwarded", batch=found[0]["batch"]):
+    if not (found := withdrawals(known, at=position)):
         return None
     places = everywhere(history, known, (found[0]["batch"], found[0]["code"]))
     ever = [f["at"] for f in of(history, "paper withdrawn") if (f["batch"], f["code"]) in places]

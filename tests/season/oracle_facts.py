@@ -13,6 +13,15 @@ TODAY = date(2024, 12, 20)
 """The day on which every act of a season is put."""
 
 
+def withdrawals(known: list[Fact], **fields: Any) -> list[Fact]:
+    """Return the withdrawals of papers, but for those from a batch that never was."""
+    return [
+        f
+        for f in of(known, "paper withdrawn", **fields)
+        if any(batch["at"] < f["at"] for batch in of(known, "batch forwarded", batch=f["batch"]))
+    ]
+
+
 def counting(history: list[Fact], upto: int | None = None) -> list[Fact]:
     """Return the facts that count: known by a position, and not standingly declared entered in
     error.

@@ -4,7 +4,7 @@
 from typing import Any
 
 from tests.season.oracle_cluster import covered, fact
-from tests.season.oracle_facts import SEASON, Fact, of
+from tests.season.oracle_facts import SEASON, Fact, of, withdrawals
 from tests.season.oracle_rights import stead
 
 
@@ -55,7 +55,7 @@ def withdraw(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[
     if (
         b["code"] not in issued
         or act.on < issued[b["code"]]
-        or of(known, "paper withdrawn", batch=batch, code=b["code"])
+        or withdrawals(known, batch=batch, code=b["code"])
         or not b.get("document")
         or not b.get("reason")
     ):
