@@ -7,6 +7,7 @@ from decimal import Decimal
 import psycopg
 import pytest
 
+from ledger.acts.correcting.falling import falling
 from ledger.aggregates.dispute import DisagreementEscalated, Dispute, HearingFileFrozen
 from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
@@ -235,6 +236,15 @@ def test_whoever_edits_the_file_its_hash_or_what_it_was_worked_out_from_is_found
     assert tampered(office, at, another_cause) == {"hồ sơ không gắn với lần báo cáo ngay trước đó"}
     assert tampered(office, spoke, another_speaker) == {other}
     assert check_ledger(office.stand.owner) == []
+
+
+def test_a_ballot_falls_with_the_report_that_it_answers(office):
+    office.agreed(A)
+    escalated(office)
+    report = office.stand.journal.history("dispute/2024/YK1")[1].position
+    votes = [{"member": "u-1", "opinion": "FOR"}]
+    ballot = office.put("dispute.record-ballot", STANDING, votes=votes, **OF).events[0].position
+    assert [*falling(office.stand.ledger, report, "DEPENDENT").along] == [ballot]
 
 
 def test_a_ballot_is_tied_to_a_held_session_and_shown_with_the_round(office):

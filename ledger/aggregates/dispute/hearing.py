@@ -18,6 +18,7 @@ from ledger.aggregates.dispute.events import (
     Ballot,
     CouncilBallot,
     CouncilDecisionIssued,
+    DisagreementEscalated,
     DisputeEvent,
     Matter,
 )
@@ -33,7 +34,7 @@ from ledger.aggregates.dispute.terms import (
 )
 from ledger.kernel.actors import Role
 from ledger.kernel.code_names import name_codes, names_of
-from ledger.kernel.dependence import AT_ITS_MEETING
+from ledger.kernel.dependence import AT_ITS_MEETING, steps
 from ledger.kernel.events import ERASABLE
 from ledger.kernel.fields import FOR_PROGRAMS, STREAM, Called, CodeOf, Codes
 from ledger.kernel.refusals import Faults, Refused
@@ -340,7 +341,7 @@ class CouncilBallotRecorded(
 
     settles = True
     identity = ()
-    rests_on = (AT_ITS_MEETING, IN_ITS_ROUND)
+    rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(DisagreementEscalated))
 
     round: Annotated[int, Called("Vòng"), Field(ge=1)]
     meeting: MeetingNamed | None = None
