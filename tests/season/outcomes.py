@@ -101,7 +101,8 @@ def outcome_without(
         if isinstance(r.facts, CriterionScored) and r.facts.self_scored is not None:
             card = Scorecard.folded(r.stream, bare.histories([r.stream])[r.stream])
             if r.facts.criterion not in card.figures(Layer.REVIEW):
-                same = r.facts.model_copy(update={"after": r.facts.self_scored})
+                own = card.figures(Layer.SELF).get(r.facts.criterion, r.facts.self_scored)
+                same = r.facts.model_copy(update={"after": own})
                 unchanged.append(r.model_copy(update={"facts": same}))
     supposed = read.supposing(unchanged, gone.values())
     homes = [c for c, members in rosters(supposed, season).items() if unit in dict(members)]
