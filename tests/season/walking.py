@@ -8,6 +8,7 @@ Some acts of other bodies are entered by the standing body. That is drawn from a
 so a seed gives the same acts whoever records them.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from copy import deepcopy
@@ -329,7 +330,8 @@ class Walk:
                 self.to_twin(act, events)
             return
         begun = (r.stream.rpartition("/")[2] for r in made if isinstance(r.facts, BEGINNINGS))
-        in_passing = any(code in str(act) and code not in repr(own) for code in begun)
+        kept = re.split("['/]", repr(own))  # whole codes: a season's is also the year of its days
+        in_passing = any(code in str(act) and code not in kept for code in begun)
         by_itself = DECLARE not in {mistake.name, act.name} and not in_passing
         if left == own and kind not in {0, 403} and by_itself:
             named = staying & {r.position for r in own}
