@@ -154,3 +154,17 @@ def test_an_erasure_is_listed_and_its_text_is_gone_from_the_list(office, at_desk
     shown = clerk.read(PAGE).main.text
     assert "xóa nội dung việc" in shown
     assert secret not in shown + str(listed(clerk))
+
+
+def test_an_override_in_a_season_without_clusters_is_among_its_signals(office, at_desk):
+    days = {"starts_on": "2023-01-01", "ends_on": "2023-12-31"}
+    office.put(
+        "season.open", STANDING, code="2023", name="2023", kind="CALENDAR", council="HD", **days
+    )
+    sent = office.put(
+        "reprimand.forward", OFFICE, season="2023", batch="12", month="2023-12", nil=True
+    )
+    declared = void(office, sent.position)[0].position
+    office.put("event.object", OFFICE, entry=declared, reason="Có gửi thật")
+    page = at_desk(INSPECTOR.person).read("/seasons/2023/signals")
+    assert f"/seasons/2023/overrides?event={declared}" in page.links
