@@ -89,6 +89,12 @@ class Desk:
     faults: Faults = field(default_factory=Faults)
     """Errors found before the decision, reported together with those of the decision."""
 
+    @property
+    def in_office(self) -> tuple[Actor, date]:
+        """Return who must hold a right, and when: a clerk today, an author on the act's day."""
+        clerk = self.mandate.clerk
+        return (clerk, self.ledger.today()) if clerk else (self.mandate.by, self.mandate.on)
+
     def state(self, kind: type[S], stream: str) -> S:
         """Return the current state of a stream."""
         return self.ledger.states_of(kind, [stream])[0]

@@ -20,6 +20,7 @@ from ledger.questions.inspecting.history import event as event_whole
 from ledger.questions.working_year.calendar import findings_of_cluster
 from tests.acts.conftest import (
     ADMIN,
+    CITY,
     COUNCIL,
     DEPUTY,
     DEPUTY_UNIT,
@@ -138,6 +139,24 @@ def test_the_clerk_is_in_office_today_and_the_head_on_the_papers_day(office):
     office.refused(NotAllowed, "scorecard.adjust", STANDING, on=date(2024, 12, 10), **given)
     office.refused(NotAllowed, "scorecard.adjust", new, on=date(2023, 12, 10), **given)
     assert office.put("scorecard.adjust", new, date(2024, 12, 10), **given).events[0].by == new
+
+
+@pytest.mark.parametrize(
+    ("act", "given"),
+    [
+        ("cluster.dissolve", {"cluster": "C1"}),
+        (
+            "unit.reorganise",
+            {"transfers": [{"predecessor": A, "successor": HEAD_UNIT}], "end_memberships": True},
+        ),
+    ],
+)
+def test_a_new_clerk_enters_a_reshaping_from_before_her_time(office, act, given):
+    today, new = office.stand.ledger.today(), actor("q-71", "PNV", "STANDING_BODY")
+    office.put("role.grant", ADMIN, person="q-71", body="PNV", role=new.role, from_day=today)
+    paper = {"on_behalf_of": CITY.body, "document": PAPER, "to_day": "2024-12-10"}
+    first = office.put(act, new, date(2024, 12, 10), **given, **paper).events[0]
+    assert (first.by, first.author.body) == (new, CITY.body)
 
 
 def test_the_heads_lock_and_conflict_hold_for_the_clerk(office):

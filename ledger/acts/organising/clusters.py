@@ -194,9 +194,8 @@ def _ended(
         )
     for code in named:
         concerned = resolve(desk.ledger, {"cluster": code}, desk.mandate.on)
-        by, on = desk.mandate.clerk or desk.mandate.by, desk.mandate.on
         may = holders(concerned, "cluster.dissolve")
-        require(desk.ledger, says, clause_about("cluster.members"), may, by, on, concerned)
+        require(desk.ledger, says, clause_about("cluster.members"), may, *desk.in_office, concerned)
     acts = [
         Act(Cluster, known[code].stream, _dissolving(to_day, document, of_one))
         for code, of_one in moves.items()
@@ -338,12 +337,12 @@ def record_with_departures(
     """
     if not units or document is None:  # without a document, the acts themselves refuse
         return desk.record(acts, relies_on=relies_on)
-    ledger, by, on = desk.ledger, desk.mandate.clerk or desk.mandate.by, desk.mandate.on
+    ledger, (by, on) = desk.ledger, desk.in_office
     clusters = desk.states_below(Cluster, Cluster.stream_prefix())
     departures: dict[str, Act[Cluster]] = {}
     for cluster in clusters:
         if leaving := [unit for unit in units if cluster.memberships.running(unit, to_day)]:
-            scope = resolve(ledger, {"cluster": cluster.code(1)}, on)
+            scope = resolve(ledger, {"cluster": cluster.code(1)}, desk.mandate.on)
             may = holders(scope, "cluster.leave")
             right = require(ledger, LEAVE, clause_about("cluster.members"), may, by, on, scope)
             departures[cluster.code(1)] = Act(

@@ -115,8 +115,7 @@ def reorganise_units(
     desk.faults.refuse()
     for code in known:
         concerned = resolve(desk.ledger, {"unit": code}, desk.mandate.on)
-        by, on = desk.mandate.clerk or desk.mandate.by, desk.mandate.on
-        require(desk.ledger, UNITS, MEMBERS, (CITY, REGISTRY), by, on, concerned)
+        require(desk.ledger, UNITS, MEMBERS, (CITY, REGISTRY), *desk.in_office, concerned)
     acts, relies_on = _acts(desk, Unit, "unit", transfers, to_day, starts, continuing, paper)
     leaving = [code for code in given_by(transfers) if end_memberships and code not in continuing]
     receipt = record_with_departures(desk, acts, leaving, to_day, paper, relies_on)
