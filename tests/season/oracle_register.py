@@ -24,6 +24,8 @@ def last(known: list[Fact], unit: str, level: str, what: str, **more: Any) -> An
 def cluster_in_register(known: list[Fact], unit: str) -> str | None:
     """Return the cluster a unit stands under: the first it did not leave, else the first it
     did."""
+    if not of(known, "season opened"):
+        return None
     rows = [m for m in memberships(known) if m["unit"] == unit and meets(m, STARTS, ENDS)]
     latest = {
         m["cluster"]: m for m in rows if of(known, "cluster established", cluster=m["cluster"])
