@@ -122,6 +122,15 @@ def test_a_unit_that_had_no_place_loses_by_leaving_too():
     assert causes(histories(played)["C"]) == [left]
 
 
+def test_an_act_that_moves_units_decides_as_a_whole():
+    played = contested()
+    played.add("cluster/C1", MemberLeft(unit="A", to_day=date(2024, 12, 20), document=PAPER))
+    played.add("cluster/C1", MemberLeft(unit="C", to_day=date(2024, 12, 20), document=PAPER))
+    *_, first, second = history = played.known["cluster/C1"]
+    history[-1] = second.model_copy(update={"recorded_at": first.recorded_at})
+    assert deciding(played)["B"] == [first.position, second.position]
+
+
 def test_a_number_for_an_award_that_had_none_shuts_a_unit_out():
     played = Played(A=880, B=870)
     played.notify("B")

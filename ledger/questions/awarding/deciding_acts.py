@@ -11,6 +11,7 @@ from functools import lru_cache, partial
 from itertools import chain, combinations, islice
 from typing import NamedTuple
 
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, CriterionScored
 from ledger.aggregates.scorecard.movements import SETTING_TOPICS, lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -128,7 +129,8 @@ def _causes(
     gone = {at: [r.position for r in acts[at]] for at in fewest}
     for at in sorted(gone):
         events = telling_events(acts[at])
-        if events[1:] and not any(r.corrects for r in acts[at]):
+        # A correction goes as a whole, and so does an act that moves units between clusters.
+        if events[1:] and not any(r.corrects or Cluster.owns(r.stream) for r in acts[at]):
             own_first = sorted(events, key=lambda r: not is_about(history.unit, r))
             suffice = partial(is_undone, *(gone[other] for other in gone if other != at))
             moving = [r.position for r in own_first if not _confirms(r)]

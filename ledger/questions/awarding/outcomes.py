@@ -166,26 +166,28 @@ class KnownYear:
     ) -> "KnownYear":
         """Return the same with other histories of some streams; untouched members are reused."""
         season, histories = self.season, {**self.histories, **changed}
-        touched = [u for u, own in self.streams.items() if not changed.keys().isdisjoint(own)]
-        results, units = self.results, dict(self.units)
-        stream = Season.stream_id(season)
+        stream, guided = Season.stream_id(season), Guidance.stream_id(season)
         year = Season.folded(stream, histories[stream])
         rules = self.regulations.of(year, year.within(self.on))
+        touched = [
+            u for u, own in self.streams.items() if not changed.keys().isdisjoint((stream, *own))
+        ]
+        own = {s: histories.get(s, ()) for unit in touched for s in (stream, *self.streams[unit])}
+        alone = [MemberPlace(unit, None) for unit in touched]
+        units = {**self.units, **result_of(season, "", alone, rules, own, cards=cards).units}
+        results = self.results
         if any(kind.owns(s) for s in changed for kind in (Season, Cluster, Guidance)):
+            guidance = Guidance.folded(guided, histories.get(guided, ()))
             clusters = (Cluster.folded(s, h) for s, h in histories.items() if Cluster.owns(s))
             results = [
-                result_of(
-                    season, c.code(1), places(c, year, self.on), rules, histories, cards=cards
+                ClusterResult(
+                    cluster=c.code(1), rules=rules, guidance=guidance, units=units,
+                    members=places(c, year, self.on),
                 )
                 for c in clusters
                 if c.council == year.council
-            ]
-            units = {unit: member for result in results for unit, member in result.units.items()}
-            touched = [unit for unit in self.streams if unit not in units]
-        own = {s: histories.get(s, ()) for unit in touched for s in self.streams[unit]}
-        alone = [MemberPlace(unit, None) for unit in touched]
-        units |= result_of(season, "", alone, rules, own, cards=cards).units
-        results = [replace(r, units={unit: units[unit] for unit in r.units}) for r in results]
+            ]  # fmt: skip
+        results = [replace(r, units={u: units[u] for u, _ in r.members}) for r in results]
         return replace(self, histories=histories, units=units, results=results)
 
     def home(self, unit: str) -> ClusterResult | None:
