@@ -48,6 +48,7 @@ def is_ordinary(
     decision on its unit followed. It is not dated before a decision on an award in its cluster.
     """
     past = ledger.journal.chosen(range(1, act[0].position))
+    rates = any(_name(r) == "PartyRatingRecorded" for r in act)
     for r in (r for r in act if r.facts.nature != "DERIVED"):
         takes_back = type(r.facts) in {EnteredInError, NameCorrected}
         if takes_back:
@@ -65,7 +66,8 @@ def is_ordinary(
                 return False
         rivals = {u for members in clusters if not units or units & {*members} for u in members}
         decided = (one for one in standing(past) if _name(one) in _DECISIONS)
-        day = min(r.on, vars(r.facts).get("from_day") or r.on)
+        # A rating registers a missing organisation from the season's first day; it backdates nothing.
+        day = r.on if rates else min(r.on, vars(r.facts).get("from_day") or r.on)
         if any(day < one.on and rivals & {*units_of(one)} for one in decided):
             return False
     return True
