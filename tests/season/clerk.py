@@ -14,7 +14,7 @@ from random import Random
 
 from api.desk.forms.fields import drawn
 from api.desk.forms.places import chosen
-from api.desk.forms.proposals import proposed
+from api.desk.forms.sheets import new_form
 from api.desk.forms.trying import place_for, tried
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.steps import present_scopes, rights_among
@@ -144,7 +144,7 @@ class Clerk:
             return None
         where = {name: place.codes[name] for name in action.parameters}
         choices = Choices(self.ledger, by, action, place.codes)
-        typed, faults = proposed(action, choices, place.codes), {}
+        typed, faults = new_form(self.ledger, by, action, place.codes), {}
         tables = {"cluster.adjust": self._a_table, "cluster.verify-scores": self._a_cut}
         if action.name in tables and (table := tables[action.name](by, where, choices)):
             return table
