@@ -1,9 +1,10 @@
 """The regulations that a ledger knows: those shipped with the program, and those issued in it."""
 
 from collections.abc import Callable, Mapping, Sequence
+from copy import copy
 from datetime import date
 from importlib.resources import files
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
 from ledger.aggregates.council import Council
 from ledger.aggregates.issued_regulation import (
@@ -59,8 +60,14 @@ class Regulations:
 
     def __init__(self, journal: Journal, history: Callable[[], int] = lambda: 0) -> None:
         """Take the journal in which regulations are issued, and the number of its history."""
-        self._journal = journal
+        self._journal = self._known = journal
         self._read = OfThisHistory[Regulation](history)  # in which an id keeps its text for ever
+
+    def knowing(self, past: Journal) -> Self:
+        """Return a look-up that tells from another journal what applies outside seasons."""
+        other = copy(self)
+        other._known = past  # noqa: SLF001 — of this class
+        return other
 
     def by_id(self, id: str | None) -> Regulation:  # noqa: A002 — the word that fits
         """Return a regulation; the default one for None. Unknown: none has this id."""
@@ -174,16 +181,16 @@ class Regulations:
         the council can use, or else a shipped one: without a district if all councils are of
         communes. None stands for any council.
         """
-        histories = self._journal.below(Season.stream_prefix())
+        histories = self._known.below(Season.stream_prefix())
         seasons = [Season.folded(stream, past) for stream, past in histories.items()]
         ruled = [s for s in seasons if s.regulations and council in {None, s.council}]
         if ruled:
             season = min(ruled, key=lambda s: abs(s.within(day) - day))
             return self.of(season, season.within(day))
-        for state in reversed(self.issued()):
+        for state in reversed(_standing(self._known.below(REGULATIONS))):
             if state.issued and (council is None or state.issued.council in {None, council}):
                 return self.by_id(state.code(1))
-        councils = self._journal.below(Council.stream_prefix())
+        councils = self._known.below(Council.stream_prefix())
         levels = {Council.folded(stream, past).level for stream, past in councils.items()}
         return regulation(_OF_COMMUNES if levels == {"COMMUNE"} else DEFAULT)
 

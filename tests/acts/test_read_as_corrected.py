@@ -1,6 +1,8 @@
 """After a correction in place, queries answer as if the entry had been typed rightly."""
 
 import re
+from datetime import date
+from functools import partial
 
 import pytest
 from pydantic_core import to_jsonable_python
@@ -25,7 +27,7 @@ from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
 from ledger.questions.working_year.calendar import findings_of_season
 from ledger.questions.working_year.year import year as year_of
-from tests.acts.conftest import HEAD_UNIT, PAPER, PARTY, STANDING, A, Office, lines, member
+from tests.acts.conftest import CITY, HEAD_UNIT, PAPER, PARTY, STANDING, A, Office, lines, member
 from tests.acts.typed_year import B, TypedYear
 from tests.conftest import standing
 from tests.regulations.ward import under
@@ -206,3 +208,15 @@ def test_the_feed_of_changes_tells_a_replacement_from_a_new_act(office):
     carried = year.position("cut")
     year.mend("cut", points="113")
     assert rows() == [("113.00", carried, "PNV")]
+
+
+def test_an_entry_outside_seasons_is_corrected_under_the_regulation_that_it_had(stand):
+    ward = under(stand, BY_PLACE, None)
+    given = {"code": "C2", "name": "Cụm 2", "kind": "CUM", "council": "HD", "document": PAPER}
+    establish = partial(ward.put, "cluster.establish", CITY, **given)
+    (wrong,) = establish(from_day=date(2026, 12, 1)).events
+    since = {"regulation": "sau-2025-07", "from_day": date(2026, 11, 1)}
+    ward.put("season.adopt-regulation", STANDING, season="2026", document=PAPER, **since)
+    corrects = {"position": wrong.position, "reason": "gõ nhầm"}
+    right = establish(from_day=date(2026, 12, 2), corrects=corrects).events[-1]
+    assert (right.regulation, right.clause) == ("theo-thu-hang", wrong.clause)

@@ -56,6 +56,7 @@ class Past(Judging):
         self._below: dict[str, Sequence[str]] = {}
         self.stored, self.ledger = ledger, copy(ledger)
         self.ledger.journal, self.ledger.kept = self, Kept(self._recorder)
+        self.ledger.regulations = ledger.regulations.knowing(self)
         self.before = (0, 0)
         self.read: Histories = {}
         """The streams that were read, as they are stored."""
