@@ -531,6 +531,8 @@ def is_taken(person: str, address: str, form: str, walk: Any) -> None:
     says = [one for one in clerk.refused(by, act, place) if "ghi nhầm" not in one]  # a void ground
     if _CHOSEN & ACTIONS[act].body.model_fields.keys():
         says = [one for one in says if "» là việc của" in one]
+    if "table" in ACTIONS[act].body.model_fields:  # a step that is ticked there needs its own right
+        says = [one for one in says if ACTIONS[act].says in one]
     assert not says, f"{address} offers {form}: {says}"
 
 
