@@ -55,7 +55,7 @@ class InquiryPut(Event, topic="inquiry.put.v1", called="thanh tra yêu cầu gi�
     identity = ("events",)
     rests_on = ()
     as_known = ("events",)
-    asked_as = (("as_head", "of_head"),)
+    asked_as = (("as_head", "of_head"), ("about", "unit"))
 
     about: Annotated[UnitCode, Called("Về đơn vị")]
     as_head: Annotated[bool, Called("Hỏi cụm, khối trưởng")] = False

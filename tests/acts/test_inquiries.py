@@ -2,6 +2,8 @@
 
 from datetime import date
 
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.requests import request_of
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.inspecting.inquiries import inquiries, unanswered
 from tests.acts.conftest import (
@@ -53,6 +55,12 @@ def test_only_the_head_answers_what_the_head_was_asked(office):
     office.put("inquiry.answer", HEAD, **said, **office.of(HEAD_UNIT))
     (one,) = inquiries(office.stand.ledger, "2024").inquiries
     assert (one.unit, one.asked_of, one.as_head, len(one.answers)) == (A, HEAD_UNIT, True, 1)
+
+
+def test_a_question_to_the_head_is_read_back_as_one_about_the_unit(office):
+    asked = office.put("inquiry.ask", INSPECTOR, question="Vì sao?", of_head=True, **office.of(A))
+    request = request_of(office.stand.ledger, ACTIONS["inquiry.ask"], asked.events)
+    assert (request["unit"], request["of_head"]) == (A, True)
 
 
 def test_all_faults_of_a_question_are_told_at_once(office):

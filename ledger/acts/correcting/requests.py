@@ -138,7 +138,8 @@ def _known(recorded: AnyRecorded) -> Known:
             for code, part in shares or zip_longest(asked["successors"], ())
         ]
     own = dict.fromkeys(("code", STREAMS[kind].stream_key[-1]), codes[-1])
-    return own | asked | named_by_stream(recorded.stream)
+    named, renamed = named_by_stream(recorded.stream), {other for _, other in e.asked_as}
+    return own | asked | {name: code for name, code in named.items() if name not in renamed}
 
 
 def _has_derived_outcome(ledger: Ledger, recorded: AnyRecorded) -> bool:
