@@ -99,6 +99,24 @@ def test_a_ballot_from_before_a_mistaken_admission_stays(office):
     assert voided(office, take_back(office, admitted)) == ["cluster.member-admitted"]
 
 
+def test_a_card_falls_with_the_readmission_of_a_unit_that_left_before_the_season(office):
+    long_ago = date(2023, 1, 1)
+    given = {"cluster": "C2", "unit": "X9", "document": PAPER}
+    office.put("unit.register", STANDING, code="X9", name="Phường Mới", from_day=long_ago)
+    office.put(
+        "cluster.establish", CITY, code="C2", name="Cụm 2", kind="CUM", council="HD",
+        from_day=long_ago, document=PAPER,
+    )  # fmt: skip
+    office.put("cluster.admit", CITY, from_day=long_ago, **given)
+    office.put("cluster.leave", CITY, to_day=date(2023, 6, 30), **given)
+    vote = {"level": "CITY_FLAG", "members": 15, "present": 15, "document": PAPER}
+    results = [{"unit": "X9", "in_favour": 15}]
+    office.put("award.record-ballot", STANDING, season="2024", results=results, **vote)
+    again = office.put("cluster.admit", CITY, from_day=FIRST, **given | {"cluster": "C1"}).position
+    missed = office.put("scorecard.miss", HEAD, reason="chưa gửi", **office.of("X9")).position
+    assert [*falling(office.stand.ledger, again, "ACT").along] == [missed]
+
+
 def test_a_bundle_that_was_handed_over_does_not_go_with_its_unit(office):
     office.reviewed(LAST)
     as_administrator_too(office)

@@ -7,6 +7,7 @@ one that names a mistaken unit among others. So does what somebody did in a role
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from datetime import date
 from functools import cache
 from operator import attrgetter
 from typing import Literal, NamedTuple
@@ -15,7 +16,7 @@ from pydantic import BaseModel
 
 from ledger.acts.lookups import CODED
 from ledger.acts.scope import named_by_stream
-from ledger.aggregates.cluster import MemberAdmitted
+from ledger.aggregates.cluster import MemberAdmitted, MemberLeft
 from ledger.aggregates.overruling import Overrulings, ReadingOverruled
 from ledger.aggregates.season import SeasonOpened
 from ledger.kernel.code_names import name_codes
@@ -209,26 +210,34 @@ def _first_out(
 
 
 def _entries(events: Sequence[AnyRecorded]) -> dict[Key, list[int]]:
-    """Return the events that register each code, and that make a unit a member in a season."""
+    """Return the events that register each code, and that make a unit a member in a season.
+
+    If a unit is admitted again, an admission that had ended before the season no longer counts.
+    """
     seasons = {r.stream: r.facts for r in events if isinstance(r.facts, SeasonOpened)}
     entries: dict[Key, list[int]] = defaultdict(list)
+    admitted, ended = dict[tuple[str, str], int](), dict[int | None, date]()
     for recorded in events:
         if recorded.facts.registers:
             entries[_codes_of_stream(recorded.stream)[0]].append(recorded.position)
-        if isinstance(e := recorded.facts, MemberAdmitted):
+        if isinstance(e := recorded.facts, MemberLeft):
+            ended[admitted.get((recorded.stream, e.unit))] = e.to_day
+        if isinstance(e, MemberAdmitted):
+            admitted[recorded.stream, e.unit] = recorded.position
             for stream, season in seasons.items():
                 if (
                     e.from_day <= season.ends_on
                     and (e.to_day or season.ends_on) >= season.starts_on
                 ):
-                    entries["member", stream.partition("/")[2], e.unit].append(recorded.position)
+                    key = "member", stream.partition("/")[2], e.unit
+                    still = (p for p in entries[key] if ended.get(p, date.max) >= season.starts_on)
+                    entries[key] = [*still, recorded.position]
     return entries
 
 
 def _joined(events: Sequence[AnyRecorded]) -> dict[Key, int]:
     """Return where each unit first became a member in each season, by mistake or not."""
-    admissions = [r for r in events if isinstance(r.facts, (SeasonOpened, MemberAdmitted))]
-    return {key: at[0] for key, at in _entries(admissions).items() if key[0] == "member"}
+    return {key: at[0] for key, at in _entries(events).items() if key[0] == "member"}
 
 
 def _needs(recorded: AnyRecorded, givers: Mapping[Key, int]) -> Iterator[Need]:
