@@ -2,13 +2,14 @@
 
 import pytest
 
+from ledger.aggregates.role_binding import RoleGranted
 from ledger.questions.disagreements.dispute import dispute as disagreement
 from ledger.questions.working_year.calendar import findings_of_season
 from ledger.questions.working_year.turns import turns
-from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS, member
+from tests.acts.conftest import ADMIN, COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS, member
 from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.test_small_seasons import C1, HUNDRED, send
-from tests.regulations.ward import SEASON, under
+from tests.regulations.ward import SEASON, WARD, under
 
 PRIZES = """
 id = "giai"
@@ -77,6 +78,16 @@ def test_scores_that_are_agreed_at_no_special_meeting_wait_on_the_list_of_work(s
         o.attributes for o in clerk.read(way).main.all("option") if "selected" in o.attributes
     ]
     assert [one["value"] for one in chosen] == [HEAD_UNIT, *UNITS[:2]]
+
+
+def test_an_entry_older_than_the_regulation_is_corrected_in_the_offices_words(stand, at_desk):  # noqa: F811
+    under(stand, WARD, None)
+    *_, granted = (r for r in stand.ledger.journal.all() if isinstance(r.facts, RoleGranted))
+    form = at_desk(ADMIN.person).read(f"/desk/{ADMIN.body}:ADMIN/corrections/{granted.position}")
+    roles = {
+        o.attributes["value"]: o.text for o in form.main.one("select", name="role").all("option")
+    }
+    assert roles["DISTRICT"] == "UBND phường Mẫu"
 
 
 @pytest.mark.parametrize("topic", ["dispute.council", "dispute.notice"])

@@ -75,6 +75,7 @@ def wrong_entry(ledger: Ledger, typed: Typed) -> WrongEntry | None:
         return None
     events, past = entry_at(ledger, position, whole=given.get(WHOLE) == "1"), Past(ledger)
     past.before = events[0].order
+    past.ledger.regulations = ledger.regulations  # outside seasons, a form has today's words
     # A session stores its members' names after itself, and today's roles say who sees them.
     present = (
         s for k in (NameRegister, RoleBinding) for s in ledger.journal.streams(k.stream_prefix())
