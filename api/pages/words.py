@@ -11,6 +11,7 @@ from ledger.aggregates.scorecard.stages import CardStage, Layer
 from ledger.kernel.code_names import names_of
 from ledger.kernel.terms import Conflict
 from ledger.log.view import Proven
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import EventView
 from ledger.questions.awarding.award_register import AWARD_STATUSES
 from ledger.questions.awarding.award_words import AWARDS, RATINGS
@@ -18,7 +19,6 @@ from ledger.questions.awarding.eligibility import fits_lowered, verdict_tone, ve
 from ledger.questions.inspecting.proof import ProofView
 from ledger.questions.plain_words import as_nominated, is_clusters_choice
 from ledger.questions.scoring.reprimand_states import STATES, TURNS
-from ledger.questions.scoring.scorecard import LAYER_FIELDS
 from ledger.rulebook.eligibility import EFFECTS, effects_under
 from ledger.rulebook.steps import first_points, layer_names, layers_under
 

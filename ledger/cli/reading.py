@@ -35,6 +35,7 @@ from ledger.exports.reporting.feed_requests import (
 from ledger.kernel import durable
 from ledger.kernel.values import viet, viet_day
 from ledger.office.desk.corrected import corrections_of, corrections_said, replacement
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.awarding.award_words import RATINGS
 from ledger.questions.awarding.eligibility import (
     EligibilityFindingView,
@@ -51,7 +52,7 @@ from ledger.questions.organising.clauses import event_clauses, rules_at_hand
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
 from ledger.questions.reporting.feeds import LIMIT_MAX, FeedRow
 from ledger.questions.scoring.comparison import comparison
-from ledger.questions.scoring.scorecard import LAYER_FIELDS, LayerPoints, ScorecardView, scorecard
+from ledger.questions.scoring.scorecard import LayerPoints, ScorecardView, scorecard
 from ledger.questions.scoring.standings import Standing, standings
 from ledger.questions.supposing.left_out import Affected
 from ledger.questions.supposing.scenario import Scenario

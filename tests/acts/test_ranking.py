@@ -6,10 +6,10 @@ from decimal import Decimal
 import pytest
 
 from ledger.exports.workbooks.results import cluster_results
+from ledger.projections.card_score import NO_SCORE
+from ledger.projections.rosters import MemberPlace
 from ledger.questions.awarding.award_register import award_register
-from ledger.questions.organising.rosters import MemberPlace
 from ledger.questions.reporting.feeds import feed
-from ledger.questions.scoring.card_score import NO_SCORE
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import ranked, standings
 from ledger.rulebook.regulation import regulation

@@ -7,7 +7,7 @@ import pytest
 
 from ledger.aggregates.cluster import MemberAdmitted
 from ledger.aggregates.scorecard import CriterionScored, ReviewOpened
-from ledger.questions.awarding.cluster_result import cluster_result
+from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome
 from ledger.rulebook.regulation import from_text, regulation

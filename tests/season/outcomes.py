@@ -9,11 +9,11 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import CriterionScored, Layer, Scorecard
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import cluster_result
+from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_register import award_register
-from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.awarding.eligibility import VerdictView, eligibilities
 from ledger.questions.awarding.outcomes import AwardOutcome, KnownYear
-from ledger.questions.organising.rosters import rosters
 from ledger.questions.scoring.standings import standings
 
 

@@ -31,6 +31,7 @@ from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code, viet
 from ledger.ledger import Ledger
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.awarding.eligibility import Eligibility, eligibility
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.inspecting.history import History, history
@@ -40,7 +41,7 @@ from ledger.questions.organising.present_roles import PresentRole, at_work
 from ledger.questions.scoring.card_page import CardPage, card_page
 from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.scoring.own_card import AskedToExplain, OwnLine, asked_to_explain, own_lines
-from ledger.questions.scoring.scorecard import LAYER_FIELDS, LayerPoints
+from ledger.questions.scoring.scorecard import LayerPoints
 from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names, layers_under
 from ledger.rulebook.total_line import before_name

@@ -24,8 +24,8 @@ from ledger.audit.signals.view import NO_POINTS, SignalFigure
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Recorded
 from ledger.kernel.values import SCALE, DocumentRef
+from ledger.projections.cluster_result import MemberResult
 from ledger.questions.answer import documents_of
-from ledger.questions.awarding.cluster_result import MemberResult
 from ledger.questions.inspecting.corrected import is_reasoned
 from ledger.questions.scoring.reprimand_deductions import DeductedBy, deductions, given_back
 from ledger.questions.scoring.reprimand_states import ReprimandView

@@ -34,11 +34,11 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrected, standing
 from ledger.kernel.values import fold_marks, viet_day
 from ledger.projections.history import units_of
+from ledger.projections.rosters import rosters
 from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
 from ledger.questions.inspecting.overrides import ClusterSpan, Override
-from ledger.questions.organising.rosters import rosters
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.working_year.findings import findings
 from ledger.questions.working_year.findings.kinds import kind_by_code

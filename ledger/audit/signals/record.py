@@ -23,11 +23,11 @@ from ledger.audit.signals.changes import UnitRecord, unit_record
 from ledger.audit.signals.stake import Stakes
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing, successors
-from ledger.questions.awarding.cluster_result import ClusterResult, cluster_result
+from ledger.projections.cluster_result import ClusterResult, cluster_result
+from ledger.projections.rosters import rosters
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
 from ledger.questions.inspecting.corrected import reasoned_acts
 from ledger.questions.inspecting.overrides import clerical_acts
-from ledger.questions.organising.rosters import rosters
 from ledger.questions.scoring.reprimand_states import ReprimandView, reprimand_states
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.dossier import Dossier, cluster_dossier

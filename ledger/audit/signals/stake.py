@@ -11,7 +11,7 @@ from functools import cached_property
 from ledger.audit.signals.changes import ScoreChange, UnitRecord
 from ledger.audit.signals.view import NO_POINTS, SignalFigure, Stake, StakeLevel
 from ledger.kernel.values import viet, viet_whole
-from ledger.questions.awarding.cluster_result import ClusterResult
+from ledger.projections.cluster_result import ClusterResult
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.placing import Entrant, Placing

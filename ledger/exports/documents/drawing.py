@@ -36,9 +36,9 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import VIETNAM, viet_day
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import cluster_result
 from ledger.questions.answer import Moment, cut_view, season_at
 from ledger.questions.awarding.award_register import homes, register_in
-from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.awarding.proceedings import Proceedings, subject
 from ledger.questions.disagreements.dispute import hearing_file
 from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows

@@ -26,9 +26,9 @@ from ledger.exports.documents.scores import (
 )
 from ledger.kernel.actors import Role
 from ledger.kernel.values import viet
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.organising.directory import short_name
 from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
-from ledger.questions.scoring.scorecard import LAYER_FIELDS
 from ledger.rulebook.steps import layers_under, with_last_layer
 
 LAYERS: Mapping[str, str] = {

@@ -14,12 +14,13 @@ from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.ledger import AsOf, Ledger
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import EventView, ObjectionView
 from ledger.questions.inspecting.attribution import Attribution, attribution, objections_at
 from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import leader_title
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explained
-from ledger.questions.scoring.scorecard import LAYER_FIELDS, LineView, card_in
+from ledger.questions.scoring.scorecard import LineView, card_in
 from ledger.questions.scoring.standings import Standing, Standings, standings_in
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import first_points

@@ -17,7 +17,7 @@ from ledger.exports.documents.parts import (
 from ledger.exports.documents.score_sheet import in_bold_where_changed, layer_headings
 from ledger.exports.documents.scores import ClusterNames, ClusterScores, most, sums
 from ledger.kernel.values import viet, viet_day
-from ledger.questions.scoring.scorecard import LAYER_FIELDS
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.scoring.standings import Standing
 
 _STEPS = 3

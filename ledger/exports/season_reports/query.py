@@ -23,11 +23,11 @@ from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.disputes import DISPUTE, DisputeDraft
 from ledger.projections.projection import in_memory
+from ledger.projections.rosters import rosters
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.directory import names_in_season
-from ledger.questions.organising.rosters import rosters
 from ledger.questions.scoring.season_overview import ClusterOverview, cluster_overview
 from ledger.questions.scoring.self_scoring import season_before
 

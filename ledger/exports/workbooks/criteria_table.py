@@ -24,8 +24,9 @@ from ledger.exports.workbooks.book import (
     short_points,
 )
 from ledger.exports.workbooks.rule_formulas import total_formula
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.scoring.card_results import CardResult
-from ledger.questions.scoring.scorecard import LAYER_FIELDS, LineView
+from ledger.questions.scoring.scorecard import LineView
 from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names
 

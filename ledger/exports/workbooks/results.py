@@ -17,6 +17,7 @@ from ledger.exports.workbooks.signal_rows import sheet_of_signals
 from ledger.journal.journal import Cut
 from ledger.kernel.values import viet, viet_day, viet_moment
 from ledger.ledger import Ledger
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import CutView, Moment, ObjectionView
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister, award_register
 from ledger.questions.awarding.eligibility import eligibilities_at, verdict_words
@@ -31,7 +32,6 @@ from ledger.questions.organising.directory import (
     short_name,
 )
 from ledger.questions.scoring.card_results import CardResult, PointsChange, card_results
-from ledger.questions.scoring.scorecard import LAYER_FIELDS
 from ledger.questions.scoring.standings import Standing, Standings, standings
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layer_names, layers_under, stages_under

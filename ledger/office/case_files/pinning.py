@@ -12,9 +12,9 @@ from ledger.kernel.values import position_written
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import case_heading, random_id, writing_in
 from ledger.office.case_files.contents import PinKind, PinnedFigure
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.inspecting.history import event
 from ledger.questions.scoring.explanation import explanation
-from ledger.questions.scoring.scorecard import LAYER_FIELDS
 
 STORED_SIGNAL = TypeAdapter(SignalView)
 """Pins are read for ever, so a new field of a signal needs a default."""

@@ -8,6 +8,7 @@ from decimal import Decimal
 from ledger.aggregates.award import Award, Level
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import cluster_result
 from ledger.projections.eligibility import case, verdicts
 from ledger.questions.awarding.award_register import (
     AwardProgress,
@@ -15,7 +16,6 @@ from ledger.questions.awarding.award_register import (
     listed_result,
     listed_units,
 )
-from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.awarding.eligibility import Eligibility, VerdictView, eligibilities
 from ledger.questions.awarding.place_views import PlaceOfUnit
 from ledger.questions.organising.clauses import rules_at_hand

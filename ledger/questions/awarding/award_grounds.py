@@ -17,9 +17,9 @@ from ledger.aggregates.award.wording import Wording, recorded_names
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import VIETNAM, Points, viet, viet_day
+from ledger.projections.card_score import scores_of
+from ledger.projections.cluster_result import MemberResult
 from ledger.projections.eligibility import UnitCase, case, verdict_for
-from ledger.questions.awarding.cluster_result import MemberResult
-from ledger.questions.scoring.card_score import scores_of
 from ledger.rulebook.regulation import Regulation
 
 

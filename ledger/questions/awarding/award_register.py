@@ -30,20 +30,20 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, Points, Value, viet_day
 from ledger.ledger import AsOf, Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
-from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
-from ledger.questions.awarding.cluster_result import (
+from ledger.projections.cluster_result import (
     NO_CLUSTER,
     ClusterResult,
     MemberResult,
     cluster_result,
     result_among,
 )
+from ledger.projections.rosters import MemberPlace, places
+from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
+from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
 from ledger.questions.organising.council_size import faults_of_count, head_count
-from ledger.questions.organising.rosters import MemberPlace, places
 from ledger.rulebook.awarding import CONDITION, AwardCase, contradictions, steps_asked, void_grounds
 from ledger.rulebook.placing import Placing, depends_on_cluster
 from ledger.rulebook.quota import TIES, over

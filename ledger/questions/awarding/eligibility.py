@@ -16,6 +16,7 @@ from ledger.journal.reckoning import Reckoning
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, Value, viet_day
 from ledger.ledger import AsOf, Ledger
+from ledger.projections.cluster_result import result_around
 from ledger.projections.eligibility import (
     KnownFacts,
     UnitCase,
@@ -27,7 +28,6 @@ from ledger.projections.eligibility import (
 )
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.awarding import award_words
-from ledger.questions.awarding.cluster_result import result_around
 from ledger.questions.awarding.party_basis import PartyBases
 from ledger.questions.awarding.place_views import (
     GradeOfUnit,

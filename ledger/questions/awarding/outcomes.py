@@ -32,16 +32,16 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, EnteredInError
-from ledger.projections.projection import carry_on
-from ledger.projections.scores import SCORE, CardDraft
-from ledger.questions.awarding.cluster_result import (
+from ledger.projections.cluster_result import (
     OF_A_UNIT,
     ClusterResult,
     Histories,
     MemberResult,
     result_of,
 )
-from ledger.questions.organising.rosters import MemberPlace, bearing_on, places
+from ledger.projections.projection import carry_on
+from ledger.projections.rosters import MemberPlace, bearing_on, places
+from ledger.projections.scores import SCORE, CardDraft
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.placing import Placing, depends_on_cluster

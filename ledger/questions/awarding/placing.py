@@ -5,9 +5,9 @@ from dataclasses import replace
 from ledger.aggregates.guidance import Guidance
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.awarding.cluster_result import cluster_result, result_around
+from ledger.projections.cluster_result import cluster_result, result_around
+from ledger.projections.rosters import rosters
 from ledger.questions.awarding.place_views import why_outside
-from ledger.questions.organising.rosters import rosters
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import Regulation
 

@@ -20,9 +20,9 @@ from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.values import SCALE, VIETNAM, DocumentRef, Points
 from ledger.ledger import Ledger
+from ledger.projections.rosters import places
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of
 from ledger.questions.organising.lineage import unit_lineage
-from ledger.questions.organising.rosters import places
 from ledger.questions.scoring.season_overview import is_past
 from ledger.questions.scoring.standings import standings
 from ledger.rulebook.regulation import PARTY_LEVELS

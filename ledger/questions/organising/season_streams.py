@@ -13,7 +13,7 @@ from ledger.kernel.events import STREAMS, EnteredInError
 from ledger.projections.events import cluster_of
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
-from ledger.questions.organising.rosters import places
+from ledger.projections.rosters import places
 
 ELSEWHERE = ""
 """Stands for a cluster, and has the streams that no cluster has."""

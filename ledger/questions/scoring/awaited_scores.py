@@ -11,8 +11,8 @@ from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor
 from ledger.ledger import Ledger
-from ledger.questions.awarding.cluster_result import cluster_result
-from ledger.questions.organising.rosters import places
+from ledger.projections.cluster_result import cluster_result
+from ledger.projections.rosters import places
 from ledger.rulebook.regulation import Regulation, regulation
 
 

@@ -20,9 +20,9 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, viet
 from ledger.ledger import Ledger
+from ledger.projections.rosters import places
 from ledger.questions.answer import Answer, cut_view, season_at
 from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.rosters import places
 from ledger.questions.scoring.charges import charges_of
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.calendar import duties_of_cluster

@@ -18,8 +18,8 @@ from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
+from ledger.projections.rosters import places
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.organising.rosters import places
 from ledger.questions.scoring.reprimand_costs import already_cost, batch_known
 from ledger.questions.scoring.reprimand_states import ReprimandView, reprimand_states
 

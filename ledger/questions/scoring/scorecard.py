@@ -23,15 +23,13 @@ from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, Value, viet, viet_day, viet_moment
 from ledger.ledger import AsOf, Ledger
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import CardDraft
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import NOTHING, Rescaling, Scale, Summing, Tally
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
-
-LAYER_FIELDS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "council"}
-"""The field of an answer that holds a layer's points, by the code of the layer."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -12,11 +12,11 @@ from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import standing
 from ledger.ledger import Ledger
+from ledger.projections.card_score import NO_SCORE
+from ledger.projections.cluster_result import cluster_result
+from ledger.projections.rosters import rosters
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.inspecting.corrected import superseded
-from ledger.questions.organising.rosters import rosters
-from ledger.questions.scoring.card_score import NO_SCORE
 from ledger.questions.scoring.standings import Standing, ranked
 from ledger.rulebook.placing import has_places
 

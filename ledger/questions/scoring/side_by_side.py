@@ -10,9 +10,9 @@ from decimal import Decimal
 
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
+from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import Answer, Moment
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explanation
-from ledger.questions.scoring.scorecard import LAYER_FIELDS
 
 
 @dataclass(frozen=True, kw_only=True)

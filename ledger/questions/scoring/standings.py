@@ -24,8 +24,10 @@ from ledger.journal.reckoning import Reckoning
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import AsOf, Ledger, head_of
+from ledger.projections.card_score import NO_SCORE, Score, Scores, scores_of
+from ledger.projections.cluster_result import cluster_result
+from ledger.projections.rosters import MemberPlace, places
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.awarding.place_views import (
     IN_PER_CENT,
     GradeOfUnit,
@@ -35,8 +37,6 @@ from ledger.questions.awarding.place_views import (
     places_of_awards,
     places_of_units,
 )
-from ledger.questions.organising.rosters import MemberPlace, places
-from ledger.questions.scoring.card_score import NO_SCORE, Score, Scores, scores_of
 from ledger.questions.scoring.scorecard import LayerPoints, ScaleCut, scale_cut
 from ledger.rulebook.eligibility import per_cent
 from ledger.rulebook.placing import Placing, comparable, depends_on_cluster, ranks_of

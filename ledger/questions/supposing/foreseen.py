@@ -15,8 +15,8 @@ from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import OF_A_UNIT, MemberResult, own_results
 from ledger.projections.eligibility import case, verdicts
-from ledger.questions.awarding.cluster_result import OF_A_UNIT, MemberResult, own_results
 
 _JUDGED = (Scorecard, Conduct, Matters, PartyRating)
 """The kinds of streams on which it depends which award a unit may be proposed for."""

@@ -21,9 +21,9 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
+from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_register import AwardProgress, quotas_and_awards
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.organising.rosters import rosters
 from ledger.questions.supposing.foreseen import before_and_after, unit_of
 from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.findings import Finding, findings

@@ -22,10 +22,11 @@ from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import MemberResult, own_results, result_among
 from ledger.projections.directory import Membership, belongs_to
+from ledger.projections.rosters import MemberPlace, places
 from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.awarding.award_words import AWARDS
-from ledger.questions.awarding.cluster_result import MemberResult, own_results, result_among
 from ledger.questions.awarding.eligibility import VerdictView, verdict_views, verdict_words
 from ledger.questions.awarding.place_views import (
     GradeOfUnit,
@@ -34,7 +35,6 @@ from ledger.questions.awarding.place_views import (
     grade_of_unit,
     places_of_awards,
 )
-from ledger.questions.organising.rosters import MemberPlace, places
 from ledger.questions.scoring.standings import Standing, member_names, ranked
 from ledger.questions.supposing.foreseen import units_concerned
 from ledger.questions.supposing.left_out import Affected, left_out

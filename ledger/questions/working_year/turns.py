@@ -29,6 +29,8 @@ from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Event, standing
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import cluster_result
+from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_candidates import awaited_awards, placed_awards
 from ledger.questions.awarding.award_grounds import to_review
 from ledger.questions.awarding.award_register import (
@@ -37,13 +39,11 @@ from ledger.questions.awarding.award_register import (
     asks_for_files,
     award_register,
 )
-from ledger.questions.awarding.cluster_result import cluster_result
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import is_former_standing_body
 from ledger.questions.organising.present_roles import roles_of_unit
-from ledger.questions.organising.rosters import rosters
 from ledger.questions.scoring.awaited_scores import awaited_scores, stages_in
 from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.rulebook.regulation import Regulation

@@ -26,6 +26,7 @@ from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
+from ledger.projections.rosters import places
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -37,7 +38,6 @@ from ledger.questions.answer import (
     voiders,
 )
 from ledger.questions.inspecting.corrected import as_corrected
-from ledger.questions.organising.rosters import places
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import AgendaItem, Part, observer_clause, untreated

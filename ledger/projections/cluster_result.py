@@ -23,6 +23,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
+from ledger.projections.card_score import NO_SCORE, Score, score_in
 from ledger.projections.eligibility import (
     NOTHING_SAID,
     SEASON_ITSELF,
@@ -32,9 +33,8 @@ from ledger.projections.eligibility import (
     known_of,
 )
 from ledger.projections.projection import in_memory
+from ledger.projections.rosters import MemberPlace, bearing_on, places, rosters
 from ledger.projections.scores import SCORE, CardDraft
-from ledger.questions.organising.rosters import MemberPlace, bearing_on, places, rosters
-from ledger.questions.scoring.card_score import NO_SCORE, Score, score_in
 from ledger.rulebook.case import Facts
 from ledger.rulebook.placing import Entrant, Placing, fill_places, places_among
 from ledger.rulebook.quota import Places

@@ -8,8 +8,10 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import total
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import SCORE, CardDraft
-from ledger.questions.scoring.scorecard import LAYER_FIELDS
 from ledger.rulebook.regulation import Regulation
+
+LAYER_FIELDS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "council"}
+"""The field of a score or an answer that holds a layer's points, by the code of the layer."""
 
 
 class Score(NamedTuple):
