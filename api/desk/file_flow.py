@@ -36,11 +36,11 @@ from ledger.office.filling.filled_form import DEFAULT
 from ledger.office.filling.inbox import GLANCE, read_with, tell_waiting
 from ledger.office.filling.recognising import UNITS
 from ledger.questions.organising.directory import names_now
+from ledger.tables.answers import Answers, Preview, answered
 from ledger.tables.candidates import NO, name_asked
 from ledger.tables.faults import FileFault
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
 from ledger.tables.noted import with_notes
-from ledger.tables.questions import Answers, Preview, answered
 
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 FORM = "_form"

@@ -52,13 +52,13 @@ from ledger.office.filling.recognising import FileGlance
 from ledger.office.filling.refilling import rows_changed, without_changes
 from ledger.office.filling.row_limits import check_row_limits
 from ledger.questions.organising.directory import names_now
+from ledger.tables.answers import Answers
 from ledger.tables.candidates import YES, choose, years_of
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
 from ledger.tables.overruling import overruled, rulings_said
 from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import is_doubt
-from ledger.tables.questions import Answers
 from ledger.tables.sheets import Sheets
 from ledger.tables.table import ask_for_missing
 

@@ -16,8 +16,8 @@ from ledger.office.summary_check.findings import REMARKS, CheckedSummary, notes_
 from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
+from ledger.tables.answers import Answers
 from ledger.tables.noted import with_notes
-from ledger.tables.questions import Answers
 
 _UNREADABLE = 2
 

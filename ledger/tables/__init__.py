@@ -19,10 +19,11 @@ resulting `FileTable`,
 the table. Nothing is recorded here.
 """
 
+from ledger.tables.answers import Answers
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.file_table import Column, FileRow, FileTable, Layout
 from ledger.tables.opening import open_sheets
-from ledger.tables.questions import Answers, FileQuestion
+from ledger.tables.questions import FileQuestion
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, UnreadableFile
 from ledger.tables.table import find_table, read_table
 

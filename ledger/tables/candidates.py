@@ -9,13 +9,14 @@ from datetime import date
 from hashlib import sha256
 from typing import Protocol
 
+from ledger.tables.answers import Answers
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import Header
 from ledger.tables.names import bare_name, near_names, suggestion, unit_named
 from ledger.tables.printed_sums import LOOK_AGAIN
-from ledger.tables.questions import CHOICE, Answers, FileQuestion
+from ledger.tables.questions import CHOICE, FileQuestion
 from ledger.tables.sheets import Sheet, letters
 
 YES, NO = "co", "khong"

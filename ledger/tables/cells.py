@@ -13,8 +13,9 @@ from typing import NamedTuple
 
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import MOST_POINTS, code, text
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.damage import damage, no_value
-from ledger.tables.questions import NOTHING_ANSWERED, Answers, Key
+from ledger.tables.questions import Key
 from ledger.tables.sheets import Cell
 
 Reader = Callable[[Cell, Answers], object]

@@ -4,10 +4,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from functools import wraps
 
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.cells import BadCell, NearName, Reader, a_code, words
 from ledger.tables.file_table import Layout
 from ledger.tables.names import suggestion, unit_named
-from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Cell
 
 

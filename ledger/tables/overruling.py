@@ -10,11 +10,12 @@ from dataclasses import replace
 from functools import reduce
 from hashlib import sha256
 
+from ledger.tables.answers import Answers, Preview
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.grids import IGNORED, ROW_ROLES, SheetGrid
 from ledger.tables.personal import looks_personal
-from ledger.tables.questions import RULING, Answers, Preview
+from ledger.tables.questions import RULING
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, letters
 
 EMPTIED = "(trống)"

@@ -6,8 +6,8 @@ from functools import lru_cache
 
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import viet
+from ledger.tables.answers import Answers
 from ledger.tables.cells import bare_maximum, measured
-from ledger.tables.questions import Answers
 from ledger.tables.sheets import Cell
 
 DIFFERS = "các dòng cộng lại là"

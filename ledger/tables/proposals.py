@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from ledger.rulebook.regulation import AWARDS
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import (
     NO,
     choose,
@@ -24,7 +25,6 @@ from ledger.tables.headings import find_header, plain
 from ledger.tables.names import is_collective, suggestion
 from ledger.tables.names import unit_named as unit_named  # noqa: PLC0414 — programs import it here
 from ledger.tables.paper_head import paper_head
-from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheets
 from ledger.tables.shorthand import AWARD_BEGINS, is_none, several
 from ledger.tables.table import RowReading, SheetLayout, TableReading, read_sheets

@@ -4,76 +4,13 @@ Nobody guesses. A page asks with these words and reads the file again with the a
 refuses the file and names the option that decides.
 """
 
-from collections.abc import Mapping
-from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Literal, NamedTuple
-
-from ledger.tables.grids import SheetGrid
-from ledger.tables.sheets import Sheet
-
-if TYPE_CHECKING:
-    from ledger.tables.faults import FileFault
+from typing import Literal, NamedTuple
 
 Key = Literal["decimal", "dates", "year", "unit"]
 CHOICE = "chon-"
 """Begins the key of each question whose candidates come from the file (`candidates.py`)."""
 RULING = "sua-"
 """Begins the key of each ruling (`overruling.py`)."""
-
-
-@dataclass(eq=False)
-class Preview:
-    """Collects for a page the sheets that were read, by file and name, and answered questions."""
-
-    sheets: dict[tuple[str, str], Sheet] = field(default_factory=dict)
-    answered: dict[str, "FileFault"] = field(default_factory=dict)
-
-
-class Answers(NamedTuple):
-    """What a person has decided about a file; None where nobody was asked."""
-
-    decimal: str | None = None
-    """The decimal mark: a comma or a dot."""
-    dates: str | None = None
-    """`day` or `month`: what stands first in dates such as 05/12/2024."""
-    year: str | None = None
-    """The year of days written without one."""
-    unit: str | None = None
-    """The code of the unit whose self-score the file is."""
-    chosen: tuple[tuple[str, str], ...] = ()
-    """The key of each question between candidates, with the chosen one."""
-    previewed: bool = False
-    """The person sees warnings, and checks each line in a form, before anything is recorded."""
-    preview: Preview | None = None
-
-    def grid(self, file: str, sheet: str) -> SheetGrid:
-        """Return the grid of a sheet; without a preview, one that notes nothing."""
-        shown = self.preview.sheets.get((file, sheet)) if self.preview else None
-        return shown.grid if shown else _UNSEEN
-
-
-_UNSEEN = SheetGrid()
-NOTHING_ANSWERED = Answers()
-
-
-def answers_in(fields: Mapping[str, str]) -> dict[str, str]:
-    """Return the fields of a page that answer a question."""
-    given = {key: value.strip() for key, value in fields.items() if value.strip()}
-    return {k: v for k, v in given.items() if k in QUESTIONS or k.startswith((CHOICE, RULING))}
-
-
-def answered(fields: Mapping[str, str], preview: Preview | None = None) -> Answers:
-    """Return the answers that stand in some fields, by the keys of their questions."""
-    given = answers_in(fields)
-    chosen = tuple(sorted((key, value) for key, value in given.items() if key not in QUESTIONS))
-    return Answers(
-        given.get("decimal"),
-        given.get("dates"),
-        given.get("year"),
-        given.get("unit"),
-        chosen,
-        preview=preview,
-    )
 
 
 class FileQuestion(NamedTuple):

@@ -13,6 +13,7 @@ from collections.abc import Container, Sequence
 from dataclasses import replace
 from functools import partial
 
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import column_of, with_named_columns
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileTable
@@ -24,7 +25,6 @@ from ledger.tables.meant_rows import meant_rows
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.names import unit_named
 from ledger.tables.printed_forms import MARKS, PrintedForm, form_marks
-from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.score_lines import read_lines
 from ledger.tables.score_rows import UnitRows, read_unit_rows, unit_rows
 from ledger.tables.self_scores import FORM, SELF_SCORES

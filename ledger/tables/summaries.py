@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from typing import NamedTuple
 
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import with_chosen_columns
 from ledger.tables.cells import BadCell, points, words
 from ledger.tables.damage import no_value
@@ -19,7 +20,6 @@ from ledger.tables.headings import is_figure, is_total, plain
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.names import unit_named
 from ledger.tables.paper_head import is_signing
-from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, letters
 from ledger.tables.shorthand import AWARD_BEGINS, is_none
 from ledger.tables.summary_columns import (

@@ -8,11 +8,11 @@ from itertools import pairwise
 from typing import Literal, NamedTuple
 from unicodedata import normalize
 
+from ledger.tables.answers import Answers
 from ledger.tables.candidates import column_of
 from ledger.tables.cells import BadCell, points, words
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import LOOKED_AT, Header, find_header, is_figure, plain, with_numbers
-from ledger.tables.questions import Answers
 from ledger.tables.sheets import Cell, Sheet, SheetRow, width_of
 from ledger.tables.shorthand import AWARD_BEGINS
 

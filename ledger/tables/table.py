@@ -16,6 +16,7 @@ from inspect import unwrap
 from itertools import pairwise
 from typing import Any, NamedTuple
 
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import (
     column_of,
     confirmed_unit,
@@ -71,7 +72,7 @@ from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.paper_head import is_signing
 from ledger.tables.printed_sums import LOOK_AGAIN, figure
-from ledger.tables.questions import NOTHING_ANSWERED, QUESTIONS, Answers, FileQuestion, Key
+from ledger.tables.questions import QUESTIONS, FileQuestion, Key
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile
 from ledger.tables.shorthand import is_ditto, is_none
 

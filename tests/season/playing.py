@@ -19,7 +19,7 @@ from ledger.kernel.values import LAST_POSITION, Value
 from ledger.ledger import Ledger
 from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges
 from ledger.office.enrolment.unit_list import read_unit_list
-from ledger.tables.questions import NOTHING_ANSWERED
+from ledger.tables.answers import NOTHING_ANSWERED
 from tests.season import oracle_answers, oracle_awards, oracle_procedure
 from tests.season.acts import Season
 from tests.season.comparing import DisagreementError

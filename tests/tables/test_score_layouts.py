@@ -8,9 +8,9 @@ import pytest
 from ledger.office.filling.cards import COLUMNS, read_cards
 from ledger.office.filling.recognising import glance_at
 from ledger.tables import Answers, Sheet, SheetRow, Sheets
+from ledger.tables.answers import Preview
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import is_doubt
-from ledger.tables.questions import Preview
 from ledger.tables.table import read_sheets
 from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED
 from tests.tables.generated.drafts import Item

@@ -17,10 +17,10 @@ from ledger.office.season_files.issued_criteria import (
     read_criteria,
 )
 from ledger.tables import Answers, Sheet, SheetRow, Sheets, read_table
+from ledger.tables.answers import Preview
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import is_doubt
 from ledger.tables.proposals import read_proposals
-from ledger.tables.questions import Preview
 from ledger.tables.table import ask_for_missing, read_sheets
 from tests.tables.generated.drafts import Item
 from tests.tables.generated.verdicts import season_of

@@ -30,9 +30,9 @@ from ledger.questions.organising.directory import names_now
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.scoring.standings import Standing
 from ledger.rulebook.regulation import Regulation
+from ledger.tables.answers import Answers
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
-from ledger.tables.questions import Answers
 from ledger.tables.shorthand import AWARD_BEGINS, several
 
 router = page_router()

@@ -51,11 +51,11 @@ from ledger.office.summary_check.sums import scale_in
 from ledger.questions.organising.directory import NamesView, bodies_of_kinds, names_now
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
+from ledger.tables.answers import Answers, Preview, answered
 from ledger.tables.cells import BadCell, a_text, points, typed_day
 from ledger.tables.file_table import FileRow, FileTable, TablePart
 from ledger.tables.names import spelling
 from ledger.tables.paper_head import paper_head
-from ledger.tables.questions import Answers, Preview, answered
 from ledger.tables.summaries import SummaryRow
 from ledger.tables.summary_columns import REASON
 

@@ -37,9 +37,9 @@ from ledger.office.season_files.sheets_to_fill import SEASON_TO_FILL, TITLES, to
 from ledger.questions.organising.directory import names_now
 from ledger.questions.supposing.foreseen_findings import findings_caused
 from ledger.tables import FileQuestion, FileTable
+from ledger.tables.answers import Answers, Preview, answered
 from ledger.tables.faults import questions_of
 from ledger.tables.limits import check_unpacked
-from ledger.tables.questions import Answers, Preview, answered
 
 router = page_router("/desk/{hat}")
 

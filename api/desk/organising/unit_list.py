@@ -27,10 +27,10 @@ from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges, units_l
 from ledger.office.enrolment.unit_list import UNIT_LIST, read_unit_list, unit_list_template
 from ledger.office.filling.recognising import UNITS
 from ledger.questions.inspecting.signatures import signatures_of
+from ledger.tables.answers import Answers
 from ledger.tables.cells import BadCell, a_text, typed_day
 from ledger.tables.faults import FileFault
 from ledger.tables.paper_head import paper_head
-from ledger.tables.questions import Answers
 
 router = page_router("/desk/{hat}")
 

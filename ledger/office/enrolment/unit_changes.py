@@ -50,13 +50,13 @@ from ledger.questions.organising.directory import (
 from ledger.questions.organising.issuers import issuer_among, issuer_initials
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.leadership import VIET_LEADS, Leads, leaders_called
+from ledger.tables.answers import Answers
 from ledger.tables.candidates import NO, YES, choose
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.file_table import FileRow, FileTable
 from ledger.tables.headings import plain
 from ledger.tables.names import Namesakes, near_names, numbers_differ, spelling, unit_named
 from ledger.tables.overruling import rulings_said
-from ledger.tables.questions import Answers
 
 S = TypeVar("S", bound=State)
 

@@ -24,6 +24,7 @@ from ledger.office.enrolment.listed_names import (
     without_remarks,
 )
 from ledger.office.enrolment.officials import AN_ADDRESS, NAME_LONGEST
+from ledger.tables.answers import Answers
 from ledger.tables.candidates import (
     NO,
     YES,
@@ -55,7 +56,6 @@ from ledger.tables.left_out import around_left_out, row_words, rows_left_out, wi
 from ledger.tables.names import spelling
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
-from ledger.tables.questions import Answers
 from ledger.tables.sheets import Cell, Sheet, SheetRow, UnreadableFile
 from ledger.tables.shorthand import is_none
 from ledger.tables.table import SheetLayout, TableReading, cell_at, find_table, split_by_comma

@@ -27,11 +27,11 @@ from ledger.office.filling.filled_form import (
 )
 from ledger.office.filling.reprimands import NOT_FOR_IT, lacking_reprimands, numbers_meant
 from ledger.office.filling.totals import TotalsTable
+from ledger.tables.answers import Preview
 from ledger.tables.candidates import NO
 from ledger.tables.cells import words
 from ledger.tables.headings import LOOKED_AT, is_figure, plain
 from ledger.tables.paper_head import TableHead
-from ledger.tables.questions import Preview
 from ledger.tables.sheets import Cell, Sheet
 from ledger.tables.table import TableReading, read_sheets
 from ledger.tables.unit_columns import REVIEWED, may_hold

@@ -11,6 +11,7 @@ from ledger.office.summary_check.checking import check_summary
 from ledger.questions.organising.season_names import season_names, season_years
 from ledger.questions.scoring.scorecard import LineView, ScorecardView, scorecard
 from ledger.questions.scoring.standings import Standing, standings
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.cells import words
 from ledger.tables.faults import shown
 from ledger.tables.headings import plain
@@ -18,7 +19,6 @@ from ledger.tables.names import suggestion, unit_named
 from ledger.tables.opening import open_sheets
 from ledger.tables.paper_head import other_year, years_in
 from ledger.tables.printed_sums import LOOK_AGAIN, on_line
-from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Sheets
 from ledger.tables.summaries import whole_summary
 from ledger.tables.summary_columns import LAYERS

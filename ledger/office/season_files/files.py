@@ -42,6 +42,7 @@ from ledger.rulebook.leadership import Leads
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import Summing
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import at_header, choose, column_of, remark, years_of
 from ledger.tables.cells import (
     DAY,
@@ -70,7 +71,6 @@ from ledger.tables.named_codes import accepting_names
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
-from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.score_forms import find_self_scores
 from ledger.tables.self_scores import FORM, SELF_SCORES
 from ledger.tables.sheets import Cell, UnreadableFile

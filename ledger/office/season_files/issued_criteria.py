@@ -17,6 +17,7 @@ from ledger.kernel.code_names import names_of
 from ledger.kernel.values import viet
 from ledger.office.season_files.numbering import Numbering
 from ledger.office.season_files.rules import a_rule, of_type
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.arithmetic import Equation, Summand, ask_about_sums, likelier
 from ledger.tables.candidates import (
     NO,
@@ -42,7 +43,6 @@ from ledger.tables.headings import (
     row_number,
 )
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
-from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.self_scores import CAP, FORM
 from ledger.tables.sheets import Cell
 from ledger.tables.table import RowReading, SheetLayout, TableReading

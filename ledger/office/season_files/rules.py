@@ -19,8 +19,8 @@ from ledger.rulebook.formulas import (
     UnitTarget,
 )
 from ledger.rulebook.notation import BOUNDS, FORMULAS, LOWER, SURPLUS
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.cells import BadCell, a_code, measured, points, words
-from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import Cell
 
 ACCEPTED = (

@@ -19,11 +19,11 @@ from ledger.rulebook.construction import SourcePaper
 from ledger.rulebook.placing import Entrant, Placing, fill_places, places_among
 from ledger.rulebook.quota import Candidate, places
 from ledger.rulebook.regulation import AwardRule, ClauseText, Regulation, ScaleRule
+from ledger.tables.answers import Answers
 from ledger.tables.cells import BadCell, points
 from ledger.tables.faults import shown
 from ledger.tables.headings import plain
 from ledger.tables.proposals import award_named
-from ledger.tables.questions import Answers
 from ledger.tables.shorthand import AWARD_BEGINS, several
 from ledger.tables.summaries import SummaryRow
 

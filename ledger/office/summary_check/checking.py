@@ -10,6 +10,7 @@ from ledger.office.summary_check.order import by_cluster, by_sheet, check_ranks,
 from ledger.office.summary_check.sums import check_sums
 from ledger.office.summary_check.versions import check_changes
 from ledger.rulebook.regulation import Regulation
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import column_of
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.headings import is_figure, plain
@@ -17,7 +18,6 @@ from ledger.tables.limits import MOST_ROWS_SHOWN
 from ledger.tables.names import bare_name, spelling
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
-from ledger.tables.questions import NOTHING_ANSWERED, Answers
 from ledger.tables.sheets import UnreadableFile
 from ledger.tables.summaries import NO_SUMMARY, ClusterSummary, SummaryRow, whole_summary
 from ledger.tables.summary_columns import NUMBERING

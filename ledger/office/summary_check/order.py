@@ -16,8 +16,8 @@ from ledger.kernel.values import viet_whole
 from ledger.office.summary_check.findings import CheckedSummary
 from ledger.office.summary_check.sums import own_total, total_of
 from ledger.rulebook.placing import ranks_of
+from ledger.tables.answers import Answers
 from ledger.tables.cells import BadCell, points
-from ledger.tables.questions import Answers
 from ledger.tables.summaries import SummaryRow
 
 Figures = Mapping[SummaryRow, Decimal]

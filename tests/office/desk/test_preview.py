@@ -7,7 +7,7 @@ import pytest
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.office.enrolment.unit_list import read_unit_list
-from ledger.tables.questions import Preview, answered
+from ledger.tables.answers import Preview, answered
 from tests.acts.conftest import HEAD, STANDING, member
 from tests.office.desk.test_office_files import PRINTED, A, load, score, workbook
 from tests.office.desk.test_ward_journey import Clerk

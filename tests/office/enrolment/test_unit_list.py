@@ -7,8 +7,8 @@ import pytest
 
 from ledger.office.enrolment.unit_list import read_unit_list, unit_list_template
 from ledger.tables import Answers
+from ledger.tables.answers import Preview, answered
 from ledger.tables.faults import questions_of
-from ledger.tables.questions import Preview, answered
 
 UNITS = [
     ("Trường Sen", "Khối thi đua số 1", "HEAD"),

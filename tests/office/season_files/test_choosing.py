@@ -9,7 +9,7 @@ import pytest
 from ledger.acts.judging import rehearsing
 from ledger.office.season_files import FaultyFiles, season_load
 from ledger.office.season_files.files import read_files
-from ledger.tables.questions import Answers, Preview
+from ledger.tables.answers import Answers, Preview
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.office.desk.test_season_files_page import clerk, load  # noqa: F401 — a fixture
 from tests.office.season_files.office import CLUSTERS, CRITERIA, OFFICER, UNITS

@@ -4,9 +4,9 @@ import pytest
 
 from ledger.office.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.tables import open_sheets
+from ledger.tables.answers import Answers, Preview
 from ledger.tables.headings import number_and_words
 from ledger.tables.overruling import overruled
-from ledger.tables.questions import Answers, Preview
 from ledger.tables.table import read_sheets
 
 HEADER = "STT;Nội dung;Điểm chuẩn\n"
