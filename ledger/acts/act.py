@@ -37,7 +37,16 @@ from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import State, viet_stream
 from ledger.kernel.fields import Called, CodeOf, fields_with
-from ledger.kernel.refusals import Conflict, Faults, LedgerError, Moved, Refused, Stale, Unknown
+from ledger.kernel.refusals import (
+    Conflict,
+    Faults,
+    LedgerError,
+    Moved,
+    Refused,
+    Stale,
+    Unknown,
+    WrongStage,
+)
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import (
     LAST_POSITION,
@@ -524,15 +533,17 @@ def carry_out(
     """Check the regulation's steps, the version and the season, then call the act's function."""
     ledger, mandate, scope, faults = desk.ledger, desk.mandate, desk.scope, desk.faults
     if lacking_step := lacks(scope.rules, action.name):
-        raise Refused(f"quy định đang áp dụng {lacking_step}, nên không có việc «{action.says}»")
+        raise WrongStage(f"quy định đang áp dụng {lacking_step}, nên không có việc «{action.says}»")
     if needs_first_points(scope, action.name) and not ledger.journal.history(
         Scorecard.stream_id(scope.season, scope.unit)
     ):
-        raise Refused(f"đơn vị {scope.unit} chưa được chấm điểm", under=action.clause)
+        raise WrongStage(f"đơn vị {scope.unit} chưa được chấm điểm", under=action.clause)
     mandate = replace(mandate, regulation=scope.regulation, rules=scope.rules)
     versions = _versions(action, ledger, where, version)
     if action.ends_with_season and scope.season_state and scope.season_state.closed:
-        raise Refused(f"{scope.season_state.name} đã kết thúc", under=action.clause, field="season")
+        raise WrongStage(
+            f"{scope.season_state.name} đã kết thúc", under=action.clause, field="season"
+        )
     desk = replace(desk, mandate=mandate, versions=versions)
     try:
         return action.function(desk, **where, **fields)

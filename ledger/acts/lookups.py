@@ -13,7 +13,7 @@ from ledger.aggregates.scorecard import Conflicted, Leaves
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Receipt
 from ledger.kernel.events import TOPICS, AnyRecorded, Event, State, viet_stream
-from ledger.kernel.refusals import Conflict, Faults, Refused
+from ledger.kernel.refusals import Conflict, Faults, Refused, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import is_code, viet_day
 from ledger.questions.organising.namesakes import namesakes_made
@@ -87,14 +87,14 @@ def criteria_for(desk: Desk, season: str, unit: str) -> tuple[CriteriaSet, Leave
     """Return the criteria set that covers a unit in a season, and its leaves."""
     cluster = desk.scope.cluster
     if cluster is None:
-        raise Refused(
+        raise WrongStage(
             f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}",
             under=clause_about("cluster.members"),
         )
     sets = desk.states_below(CriteriaSet, CriteriaSet.stream_prefix(season, cluster))
     covering = sorted((s for s in sets if s.covers(unit)), key=lambda s: not s.sets[s.latest].units)
     if not covering:
-        raise Refused(
+        raise WrongStage(
             f"cụm, khối {cluster} chưa ban hành tiêu chí cho đơn vị {unit}",
             under=clause_about("criteria.scale"),
         )
@@ -256,7 +256,7 @@ def held_meeting(
     """
     meeting = desk.state(Meeting, stream)
     if meeting.held_on is None:
-        raise Refused(
+        raise WrongStage(
             f"cuộc họp {meeting.code(2)} chưa được ghi nhận đã họp",
             under=clause_about("cluster.quorum"),
             field="meeting",

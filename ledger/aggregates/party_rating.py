@@ -24,7 +24,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.dependence import needs, steps
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, CodeOf
-from ledger.kernel.refusals import Conflict, Faults, Refused, resting_on
+from ledger.kernel.refusals import Conflict, Faults, Refused, WrongStage, resting_on
 from ledger.kernel.terms import AsOfDay, Document
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, OneLine, viet_day
@@ -236,11 +236,11 @@ class PartyRating(
     ) -> PartyRatingRecorded:
         """Record a rating; an official one replaces the provisional one its author saw (`seen`)."""
         if self.rating and self.rating.status == "OFFICIAL":
-            raise Refused(
+            raise WrongStage(
                 "đã có xếp loại chính thức; muốn đổi thì điều chỉnh hoặc hủy", under=PROVIDED
             )
         if self.rating and status == "PROVISIONAL":
-            raise Refused(
+            raise WrongStage(
                 "đã có xếp loại dự kiến; muốn đổi thì điều chỉnh hoặc hủy", under=PROVIDED
             )
         faults = Faults(PROVIDED)
@@ -323,7 +323,7 @@ class PartyRating(
 
     def _standing(self, act: str) -> Rating:
         if self.rating is None:
-            raise Refused(f"chưa có xếp loại để {act}", under=PROVIDED)
+            raise WrongStage(f"chưa có xếp loại để {act}", under=PROVIDED)
         return self.rating
 
     def _saw(self, seen: PartyLevel | None) -> None:

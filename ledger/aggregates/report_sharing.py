@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Self
 
 from ledger.kernel.events import AnyRecorded, Event, State
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import WrongStage
 from ledger.kernel.terms import Document
 from ledger.kernel.values import DocumentRef
 
@@ -55,13 +55,13 @@ class ReportSharing(
     def agree(self, document: DocumentRef | None = None) -> SharingAgreed:
         """Agree that the rows are shared."""
         if self.agreed:
-            raise Refused("sổ đã đồng ý gửi số liệu từ trước")
+            raise WrongStage("sổ đã đồng ý gửi số liệu từ trước")
         return SharingAgreed(document=document)
 
     def withdraw(self, document: DocumentRef | None = None) -> SharingWithdrawn:
         """Withdraw the agreement."""
         if self.agreed is False:
-            raise Refused("sổ đã thôi gửi số liệu từ trước")
+            raise WrongStage("sổ đã thôi gửi số liệu từ trước")
         return SharingWithdrawn(document=document)
 
     def after(self, recorded: AnyRecorded) -> Self:

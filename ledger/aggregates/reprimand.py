@@ -27,7 +27,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.dependence import needs
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import NEW_CODE, Called
-from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.terms import Document, SentOn, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DayMark, DocumentRef, Value, viet_day
@@ -241,7 +241,7 @@ class ReprimandBatch(
     ) -> ReprimandBatchForwarded:
         """Forward a month's documents, or state with `nil` that there are none."""
         if self.position:
-            raise Refused(
+            raise WrongStage(
                 "đợt này đã được chuyển; văn bản gửi thêm là một đợt khác", under=MONTHLY_BATCH
             )
         faults = Faults(MONTHLY_BATCH)

@@ -20,7 +20,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.dependence import steps
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.kernel.fields import Called, CodeOf
-from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.terms import (
     ClusterCode,
     CouncilCode,
@@ -313,7 +313,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         if self.ends_on is None:
             raise Refused(f"chưa mở năm thi đua mang mã {self.code(1)}", field="season")
         if self.closed:
-            raise Refused(f"{self.name} đã kết thúc", field="season")
+            raise WrongStage(f"{self.name} đã kết thúc", field="season")
         return self.ends_on
 
     def after(self, recorded: AnyRecorded) -> Self:

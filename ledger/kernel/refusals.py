@@ -100,6 +100,10 @@ class Refused(LedgerError):
     """The act breaks a rule: a range, stage, quorum, or a missing reason or document (422)."""
 
 
+class WrongStage(Refused):
+    """The act comes too early or too late for its subject, or the regulation lacks its step."""
+
+
 class Conflict(LedgerError):
     """Concurrency conflict: the figure or stream has changed since the author saw it (409)."""
 
@@ -218,7 +222,8 @@ class Faults:
             return
         first = self._found[0]
         if len(self._found) > 1:
-            first = (Conflict if isinstance(first, Conflict) else Refused)(first.says)
+            kind = next(k for k in (Conflict, WrongStage, Refused) if isinstance(first, k))
+            first = kind(first.says)
             first.regulation = next((a.regulation for a in self._found if a.regulation), None)
             first.tell([*dict.fromkeys(f for answer in self._found for f in answer.errors)])
         raise first

@@ -5,7 +5,7 @@ import pytest
 from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
 from ledger.aggregates.scorecard import CardStage, Scorecard
-from ledger.kernel.refusals import LedgerError
+from ledger.kernel.refusals import LedgerError, WrongStage
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, A, lines, member
 
 WHY = {"criterion": "I.3", "reason": "thiếu"}
@@ -47,4 +47,5 @@ def test_an_act_is_refused_for_the_stage_of_the_card_exactly_outside_its_own_sta
                 answer.says
             ):
                 refused.add(act)
+            assert isinstance(answer, WrongStage) == (act in refused), act  # noqa: PT017
     assert refused == {act for act in BODIES if stage not in ACTIONS[act].stages}

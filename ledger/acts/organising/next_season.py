@@ -27,7 +27,7 @@ from ledger.aggregates.criteria.criteria import problems
 from ledger.aggregates.season import EndsOn, RegulationCode, Season, StartsOn
 from ledger.journal.journal import Receipt
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import WrongStage
 from ledger.kernel.terms import ClusterCode, Document, Name, SeasonCode, UnitCode
 from ledger.kernel.values import Code, DocumentRef, EffectiveDay, Value, viet_day
 from ledger.questions.organising.coming_season import (
@@ -132,7 +132,7 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
     """
     this = desk.state(Season, SEASON.format(season=season))
     if later := opened_after(desk.ledger, season):
-        raise Refused(f"năm sau đã được mở: {later.name}", field="season")
+        raise WrongStage(f"năm sau đã được mở: {later.name}", field="season")
     coming = coming_season(desk.ledger, season, starts_on)
     coming = coming._replace(
         code=code or coming.code,

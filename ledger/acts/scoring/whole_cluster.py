@@ -41,7 +41,7 @@ from ledger.aggregates.scorecard import (
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import Refused, WrongStage
 from ledger.kernel.terms import (
     ClusterCode,
     CriterionCode,
@@ -339,11 +339,11 @@ def _each(
     return record_with_reviews(desk, season, [u for u, _ in named], acts, cause="SCORE_MOVED")
 
 
-def none_waits(cards: Sequence[Scorecard]) -> Refused:
+def none_waits(cards: Sequence[Scorecard]) -> WrongStage:
     """Return the refusal of an act for which no card waits; it counts the cards by stage."""
     stages = Counter(card.stage.viet for card in cards)
     where = "; ".join(f"{n} phiếu ở bước «{stage}»" for stage, n in stages.items())
-    return Refused(
+    return WrongStage(
         f"chưa có phiếu nào để làm việc này: {where or 'cụm, khối chưa có đơn vị'}",
         under=clause_about("score.review"),
         field="units",

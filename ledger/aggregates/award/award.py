@@ -36,7 +36,7 @@ from ledger.aggregates.award.procedure_events import (
 from ledger.aggregates.award.terms import Cancellation, Level, Outcome, Requested, ReviewCause
 from ledger.aggregates.award.wording import Wording
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.refusals import Faults, Refused, resting_on
+from ledger.kernel.refusals import Faults, Refused, WrongStage, resting_on
 from ledger.kernel.terms import Conflicted, CouncilOrDistrict
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef
@@ -301,7 +301,9 @@ class Award(
         """Return a proposal to the one who made it, who may make it again."""
         said = Wording.of(rules)
         if self.granted(level):
-            raise Refused(f"đơn vị đã được tặng {said.award(level)}", under=PROPOSAL, field="level")
+            raise WrongStage(
+                f"đơn vị đã được tặng {said.award(level)}", under=PROPOSAL, field="level"
+            )
         if (proposed_by, level) not in self.proposals:
             raise Refused(
                 f"không có đề nghị {said.award(level)} của {said.body(proposed_by)} để trả lại",
@@ -469,7 +471,7 @@ class Award(
 
     def _granted(self, level: Level, said: Wording) -> Decision:
         if not self.granted(level):
-            raise Refused(
+            raise WrongStage(
                 f"{said.award(level)} chưa được tặng hoặc đã bị hủy", under=LAW, field="level"
             )
         return self.decisions[level]

@@ -22,7 +22,7 @@ from ledger.aggregates.award.terms import Level, Voters
 from ledger.aggregates.award.wording import Wording
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.refusals import Faults, Refused, resting_on
+from ledger.kernel.refusals import Faults, Refused, WrongStage, resting_on
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.ballots import is_unregulated, votes_needed
@@ -274,7 +274,7 @@ class Procedure:
     def _has_file(self, level: Level, rules: Regulation | None) -> None:
         if not self.holds_file(level):
             says = f"chưa nhận hồ sơ đề nghị {Wording.of(rules).award(level)} của đơn vị"
-            raise Refused(says, under=DOSSIER, field="level")
+            raise WrongStage(says, under=DOSSIER, field="level")
 
     # The fold
 

@@ -32,7 +32,7 @@ from ledger.aggregates.cluster.events import (
 from ledger.aggregates.cluster.roster import Roster
 from ledger.aggregates.cluster.terms import ClusterKind, MemberMove
 from ledger.kernel.actors import must_not_be_the_citys
-from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.rulebook.binding import in_order, years_later
@@ -122,7 +122,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         """
         self._standing(to_day)
         if self.to_day is not None:
-            raise Refused("cụm, khối đã giải thể", under=CITY_DECIDES, field="to_day")
+            raise WrongStage("cụm, khối đã giải thể", under=CITY_DECIDES, field="to_day")
         members = self.roster(to_day)
         faults = Faults(CITY_DECIDES)
         for n, move in enumerate(moves):
@@ -369,13 +369,13 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
 
     def _standing(self, on: date) -> None:
         if self.from_day is None:
-            raise Refused(f"chưa có cụm, khối mang mã {self.code(1)}", under=CITY_DECIDES)
+            raise WrongStage(f"chưa có cụm, khối mang mã {self.code(1)}", under=CITY_DECIDES)
         if on < self.from_day:
             says = f"cụm, khối thành lập từ ngày {viet_day(self.from_day)}"
-            raise Refused(f"{says}, ngày {viet_day(on)} chưa có", under=CITY_DECIDES)
+            raise WrongStage(f"{says}, ngày {viet_day(on)} chưa có", under=CITY_DECIDES)
         if self.to_day is not None and on > self.to_day:
             says = f"cụm, khối đã giải thể sau ngày {viet_day(self.to_day)}"
-            raise Refused(says, under=CITY_DECIDES)
+            raise WrongStage(says, under=CITY_DECIDES)
 
     def _free(self, unit: str, from_day: date, to_day: date | None, elsewhere: str | None) -> None:
         if clash := self.memberships.clash(unit, from_day, to_day):

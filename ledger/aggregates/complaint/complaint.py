@@ -34,7 +34,7 @@ from ledger.aggregates.complaint.events import (
 )
 from ledger.aggregates.complaint.terms import ComplexGround, Effect, Finding, RefusalGround
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.rulebook.complaints import COMPLEXITY_DEFINED_FROM, Course, Instance
 
@@ -129,7 +129,7 @@ class Complaint(
     ) -> ComplaintReceived:
         """Record that a unit or a person complained, however late."""
         if self.stage is not ComplaintStage.EMPTY:
-            raise Refused("khiếu nại này đã được ghi nhận", under=None)
+            raise WrongStage("khiếu nại này đã được ghi nhận", under=None)
         faults = Faults()
         faults.check(
             (matter.complainant is None) != (person is None),
@@ -163,7 +163,9 @@ class Complaint(
         """Complain a second time, after the first decision or if there was none in time."""
         matter = self._there("khiếu nại lần hai")
         if not self.is_first:
-            raise Refused("đã khiếu nại lần hai; Luật Khiếu nại 2011 không có lần ba", under=None)
+            raise WrongStage(
+                "đã khiếu nại lần hai; Luật Khiếu nại 2011 không có lần ba", under=None
+            )
         faults = Faults()
         faults.check(
             received_on >= self.courses[-1].received_on,
@@ -186,7 +188,7 @@ class Complaint(
         """Withdraw the complaint by a signed letter, at any time before the decision (Đ.10)."""
         matter = self._there("rút khiếu nại")
         if not self.may_be_withdrawn:
-            raise Refused("khiếu nại đã có quyết định giải quyết nên không rút được nữa")
+            raise WrongStage("khiếu nại đã có quyết định giải quyết nên không rút được nữa")
         return ComplaintWithdrawn(
             matter=matter,
             document=_paper(
@@ -201,7 +203,7 @@ class Complaint(
         """Accept the complaint for settlement."""
         matter = self._there("thụ lý")
         if not self.is_new:
-            raise Refused("chỉ thụ lý khiếu nại đã nhận và chưa xử lý")
+            raise WrongStage("chỉ thụ lý khiếu nại đã nhận và chưa xử lý")
         return ComplaintAccepted(
             matter=matter, instance=self.instance, settled_by=settled_by, document=document
         )
@@ -218,7 +220,7 @@ class Complaint(
         """Refuse to settle the complaint, on a ground of Luật Khiếu nại 2011 Đ.11, in writing."""
         matter = self._there("từ chối thụ lý")
         if not self.is_new:
-            raise Refused("chỉ từ chối thụ lý khiếu nại đã nhận và chưa xử lý")
+            raise WrongStage("chỉ từ chối thụ lý khiếu nại đã nhận và chưa xử lý")
         faults = Faults()
         faults.check(
             ground != "OTHER_LISTED" or provision,
@@ -251,7 +253,7 @@ class Complaint(
         """Declare the matter complex in the file, on a ground once the law defines them."""
         matter = self._undecided("ghi vụ việc phức tạp")
         if self.courses[-1].complex_from is not None:
-            raise Refused("đã ghi là vụ việc phức tạp")
+            raise WrongStage("đã ghi là vụ việc phức tạp")
         faults, defined = Faults(), on >= COMPLEXITY_DEFINED_FROM
         faults.check(reason, "ghi vụ việc phức tạp phải nêu lý do trong hồ sơ", field="reason")
         faults.check(
@@ -323,7 +325,7 @@ class Complaint(
         """Send the decision; it can be sent to further addressees later."""
         matter = self._there("gửi quyết định giải quyết")
         if not self.is_decided:
-            raise Refused("chưa có quyết định giải quyết khiếu nại để gửi")
+            raise WrongStage("chưa có quyết định giải quyết khiếu nại để gửi")
         if not addressees:
             raise Refused("phải nêu nơi nhận quyết định", field="addressees")
         return ComplaintDecisionSent(
@@ -338,15 +340,15 @@ class Complaint(
 
     def _there(self, act: str) -> Matter:
         if self.matter is None or not self.courses:
-            raise Refused(f"chưa {act} được: chưa nhận khiếu nại nào")
+            raise WrongStage(f"chưa {act} được: chưa nhận khiếu nại nào")
         if self.stage is ComplaintStage.WITHDRAWN:
-            raise Refused(f"không {act} được nữa: khiếu nại đã được rút")
+            raise WrongStage(f"không {act} được nữa: khiếu nại đã được rút")
         return self.matter
 
     def _undecided(self, act: str) -> Matter:
         matter = self._there(act)
         if not self.is_undecided:
-            raise Refused(f"không {act} được: khiếu nại {self.stage.viet}")
+            raise WrongStage(f"không {act} được: khiếu nại {self.stage.viet}")
         return matter
 
     # The fold

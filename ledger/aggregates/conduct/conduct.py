@@ -54,7 +54,7 @@ from ledger.aggregates.conduct.grounds import (
     paper,
 )
 from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, Reviewed
-from ledger.kernel.refusals import Faults, Refused, resting_on
+from ledger.kernel.refusals import Faults, Refused, WrongStage, resting_on
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.regulation import (
     DisciplineForm,
@@ -109,7 +109,7 @@ class Conduct(
         """Record the conclusion of an open inspection, with its document."""
         inspection = self.inspection(code)
         if inspection.status != "OPEN":
-            raise Refused(f"{code} đã có kết luận", under=DEFERRAL, field="code")
+            raise WrongStage(f"{code} đã có kết luận", under=DEFERRAL, field="code")
         return InspectionConcluded(
             code=code,
             kind=inspection.kind,
@@ -143,7 +143,7 @@ class Conduct(
         """Record the authority's exception for one ground, before or after its conclusion."""
         inspection = self.inspection(ground)
         if inspection.status in {"CONCLUDED_CLEAN", "REMEDIATED"}:
-            raise Refused(
+            raise WrongStage(
                 f"{ground} đã kết thúc nên không cần ngoại lệ", under=DEFERRAL, field="code"
             )
         if inspection.status == "OPEN" and not inspection.signs_of_violation:
@@ -153,7 +153,7 @@ class Conduct(
                 field="code",
             )
         if not inspection.may_be_excepted:
-            raise Refused(f"{ground} đã được chấp thuận ngoại lệ", under=DEFERRAL, field="code")
+            raise WrongStage(f"{ground} đã được chấp thuận ngoại lệ", under=DEFERRAL, field="code")
         basis, why = resting_on(document, reason, "chấp thuận ngoại lệ", DEFERRAL)
         return DeferralExceptionApproved(
             ground=ground,
@@ -229,7 +229,7 @@ class Conduct(
         """Record that the competent authority annulled a discipline."""
         discipline = known(self.disciplines, code, "kỷ luật", EXCLUSION)
         if discipline.withdrawn:
-            raise Refused(f"kỷ luật {code} đã hủy", under=EXCLUSION, field="code")
+            raise WrongStage(f"kỷ luật {code} đã hủy", under=EXCLUSION, field="code")
         basis, why = resting_on(document, reason, "hủy kỷ luật", EXCLUSION)
         return DisciplineAnnulled(
             code=code,
@@ -270,7 +270,7 @@ class Conduct(
         """Record that a case under investigation led to prosecution."""
         prosecution = self.running(code)
         if not prosecution.is_investigated:
-            raise Refused(f"vụ việc {code} đã truy tố", under=EXCLUSION, field="code")
+            raise WrongStage(f"vụ việc {code} đã truy tố", under=EXCLUSION, field="code")
         return ProsecutionAdvanced(
             code=code,
             before=prosecution.stage,
@@ -351,7 +351,7 @@ class Conduct(
         """Record that the council withdrew a finding."""
         found = known(self.shortcomings, code, "hạn chế, khuyết điểm", DOWNGRADE)
         if found.withdrawn:
-            raise Refused(f"kết luận {code} đã rút", under=DOWNGRADE, field="code")
+            raise WrongStage(f"kết luận {code} đã rút", under=DOWNGRADE, field="code")
         basis, why = resting_on(document, reason, "rút kết luận", DOWNGRADE)
         return ShortcomingWithdrawn(
             code=code,
@@ -394,7 +394,7 @@ class Conduct(
         """Record that the council withdrew its decision to replace a condition."""
         replaced = known(self.replacements, code, "thay điều kiện", FLAG_PARTY_RATING)
         if replaced.withdrawn:
-            raise Refused(f"quyết định {code} đã rút", under=FLAG_PARTY_RATING, field="code")
+            raise WrongStage(f"quyết định {code} đã rút", under=FLAG_PARTY_RATING, field="code")
         basis, why = resting_on(
             document, reason, "rút quyết định thay điều kiện", FLAG_PARTY_RATING
         )

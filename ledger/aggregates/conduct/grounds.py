@@ -30,7 +30,7 @@ from ledger.aggregates.conduct.events import (
 )
 from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, Reviewed
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import Refused, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.regulation import (
@@ -205,7 +205,7 @@ class Grounds(State):
         """Return a prosecution that has not ended."""
         prosecution = known(self.prosecutions, code, "vụ việc khởi tố, truy tố", EXCLUSION)
         if prosecution.ended:
-            raise Refused(f"vụ việc {code} đã kết thúc", under=EXCLUSION, field="code")
+            raise WrongStage(f"vụ việc {code} đã kết thúc", under=EXCLUSION, field="code")
         return prosecution
 
     # The fold

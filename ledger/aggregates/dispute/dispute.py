@@ -51,7 +51,7 @@ from ledger.aggregates.dispute.hearing import (
 )
 from ledger.aggregates.dispute.terms import Outcome
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.values import DocumentRef
 
 
@@ -144,7 +144,7 @@ class Dispute(
     ) -> DisagreementRaised:
         """Raise a differing opinion; a score needs unit and criterion, a condition the unit."""
         if self.stage is not DisputeStage.EMPTY:
-            raise Refused("ý kiến này đã được nêu", under=COLLECTIVE)
+            raise WrongStage("ý kiến này đã được nêu", under=COLLECTIVE)
         faults = Faults(COLLECTIVE)
         faults.check(
             matter.unit or matter.kind not in {"SCORE", "ELIGIBILITY"},
@@ -190,9 +190,9 @@ class Dispute(
     ) -> OpinionReserved:
         """Keep a unit's opinion on record, at any time after the first event; once a round."""
         if self.matter is None:
-            raise Refused("chưa có ý kiến nào để bảo lưu", under=COLLECTIVE)
+            raise WrongStage("chưa có ý kiến nào để bảo lưu", under=COLLECTIVE)
         if unit in self.reserved:
-            raise Refused(f"{unit} đã bảo lưu ý kiến", under=COLLECTIVE)
+            raise WrongStage(f"{unit} đã bảo lưu ý kiến", under=COLLECTIVE)
         return OpinionReserved(matter=self.matter, unit=unit, meeting=meeting, reason=reason)
 
     # Decisions of the cluster and its head
@@ -201,7 +201,7 @@ class Dispute(
         """Record that the cluster settled it, before it was reported to the council."""
         matter = self._open("ghi nhận đã thống nhất")
         if not self.is_with_cluster:
-            raise Refused(
+            raise WrongStage(
                 "ý kiến đã báo cáo Hội đồng, nay do Hội đồng quyết định", under=COLLECTIVE
             )
         return DisagreementSettled(
@@ -221,7 +221,7 @@ class Dispute(
         """Report it for the council's decision; it is shown if the Head is itself a party."""
         matter = self._open("báo cáo Hội đồng")
         if not self.is_with_cluster:
-            raise Refused("ý kiến đã được báo cáo Hội đồng", under=COLLECTIVE)
+            raise WrongStage("ý kiến đã được báo cáo Hội đồng", under=COLLECTIVE)
         return DisagreementEscalated(
             matter=matter,
             escalated_by=escalated_by,
@@ -251,9 +251,11 @@ class Dispute(
     ) -> CouncilBallotRecorded:
         """Record the ballot over all members, by member or by count, with its flaws."""
         if self.matter is None or self.stage not in VOTED_ON:
-            raise Refused("Hội đồng chỉ biểu quyết về ý kiến đã được báo cáo", under=COLLECTIVE)
+            raise WrongStage("Hội đồng chỉ biểu quyết về ý kiến đã được báo cáo", under=COLLECTIVE)
         if not self.votable:
-            raise Refused("đã ghi kết quả biểu quyết và Hội đồng đã quyết định", under=COLLECTIVE)
+            raise WrongStage(
+                "đã ghi kết quả biểu quyết và Hội đồng đã quyết định", under=COLLECTIVE
+            )
         return ballot_recorded(
             self.matter,
             self.round,
@@ -304,7 +306,7 @@ class Dispute(
         """
         if self.matter is None or not self.is_decidable(needs_report=needs_report):
             which = "đã được báo cáo" if needs_report else "chưa thống nhất"
-            raise Refused(
+            raise WrongStage(
                 f"Hội đồng chỉ quyết định ý kiến {which} và chưa quyết định", under=COLLECTIVE
             )
         faults = Faults(COLLECTIVE)
@@ -340,7 +342,7 @@ class Dispute(
     ) -> CouncilDecisionNotified:
         """Notify the addressees of the decision; further ones can be notified later."""
         if self.matter is None or not self.is_decided:
-            raise Refused("chưa có quyết định của Hội đồng để thông báo", under=COLLECTIVE)
+            raise WrongStage("chưa có quyết định của Hội đồng để thông báo", under=COLLECTIVE)
         if not addressees:
             raise Refused("thông báo phải nêu nơi nhận", under=COLLECTIVE, field="addressees")
         return CouncilDecisionNotified(
@@ -352,7 +354,9 @@ class Dispute(
     ) -> DisagreementReopened:
         """Open a settled or decided disagreement again, as a new round."""
         if self.matter is None or not self.is_closed:
-            raise Refused("chỉ mở lại ý kiến đã thống nhất hoặc đã có quyết định", under=COLLECTIVE)
+            raise WrongStage(
+                "chỉ mở lại ý kiến đã thống nhất hoặc đã có quyết định", under=COLLECTIVE
+            )
         return DisagreementReopened(
             matter=self.matter,
             round=self.round + 1,
@@ -365,9 +369,9 @@ class Dispute(
 
     def _open(self, act: str) -> Matter:
         if self.matter is None:
-            raise Refused(f"chưa {act} được: ý kiến chưa được nêu", under=COLLECTIVE)
+            raise WrongStage(f"chưa {act} được: ý kiến chưa được nêu", under=COLLECTIVE)
         if self.is_closed:
-            raise Refused(
+            raise WrongStage(
                 f"không {act} được nữa: ý kiến đã thống nhất hoặc đã có quyết định; cần thì mở lại",
                 under=COLLECTIVE,
             )

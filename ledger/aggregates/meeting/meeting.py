@@ -29,7 +29,7 @@ from ledger.aggregates.meeting.events import (
 )
 from ledger.aggregates.meeting.terms import MeetingKind, Objection
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.rulebook.binding import in_order
@@ -110,7 +110,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     ) -> CouncilConcurrenceGiven:
         """Agree, as the council, to a proposed meeting's content and to a day."""
         if self.proposed_for is None:
-            raise Refused(
+            raise WrongStage(
                 "chưa có báo cáo về nội dung, thời gian cuộc họp để Hội đồng thống nhất",
                 under=CONCURRENCE,
             )
@@ -126,7 +126,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     ) -> ConcurrenceWithheld:
         """Withhold the council's agreement to a meeting as proposed, or ask for changes."""
         if self.proposed_for is None:
-            raise Refused(
+            raise WrongStage(
                 "chưa có báo cáo về nội dung, thời gian cuộc họp để Hội đồng cho ý kiến",
                 under=CONCURRENCE,
             )
@@ -153,7 +153,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     ) -> MeetingArranged:
         """Name the unit that hosts the meeting, and who is invited in addition to the members."""
         if self.kind is None:
-            raise Refused("cuộc họp chưa được báo cáo hay ghi nhận", under=CONCURRENCE)
+            raise WrongStage("cuộc họp chưa được báo cáo hay ghi nhận", under=CONCURRENCE)
         if host is None and not guests:
             raise Refused(
                 "phải ghi đơn vị đăng cai hoặc cơ quan, đơn vị được mời", under=GUESTS, field="host"
@@ -186,7 +186,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         """
         self._same(kind, cluster, kind.clause)
         if self.held_on is not None:
-            raise Refused(
+            raise WrongStage(
                 f"cuộc họp này đã tổ chức ngày {viet_day(self.held_on)}",
                 under=kind.clause,
                 field="held_on",
@@ -297,7 +297,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         kind = self.kind
         under = kind and CONTENTS.get(kind.value, kind.clause)
         if kind is None or self.held_on is None:
-            raise Refused("cuộc họp chưa được ghi nhận đã họp", under=under or COLLECTIVE)
+            raise WrongStage("cuộc họp chưa được ghi nhận đã họp", under=under or COLLECTIVE)
         if not content and document is None:
             raise Refused(
                 "phải ghi kết quả hoặc dẫn văn bản, biên bản có kết quả",
@@ -317,7 +317,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     def _was_held(self, under: str) -> tuple[MeetingKind, str, date]:
         """Return kind, cluster and day of a cluster's meeting. Refused: it was not held."""
         if self.kind is None or self.held_on is None:
-            raise Refused("cuộc họp chưa được ghi nhận đã họp", under=under)
+            raise WrongStage("cuộc họp chưa được ghi nhận đã họp", under=under)
         if self.cluster is None:
             raise Refused(f"{self.kind.viet} không có đại biểu của đơn vị thành viên", under=under)
         return self.kind, self.cluster, self.held_on

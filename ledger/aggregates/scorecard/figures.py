@@ -38,7 +38,7 @@ from ledger.aggregates.scorecard.stages import (
     after_determination,
 )
 from ledger.kernel.events import AnyRecorded, Event, State
-from ledger.kernel.refusals import Conflict, Refused
+from ledger.kernel.refusals import Conflict, Refused, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet
 from ledger.rulebook.formulas import Computed
@@ -238,11 +238,11 @@ class Figures(State):
 
     def _under_review(self, act: str) -> None:
         if self.stage in LOCKED:
-            raise Refused(f"{self.stands()}; chỉ Hội đồng còn {act} được", under=AGREEMENT)
+            raise WrongStage(f"{self.stands()}; chỉ Hội đồng còn {act} được", under=AGREEMENT)
         if self.stage is CardStage.CLOSED:
-            raise Refused(f"{self.stands()}; không {act} được nữa", under=AGREEMENT)
+            raise WrongStage(f"{self.stands()}; không {act} được nữa", under=AGREEMENT)
         if self.stage not in OPEN_FOR_HEAD:
-            raise Refused(f"chưa {act} được: {self.stands()}", under=SELF_SCORE_FIRST)
+            raise WrongStage(f"chưa {act} được: {self.stands()}", under=SELF_SCORE_FIRST)
 
     def _leaf(self, criterion: str) -> Leaf:
         return leaf_of(self.leaves, criterion, "criterion")

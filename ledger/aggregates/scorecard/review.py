@@ -37,7 +37,7 @@ from ledger.aggregates.scorecard.figures import (
 from ledger.aggregates.scorecard.joint_changes import head_alone
 from ledger.aggregates.scorecard.reprimand_references import Paper, Withdrawal
 from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD, CardStage, Layer, scorer_named
-from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.terms import Conflicted
 from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.rulebook.formulas import Measured
@@ -80,7 +80,7 @@ class Review(Computing):
     ) -> SelfScoreMissing:
         """Record that the unit sent no self-score: on a day after the last one for it, if known."""
         if self.stage is not CardStage.EMPTY:
-            raise Refused(
+            raise WrongStage(
                 f"không ghi nhận thiếu điểm tự chấm được: {self.stands()}", under=SELF_SCORE_FIRST
             )
         faults = Faults(SELF_SCORE_FIRST)
@@ -98,7 +98,7 @@ class Review(Computing):
     def send_back(self, *, reason: str | None, no_head: bool = False) -> ScorecardReturned:
         """Return the card to the unit, before the review opens, with the reason."""
         if self.stage is not CardStage.SUBMITTED:
-            raise Refused(
+            raise WrongStage(
                 f"chỉ trả lại được phiếu đã gửi và chưa mở rà soát; {self.stands()}", under=REVIEW
             )
         must(reason, "trả lại phiếu phải nêu lý do", REVIEW)
@@ -107,7 +107,7 @@ class Review(Computing):
     def open_review(self) -> ReviewOpened:
         """Begin the review of the latest submission."""
         if self.stage is not CardStage.SUBMITTED:
-            raise Refused(f"không mở rà soát được: {self.stands()}", under=SELF_SCORE_FIRST)
+            raise WrongStage(f"không mở rà soát được: {self.stands()}", under=SELF_SCORE_FIRST)
         return ReviewOpened(submission=self.submission)
 
     def awaits(self, scorers: Collection[str]) -> tuple[str, ...]:
@@ -422,7 +422,7 @@ class Review(Computing):
     ) -> ReviewCompleted:
         """Close the review with its total, or with the lines that still lack a figure."""
         if self.stage is not CardStage.REVIEW:
-            raise Refused(f"không hoàn thành rà soát được: {self.stands()}", under=REVIEW)
+            raise WrongStage(f"không hoàn thành rà soát được: {self.stands()}", under=REVIEW)
         sum_, lacking = self.sum(Layer.REVIEW)
         return ReviewCompleted(
             total=sum_, lacking=lacking, with_deputy=with_deputy, conflict=conflict
@@ -437,7 +437,7 @@ class Review(Computing):
         """
         waiting = head_alone(self.past).waiting
         if not waiting:
-            raise Refused(
+            raise WrongStage(
                 "phiếu không có thay đổi nào của cụm, khối trưởng đang chờ cụm, khối phó xác nhận",
                 under=REVIEW,
             )

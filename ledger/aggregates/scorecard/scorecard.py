@@ -76,7 +76,7 @@ from ledger.aggregates.scorecard.stages import (
     only_council_changes,
 )
 from ledger.kernel.actors import Role
-from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.formulas import Measured
@@ -152,10 +152,10 @@ class Scorecard(
         """
         if unsent and self.stage is not CardStage.MISSING:
             says = "chỉ chấm thay cho đơn vị đã được ghi nhận không gửi điểm tự chấm"
-            raise Refused(f"{says}; {self.stands()}", under=SELF_SCORE_FIRST)
+            raise WrongStage(f"{says}; {self.stands()}", under=SELF_SCORE_FIRST)
         if self.stage not in OPEN_FOR_UNIT:
             left = "chỉ còn điều chỉnh được" if entered_by else "không gửi lại điểm tự chấm được"
-            raise Refused(f"{self.stands()}, {left}", under=SELF_SCORE_FIRST)
+            raise WrongStage(f"{self.stands()}, {left}", under=SELF_SCORE_FIRST)
         faults, others = Faults(), others or {}
         given = [line.criterion for line in lines]
         faults.once(given, "tiêu chí {} được chấm hai lần", under=SELF_SCORE_FIRST, field="lines")
@@ -228,9 +228,9 @@ class Scorecard(
     ) -> ResultNotified:
         """Notify the addressees of the current figures, once the review is complete (B.II.2)."""
         if self.stage not in WITH_RESULT:
-            raise Refused(f"không có kết quả để thông báo: {self.stands()}", under=REVIEW)
+            raise WrongStage(f"không có kết quả để thông báo: {self.stands()}", under=REVIEW)
         if not self.figures_at:
-            raise Refused(
+            raise WrongStage(
                 f"phiếu của đơn vị {self.code(2)} không còn điểm nào để thông báo", under=REVIEW
             )
         if not addressees:
@@ -254,13 +254,13 @@ class Scorecard(
     ) -> ScoresAgreed:
         """Agree the card at a preparatory meeting with a quorum (A.I.3); this locks it."""
         if self.stage is CardStage.AGREED or self.stage is CardStage.VERIFIED:
-            raise Refused(
+            raise WrongStage(
                 f"{self.stands(CardStage.AGREED)}, không thống nhất lại được", under=AGREEMENT
             )
         if self.stage not in before_agreement(rules or regulation()):
-            raise Refused(f"không thống nhất điểm được: {self.stands()}", under=AGREEMENT)
+            raise WrongStage(f"không thống nhất điểm được: {self.stands()}", under=AGREEMENT)
         if not self.leaves:
-            raise Refused(
+            raise WrongStage(
                 f"phiếu của đơn vị {self.code(2)} không còn điểm tự chấm nào để thống nhất",
                 under=AGREEMENT,
             )
@@ -290,13 +290,13 @@ class Scorecard(
     ) -> ScoreVerified:
         """Verify the current figures (B.II.3)."""
         if self.stage is CardStage.VERIFIED:
-            raise Refused(f"{self.stands()}, không thẩm định lại được", under=COUNCIL)
+            raise WrongStage(f"{self.stands()}, không thẩm định lại được", under=COUNCIL)
         rules = rules or regulation()
         if self.stage not in before_council(rules):
             says = f"chỉ thẩm định được phiếu {_ready(rules)}; {self.stands()}"
-            raise Refused(says, under=COUNCIL)
+            raise WrongStage(says, under=COUNCIL)
         if not self.leaves:
-            raise Refused("phiếu không còn điểm tự chấm nào để thẩm định", under=COUNCIL)
+            raise WrongStage("phiếu không còn điểm tự chấm nào để thẩm định", under=COUNCIL)
         sum_, lacking = self.sum(Layer.COUNCIL)
         return ScoreVerified(total=sum_, lacking=lacking, document=document)
 
@@ -330,7 +330,7 @@ class Scorecard(
             self._open_to_standing_body(figures, rules)
         if not self.is_determinable(rules):
             says = f"Hội đồng chỉ quyết định điểm của phiếu {_ready(rules)}; {self.stands()}"
-            raise Refused(says, under=COUNCIL)
+            raise WrongStage(says, under=COUNCIL)
         faults = Faults()
         paper = faults.given(
             document, "quyết định điểm của Hội đồng phải dẫn văn bản", under=COUNCIL,
@@ -382,13 +382,13 @@ class Scorecard(
         """Refuse a change that only the council may make, or that comes too early or too late."""
         way = "nếu văn bản là của Hội đồng, hãy ghi thay Hội đồng và kèm bản đã ký"
         if only_council_changes(rules):
-            raise Refused(f"sau khi thống nhất chỉ Hội đồng được đổi điểm; {way}", under=COUNCIL)
+            raise WrongStage(f"sau khi thống nhất chỉ Hội đồng được đổi điểm; {way}", under=COUNCIL)
         if decided := self.decided_by_council(criteria):
             says = f"điểm tiêu chí {', '.join(decided)} đã do Hội đồng quyết định; {way}"
             raise Refused(says, under=COUNCIL)
         if self.stage not in LOCKED | before_council(rules):
             says = f"chỉ thẩm định được phiếu {_ready(rules)}; {self.stands()}"
-            raise Refused(says, under=COUNCIL)
+            raise WrongStage(says, under=COUNCIL)
 
     def close(
         self,
@@ -400,7 +400,7 @@ class Scorecard(
     ) -> ScorecardClosed:
         """Close the card; its figures stay as they are."""
         if self.stage is CardStage.CLOSED:
-            raise Refused(f"{self.stands()}, không đóng lại được", under=COUNCIL)
+            raise WrongStage(f"{self.stands()}, không đóng lại được", under=COUNCIL)
         faults = Faults(COUNCIL)
         faults.reason(reason, "đóng phiếu")
         faults.check(
