@@ -15,18 +15,11 @@ import typer
 from pydantic import ValidationError
 
 from ledger.cli import program
-from ledger.cli.opening import UNKNOWN, complain, refusal_lines
+from ledger.cli.console import UNKNOWN, complain, refusal_lines
 from ledger.cli.usage import usage_error
-from ledger.journal.clock import ClockWrong
-from ledger.journal.migrations import EditedMigration
-from ledger.journal.server.embedded import ServerUnavailable
 from ledger.kernel.json_input import field_name, in_vietnamese
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.system_errors import given_back, in_words
-from ledger.ledger import DATABASE_AWAY
-from ledger.operations.bootstrap import CannotRun, KeyUnusable
-from ledger.proofs.merkle.reading import MerkleError
-from ledger.proofs.signing.promises import PromisesBroken
 from ledger.settings import Settings
 
 _WRONG_USAGE: Any = typer.BadParameter.__base__
@@ -75,23 +68,35 @@ def main() -> None:
     except UnicodeEncodeError:
         complain("tham số không phải chữ mã hóa UTF-8")
         sys.exit(2)
-    except (
-        CannotRun,
-        ClockWrong,
-        ServerUnavailable,
-        EditedMigration,
-        KeyUnusable,
-        MerkleError,
+    except Exception as error:
+        if (reason := _why_not_run(error)) is None:
+            raise
+        complain(reason)
+        sys.exit(2)
+
+
+def _why_not_run(error: Exception) -> str | None:
+    """Return what kept a command from running; None if the error is a fault of the program."""
+    # These load the whole ledger, which not every command needs.
+    from ledger.journal.clock import ClockWrong  # noqa: PLC0415
+    from ledger.journal.migrations import EditedMigration  # noqa: PLC0415
+    from ledger.journal.server.embedded import ServerUnavailable  # noqa: PLC0415
+    from ledger.ledger import DATABASE_AWAY  # noqa: PLC0415
+    from ledger.operations.bootstrap import CannotRun, KeyUnusable  # noqa: PLC0415
+    from ledger.proofs.merkle.reading import MerkleError  # noqa: PLC0415
+    from ledger.proofs.signing.promises import PromisesBroken  # noqa: PLC0415
+
+    worded = (
+        CannotRun, ClockWrong, ServerUnavailable, EditedMigration, KeyUnusable, MerkleError,
         PromisesBroken,
-    ) as reason:
-        complain(str(reason))
-        sys.exit(2)
-    except DATABASE_AWAY as away:
-        complain(f"không làm việc được với cơ sở dữ liệu: {_with_notes(away)}")
-        sys.exit(2)
-    except OSError as error:
-        complain(f"hệ điều hành không cho: {_with_notes(error)}{_remedy(error)}")
-        sys.exit(2)
+    )  # fmt: skip
+    if isinstance(error, worded):
+        return str(error)
+    if isinstance(error, DATABASE_AWAY):
+        return f"không làm việc được với cơ sở dữ liệu: {_with_notes(error)}"
+    if isinstance(error, OSError):
+        return f"hệ điều hành không cho: {_with_notes(error)}{_remedy(error)}"
+    return None
 
 
 def _remedy(error: OSError) -> str:

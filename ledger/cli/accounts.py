@@ -8,7 +8,8 @@ import typer
 from ledger.acts.policy import require
 from ledger.acts.rights import ADMIN
 from ledger.acts.scope import Scope
-from ledger.cli.opening import As, Json, actor, opened, recording, say
+from ledger.cli.console import say
+from ledger.cli.opening import As, Json, actor, opened, recording
 from ledger.cli.writing import record_act
 from ledger.kernel.values import viet_moment
 from ledger.office.desk.local_accounts import invite, unreachable

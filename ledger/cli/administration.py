@@ -12,7 +12,8 @@ import typer
 
 from ledger import demo
 from ledger.aggregates.council import Level
-from ledger.cli.opening import day, recording, say
+from ledger.cli.console import say
+from ledger.cli.opening import day, recording
 from ledger.cli.writing import role
 from ledger.demo.seeding import share_loaded
 from ledger.journal.erasure import reapply

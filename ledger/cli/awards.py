@@ -3,7 +3,8 @@
 import typer
 
 from ledger.aggregates.award.procedure import FILE_STATES
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, end_with_json, moment, opened, say
+from ledger.cli.console import end_with_json, say
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.cli.reading import say_regulation
 from ledger.cli.screen import All, is_brief
 from ledger.kernel.values import viet, viet_day

@@ -12,7 +12,7 @@ from typing import Annotated, BinaryIO
 import psycopg
 import typer
 
-from ledger.cli.opening import expect_writable, say
+from ledger.cli.console import expect_writable, say
 from ledger.journal.server.closing import close, reopen
 from ledger.kernel.system_errors import is_there, why
 from ledger.kernel.values import viet_moment

@@ -1,98 +1,34 @@
-"""What a terminal shows of a score, signals, findings and awards, ranked and worded as on pages.
+"""What a terminal shows of signals, findings and awards, ranked and worded as on pages.
 
 Names are looked up on the way, so the ledger must still be open.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
-from functools import partial
+from collections.abc import Iterable, Mapping
 from textwrap import shorten
 
 from api.pages.awarding.faults import FAULT_TITLES, awards_at_fault, awards_said, open_ends
-from api.pages.scoring.moves import moves_of
-from api.pages.scoring.waterfall import signed
 from api.pages.scrutiny.overview import signals_said
-from api.pages.words import proof_line
 from api.pages.working_year.harm import findings_said, first_to_see, kind_of, topic_name
-from ledger.aggregates.award.terms import Authority
 from ledger.audit.signals.query import SignalsView
 from ledger.audit.signals.view import STRENGTHS
-from ledger.cli.explaining import layer_said, why_erased
+from ledger.cli.score_brief import source_said
 from ledger.cli.screen import show
-from ledger.kernel.code_names import names_of
-from ledger.kernel.values import counted, viet, viet_day
+from ledger.kernel.values import counted
 from ledger.ledger import Ledger
-from ledger.office.desk.corrected import corrections_of, corrections_said
-from ledger.questions.answer import EventView, Moment, ObjectionView
+from ledger.questions.answer import Moment
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister
 from ledger.questions.awarding.loose_ends import loose_ends
 from ledger.questions.awarding.outcome_changes import SeasonOutcomes, moved_said
 from ledger.questions.awarding.outcomes import BaselineKind
-from ledger.questions.inspecting.attribution import attribution, with_objections
-from ledger.questions.inspecting.history import history
-from ledger.questions.organising.directory import NamesView, names_in_season, season_in_words
-from ledger.questions.plain_words import for_officials, role_at, with_titles
-from ledger.questions.scoring.explanation import Explanation
+from ledger.questions.inspecting.attribution import with_objections
+from ledger.questions.organising.directory import names_in_season, season_in_words
+from ledger.questions.plain_words import for_officials
 from ledger.questions.working_year.calendar import FindingsView
 from ledger.questions.working_year.findings.kinds import KINDS
-from ledger.rulebook.regulation import Regulation
 
 _FEW_FINDINGS = 5
 """Up to so many findings are told one by one."""
-
-
-def show_explanation(
-    ledger: Ledger,
-    answer: Explanation,
-    as_of: Moment,
-    clauses: Mapping[int, str],
-    rules: Regulation,
-    *,
-    of_criterion: bool,
-) -> None:
-    """Print a criterion's points with every step, or the total with what changed it."""
-    names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
-    source = partial(_source, ledger, names, objections=answer.contested)
-
-    whose = f"{names.get(answer.unit, answer.unit)}, {season_in_words(ledger, answer.season)}"
-    layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
-    total = "chưa có tổng điểm" if answer.figure is None else f"tổng {viet(answer.figure)} điểm"
-    head, foot = [f"{whose}: {total}{layer}"], [f"{proof_line(answer.proof)}."]
-    if not of_criterion:
-        head += [
-            answer.parts.says if answer.parts else "",
-            answer.scale.says if answer.scale else "",
-        ]
-        told = history(ledger, answer.season, answer.unit, as_of=as_of, valid_on=answer.valid_on)
-        mended = corrections_of(ledger, told.entries)
-        rows = [
-            f"{viet(first.total):>8}  "
-            + "; ".join([for_officials(first.says, names), *mended.get(first.position, ())])
-            for first in answer.way[:1]
-        ]
-        so_far = [last.total for last in answer.way[-1:] if last.total != answer.figure]
-        head += [f"Tính cả phần đang chấm dở: {viet(points)} điểm" for points in so_far]
-        for move in moves_of(answer, others=told.entries):
-            what = for_officials(move.total.says, names, move.event.on)
-            what = f"{move.line.criterion} {move.name}" if move.line else what
-            rows.append(f"{signed(move.total.delta):>8}  {what}\n{'':10}{source(move.event)}")
-        show(head, rows, foot, noun="lần đổi điểm")
-        return
-    line, rows = answer.lines[0], []
-    reached = [p for p in (line.own, line.review, line.agreed, line.council) if p is not None]
-    points = f"{viet(reached[-1])} điểm" if reached else "chưa có điểm"
-    points = "nhóm tiêu chí" if line.heading else points
-    for step in line.steps:
-        was = "" if step.before is None else f"{viet(step.before)} → "
-        rows.append(f"· {was}{viet(step.after)}: {source(step)}")
-        if step.computed:
-            rows.append(f"  {for_officials(step.says, names, step.on)}")
-        if step.reason or step.erased:
-            rows.append(f"  Lý do: {step.reason or why_erased(step)}")
-        grounds = [*(paper.printed for paper in step.documents), clauses.get(step.position)]
-        if any(grounds):
-            rows.append(f"  Căn cứ: {'; '.join(filter(None, grounds))}")
-    show([f"{line.criterion} {line.name}: {points} (tối đa {viet(line.max)})", *head], rows, foot)
 
 
 def show_signals(ledger: Ledger, answer: SignalsView, as_of: Moment, cluster: str | None) -> None:
@@ -124,7 +60,7 @@ def show_outcomes(
             says = shorten(
                 for_officials(event.says, names, about=[row.cluster]), 110, placeholder="…"
             )
-            lines.append(f"   · {about}{says} — {_source(ledger, names, event, objections)}")
+            lines.append(f"   · {about}{says} — {source_said(ledger, names, event, objections)}")
         rows.append("\n".join(lines))
     show([moved_said(len(rows), since)], rows, noun="đơn vị")
 
@@ -165,18 +101,6 @@ def show_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> None:
         foot.append(f"{level}: {', '.join(f'{n} {status}' for status, n in counts.most_common())}.")
     head = [awards_said(answer.awards, len(faults)), _scope(ledger, answer)]
     show(head, rows, foot, noun="loại sai sót", abridged=bool(foot or answer.structure))
-
-
-def _source(
-    ledger: Ledger, names: NamesView, event: EventView, objections: Sequence[ObjectionView]
-) -> str:
-    by, behalf = event.author, event.on_behalf_of
-    role = with_titles(ledger, by.role_name, [by.body], event.on)
-    who = role_at(role, names.on(by.body, event.on))
-    named = behalf and (names_of(Authority).get(behalf) or names.on(behalf, event.on))
-    who += str(attribution(event, named, objections))
-    said = f"{who}, {viet_day(event.on)} (sự kiện {event.position})"
-    return "; ".join([said, *corrections_said(ledger, event)])
 
 
 def _scope(

@@ -7,17 +7,15 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import complain, content_of, expect_writable, opened, say
+from ledger.cli.console import complain, content_of, expect_writable, say
 from ledger.cli.screen import All, is_brief, show
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.office.summary_check.awards import typed_award, typed_rules
 from ledger.office.summary_check.checking import check_files, conclusion
 from ledger.office.summary_check.findings import REMARKS, CheckedSummary, notes_on
-from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
 from ledger.tables.answers import Answers
-from ledger.tables.noted import with_notes
 
 _UNREADABLE = 2
 
@@ -84,8 +82,12 @@ def _regulation(named: str) -> Regulation:
     if named in examples():
         return from_text(examples()[named])
     if not (Path(named).exists() or Path(named).suffix):
+        from ledger.cli.opening import opened  # noqa: PLC0415 — it loads the whole ledger
+
         with opened() as ledger:
             return ledger.regulations.by_id(named)
+    from ledger.regulation_files.check import check  # noqa: PLC0415 — only a file needs it
+
     if rules := check(content_of(Path(named))).rules:
         return rules
     raise Invalid(f"tệp quy định còn lỗi; xem bằng: thidua regulation check {named}")
@@ -95,6 +97,8 @@ def _noted(
     directory: Path, results: Sequence[CheckedSummary], contents: dict[str, bytes]
 ) -> Iterator[str]:
     """Write a copy of each file with its notes, and yield a line that says so."""
+    from ledger.tables.noted import with_notes  # noqa: PLC0415 — openpyxl is slow to load
+
     for n, checked in enumerate(results, 1):
         notes = notes_on(checked.file, results)
         name, content = with_notes(checked.file, contents[checked.file], notes)

@@ -4,18 +4,9 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.explaining import say_event
-from ledger.cli.opening import (
-    AsOf,
-    Json,
-    Season,
-    ValidOn,
-    day,
-    end_with_json,
-    moment,
-    opened,
-    say,
-)
+from ledger.cli.console import end_with_json, say
+from ledger.cli.event_lines import say_event
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.kernel.values import viet_day
 from ledger.questions.disagreements.complaint import complaint
 from ledger.questions.inspecting.attribution import with_objections

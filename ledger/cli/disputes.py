@@ -5,18 +5,9 @@ from typing import Annotated
 import typer
 
 from ledger.aggregates.dispute import ProcedureHeard, figures_in_words
-from ledger.cli.explaining import say_event
-from ledger.cli.opening import (
-    AsOf,
-    Json,
-    Season,
-    ValidOn,
-    day,
-    end_with_json,
-    moment,
-    opened,
-    say,
-)
+from ledger.cli.console import end_with_json, say
+from ledger.cli.event_lines import say_event
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.disagreements.dispute import dispute, hearing_file
 from ledger.questions.inspecting.attribution import with_objections

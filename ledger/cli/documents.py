@@ -5,20 +5,8 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import (
-    AsOf,
-    Cluster,
-    Season,
-    ValidOn,
-    actor,
-    day,
-    expect_writable,
-    moment,
-    opened,
-    say,
-    say_faults,
-    text_of,
-)
+from ledger.cli.console import expect_writable, say, say_faults, text_of
+from ledger.cli.opening import AsOf, Cluster, Season, ValidOn, actor, day, moment, opened
 from ledger.exports.documents.kinds import PaperKind
 from ledger.kernel.durable import replace
 from ledger.kernel.json_input import FaultyInput, judged

@@ -6,7 +6,7 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import complain, say
+from ledger.cli.console import complain, say
 from ledger.log.alarm import CannotRun
 from ledger.operations.health import Hanging, in_time
 from ledger.operations.hosting.adding import name_faults

@@ -13,7 +13,8 @@ from ledger.audit.evidence.glossary import glossary
 from ledger.audit.evidence.manifest import MANIFEST, Manifest
 from ledger.audit.evidence.verifier import Outside, verified
 from ledger.audit.evidence.zip import unpacked
-from ledger.cli.opening import Season, actor, complain, opened, recording, say
+from ledger.cli.console import complain, say
+from ledger.cli.opening import Season, actor, opened, recording
 from ledger.kernel import durable
 from ledger.kernel.system_errors import in_words
 from ledger.ledger import Ledger

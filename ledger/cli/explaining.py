@@ -1,8 +1,4 @@
-"""The command that explains a figure step by step, and the common way to print an event's source.
-
-The source of an event is who recorded it, when, in which role, under which clause and with which
-documents.
-"""
+"""The command that explains a figure step by step."""
 
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
@@ -10,45 +6,26 @@ from typing import Annotated
 
 import typer
 
-from ledger.aggregates.award.terms import Authority
-from ledger.aggregates.scorecard import Layer
-from ledger.cli.opening import (
-    AsOf,
-    Json,
-    Season,
-    Unit,
-    ValidOn,
-    day,
-    end_with_json,
-    moment,
-    opened,
-    say,
+from ledger.cli.console import end_with_json, say
+from ledger.cli.event_lines import (
+    layer_said,
+    say_corrections,
+    say_source,
+    void_mark,
 )
+from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
 from ledger.cli.screen import All, is_brief
-from ledger.kernel.code_names import names_of
-from ledger.kernel.events import EnteredInError
-from ledger.kernel.values import VIETNAM, viet, viet_day
+from ledger.kernel.values import viet
 from ledger.office.desk.corrected import corrections_of
-from ledger.questions.answer import EventView
-from ledger.questions.inspecting.attribution import attribution, with_objections
+from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
 from ledger.questions.scoring.explanation import Explanation, explanation
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.steps import layer_names, with_last_layer
-
-LAYERS = names_of(Layer)
-_UNREGISTERED = names_of(Authority)
-_NO_CLAUSES: Mapping[int, str] = {}
 
 
 def register(app: typer.Typer) -> None:
     """Add the command."""
     app.command("explain")(explain_command)
-
-
-def layer_said(layer: str, rules: Regulation) -> str:
-    """Return what a layer of figures is called under a regulation."""
-    return with_last_layer(LAYERS if rules.is_shipped else layer_names(rules.scoring), rules)[layer]
 
 
 def explain_command(
@@ -71,9 +48,9 @@ def explain_command(
         mended = corrections_of(ledger, (step for line in answer.lines for step in line.steps))
         rules = rules_at_hand(ledger, season, answer.valid_on)
         if is_brief(whole=whole or json):
-            from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
+            from ledger.cli import score_brief  # noqa: PLC0415 — only a terminal needs it
 
-            briefs.show_explanation(
+            score_brief.show_explanation(
                 ledger, answer, moment(as_of), clauses, rules, of_criterion=bool(criterion)
             )
             return
@@ -112,51 +89,3 @@ def _say_explanation(
             say(f"  {so_far}  {part.says} (số {part.position})")
             say_corrections(mended.get(part.position, ()) if part.criterion is None else ())
     say(f"\nChứng thực đến sự kiện số {answer.proof.position}: {answer.proof.says}")
-
-
-def void_mark(event: EventView) -> str:
-    """Return a note that an event was declared entered in error; empty if it was not."""
-    return f" [{attribution(event).void}]" if event.voided_by else ""
-
-
-def recording_time(event: EventView) -> str:
-    """Return when an event was first recorded, in Vietnam's time."""
-    is_step = event.topic != EnteredInError.topic
-    at = event.corrects.first_recorded_at if event.corrects and is_step else event.recorded_at
-    return f"{at.astimezone(VIETNAM):%H:%M:%S %d/%m/%Y}"
-
-
-def say_event(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:
-    """Print an event and its source; `clauses` are those of `event_clauses`."""
-    say(f"{event.position:>7}  {viet_day(event.on)}  {event.says}{void_mark(event)}")
-    say_source(event, clauses)
-
-
-def say_source(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:
-    """Print who did it, when, in which role, under which clause, why and with which documents."""
-    papers = "; ".join(d.printed for d in event.documents)
-    behalf = event.on_behalf_of
-    say(
-        f"             số {event.position}, ngày {viet_day(event.on)}, ghi lúc "
-        f"{recording_time(event)}, {event.by.role_name} {event.by.body} ({event.by.person})"
-        + (f", thay mặt {_UNREGISTERED.get(behalf, behalf)}" if behalf else "")
-        + (f" ({event.represented_name})" if event.represented else "")
-        + (f", {clauses[event.position]}" if event.position in clauses else "")
-    )
-    if event.reason or event.erased:
-        say(f"             lý do: {event.reason or why_erased(event)}")
-    if papers:
-        say(f"             văn bản: {papers}")
-
-
-def say_corrections(corrections: Sequence[str]) -> None:
-    """Print the corrections of a step below its source."""
-    for says in corrections:
-        say(f"             {says}")
-
-
-def why_erased(event: EventView) -> str:
-    """Return what stands in place of a reason that is gone."""
-    if event.erased_by is None:
-        return "không còn, mà không có lệnh xóa theo luật: sổ cái đã bị can thiệp"
-    return f"đã xóa theo luật, theo lệnh ở sự kiện số {event.erased_by}"

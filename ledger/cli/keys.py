@@ -8,7 +8,8 @@ import typer
 
 from ledger.acts.act import ACTIONS, put
 from ledger.acts.administering.log import recover
-from ledger.cli.opening import As, actor, complain, recording, say
+from ledger.cli.console import complain, say
+from ledger.cli.opening import As, actor, recording
 from ledger.kernel.values import DocumentRef
 from ledger.operations.bootstrap import keyring, log_key, refuse_missing_owner, refuse_stranger
 from ledger.proofs.signing.keys import APP, LOG, NEXT, WITNESS, AppKey, KeyMissing

@@ -5,7 +5,7 @@ from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
 from ledger.cli.backups import restore_from
-from ledger.cli.opening import complain, say
+from ledger.cli.console import complain, say
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.ledger import DATABASE_AWAY
 from ledger.log.alarm import CannotRun

@@ -9,6 +9,7 @@ import typer
 from ledger.audit.evidence.findings import ERASED, SOUND, VERDICTS
 from ledger.audit.verification import verify_ledger
 from ledger.cli.backups import Complete, back_up
+from ledger.cli.console import expect_writable, say
 from ledger.cli.each_ledger import (
     Names,
     chosen_names,
@@ -19,7 +20,6 @@ from ledger.cli.each_ledger import (
     sum_up,
 )
 from ledger.cli.ledger_arrival import admit_new, restore_ledger
-from ledger.cli.opening import expect_writable, say
 from ledger.cli.verifying import note_verdict
 from ledger.kernel import durable
 from ledger.log.alarm import CannotRun

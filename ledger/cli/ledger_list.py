@@ -6,13 +6,13 @@ from datetime import UTC, datetime
 import typer
 
 from api.overview.needs import REMEDIES, needs_of
+from ledger.cli.console import say
 from ledger.cli.each_ledger import (
     Names,
     chosen_names,
     existing_register,
     sum_up,
 )
-from ledger.cli.opening import say
 from ledger.kernel.values import viet_moment
 from ledger.operations.hosting.outcomes import LastRun
 from ledger.operations.hosting.state import STAGES, LedgerState, states_of

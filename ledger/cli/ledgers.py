@@ -7,6 +7,7 @@ import typer
 
 from ledger.cli import ledger_backups, ledger_list
 from ledger.cli.backups import Complete, File, WithoutKeys
+from ledger.cli.console import content_of, say
 from ledger.cli.each_ledger import (
     Names,
     chosen_names,
@@ -19,7 +20,6 @@ from ledger.cli.ledger_arrival import (
     expect_as_listed,
     restore_ledger,
 )
-from ledger.cli.opening import content_of, say
 from ledger.exports.reporting.access import NO_OWNER
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import Appointment

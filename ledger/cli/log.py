@@ -16,7 +16,8 @@ import typer
 from ledger.acts.act import ACTIONS, put
 from ledger.acts.administering.log import administrators
 from ledger.audit.verification import verify_ledger
-from ledger.cli.opening import As, actor, complain, recording, say
+from ledger.cli.console import complain, say
+from ledger.cli.opening import As, actor, recording
 from ledger.journal.server.embedded import running_at
 from ledger.kernel.values import DocumentRef, viet_moment
 from ledger.log.advice import TROUBLES

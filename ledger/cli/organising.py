@@ -4,16 +4,8 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import (
-    AsOf,
-    Json,
-    ValidOn,
-    day,
-    end_with_json,
-    moment,
-    opened,
-    say,
-)
+from ledger.cli.console import end_with_json, say
+from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened
 from ledger.kernel.values import viet_day
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.leadership import (

@@ -5,18 +5,8 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import (
-    AsOf,
-    Json,
-    Season,
-    Unit,
-    ValidOn,
-    day,
-    end_with_json,
-    moment,
-    opened,
-    say,
-)
+from ledger.cli.console import end_with_json, say
+from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.scoring.double_effect import double_effect
 from ledger.questions.scoring.reprimand_deductions import DEDUCTED_BY

@@ -10,18 +10,41 @@ from typing import Annotated
 import typer
 
 from ledger.cli.usage import speak_vietnamese
-from ledger.operations.bootstrap import CannotRun, warn
-from ledger.operations.database_checks import refuse_many
+from ledger.log.alarm import CannotRun
 from ledger.settings import Settings, ledgers_in, office_data_directory
 
-_MODULES = (
-    "explaining", "reading", "awards", "complaints", "disputes", "organising", "proving",
-    "signatures", "evidence", "yearly", "papers", "workbooks", "checking", "documents",
-    "administration", "writing", "regulations", "accounts", "reading_passes", "ledgers", "reports",
-    "backups", "verifying", "keys", "log", "witness_and_signer",
-)  # fmt: skip
-"""The modules with a function `register`. They are searched in this order, so those that load
-little come first; `administration` adds a command to a group of `writing`."""
+_MODULES = {
+    "explaining": "explain",
+    "reading": (
+        "scorecard standings year compare-criteria eligibility history events event clause what-if"
+        " feed assess"
+    ),
+    "awards": "awards",
+    "complaints": "complaint",
+    "disputes": "dispute hearing-file",
+    "organising": "lineage leadership",
+    "proving": "proof consistency",
+    "signatures": "signatures",
+    "evidence": "bundle policy",
+    "yearly": "calendar findings signals outcomes calendar-address",
+    "papers": "reprimands double-effect",
+    "workbooks": "results self-score-form",
+    "checking": "check",
+    "documents": "paper meeting-papers",
+    "administration": "migrate rebuild init start serve token erasure role",  # it adds to `role`
+    "writing": "act season role",
+    "regulations": "regulation",
+    "accounts": "person account",
+    "reading_passes": "reading-pass",
+    "ledgers": "ledgers",
+    "reports": "reports",
+    "backups": "backup restore reopen",
+    "verifying": "verify",
+    "keys": "keys",
+    "log": "log",
+    "witness_and_signer": "witness signer",
+}
+"""The modules with a function `register`, and the commands for which each is loaded."""
 
 
 def program(words: Sequence[str] = ()) -> typer.Typer:
@@ -38,8 +61,8 @@ def program(words: Sequence[str] = ()) -> typer.Typer:
     speak_vietnamese()
     named = (w for before, w in pairwise(("", *words)) if before != "--ledger")
     wanted = next((w for w in named if not w.startswith(("--ledger", "--office"))), "")
-    own = next((part for part in map(_commands_of, _MODULES) if wanted in _names(part)), None)
-    for part in [own] if own else map(_commands_of, _MODULES):
+    own = [module for module, commands in _MODULES.items() if wanted in commands.split()]
+    for part in map(_commands_of, own or _MODULES):
         app.registered_commands += part.registered_commands
         app.registered_groups += part.registered_groups
     return app
@@ -49,10 +72,6 @@ def program(words: Sequence[str] = ()) -> typer.Typer:
 def _commands_of(module: str) -> typer.Typer:
     import_module(f"ledger.cli.{module}").register(part := typer.Typer())
     return part
-
-
-def _names(part: typer.Typer) -> list[str | None]:
-    return [one.name for one in part.registered_commands] + [g.name for g in part.registered_groups]
 
 
 def choose_ledger(
@@ -73,6 +92,9 @@ def choose_ledger(
         _set_environment(context.with_resource(existing_register()).settings_of(ledger))
     if not office:
         return
+    from ledger.operations.bootstrap import warn  # noqa: PLC0415 — `check` needs no database
+    from ledger.operations.database_checks import refuse_many  # noqa: PLC0415
+
     given, data = Settings(), office_data_directory()
     refuse_many(given)
     if given.database_url is not None or "data" in given.model_fields_set:

@@ -4,7 +4,8 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import opened, say
+from ledger.cli.console import say
+from ledger.cli.opening import opened
 from ledger.proofs.merkle.reading import base64_of
 from ledger.questions.inspecting.proof import consistency, proof
 

@@ -7,24 +7,16 @@ from typing import Annotated, Literal
 
 import typer
 
-from ledger.cli.explaining import layer_said, say_corrections, say_event, say_source, void_mark
-from ledger.cli.opening import (
-    AsOf,
-    Cluster,
-    Json,
-    Season,
-    Unit,
-    ValidOn,
+from ledger.cli.console import (
     content_of,
-    day,
     end_with_json,
     exit_on_faults,
     model_in_file,
-    moment,
-    opened,
     say,
     say_json,
 )
+from ledger.cli.event_lines import layer_said, say_corrections, say_event, say_source, void_mark
+from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
 from ledger.exports.reporting.feed_requests import (
     FeedRequest,
     decimals_of,

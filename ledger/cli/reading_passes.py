@@ -5,7 +5,8 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import As, actor, day, opened, recording, say
+from ledger.cli.console import say
+from ledger.cli.opening import As, actor, day, opened, recording
 from ledger.cli.writing import record_act
 from ledger.kernel.values import viet_day, viet_moment
 from ledger.office.reading_passes.overview import ListedPass, listed

@@ -13,20 +13,8 @@ from typing import Annotated
 import typer
 
 from ledger.acts.organising.regulations import other_digest
-from ledger.cli.opening import (
-    As,
-    Json,
-    actor,
-    complain,
-    content_of,
-    day,
-    end_with_json,
-    expect_writable,
-    opened,
-    recording,
-    say,
-    say_json,
-)
+from ledger.cli.console import complain, content_of, end_with_json, expect_writable, say, say_json
+from ledger.cli.opening import As, Json, actor, day, opened, recording
 from ledger.cli.screen import All, is_brief, show
 from ledger.cli.writing import record_act
 from ledger.kernel.refusals import Refused, Unknown

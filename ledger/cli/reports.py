@@ -7,8 +7,9 @@ from typing import Annotated
 
 import typer
 
+from ledger.cli.console import complain, say
 from ledger.cli.log import stopped_by_signals
-from ledger.cli.opening import As, actor, complain, recording, say
+from ledger.cli.opening import As, actor, recording
 from ledger.cli.writing import record_act
 from ledger.exports.reporting import access
 from ledger.exports.reporting.keeping import ReportKeeper

@@ -5,7 +5,8 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import Json, say
+from ledger.cli.console import say
+from ledger.cli.opening import Json
 from ledger.kernel.values import viet_moment
 from ledger.operations.bootstrap import CannotRun, warn
 from ledger.proofs.paper_signatures.reader import pdf_reader

@@ -10,6 +10,7 @@ import typer
 
 from ledger.audit.evidence.findings import ERASED, GRAVEST_FIRST, SOUND, VERDICTS
 from ledger.audit.verification import Request, VerificationResult, verify_ledger
+from ledger.cli.console import complain, expect_writable, say
 from ledger.cli.evidence import (
     Bundle,
     Consistency,
@@ -20,7 +21,7 @@ from ledger.cli.evidence import (
     WithAccount,
     verify_bundle,
 )
-from ledger.cli.opening import Json, complain, expect_writable, say
+from ledger.cli.opening import Json
 from ledger.cli.screen import All, is_brief, show
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.kernel.durable import replace

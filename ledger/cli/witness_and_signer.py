@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 from starlette.applications import Starlette
 
-from ledger.cli.opening import complain, content_of, say
+from ledger.cli.console import complain, content_of, say
 from ledger.kernel import durable
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import viet_moment

@@ -8,17 +8,8 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.opening import (
-    AsOf,
-    Season,
-    ValidOn,
-    complain,
-    day,
-    expect_writable,
-    moment,
-    opened,
-    say,
-)
+from ledger.cli.console import complain, expect_writable, say
+from ledger.cli.opening import AsOf, Season, ValidOn, day, moment, opened
 from ledger.exports.workbooks.results import cluster_results, season_results
 from ledger.exports.workbooks.self_score_form import self_score_form
 from ledger.exports.workbooks.sheet import workbook

@@ -13,20 +13,8 @@ import typer
 
 from ledger.acts.act import ACTIONS, put
 from ledger.acts.partly_read import refused_besides
-from ledger.cli.opening import (
-    As,
-    Json,
-    actor,
-    complain,
-    day,
-    expect_writable,
-    opened,
-    recording,
-    refusal_lines,
-    say,
-    say_faults,
-    text_of,
-)
+from ledger.cli.console import complain, expect_writable, refusal_lines, say, say_faults, text_of
+from ledger.cli.opening import As, Json, actor, day, opened, recording
 from ledger.demo import write, write_workbooks
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor

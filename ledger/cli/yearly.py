@@ -9,6 +9,7 @@ import typer
 from ledger.acts.act import ACTIONS, put
 from ledger.audit.signals.query import signals
 from ledger.audit.signals.view import STRENGTHS
+from ledger.cli.console import end_with_json, say
 from ledger.cli.opening import (
     As,
     AsOf,
@@ -18,11 +19,9 @@ from ledger.cli.opening import (
     ValidOn,
     actor,
     day,
-    end_with_json,
     moment,
     opened,
     recording,
-    say,
 )
 from ledger.cli.reading import say_regulation
 from ledger.cli.screen import All, is_brief

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from ledger.cli import awards
-from ledger.cli.explaining import void_mark
+from ledger.cli.event_lines import void_mark
 from ledger.kernel.values import viet
 from ledger.projections.awards import AWARD, AwardDraft
 from ledger.projections.projection import in_memory

@@ -34,6 +34,43 @@ def test_help_lists_every_command_without_loading_the_ledger():
     assert page.stdout in nothing.stderr
 
 
+def loaded(*words):
+    """The output of a command in a new process, and the modules that it loaded."""
+    code = "import sys; from ledger.command import main\ntry: main()\nfinally: print(*sys.modules, file=sys.stderr)"
+    ran = subprocess.run(
+        [sys.executable, "-c", code, *words], capture_output=True, text=True, cwd=CLONE, check=False
+    )
+    return ran.stdout, set(ran.stderr.split())
+
+
+def test_checking_a_table_loads_neither_the_ledger_nor_another_command():
+    output, modules = loaded("check", "examples/submitted.csv", "--award", "Giấy khen:90:2")
+    assert "ô sai" in output
+    assert not modules & {"ledger.aggregates", "ledger.cli.opening", "psycopg", "openpyxl"}
+    assert len(modules) < 500
+
+
+def test_explaining_loads_no_act_no_signal_and_no_reader_of_files():
+    code = "import sys, ledger.cli.explaining, ledger.cli.score_brief; print(*sys.modules)"
+    modules = set(subprocess.check_output([sys.executable, "-c", code], text=True).split())
+    assert not modules & {"ledger.acts", "ledger.audit.signals", "ledger.tables", "fastapi"}
+    assert len(modules) < 950
+
+
+def test_each_command_is_found_without_loading_all():
+    commands = get_command(program()).commands
+    for name in commands:
+        part = program([name])
+        names = {one.name for one in (*part.registered_commands, *part.registered_groups)}
+        assert name in names
+        assert names < commands.keys(), name
+
+
+@pytest.mark.slow
+def test_a_group_has_the_command_that_another_module_adds():
+    assert "appoint-admin" in loaded("role", "--help")[0]
+
+
 def test_help_begins_with_the_first_step_and_names_each_command_once():
     listed = re.findall(r"^  ([a-z][\w-]*)  ", help_page.help_page(), re.MULTILINE)
     assert listed[0] == "start"

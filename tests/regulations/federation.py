@@ -18,7 +18,7 @@ from starlette.testclient import TestClient
 
 from ledger.acts.act import ACTIONS, put
 from ledger.acts.judging import Sound, judging
-from ledger.cli.opening import refusal_lines
+from ledger.cli.console import refusal_lines
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
 from ledger.exports.documents.word import written

@@ -4,7 +4,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.problems import of_answer
-from ledger.cli.opening import refusal_lines
+from ledger.cli.console import refusal_lines
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.office.desk import sessions

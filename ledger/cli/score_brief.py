@@ -1,0 +1,89 @@
+"""What a terminal shows of a score, worded as on its page. The ledger must still be open."""
+
+from collections.abc import Mapping, Sequence
+from functools import partial
+
+from api.pages.scoring.moves import moves_of
+from api.pages.scoring.waterfall import signed
+from api.pages.words import proof_line
+from ledger.aggregates.award.terms import Authority
+from ledger.cli.event_lines import layer_said, why_erased
+from ledger.cli.screen import show
+from ledger.kernel.code_names import names_of
+from ledger.kernel.values import viet, viet_day
+from ledger.ledger import Ledger
+from ledger.office.desk.corrected import corrections_of, corrections_said
+from ledger.questions.answer import EventView, Moment, ObjectionView
+from ledger.questions.inspecting.attribution import attribution
+from ledger.questions.inspecting.history import history
+from ledger.questions.organising.directory import NamesView, names_in_season, season_in_words
+from ledger.questions.plain_words import for_officials, role_at, with_titles
+from ledger.questions.scoring.explanation import Explanation
+from ledger.rulebook.regulation import Regulation
+
+
+def show_explanation(
+    ledger: Ledger,
+    answer: Explanation,
+    as_of: Moment,
+    clauses: Mapping[int, str],
+    rules: Regulation,
+    *,
+    of_criterion: bool,
+) -> None:
+    """Print a criterion's points with every step, or the total with what changed it."""
+    names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
+    source = partial(source_said, ledger, names, objections=answer.contested)
+
+    whose = f"{names.get(answer.unit, answer.unit)}, {season_in_words(ledger, answer.season)}"
+    layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
+    total = "chưa có tổng điểm" if answer.figure is None else f"tổng {viet(answer.figure)} điểm"
+    head, foot = [f"{whose}: {total}{layer}"], [f"{proof_line(answer.proof)}."]
+    if not of_criterion:
+        head += [
+            answer.parts.says if answer.parts else "",
+            answer.scale.says if answer.scale else "",
+        ]
+        told = history(ledger, answer.season, answer.unit, as_of=as_of, valid_on=answer.valid_on)
+        mended = corrections_of(ledger, told.entries)
+        rows = [
+            f"{viet(first.total):>8}  "
+            + "; ".join([for_officials(first.says, names), *mended.get(first.position, ())])
+            for first in answer.way[:1]
+        ]
+        so_far = [last.total for last in answer.way[-1:] if last.total != answer.figure]
+        head += [f"Tính cả phần đang chấm dở: {viet(points)} điểm" for points in so_far]
+        for move in moves_of(answer, others=told.entries):
+            what = for_officials(move.total.says, names, move.event.on)
+            what = f"{move.line.criterion} {move.name}" if move.line else what
+            rows.append(f"{signed(move.total.delta):>8}  {what}\n{'':10}{source(move.event)}")
+        show(head, rows, foot, noun="lần đổi điểm")
+        return
+    line, rows = answer.lines[0], []
+    reached = [p for p in (line.own, line.review, line.agreed, line.council) if p is not None]
+    points = f"{viet(reached[-1])} điểm" if reached else "chưa có điểm"
+    points = "nhóm tiêu chí" if line.heading else points
+    for step in line.steps:
+        was = "" if step.before is None else f"{viet(step.before)} → "
+        rows.append(f"· {was}{viet(step.after)}: {source(step)}")
+        if step.computed:
+            rows.append(f"  {for_officials(step.says, names, step.on)}")
+        if step.reason or step.erased:
+            rows.append(f"  Lý do: {step.reason or why_erased(step)}")
+        grounds = [*(paper.printed for paper in step.documents), clauses.get(step.position)]
+        if any(grounds):
+            rows.append(f"  Căn cứ: {'; '.join(filter(None, grounds))}")
+    show([f"{line.criterion} {line.name}: {points} (tối đa {viet(line.max)})", *head], rows, foot)
+
+
+def source_said(
+    ledger: Ledger, names: NamesView, event: EventView, objections: Sequence[ObjectionView]
+) -> str:
+    """Return on one line whose act an event is, its day and position, and its corrections."""
+    by, behalf = event.author, event.on_behalf_of
+    role = with_titles(ledger, by.role_name, [by.body], event.on)
+    who = role_at(role, names.on(by.body, event.on))
+    named = behalf and (names_of(Authority).get(behalf) or names.on(behalf, event.on))
+    who += str(attribution(event, named, objections))
+    said = f"{who}, {viet_day(event.on)} (sự kiện {event.position})"
+    return "; ".join([said, *corrections_said(ledger, event)])
