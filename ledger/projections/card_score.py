@@ -4,6 +4,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from decimal import Decimal
 from typing import Any, NamedTuple
 
+from ledger.aggregates.scorecard import Scorecard
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import total
 from ledger.projections.projection import in_memory
@@ -51,6 +53,12 @@ class Score(NamedTuple):
 
 Scores = Mapping[str, Score]
 NO_SCORE = Score("EMPTY", None, None, None, None, 0, None, None, None)
+
+
+@reckoned
+def unit_scores(read: Reckoning, season: str, units: tuple[str, ...]) -> Scores:
+    """Return the scores of those units that have a card in a season."""
+    return scores_of(read.histories([Scorecard.stream_id(season, unit) for unit in units]).items())
 
 
 def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[str, Score]:

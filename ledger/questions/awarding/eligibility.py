@@ -204,15 +204,11 @@ def eligibility(
 
     Unknown: nothing was recorded of the unit in the season by then.
     """
-    if as_of is None and valid_on is None:
-        known, at = _now(ledger, season, unit)
-    else:
-        cut, at = ledger.cut(as_of, valid_on)
-        known = _known_at(ledger, season, unit, cut)
-    if known is None:
+    known, at = _known(ledger, season, [unit], as_of, valid_on)
+    if unit not in known:
         season_at(ledger, season, Cut(at.position, valid_on))
         raise Unknown(f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}")
-    return _judged(ledger, season, unit, known, _Around(ledger, season, at, valid_on))
+    return _judged(ledger, season, unit, known[unit], _Around(ledger, season, at, valid_on))
 
 
 def eligibilities(
@@ -224,17 +220,7 @@ def eligibilities(
     valid_on: date | None = None,
 ) -> list[Eligibility]:
     """Return the eligibility of several units at one point in time, without those unknown then."""
-    if as_of is not None or valid_on is not None:
-        cut, at = ledger.cut(as_of, valid_on)
-        known = {
-            unit: found
-            for unit in units
-            if (found := _known_at(ledger, season, unit, cut)) is not None
-        }
-    else:
-        with ledger.glancing() as connection:
-            now = known_now(connection, season, units)
-        known, at = now.known, AsOf(now.position, now.recorded_at)
+    known, at = _known(ledger, season, units, as_of, valid_on)
     around = _Around(ledger, season, at, valid_on)
     return [_judged(ledger, season, u, known[u], around) for u in units if u in known]
 
@@ -258,9 +244,24 @@ def eligibilities_at(
     return eligibilities(ledger, season, units, as_of=position, valid_on=valid_on)
 
 
-def _known_at(ledger: Ledger, season: str, unit: str, cut: Cut) -> KnownFacts | None:
-    streams = streams_about(ledger.journal, season, unit, cut)
-    return known_in_memory(ledger.journal.histories(streams, cut), season, unit)
+def _known(
+    ledger: Ledger, season: str, units: Sequence[str], as_of: Moment, valid_on: date | None
+) -> tuple[Mapping[str, KnownFacts], AsOf]:
+    """Return the facts of those units that have any: stored for the present, folded for the past.
+
+    Folding the present too would be many times slower (ADR 3).
+    """
+    if as_of is None and valid_on is None:
+        with ledger.glancing() as connection:
+            now = known_now(connection, season, units)
+        return now.known, AsOf(now.position, now.recorded_at)
+    cut, at = ledger.cut(as_of, valid_on)
+    known = {}
+    for unit in units:
+        streams = streams_about(ledger.journal, season, unit, cut)
+        if facts := known_in_memory(ledger.journal.histories(streams, cut), season, unit):
+            known[unit] = facts
+    return known, at
 
 
 class _Around:
@@ -527,9 +528,3 @@ def _lowered(
         f"đề nghị, tặng {lower} là đúng quy định, không hạ thêm lần nữa",
         fitting=tuple(award.code for award in rules.awards[rules.rank[verdict.award] :]),
     )
-
-
-def _now(ledger: Ledger, season: str, unit: str) -> tuple[KnownFacts | None, AsOf]:
-    with ledger.glancing() as connection:
-        now = known_now(connection, season, [unit])
-    return now.known.get(unit), AsOf(now.position, now.recorded_at)

@@ -11,20 +11,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
-from typing import Any
-
-from psycopg import Connection
 
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
-from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
-from ledger.ledger import AsOf, Ledger, head_of
-from ledger.projections.card_score import NO_SCORE, Score, Scores, scores_of
+from ledger.ledger import AsOf, Ledger
+from ledger.projections.card_score import NO_SCORE, Scores, unit_scores
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import MemberPlace, places
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
@@ -98,52 +93,26 @@ def standings(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Standings:
     """Return a cluster's standings. Unknown: there was no such season or cluster by then."""
-    streams = [Season.stream_id(season), Cluster.stream_id(cluster)]
-    histories, cut, at = ledger.histories(streams, as_of)
-    year = Season.folded(streams[0], histories[streams[0]])
-    state = Cluster.folded(streams[1], histories[streams[1]])
-    _expect_known(ledger, year, state)
-    members, day = places(state, year, valid_on), year.within(valid_on or date.max)
-    if as_of is None and valid_on is None:
-        scores, names, at = _now(ledger, season, members, day)
-    else:
-        then = Cut(cut.position, valid_on)
-        scores = _then(ledger, season, members, then)
-        names = member_names(ledger.reckoning(then), members, day)
-    return _standings(ledger.reckoning(Cut(at.position, valid_on)), at, year, state, scores, names)
+    cut, at = ledger.cut(as_of, valid_on)
+    return standings_in(ledger, ledger.reckoning(cut), at, season, cluster)
 
 
 def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster: str) -> Standings:
     """Return the same from a reckoning, which may suppose events after `at`."""
-    year = read.state(Season, season, undated=True)
-    state = read.state(Cluster, cluster, undated=True)
-    _expect_known(ledger, year, state)
-    result = cluster_result(read, season, cluster)
-    names = member_names(read, result.members, year.within(read.valid_on or date.max))
-    return _standings(read, at, year, state, result.scores, names)
-
-
-def _expect_known(ledger: Ledger, year: Season, cluster: Cluster) -> None:
+    streams = [Season.stream_id(season), Cluster.stream_id(cluster)]
+    histories, valid_on = read.histories(streams, undated=True), read.valid_on
+    year = Season.folded(streams[0], histories[streams[0]])
+    state = Cluster.folded(streams[1], histories[streams[1]])
     if not year.version:
-        raise unknown_season(ledger, year.code(1))
-    if not cluster.version:
-        raise Unknown(f"không có cụm, khối {cluster.code(1)}")
-
-
-def _standings(
-    read: Reckoning,
-    at: AsOf,
-    year: Season,
-    state: Cluster,
-    scores: Scores,
-    names: Mapping[str, str],
-) -> Standings:
-    season, cluster, valid_on = year.code(1), state.code(1), read.valid_on
+        raise unknown_season(ledger, season)
+    if not state.version:
+        raise Unknown(f"không có cụm, khối {cluster}")
     members, day = places(state, year, valid_on), year.within(valid_on or date.max)
     rules, placing = read.regulations.of(year, day), None
     if depends_on_cluster(rules):
         placing = cluster_result(read, season, cluster, rules).placing
-    rows = ranked(members, scores, names, rules, placing)
+    scores = unit_scores(read, season, tuple(unit for unit, _ in members))
+    rows = ranked(members, scores, member_names(read, members, day), rules, placing)
     return Standings(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -190,38 +159,6 @@ def ranked(
         found.append((figures.get(unit, points), row))
     found.sort(key=lambda f: (f[1].left_on is not None, f[0] is None, -(f[0] or 0), f[1].unit))
     return tuple(row for _, row in found)
-
-
-def _now(
-    ledger: Ledger, season: str, members: Sequence[MemberPlace], day: date
-) -> tuple[dict[str, Score], dict[str, str], AsOf]:
-    units = [unit for unit, _ in members]
-    with ledger.reading() as connection:
-        at = head_of(connection)
-        scores = _stored(connection, season, units)
-        names = connection.execute(
-            "select unit, coalesce((select n.name from reading.name n where n.code = u.unit"
-            " order by n.from_day > %s, abs(n.from_day - %s) limit 1), u.name)"
-            " from reading.unit u where unit = any(%s)",
-            (day, day, units),
-        ).fetchall()
-    return scores, dict(names), at
-
-
-def _stored(connection: Connection[Any], season: str, units: Sequence[str]) -> dict[str, Score]:
-    rows = connection.execute(
-        "select unit, stage, self, review, agreed, council, lacking, whole_layer, whole_sum,"
-        " position, scale from reading.score where season = %s and unit = any(%s)",
-        (season, list(units)),
-    )
-    return {row[0]: Score(*row[1:]) for row in rows}
-
-
-def _then(
-    ledger: Ledger, season: str, members: Sequence[MemberPlace], cut: Cut
-) -> dict[str, Score]:
-    streams = [Scorecard.stream_id(season, unit) for unit, _ in members]
-    return scores_of(ledger.journal.each(streams, cut))
 
 
 def member_names(read: Reckoning, members: Sequence[MemberPlace], day: date) -> dict[str, str]:
