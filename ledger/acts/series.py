@@ -34,7 +34,7 @@ class ActSeries(Gathering):
         self.has_read_models = False  # on the instance, so that a combined act copies it
         self._under = Mandate(by=by, on=ledger.today())
         self.ledger = twin = copy(ledger)
-        twin.journal, twin.regulations, twin.kept = self, Regulations(self), Kept(self._recorder)
+        twin.journal, twin.regulations, twin.kept = self, Regulations(self), Kept(self.recorder)
 
     def record(self, acts: Sequence[Act[Any]], *, under: Mandate, **more: Any) -> Receipt:  # noqa: ANN401
         """Gather the acts, each with its whole mandate."""

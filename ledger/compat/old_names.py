@@ -16,6 +16,7 @@ from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from importlib.util import find_spec, spec_from_file_location
 from operator import attrgetter, methodcaller
 from pathlib import Path
+from pkgutil import resolve_name
 from types import CodeType, ModuleType
 
 TABLE = Path(__file__).with_suffix(".txt")
@@ -79,7 +80,7 @@ class _WithOldNames(SourceFileLoader):
         module.__dict__["__getattr__"] = partial(_moved_name, module.__name__, moved)
         for old, new in moved.items():
             if "." in old or "(" in old:
-                _add_old_member(module, old, new.partition(":")[2])
+                _add_old_member(module, old, new)
 
 
 def _add_old_member(module: ModuleType, old: str, new: str) -> None:
@@ -90,10 +91,22 @@ def _add_old_member(module: ModuleType, old: str, new: str) -> None:
     if keyword:
         new_keyword = new.removesuffix(")").partition("(")[2]
         setattr(owner, name, _taking(getattr(owner, name), keyword, new_keyword))
+    elif new.startswith("ledger.compat.") and module.__package__ != __package__:
+        setattr(owner, name, _OldMethod(new))
     else:
         member = new.rpartition(".")[2]
         read = methodcaller(member[:-2]) if member.endswith("()") else attrgetter(member)
         setattr(owner, name, property(read))
+
+
+class _OldMethod:
+    """A method that only a class of this package still has; it is imported at its first use."""
+
+    def __init__(self, place: str) -> None:
+        self._place = place
+
+    def __get__(self, instance: object, owner: type) -> object:
+        return resolve_name(self._place).__get__(instance, owner)
 
 
 def _taking(function: Callable[..., object], old: str, new: str) -> Callable[..., object]:

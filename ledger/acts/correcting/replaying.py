@@ -55,7 +55,7 @@ class Past(Judging):
         self._cut = Cut(upto or self._head[0])
         self._below: dict[str, Sequence[str]] = {}
         self.stored, self.ledger = ledger, copy(ledger)
-        self.ledger.journal, self.ledger.kept = self, Kept(self._recorder)
+        self.ledger.journal, self.ledger.kept = self, Kept(self.recorder)
         self.ledger.regulations = ledger.regulations.knowing(self)
         self.before = (0, 0)
         self.read: Histories = {}
