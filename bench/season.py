@@ -14,7 +14,8 @@ from typing import NamedTuple
 
 from api.sign_in.demo_issuer import demo_issuer
 from bench.clients import Address
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.season_files import init, season_load

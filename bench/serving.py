@@ -19,7 +19,8 @@ from bench.clients import Answered, answered, request
 from bench.figures import Figure, Turns, in_turns, p95
 from bench.ground import Ground
 from bench.season import STANDING, YEAR, Served, leaves, person
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.board import board

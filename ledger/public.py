@@ -13,6 +13,7 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from ledger.acts import act as acts
+from ledger.acts import submitting
 from ledger.audit.evidence.findings import BundleFindings
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.audit.signals.query import signals
@@ -178,7 +179,7 @@ def put(
         raise Invalid(f"tham số đường dẫn của việc {act}: {wanted}; đã nhận: {', '.join(path)}")
     fields = judged(action.body, json.dumps(dict(body), default=_as_text, ensure_ascii=False))
     codes = {name: str(value) for name, value in path.items()}
-    receipt = acts.put(ledger, act, codes, fields, by=by, command=key, version=version)
+    receipt = submitting.put(ledger, act, codes, fields, by=by, command=key, version=version)
     return with_outdated(ledger, fields, receipt)
 
 

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from pydantic import BaseModel
 
-from ledger.acts import act
+from ledger.acts import submitting
 from ledger.acts.act import Action
 from ledger.acts.faults import HEADERS, part_of
 from ledger.acts.needed import Needed, NeededWhen
@@ -60,7 +60,7 @@ def wrong_with(
 @pytest.fixture(scope="session", autouse=True)
 def every_refusal_is_read() -> Iterator[None]:
     """Read the refusal of every act that is put in this run."""
-    submit = act._submit
+    submit = submitting._submit
 
     def reading(request: Any, desk: Any) -> Any:
         try:
@@ -73,6 +73,6 @@ def every_refusal_is_read() -> Iterator[None]:
                 raise AssertionError(f"{action.name}: {'; '.join(wrong)}") from answer
             raise
 
-    act._submit = reading
+    submitting._submit = reading
     yield
-    act._submit = submit
+    submitting._submit = submit

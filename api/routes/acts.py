@@ -19,8 +19,9 @@ from api.bodies import PartlyReadError, Route
 from api.contract import errors
 from api.heavy_work import only_waiting
 from api.problems import NotServed
-from ledger.acts.act import ACTIONS, Action, put
+from ledger.acts.act import ACTIONS, Action
 from ledger.acts.partly_read import refused_besides
+from ledger.acts.submitting import put
 from ledger.journal.journal import Receipt
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.json_input import in_vietnamese

@@ -21,7 +21,8 @@ from bench.invented.honest import (
     rosters,
 )
 from bench.season import ADMIN, STANDING, person, write_table
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import RegulationAdopted, Season

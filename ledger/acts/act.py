@@ -10,43 +10,30 @@ table. Parameters before the star are in the path; those after it form the reque
 """
 
 import inspect
-from collections.abc import Callable, Collection, Container, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Collection, Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import date
 from functools import cache
 from typing import Annotated, Any, Generic, NamedTuple, TypeVar, get_type_hints
 
 from pydantic import BaseModel, ConfigDict, TypeAdapter, ValidationError, create_model
 
-from ledger.acts.damaged_texts import damaged_texts
-from ledger.acts.days import after, ahead, day_fields, in_order
-from ledger.acts.faults import lacking, placed
-from ledger.acts.judging import Sound, judged, judging
-from ledger.acts.kept_files import unkept_files
+from ledger.acts.consequences import consequences
+from ledger.acts.context import ActContext
+from ledger.acts.days import day_fields, in_order
+from ledger.acts.judging import judged
 from ledger.acts.needed import NeededWhen, Reason, list_needed
 from ledger.acts.offering import ALWAYS, OFFERS, Offering, offer_of
 from ledger.acts.policy import TABLE, Entering, PolicyRow, Right, Scope
 from ledger.acts.scope import resolve, scope_of
-from ledger.acts.standing_in import authorised, check_paper, entered_rights
-from ledger.acts.steps import holders, lacks, needs_first_points
+from ledger.acts.standing_in import entered_rights
+from ledger.acts.steps import lacks, needs_first_points
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
-from ledger.journal.mapper import canonical
 from ledger.journal.statements import Write
-from ledger.kernel.actors import Actor, Role
+from ledger.kernel.actors import Role
 from ledger.kernel.events import State, viet_stream
-from ledger.kernel.fields import Called, CodeOf, fields_with
-from ledger.kernel.refusals import (
-    Conflict,
-    Faults,
-    LedgerError,
-    Moved,
-    Refused,
-    Stale,
-    Unknown,
-    WrongStage,
-)
+from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.refusals import Conflict, Faults, Moved, Refused, Stale, Unknown, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import (
     LAST_POSITION,
@@ -81,41 +68,16 @@ JUDGES_OTHERS = _JudgesOthers()
 EVERY_VERSION = range(1, LAST_POSITION + 1)
 """The author accepts any version of a stream that has events (`If-Match: *`)."""
 
-TRIES = 4
-"""How often an act is tried when streams that it relied on change meanwhile."""
-
 
 @dataclass(frozen=True, slots=True)
-class Desk:
-    """The context of an act: the ledger, the command's metadata, and what the act concerns."""
+class Desk(ActContext):
+    """The context of an act, with the one function that records facts."""
 
-    ledger: Ledger
-    mandate: Mandate
-    scope: Scope
     content: bytes | None = None
     versions: Mapping[str, int] = field(default_factory=dict)
     """Versions of streams that the author saw (If-Match); the act is refused if one has changed."""
     faults: Faults = field(default_factory=Faults)
     """Errors found before the decision, reported together with those of the decision."""
-
-    @property
-    def in_office(self) -> tuple[Actor, date]:
-        """Return who must hold a right, and when: a clerk today, an author on the act's day."""
-        clerk = self.mandate.clerk
-        return (clerk, self.ledger.today()) if clerk else (self.mandate.by, self.mandate.on)
-
-    def state(self, kind: type[S], stream: str) -> S:
-        """Return the current state of a stream."""
-        return self.ledger.states_of(kind, [stream])[0]
-
-    def states(self, kind: type[S], streams: Sequence[str]) -> list[S]:
-        """Return the current states of several streams of one kind."""
-        return self.ledger.states_of(kind, streams)
-
-    def states_below(self, kind: type[S], prefix: str) -> list[S]:
-        """Return the current states of all streams whose ids begin with a prefix."""
-        histories = self.ledger.journal.below(prefix)
-        return [kind.folded(stream, history) for stream, history in histories.items()]
 
     def on(self, kind: type[S], *codes: str | None) -> "_OnStream[S]":
         """Return the stream with these codes, to record a decision on it."""
@@ -138,23 +100,29 @@ class Desk:
         *,
         relies_on: Mapping[str, int] | None = None,
         beside: Sequence[Write] = (),
+        unflagged: Container[str] = (),
+        gathered: bool = False,
     ) -> Receipt:
-        """Record decisions on several streams, and the rows `beside` them, in one transaction.
+        """Record decisions, their consequences, and the rows `beside` them, in one transaction.
+
+        `unflagged` are the streams of awards that get no flag. `gathered` decisions have passed
+        here as parts of a whole, so their days are checked and their consequences are among them.
 
         Stale: the stream whose version the author named has changed, as found under the append
         lock. Moved: another stream that the act relied on has changed; `put` then tries again.
         """
-        expected = dict(relies_on or {})
-        if stale := [s for s, v in self.versions.items() if expected.get(s, v) != v]:
-            raise _stale(stale[0])
-        in_time = [self._in_order(act) for act in acts]
+        in_time = acts if gathered else [self._in_order(act) for act in acts]
         if self.faults:
             with self.faults.at():
                 judged(in_time, self.ledger.journal.histories([a.stream for a in acts]))
             self.faults.refuse()
+        following, read = ([], {}) if gathered else consequences(self, in_time, unflagged)
+        expected = {**read, **(relies_on or {})}  # the version read first is the one relied on
+        if stale := [s for s, v in self.versions.items() if expected.get(s, v) != v]:
+            raise _stale(stale[0])
         try:
             return self.ledger.journal.record(
-                in_time,
+                [*in_time, *following],
                 under=self.mandate,
                 content=self.content,
                 relies_on={**expected, **self.versions},
@@ -381,148 +349,6 @@ def _behalf(row: PolicyRow) -> str:
     return " ".join(rules) or "Để trống: việc này không ghi thay cơ quan khác được."
 
 
-def put(
-    ledger: Ledger,
-    name: str,
-    path: Mapping[str, Any],
-    body: BaseModel,
-    *,
-    by: Actor,
-    command: str | None = None,
-    version: int | Container[int] | None = None,
-) -> Receipt:
-    """Submit an act: check the policy, then decide and record.
-
-    NotAllowed says who may submit it. Stale: the stream is not at the version, or at one of the
-    versions, that the author saw. Refused and Conflict come from the decision. After any of these,
-    nothing was recorded. A repeated command with the same content gets its first result.
-    """
-    action = ACTIONS[name]
-    private = {*fields_with(type(body), PRIVATE)}
-    given = body.model_dump(mode="json", exclude_unset=True, exclude=private)
-    content = canonical(
-        {
-            "act": name,
-            "path": {parameter: str(value) for parameter, value in path.items()},
-            "body": given,
-            "by": by.model_dump(mode="json"),
-        }
-    )
-    fields = dict(body)
-    day: date | None = fields.pop("on")
-    mandate = Mandate(
-        by=by,
-        on=day or ledger.today(),
-        on_behalf_of=fields.pop("on_behalf_of"),
-        represented=fields.pop("represented", None),
-        source=fields.pop("source", None),
-        command=command,
-        dated=True if day else None,
-    )
-    fields.pop("corrects", None)
-    if first := ledger.journal.first_answer(mandate, content):
-        return first
-    request = _Request(action, action.located(path), body, fields, version)
-    try:
-        return _submit(request, Desk(ledger, mandate, Scope(), content))
-    except LedgerError:
-        # The same command may have been recorded in the meantime.
-        if first := ledger.journal.first_answer(mandate, content):
-            return first
-        raise
-
-
-class _Request(NamedTuple):
-    """An act as its author sent it. `fields` are those of the body that its function takes."""
-
-    action: Action
-    where: Mapping[str, Any]
-    body: BaseModel
-    fields: Mapping[str, Any]
-    version: int | Container[int] | None
-
-
-def _submit(request: _Request, desk: Desk) -> Receipt:
-    """Decide and record an act in its stream's turn; try again if another stream moved."""
-    action = request.action
-    stream = action.stream.format(**request.where) if action.stream else ""
-    unusable, desk = _unusable_parts(request.body, desk)
-    tries_left = TRIES
-    while True:
-        scope = Scope()
-        try:
-            with desk.ledger.journal.in_turn(stream), _beside(unusable):
-                scope = scope_named(
-                    action, desk.ledger, request.where, request.fields, desk.mandate
-                )
-                if corrects := vars(request.body).get("corrects"):
-                    return _in_place(request, desk, corrects)
-                return _decide(request, replace(desk, scope=replace(scope, act=action.name)))
-        except LedgerError as answer:
-            tries_left -= 1
-            if isinstance(answer, Moved) and tries_left:
-                stream = answer.stream
-                continue
-            _place_errors(answer, request)
-            answer.cite(scope.regulation, scope.rules.cite)
-            raise
-
-
-def _in_place(request: _Request, desk: Desk, corrects: Corrects) -> Receipt:
-    """Decide an act where a wrong entry stood, and record it in that one's place."""
-    from ledger.acts.correcting.in_place import correct  # noqa: PLC0415 — it runs other acts
-
-    action = request.action
-
-    def decide(then: Desk) -> Receipt:
-        scope = scope_named(action, then.ledger, request.where, request.fields, then.mandate)
-        there = replace(then, scope=replace(scope, act=action.name))
-        return _decide(request._replace(version=None), there)
-
-    versions = _versions(action, desk.ledger, request.where, request.version)
-    return correct(replace(desk, versions=versions), action, corrects, decide)
-
-
-def _unusable_parts(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
-    """Return the errors of a body that need no rule, and the desk on which to check the rest.
-
-    These are a future day of something that has happened, a file that is not stored, and a damaged
-    text. If there is one, the desk records nothing.
-    """
-    ledger, mandate, faults = desk.ledger, desk.mandate, Faults()
-    for refused in (*unkept_files(ledger, body), *damaged_texts(body)):
-        faults.add(refused)
-    if any(after(ledger.today(), body)):
-        today = ledger.latest_day()
-        for way, day in after(today, body):
-            faults.add(ahead(way, day, today))
-            if way == ("on",):
-                mandate = replace(mandate, on=today, dated=None)
-    return faults, replace(desk, ledger=judging(ledger), mandate=mandate) if faults else desk
-
-
-@contextmanager
-def _beside(unusable: Faults) -> Iterator[None]:
-    """Refuse unusable parts of a body, if there are any, together with the errors of the block."""
-    if not unusable:
-        yield
-        return
-    with unusable.at(), suppress(Sound):
-        yield
-    unusable.refuse()
-
-
-def _decide(request: _Request, desk: Desk) -> Receipt:
-    """Check the author's right and paper, then carry the act out."""
-    action, ledger, mandate, scope = request.action, desk.ledger, desk.mandate, desk.scope
-    row = TABLE[action.name]
-    mandate = authorised(ledger, row, holders(scope, action.name), mandate, scope, request.fields)
-    faults = Faults()
-    check_paper(faults, row, mandate, request.fields)
-    desk = replace(desk, mandate=mandate, faults=faults)
-    return carry_out(action, desk, request.where, request.fields, request.version)
-
-
 def carry_out(
     action: Action,
     desk: Desk,
@@ -539,7 +365,7 @@ def carry_out(
     ):
         raise WrongStage(f"đơn vị {scope.unit} chưa được chấm điểm", under=action.clause)
     mandate = replace(mandate, regulation=scope.regulation, rules=scope.rules)
-    versions = _versions(action, ledger, where, version)
+    versions = versions_seen(action, ledger, where, version)
     if action.ends_with_season and scope.season_state and scope.season_state.closed:
         raise WrongStage(
             f"{scope.season_state.name} đã kết thúc", under=action.clause, field="season"
@@ -554,18 +380,6 @@ def carry_out(
             faults.add(answer)
         faults.refuse()
         raise
-
-
-def _place_errors(answer: LedgerError, request: _Request) -> None:
-    """Give each error of a refusal its place in the body, and add what else the body lacks."""
-    if not isinstance(answer, Refused | Conflict) or isinstance(answer, Stale | Moved):
-        return
-    body = request.body
-    errors = placed(body, [*answer.errors, *lacking(body)], request.action.parameters)
-    if len(errors) == len(answer.errors):
-        answer.errors = errors  # no error was added, so the message still applies
-    else:
-        answer.tell(errors)
 
 
 def scope_named(
@@ -595,7 +409,7 @@ def scope_named(
     return scope
 
 
-def _versions(
+def versions_seen(
     action: Action, ledger: Ledger, where: Mapping[str, Any], version: int | Container[int] | None
 ) -> dict[str, int]:
     """Return the version that the author saw, by stream. Stale: the stream has changed since."""

@@ -181,7 +181,9 @@ class Combined:
 
     def record(self) -> Receipt:
         """Record what all parts decided, or refuse the whole act with the errors of all parts."""
-        return self._desk.record(self._journal.acts, relies_on=self._journal.relies_on)
+        return self._desk.record(
+            self._journal.acts, relies_on=self._journal.relies_on, gathered=True
+        )
 
 
 def _keeping(act: Act[Any], kept: Kept) -> Act[Any]:

@@ -89,10 +89,15 @@ def rehearsing(ledger: Ledger) -> Ledger:
     return twin
 
 
+def events_of(decided: Decided | Sequence[Decided]) -> list[Event]:
+    """Return the events of a decision as if its transaction began at position 1."""
+    several = decided if isinstance(decided, Sequence) else (decided,)
+    return [one if isinstance(one, Event) else one(1) for one in several]
+
+
 def mark(act: Act[Any], under: Mandate, decided: Decided | Sequence[Decided]) -> str:
     """Return the SHA-256 of the events that an act decides, wherever they will stand."""
-    several = decided if isinstance(decided, Sequence) else (decided,)
-    events = [one if isinstance(one, Event) else one(1) for one in several]
+    events = events_of(decided)
     mandate = act.under(under)
     given = {
         "stream": act.stream,

@@ -12,10 +12,11 @@ from typing import Any
 
 from pydantic import BaseModel, ValidationError
 
-from ledger.acts.act import ACTIONS, JUDGES_OTHERS, put
+from ledger.acts.act import ACTIONS, JUDGES_OTHERS
 from ledger.acts.days import day_fields
 from ledger.acts.judging import Sound, judging
 from ledger.acts.needed import Needed
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor
 from ledger.kernel.json_input import SLIPS, way_in
 from ledger.kernel.refusals import Conflict, Fault, LedgerError, Moved, Path, Refused, Stale

@@ -14,8 +14,8 @@ from typing import Any, NamedTuple
 
 from pydantic import BaseModel
 
-from ledger.acts.act import put
 from ledger.acts.judging import NotRehearsed, Rehearsing, mark
+from ledger.acts.submitting import put
 from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor

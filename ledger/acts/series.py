@@ -11,10 +11,12 @@ from typing import Any
 
 from pydantic import ValidationError
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS, Desk
 from ledger.acts.combined import Gathering
 from ledger.acts.judging import mark
 from ledger.acts.overrulings import noting_rulings
+from ledger.acts.scope import Scope
+from ledger.acts.submitting import put
 from ledger.journal.journal import PAGE, Act, Cut, Mandate, Receipt
 from ledger.journal.kept import Kept
 from ledger.journal.regulations import Regulations
@@ -33,6 +35,7 @@ class ActSeries(Gathering):
         super().__init__(ledger.journal)
         self.has_read_models = False  # on the instance, so that a combined act copies it
         self._under = Mandate(by=by, on=ledger.today())
+        self._desk = Desk(ledger, self._under, Scope())
         self.ledger = twin = copy(ledger)
         twin.journal, twin.regulations, twin.kept = self, Regulations(self), Kept(self.recorder)
 
@@ -73,9 +76,7 @@ class ActSeries(Gathering):
         acts = [*self.acts, *noting_rulings(self._under.by, rulings)]
         if any(event.corrects for event in self._made):  # they may name each other by position
             acts[0] = _only_at(self._made[0].position, acts[0])
-        return self._journal.record(
-            acts, under=self._under, relies_on=self.relies_on, writes=beside
-        )
+        return self._desk.record(acts, relies_on=self.relies_on, beside=beside, gathered=True)
 
 
 def _only_at(position: int, act: Act[Any]) -> Act[Any]:

@@ -6,7 +6,8 @@ from typing import Annotated, NoReturn
 
 import typer
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.audit.evidence.account import report_of
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.glossary import glossary

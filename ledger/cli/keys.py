@@ -6,8 +6,9 @@ from typing import Annotated
 
 import typer
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
 from ledger.acts.administering.log import recover
+from ledger.acts.submitting import put
 from ledger.cli.console import complain, say
 from ledger.cli.opening import As, actor, recording
 from ledger.kernel.values import DocumentRef

@@ -13,8 +13,9 @@ from typing import Annotated
 
 import typer
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
 from ledger.acts.administering.log import administrators
+from ledger.acts.submitting import put
 from ledger.audit.verification import verify_ledger
 from ledger.cli.console import complain, say
 from ledger.cli.opening import As, actor, recording

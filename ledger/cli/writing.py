@@ -11,8 +11,9 @@ from typing import Annotated, Any, Literal
 
 import typer
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import refused_besides
+from ledger.acts.submitting import put
 from ledger.cli.console import complain, expect_writable, refusal_lines, say, say_faults, text_of
 from ledger.cli.opening import As, Json, actor, day, opened, recording
 from ledger.demo import write, write_workbooks

@@ -6,7 +6,8 @@ from typing import Annotated
 
 import typer
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.audit.signals.query import signals
 from ledger.audit.signals.view import STRENGTHS
 from ledger.cli.console import end_with_json, say

@@ -9,8 +9,9 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from typing import Any, TypeVar
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS, Desk
 from ledger.acts.policy import require, resolve
+from ledger.acts.submitting import put
 from ledger.demo.office_hours import office_time
 from ledger.demo.places import SEASON
 from ledger.journal.journal import Mandate, Receipt
@@ -112,7 +113,7 @@ class DemoSeeder:
         plan = Plan(journal.histories(list(dict.fromkeys(stream for _, stream, _ in decisions))))
         for kind, stream, decision in decisions:
             plan.put(kind, stream, decision, on=self.on)
-        return journal.record(plan.acts(), under=mandate, content=content)
+        return Desk(self.ledger, mandate, scope, content).record(plan.acts())
 
 
 def paper(printed: str, **details: object) -> DocumentRef:

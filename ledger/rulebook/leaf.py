@@ -59,7 +59,7 @@ class Leaf(NamedTuple):
     @property
     def compares(self) -> bool:
         """Return whether the points of one unit depend on what the others achieved."""
-        return isinstance(self.rule, Quantitative) and self.rule.formula == "AGAINST_LEADER"
+        return compares(self.rule)
 
     @property
     def may_be_blank(self) -> bool:
@@ -112,3 +112,8 @@ class Leaf(NamedTuple):
                 field="points",
             )
         return how.points, how
+
+
+def compares(rule: Rule | None) -> bool:
+    """Tell whether a rule scores a unit against the leader of its cluster."""
+    return isinstance(rule, Quantitative) and rule.formula == "AGAINST_LEADER"

@@ -9,7 +9,8 @@ from typing import Any
 
 import pytest
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.aggregates.body import Body
 from ledger.aggregates.council import Council
 from ledger.aggregates.role_binding import RoleBinding

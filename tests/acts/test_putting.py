@@ -6,9 +6,10 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.acts.act import ACTIONS, Desk, put
+from ledger.acts.act import ACTIONS, Desk
 from ledger.acts.awarding.award_flags import on_card
 from ledger.acts.scope import Scope
+from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Mandate
 from ledger.kernel.refusals import Conflict, LedgerError, Moved, NotAllowed, Refused, Stale, Unknown

@@ -4,7 +4,8 @@ from datetime import date
 
 import pytest
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 
 PAPER = {"printed": "NQ 1656/NQ-UBTVQH15"}

@@ -13,7 +13,8 @@ import docx
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.audit.signals.query import signals
 from ledger.demo.persons import INSPECTOR, INSPECTORATE, lead
 from ledger.demo.places import RUNNING, UNIT_NAMES

@@ -2,7 +2,8 @@
 
 import pytest
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.aggregates.meeting.terms import member_code
 from ledger.demo.persons import CLERK, SECRETARY
 from ledger.demo.places import RUNNING, STORY

@@ -5,7 +5,8 @@ from types import SimpleNamespace
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import CriterionAdjusted
 from ledger.demo.persons import CLERK
 from ledger.questions.awarding.eligibility import eligibility

@@ -11,7 +11,8 @@ import pytest
 from psycopg.conninfo import make_conninfo
 
 from ledger import demo
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.demo import running_rules, seeding
 from ledger.demo.office_hours import RECORDED_LATE, office_time
 from ledger.demo.persons import CLERK, FEED, INSPECTOR, OF_OFFICES, lead, member

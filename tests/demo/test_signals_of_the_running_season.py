@@ -4,8 +4,9 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
+from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import CriterionAdjusted, Layer, Scorecard, ScoresAgreed
 from ledger.audit.signals.query import signals, signals_raised
 from ledger.demo.persons import CLERK, OFFICER, lead, member

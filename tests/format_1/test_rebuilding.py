@@ -9,7 +9,8 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.app import create_app
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.exports.documents import folder
 from ledger.kernel.actors import Actor, Role
 from ledger.operations.bootstrap import keyring, log_view, open_ledger, prepare, rebuild

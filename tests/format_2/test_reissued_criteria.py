@@ -2,7 +2,8 @@
 
 import pytest
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.questions.scoring.criteria_source import criteria_source
 from tests.format_2.conftest import opened, seated

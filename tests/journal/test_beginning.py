@@ -7,8 +7,9 @@ import psycopg
 import pytest
 from psycopg.conninfo import make_conninfo
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
 from ledger.acts.administering.log import begin_by_itself
+from ledger.acts.submitting import put
 from ledger.aggregates.unit import Unit
 from ledger.audit.verification import SIGNED
 from ledger.exports.reporting.feed_requests import FeedRequest, read_page

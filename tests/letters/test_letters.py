@@ -7,7 +7,8 @@ from datetime import date, datetime, timedelta
 import psycopg
 import pytest
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import VIETNAM
 from ledger.office.desk import letters, local_accounts

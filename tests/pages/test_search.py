@@ -7,7 +7,8 @@ import pytest
 from psycopg.conninfo import make_conninfo
 from starlette.testclient import TestClient
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import viet_day
 from ledger.questions.organising.body import body

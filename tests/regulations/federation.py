@@ -16,8 +16,9 @@ from zipfile import ZipFile
 
 from starlette.testclient import TestClient
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
 from ledger.acts.judging import Sound, judging
+from ledger.acts.submitting import put
 from ledger.cli.console import refusal_lines
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind

@@ -9,7 +9,8 @@ from typing import Any
 
 from pydantic import ValidationError
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.journal.journal import Act, Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Chronicle, EnteredInError, voided

@@ -2,7 +2,8 @@
 
 from datetime import date
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.questions.awarding.eligibility import eligibility
 from tests.season.oracle_facts import SEASON

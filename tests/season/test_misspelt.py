@@ -11,8 +11,9 @@ from typing import Any
 import pytest
 from pydantic import ValidationError
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
 from ledger.acts.judging import Sound, judging
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import LedgerError
 from tests.season import playing

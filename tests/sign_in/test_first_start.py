@@ -8,7 +8,8 @@ from starlette.testclient import TestClient
 from api.app import create_app
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.aggregates.body import BodyKind
 from ledger.kernel.actors import Actor, Role
 from ledger.office.desk import local_accounts

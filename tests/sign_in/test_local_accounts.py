@@ -5,7 +5,8 @@ import threading
 import psycopg
 import pytest
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
 from ledger.office.desk import guesses, local_accounts, one_time_codes, passwords, sessions
 from ledger.office.desk.guesses import TooSoon

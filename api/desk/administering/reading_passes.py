@@ -13,8 +13,9 @@ from api.desk.forms.filled import names_of_faults, read_as
 from api.desk.forms.sent import SentForm
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
 from ledger.acts.administering.report_sharing import shares_reports
+from ledger.acts.submitting import put
 from ledger.aggregates.reading_pass import LastDay, PassName, PassNumber
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import Value, viet_day

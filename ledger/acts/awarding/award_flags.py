@@ -1,16 +1,12 @@
 """Flag granted awards for review when the facts that they relied on have changed (R-27)."""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import replace
 from datetime import date
-from typing import Any
+from typing import Any, cast
 
-from ledger.acts.act import Desk
-from ledger.acts.scoring.recomputing import (
-    imagined,
-    recomputations,
-    recomputations_of_clusters,
-    versions,
-)
+from ledger.acts.context import ActContext
+from ledger.acts.scoring.recomputing import imagined, versions, with_events
 from ledger.aggregates.award import Award, Level, ReviewCause
 from ledger.aggregates.award import Verdict as Relied
 from ledger.aggregates.award.award import Decision
@@ -21,17 +17,20 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
-from ledger.journal.journal import Act, Decided, Receipt
-from ledger.journal.statements import Write
-from ledger.kernel.events import AnyRecorded, Event
+from ledger.journal.journal import Act
+from ledger.kernel.events import STREAMS, AnyRecorded, Event
 from ledger.projections.eligibility import NOTHING_KNOWN, UnitCase, case, known_in_memory
+from ledger.projections.projection import kind_of
 from ledger.questions.awarding.award_grounds import corrected_total, relied
 from ledger.rulebook.regulation import Regulation
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
 
+CAUSES = {k: cast("ReviewCause", s.review_cause) for k, s in STREAMS.items() if s.review_cause}
+"""The kinds of streams that bear on verdicts, each with the cause that a flag names."""
 
-def histories_about(desk: Desk, season: str, unit: str) -> Histories:
+
+def histories_about(desk: ActContext, season: str, unit: str) -> Histories:
     """Return the histories of the streams that may affect a unit's eligibility in a season.
 
     Ratings that do not exist yet are included without events, so that an act that relies on their
@@ -57,7 +56,9 @@ def case_of(season: str, unit: str, histories: Histories, on: date) -> UnitCase:
     return case(known_in_memory(histories, season, unit) or NOTHING_KNOWN, on)
 
 
-def verdict_now(desk: Desk, season: str, unit: str, level: Level) -> tuple[Relied, dict[str, int]]:
+def verdict_now(
+    desk: ActContext, season: str, unit: str, level: Level
+) -> tuple[Relied, dict[str, int]]:
     """Return the verdict on a unit from everything known, and the versions it relies on."""
     histories = histories_about(desk, season, unit)
     of = case_of(season, unit, histories, desk.mandate.on)
@@ -66,116 +67,39 @@ def verdict_now(desk: Desk, season: str, unit: str, level: Level) -> tuple[Relie
     return relied(of, level, award, rules), {**versions(histories), award.stream: award.version}
 
 
-def on_card(
-    desk: Desk,
-    season: str,
-    unit: str,
-    decision: Callable[[Scorecard], Decided | Sequence[Decided]],
-    *,
-    relies_on: Mapping[str, int] | None = None,
-    criteria: Sequence[str] = (),
-) -> Receipt:
-    """Record a decision that may change a card's figures and, as a result, those of other cards."""
-    card = Act(Scorecard, Scorecard.stream_id(season, unit), decision)
-    return record_with_reviews(
-        desk,
-        season,
-        [unit],
-        [card],
-        cause="SCORE_MOVED",
-        relies_on=relies_on,
-        criteria=criteria,
-    )
+def flags_after(
+    desk: ActContext, acts: Sequence[Act[Any]], grounds: Mapping[str, Collection[str]]
+) -> tuple[list[Act[Award]], dict[str, int]]:
+    """Return the flags on granted awards whose verdict acts change, and the versions relied on.
 
-
-def record_with_reviews(
-    desk: Desk,
-    season: str,
-    units: Sequence[str],
-    acts: Sequence[Act[Any]],
-    *,
-    cause: ReviewCause,
-    relies_on: Mapping[str, int] | None = None,
-    criteria: Sequence[str] = (),
-) -> Receipt:
-    """Record acts, and flag granted awards whose verdict they change, in the same transaction.
-
-    Lines of other cards that change because they are scored against the cluster's leader are
-    recorded too: under the sets in `criteria`, or those of the acts' own cards.
-
-    The act relies on the current versions of the awards. If an award is decided meanwhile, on the
-    old figures, the act is tried again and flags it.
+    `grounds` has, by the stream of a unit's awards, those of the acts' streams that bear on it.
+    If an award is decided meanwhile, on the old figures, the act is tried again and flags it.
     """
-    moved = recomputations(desk, season, acts, criteria)
-    cards = [*((season, unit) for unit in units), *moved.cards]
-    reliance = {**(relies_on or {}), **moved.reliance}
-    return _record_flagged(desk, cards, [*acts, *moved.acts], cause, reliance)
-
-
-def record_of_clusters(
-    desk: Desk,
-    clusters: Collection[str],
-    acts: Sequence[Act[Any]],
-    *,
-    relies_on: Mapping[str, int] | None = None,
-    beside: Sequence[Write] = (),
-    cards: Sequence[tuple[str, str]] = (),
-    cause: ReviewCause = "SCORE_MOVED",
-) -> Receipt:
-    """Record acts on memberships, the lines that they change, and the flags that result.
-
-    `cards` are the seasons and units whose verdicts other acts among them may change.
-    """
-    moved = recomputations_of_clusters(desk, clusters, acts)
-    reliance = {**(relies_on or {}), **moved.reliance}
-    cards, acts = [*cards, *moved.cards], [*acts, *moved.acts]
-    return _record_flagged(desk, cards, acts, cause, reliance, beside)
-
-
-def _record_flagged(
-    desk: Desk,
-    cards: Sequence[tuple[str, str]],
-    acts: Sequence[Act[Any]],
-    cause: ReviewCause,
-    relies_on: dict[str, int],
-    beside: Sequence[Write] = (),
-) -> Receipt:
-    streams = [Award.stream_id(season, unit) for season, unit in dict.fromkeys(cards)]
-    awards = desk.states(Award, streams) if streams else []
-    reliance = {**relies_on, **{a.stream: a.version for a in awards}}
-    flags: list[Act[Any]] = []
-    made: list[AnyRecorded] | None = None
-    for award in awards:
-        if not any(award.granted(level) for level in award.decisions):
+    awards = desk.states(Award, [*grounds])
+    flags, reliance = list[Act[Award]](), {award.stream: award.version for award in awards}
+    granted = [award for award in awards if any(map(award.granted, award.decisions))]
+    if not granted:
+        return flags, reliance
+    of_acts = desk.ledger.journal.histories([act.stream for act in acts])
+    reliance, made = versions(of_acts) | reliance, imagined(desk, acts)
+    for award in granted:
+        streams = grounds[award.stream]
+        because = next((n for n, event in enumerate(made) if event.stream in streams), None)
+        if because is None:
             continue
-        season = award.code(1)
-        before = dict(histories_about(desk, season, award.code(2)))
-        reliance = {**versions(before), **reliance}  # the version read first is the one relied on
-        if made is None:
-            of_acts = desk.ledger.journal.histories([act.stream for act in acts])
-            reliance = {**versions(of_acts), **reliance}
-            made = imagined(desk, acts)
-        flags += _flags(desk, award, before, made, cause)
-    return desk.record([*acts, *flags], relies_on=reliance, beside=beside)
+        before = histories_about(desk, award.code(1), award.code(2))
+        reliance = versions(before) | reliance  # the version read first is the one relied on
+        on = next(act.on for act in acts if act.stream in streams)  # a file dates each of its acts
+        flags += [replace(flag, on=on) for flag in _flags(desk, award, before, made, because)]
+    return flags, reliance
 
 
 def _flags(
-    desk: Desk,
-    award: Award,
-    before: dict[str, Sequence[AnyRecorded]],
-    made: Sequence[AnyRecorded],
-    cause: ReviewCause,
+    desk: ActContext, award: Award, before: Histories, made: Sequence[AnyRecorded], because: int
 ) -> list[Act[Award]]:
-    """Return the flags on one unit's granted awards whose verdict the assumed events change."""
+    """Return the flags on one unit's awards; `because` is the index of their cause in `made`."""
     season, unit, on = award.code(1), award.code(2), desk.mandate.on
-    after = dict(before)
-    because = None
-    for n, event in enumerate(made):
-        if event.stream in after:
-            after[event.stream] = (*after[event.stream], event)
-            because = n if because is None else because
-    if because is None:
-        return []
+    after, cause = with_events(before, made), CAUSES[kind_of(made[because].stream)]
     was, now = (case_of(season, unit, histories, on) for histories in (before, after))
     rules = desk.ledger.regulations.by_id(now.regulation)
     history = desk.ledger.journal.history(award.stream)

@@ -5,10 +5,9 @@ findings are in `ledger.acts.awarding.findings`.
 """
 
 from collections.abc import Callable
-from typing import Annotated, Any
+from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import record_with_reviews
 from ledger.acts.awarding.shared_cases import on_case
 from ledger.acts.lookups import named_in_words, registered_units
 from ledger.acts.needed import Needed, Paper, Reason
@@ -37,7 +36,7 @@ from ledger.aggregates.conduct.terms import (
     SignsOfViolation,
     WhoReviewed,
 )
-from ledger.journal.journal import Act, Receipt
+from ledger.journal.journal import Receipt
 from ledger.kernel.events import Event
 from ledger.kernel.terms import (
     AsOfDay,
@@ -62,8 +61,7 @@ EXCLUSION = clause_about("conduct.exclude")
 
 def on_record(desk: Desk, season: str, unit: str, decision: Callable[[Conduct], Event]) -> Receipt:
     """Record a decision that may affect the awards of a unit."""
-    acts: list[Act[Any]] = [Act(Conduct, CONDUCT.format(season=season, unit=unit), decision)]
-    return record_with_reviews(desk, season, [unit], acts, cause="CONDUCT_MOVED")
+    return desk.on(Conduct, season, unit).decide(decision)
 
 
 @act(

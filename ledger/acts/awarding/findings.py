@@ -4,13 +4,13 @@ from collections.abc import Sequence
 from typing import Annotated, Any
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import record_with_reviews
 from ledger.acts.awarding.conduct import CONDUCT, EXCLUSION, OF_UNIT, on_record
-from ledger.acts.awarding.shared_cases import acts_on_records, has_case, record_on, records_of
+from ledger.acts.awarding.shared_cases import acts_on_records, has_case, records_of
 from ledger.acts.lookups import council_meeting, named_in_words, registered_units
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
 from ledger.acts.offering import CONFIRMING, IN_SESSION, Offering
 from ledger.acts.rights import COUNCIL, STANDING_BODY
+from ledger.acts.scoring.recomputing import versions
 from ledger.acts.scoring.reprimand_papers import batches_known
 from ledger.acts.scoring.scorecards import CARD
 from ledger.aggregates.conduct import (
@@ -95,9 +95,7 @@ def find_shortcoming(  # noqa: PLR0913 — each is a field of the body
         ),
     )
     relied = {card.stream: card.version}
-    return record_with_reviews(
-        desk, season, [unit], [finding], cause="CONDUCT_MOVED", relies_on=relied
-    )
+    return desk.record([finding], relies_on=relied)
 
 
 @act(
@@ -235,7 +233,7 @@ def confirm_conditions(
         )
         for one in units
     ]
-    return record_with_reviews(desk, season, units, acts, cause="CONDUCT_MOVED")
+    return desk.record(acts)
 
 
 @act(
@@ -281,7 +279,7 @@ def attribute(
     if not has_case(records[other], code, history):
         events = _facts(desk, own, code)
         acts.append(Act(Conduct, other, lambda c: _copied(c, events), caused_by=0))
-    return record_on(desk, season, records, acts)
+    return desk.record(acts, relies_on=versions(records))
 
 
 def _facts(desk: Desk, stream: str, code: str) -> Sequence[Event]:

@@ -11,7 +11,7 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import histories_about, record_with_reviews
+from ledger.acts.awarding.award_flags import histories_about
 from ledger.acts.awarding.awards import FOR_PROPOSER
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import council_meeting, with_cards_here
@@ -137,5 +137,4 @@ def _record(
         for n, line in enumerate(lines)
         if line.unit in graded
     ]
-    units = [line.unit for line in lines]
-    return record_with_reviews(desk, season, units, acts, cause="GRADE_MOVED", relies_on=relies_on)
+    return desk.record(acts, relies_on=relies_on)

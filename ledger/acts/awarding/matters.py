@@ -1,7 +1,6 @@
 """Acts on matters being verified (vụ việc đang xem xét); each may affect a granted award (R-21)."""
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import record_with_reviews
 from ledger.acts.lookups import named_in_words
 from ledger.acts.needed import Paper
 from ledger.acts.offering import Offering
@@ -80,7 +79,7 @@ def open_matter(  # noqa: PLR0913 — each is a field of the body
             subject=subject,
         ),
     )
-    return record_with_reviews(desk, season, [unit], [opened], cause="CONDUCT_MOVED")
+    return desk.record([opened])
 
 
 @act(
@@ -108,4 +107,4 @@ def conclude_matter(
         MATTERS.format(season=season, unit=unit),
         lambda m: m.conclude(matter, violation=violation, document=document, conclusion=conclusion),
     )
-    return record_with_reviews(desk, season, [unit], [concluded], cause="CONDUCT_MOVED")
+    return desk.record([concluded])

@@ -1,14 +1,13 @@
 """Acts on party ratings (xếp loại tổ chức cơ sở đảng), provided by the party bodies (C.4)."""
 
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from datetime import date
 from typing import Annotated, NamedTuple
 
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import record_with_reviews
 from ledger.acts.combined import Combined
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import named_in_words, registered, registered_units
@@ -80,11 +79,10 @@ def record(  # noqa: PLR0913 — each is a field of the body
     """
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     paper = RatingPaper(status, rated_by, as_of, rated_by_body, evaluator, document)
-    rated = _rated(desk, season, RatedOrganisation.of(organisation, level, covers, seen), paper)
-    return record_with_reviews(
-        desk, season, sorted(rated.units), [rated.act], cause="PARTY_RATING_MOVED",
-        relies_on=rated.relies_on,
-    )  # fmt: skip
+    rated, read = _rated(
+        desk, season, RatedOrganisation.of(organisation, level, covers, seen), paper
+    )
+    return desk.record([rated], relies_on=read)
 
 
 class RatedOrganisation(Value):
@@ -281,33 +279,19 @@ def _all(
     desk: Desk, season: str, ratings: Mapping[int, RatedOrganisation], paper: RatingPaper
 ) -> Receipt:
     """Record some ratings, given by their rows in the body."""
-    found = []
+    acts, relies_on = [], dict[str, int]()
     for n, rated in ratings.items():
         with desk.faults.at("ratings", n):
-            one = _rated(desk, season, rated, paper, "ratings", n)
-            found.append(one)
-    return record_with_reviews(
-        desk,
-        season,
-        sorted({unit for one in found for unit in one.units}),
-        [one.act for one in found],
-        cause="PARTY_RATING_MOVED",
-        relies_on={stream: v for one in found for stream, v in one.relies_on.items()},
-    )
-
-
-class RatingFound(NamedTuple):
-    """The decision on one rating, the units whose awards it may move, and what it relies on."""
-
-    act: Act[PartyRating]
-    units: frozenset[str]
-    relies_on: Mapping[str, int]
+            one, read = _rated(desk, season, rated, paper, "ratings", n)
+            acts.append(one)
+            relies_on |= read
+    return desk.record(acts, relies_on=relies_on)
 
 
 def _rated(
     desk: Desk, season: str, rated: RatedOrganisation, paper: RatingPaper, *way: str | int
-) -> RatingFound:
-    """Return the decision on one organisation's rating; `way` leads to it in the body."""
+) -> tuple[Act[PartyRating], dict[str, int]]:
+    """Return the decision on a rating and the version relied on; `way` is its place in the body."""
     organisation = rated.organisation
     organised = desk.ledger.state(PartyOrganisation, organisation)
     covered = organised.units(paper.as_of)
@@ -321,7 +305,6 @@ def _rated(
     )
     who = _evaluator(desk, organised, paper.rated_by_body, paper.evaluator)
     stream = RATING.format(season=season, organisation=organisation)
-    before = desk.state(PartyRating, stream)
 
     def decision(rating: PartyRating) -> Event:
         return rating.record(
@@ -336,13 +319,8 @@ def _rated(
             evaluator=who,
         )
 
-    units = {*rated.covers, *(before.rating.covers if before.rating else ())}
-    units.update(b.what for b in organised.coverages)
-    return RatingFound(
-        Act(PartyRating, stream, of_part(decision, *way) if way else decision),
-        frozenset(units),
-        {stream: before.version, organised.stream: organised.version},
-    )
+    deciding = Act(PartyRating, stream, of_part(decision, *way) if way else decision)
+    return deciding, {organised.stream: organised.version}
 
 
 @act(
@@ -371,11 +349,7 @@ def revise(  # noqa: PLR0913 — each is a field of the body
     organised = desk.ledger.state(PartyOrganisation, organisation)
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     who = _evaluator(desk, organised, rated_by_body, evaluator)
-    return _moving(
-        desk,
-        season,
-        organisation,
-        (),
+    return desk.on(PartyRating, season, organisation).decide(
         lambda r: r.revise(
             level,
             seen=seen,
@@ -409,11 +383,7 @@ def certify_coverage(
     """Record a certificate that the current rating covers further units."""
     registered_units(desk, units, "units")
     named_in_words(desk, certified_by, "certified_by", under=clause_about("party.condition"))
-    return _moving(
-        desk,
-        season,
-        organisation,
-        units,
+    return desk.on(PartyRating, season, organisation).decide(
         lambda r: r.certify_coverage(units, certified_by=certified_by, document=document),
     )
 
@@ -436,33 +406,8 @@ def cancel(
     reason: Reason = None,
 ) -> Receipt:
     """Cancel the current rating."""
-    return _moving(
-        desk,
-        season,
-        organisation,
-        (),
+    return desk.on(PartyRating, season, organisation).decide(
         lambda r: r.cancel(document=document, reason=reason),
-    )
-
-
-def _moving(
-    desk: Desk,
-    season: str,
-    organisation: str,
-    named: tuple[str, ...],
-    decision: Callable[[PartyRating], Event],
-) -> Receipt:
-    """Record a decision on a rating; awards of the units that it covers may be flagged."""
-    stream = RATING.format(season=season, organisation=organisation)
-    rating = desk.state(PartyRating, stream)
-    units = {*named, *(rating.rating.covers if rating.rating else ())}
-    return record_with_reviews(
-        desk,
-        season,
-        sorted(units),
-        [Act(PartyRating, stream, decision)],
-        cause="PARTY_RATING_MOVED",
-        relies_on={stream: rating.version},
     )
 
 

@@ -8,10 +8,9 @@ the record gets the events that it missed in the same act.
 
 from collections.abc import Callable, Mapping, Sequence
 from operator import attrgetter
-from typing import Any
 
 from ledger.acts.act import Desk
-from ledger.acts.awarding.award_flags import record_with_reviews
+from ledger.acts.scoring.recomputing import versions
 from ledger.aggregates.conduct import (
     Conduct,
     ConductAttributed,
@@ -59,7 +58,7 @@ def on_case(
     Records on which nothing is left to decide are skipped.
     """
     records = records_of(desk, season, unit, code)
-    return record_on(desk, season, records, acts_on_records(records, code, decision))
+    return desk.record(acts_on_records(records, code, decision), relies_on=versions(records))
 
 
 def acts_on_records(
@@ -73,18 +72,6 @@ def acts_on_records(
         if has_case(other, code, history) and _takes(decision, Conduct.folded(stream, other))
     ]
     return [Act(Conduct, own, decision), *follow]
-
-
-def record_on(desk: Desk, season: str, records: Records, acts: Sequence[Act[Any]]) -> Receipt:
-    """Record acts on these records, flagging the granted awards of all their units."""
-    return record_with_reviews(
-        desk,
-        season,
-        [stream.split("/")[2] for stream in records],
-        acts,
-        cause="CONDUCT_MOVED",
-        relies_on={stream: len(history) for stream, history in records.items()},
-    )
 
 
 def falls_with(position: int, records: Records) -> dict[str, list[int]]:

@@ -3,11 +3,10 @@
 from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain, product
-from typing import Annotated, Any, NamedTuple, cast
+from typing import Annotated, NamedTuple
 
 from ledger.acts.act import Desk, act
 from ledger.acts.administering.administrators import keep_administrator
-from ledger.acts.awarding.award_flags import record_of_clusters
 from ledger.acts.awarding.shared_cases import case_meant, falls_with, missed, records_of
 from ledger.acts.correcting.depending import depending
 from ledger.acts.correcting.falling import Along, Falling, falling, obstacles
@@ -24,7 +23,7 @@ from ledger.acts.policy import require
 from ledger.acts.rights import ADMIN_OF_ROLES, COUNCIL, RECORDER, REGISTRY
 from ledger.acts.scope import is_author, scope_of, taken_away
 from ledger.acts.scoring.recomputing import imagined, versions
-from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged, ReviewCause
+from ledger.aggregates.award import AwardDecided, AwardReviewFlagged
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import (
     Conduct,
@@ -34,7 +33,6 @@ from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.name_register import NameErased
 from ledger.aggregates.objection import Objections
-from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
@@ -48,7 +46,6 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Receipt
-from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import (
     STREAMS,
@@ -69,7 +66,6 @@ from ledger.rulebook.steps import stages_under
 
 LOCKED = frozenset({CardStage.AGREED, CardStage.VERIFIED, CardStage.CLOSED})
 ABOVE_THE_LOCK = frozenset({Role.COUNCIL, Role.STANDING_BODY})
-CAUSES = {k: cast("ReviewCause", s.review_cause) for k, s in STREAMS.items() if s.review_cause}
 FINAL = {kind: state.final for kind, state in STREAMS.items() if state.final}
 """Kinds of streams whose events cannot be declared errors, with the reason and the alternative."""
 
@@ -137,30 +133,8 @@ def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Rec
         relies_on |= _guarded(desk, recorded, positions)
     undone = {r.stream for r in declared if isinstance(r.facts, AwardDecided)}
     relies_on |= again.relies_on | read | ({} if alone else _restorable(desk, of, positions))
-    return record_with_flags(desk, [*acts, *again.acts], relies_on, but=undone, cards=again.cards)
-
-
-def record_with_flags(
-    desk: Desk,
-    acts: Sequence[Act[Any]],
-    relies_on: dict[str, int],
-    *,
-    but: Container[str],
-    cards: Sequence[tuple[str, str]] = (),
-    beside: Sequence[Write] = (),
-) -> Receipt:
-    """Record a correction and flag the awards that it moves, except the streams in `but`."""
-    streams = dict.fromkeys(act.stream for act in acts)
-    units = [card for stream in streams for card in _judged_by(desk, stream)]
-    return record_of_clusters(
-        desk,
-        [stream.partition("/")[2] for stream in streams if Cluster.owns(stream)],
-        acts,
-        relies_on=_in_one_cluster(desk, acts) | relies_on,
-        beside=beside,
-        cards=[c for c in (*units, *cards) if Award.stream_id(c[0], c[1]) not in but],
-        cause=next((CAUSES[k] for k in map(kind_of, streams) if k in CAUSES), "SCORE_MOVED"),
-    )
+    acts += again.acts
+    return desk.record(acts, relies_on=in_one_cluster(desk, acts) | relies_on, unflagged=undone)
 
 
 def _restorable(desk: Desk, of: Falling, positions: Mapping[str, Sequence[int]]) -> dict[str, int]:
@@ -304,18 +278,17 @@ def _said(recorded: AnyRecorded) -> str:
 
 
 class _Cases(NamedTuple):
-    """The events that records of shared cases missed, their versions, and their units."""
+    """The events that records of shared cases missed, and their versions."""
 
     acts: list[Act[Chronicle]]
     relies_on: dict[str, int]
-    cards: list[tuple[str, str]]
 
 
 def _with_shared_cases(
     desk: Desk, of: Falling, positions: dict[str, list[int]], reason: str | None
 ) -> _Cases:
     """Add to `positions` the copies of the meant events on other units' records."""
-    cases = _Cases([], {}, [])
+    cases = _Cases([], {})
     done: set[tuple[str, str]] = set()
     for meant in (r for r in of.meant if Conduct.owns(r.stream)):
         _, season, unit = meant.stream.split("/")
@@ -327,7 +300,6 @@ def _with_shared_cases(
         of_case = {stream: positions[stream] for stream in positions if stream in records}
         cases.acts.extend(missed(desk, code, records, of_case, reason))
         cases.relies_on.update(versions(records))
-        cases.cards.extend((season, stream.split("/")[2]) for stream in records)
         done |= {(stream, code) for stream in records}
     return cases
 
@@ -358,16 +330,6 @@ def _guarded(
     return _nothing_rests_on(desk, meant, positions)
 
 
-def _judged_by(desk: Desk, stream: str) -> list[tuple[str, str]]:
-    """Return the seasons and units whose verdicts a stream bears on."""
-    kind, *codes = stream.split("/")
-    if kind not in CAUSES:
-        return []
-    return [
-        (codes[0], u) for u in (_covered(desk, stream) if kind == "party-rating" else codes[1:])
-    ]
-
-
 def _begun_once(desk: Desk, meant: AnyRecorded, falling_too: Container[int]) -> None:
     """Refuse to restore an erroneous registration if there has been a new one since."""
     declared = meant
@@ -393,7 +355,7 @@ def _declaring(
     return lambda c: [c.declare_error(position, reason=reason) for position in positions]
 
 
-def _in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int]:
+def in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int]:
     """Return the versions of all clusters, if the acts are on any.
 
     Refused: after them, a unit would belong to two clusters on one day.
@@ -513,11 +475,3 @@ def below_the_lock(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
             under=clause_about("score.agree"),
         )
     return {stream: card.version}
-
-
-def _covered(desk: Desk, stream: str) -> tuple[str, ...]:
-    """Return every unit that a rating covers or ever covered."""
-    history = desk.ledger.journal.histories([stream])[stream]
-    rating = PartyRating.folded(stream, history).rating
-    now = rating.covers if rating else ()
-    return tuple(dict.fromkeys([*now, *(u for e in history for u in e.facts.concerns())]))

@@ -17,15 +17,14 @@ from typing import Any
 
 from ledger.acts.act import ACTIONS, Action, Corrects, Desk
 from ledger.acts.administering.administrators import keep_administrator
-from ledger.acts.awarding.award_flags import verdict_now
+from ledger.acts.awarding.award_flags import CAUSES, verdict_now
 from ledger.acts.correcting.changes import changes
 from ledger.acts.correcting.errors import (
     ABOVE_THE_LOCK,
-    CAUSES,
     LOCKED,
     agreed_at,
     below_the_lock,
-    record_with_flags,
+    in_one_cluster,
 )
 from ledger.acts.correcting.falling import falling
 from ledger.acts.correcting.replaying import (
@@ -165,9 +164,8 @@ def correct(
     if roles := [act for act in acts if RoleBinding.owns(act.stream)]:
         relies_on |= keep_administrator(desk, roles[0], "corrects", roles[1:])
     awards = {r.stream for r in rewriting.void if r.facts.nature == "DECISION"}
-    rated = (r for r in rewriting.new if PartyRating.owns(r.stream))
-    cards = [(str(scope.season), unit) for r in rated for unit in r.facts.concerns()]
-    receipt = record_with_flags(desk, acts, relies_on, but=awards, cards=cards, beside=writes)
+    relies_on = in_one_cluster(desk, acts) | relies_on
+    receipt = desk.record(acts, relies_on=relies_on, beside=writes, unflagged=awards)
     return receipt._replace(notices=right.notices)
 
 

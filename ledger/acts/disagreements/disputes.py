@@ -9,7 +9,6 @@ from typing import Annotated, Any
 from pydantic import BeforeValidator, create_model
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import record_with_reviews
 from ledger.acts.faults import at_places
 from ledger.acts.lookups import (
     after_what,
@@ -559,7 +558,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         )
 
     cards = [Act(Scorecard, Scorecard.stream_id(season, u), determined(u)) for u in units]
-    receipt = record_with_reviews(desk, season, units, [decided, *cards], cause="SCORE_MOVED")
+    receipt = desk.record([decided, *cards])
     return _compared(receipt, known)
 
 

@@ -3,14 +3,13 @@
 They are the City's, unless the office founds its clusters itself: see `ledger.acts.steps`.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import date, timedelta
 from typing import Annotated, Any
 
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import record_of_clusters
 from ledger.acts.faults import named_by
 from ledger.acts.lookups import new, once_each, unused, with_namesakes
 from ledger.acts.needed import Paper
@@ -19,7 +18,7 @@ from ledger.acts.policy import require
 from ledger.acts.rights import CITY, FOR_CITY
 from ledger.acts.scope import resolve
 from ledger.acts.steps import holders
-from ledger.aggregates.cluster import Cluster, MemberMove
+from ledger.aggregates.cluster import Cluster, MemberAdmitted, MemberMove
 from ledger.aggregates.cluster.terms import KindOfCluster, MemberMoves
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Act, Decided, Receipt
@@ -207,7 +206,7 @@ def _ended(
         joins, relied = _joining(desk, units, first, None, document, others, field)
         acts.append(Act(Cluster, known[code].stream, joins, caused_by=0))
         reliance.update(relied)
-    return record_of_clusters(desk, named, acts, relies_on=reliance)
+    return desk.record(acts, relies_on=reliance)
 
 
 def _dissolving(
@@ -246,7 +245,7 @@ def admit(
     clusters = [c for c in desk.ledger.states(Cluster).values() if c.stream != stream]
     joins, relied = _joining(desk, [unit], from_day, to_day, document, clusters)
     reliance = {**relied, **{c.stream: c.version for c in clusters}}
-    return record_of_clusters(desk, [cluster], [Act(Cluster, stream, joins)], relies_on=reliance)
+    return desk.record([Act(Cluster, stream, joins)], relies_on=reliance)
 
 
 def _joining(
@@ -263,33 +262,40 @@ def _joining(
     Refused: another cluster has one of them.
     """
     joining = desk.states(Unit, [Unit.stream_id(unit) for unit in units])
-    if strange := [u.code(1) for u in joining if not u.exists(from_day)]:
-        raise Refused(
-            f"ngày {viet_day(from_day)} không có đơn vị {', '.join(strange)}",
-            under=clause_about("cluster.members"),
-            field=field,
-        )
-    elsewhere = {
-        unit: c.names.last
-        for unit in units
-        for c in others
-        if c.memberships.clash(unit, from_day, to_day)
-    }
+    _must_exist(joining, from_day, field)
 
     def decision(cluster: Cluster) -> list[Event]:
-        return [
-            cluster.admit(
-                unit,
-                from_day=from_day,
-                to_day=to_day,
-                document=document,
-                elsewhere=elsewhere.get(unit),
-            )
-            for unit in units
-        ]
+        return [admission(cluster, unit, others, from_day, to_day, document) for unit in joining]
 
     placed = decision if field == "unit" else named_by(field, ("unit",), decision)
     return placed, {u.stream: u.version for u in joining}
+
+
+def admission(
+    cluster: Cluster,
+    unit: Unit,
+    others: Iterable[Cluster],
+    from_day: date,
+    to_day: date | None,
+    document: DocumentRef | None,
+) -> MemberAdmitted:
+    """Decide a membership, for an act, a season's files or a list of units.
+
+    Refused: the unit does not exist on the first day, or one of the `others` has it meanwhile.
+    """
+    _must_exist([unit], from_day, "unit")
+    code = unit.code(1)
+    held = ((other, other.memberships.clash(code, from_day, to_day)) for other in others)
+    elsewhere = next((f"{other.names.last} {b.days()}" for other, b in held if b), None)
+    return cluster.admit(
+        code, from_day=from_day, to_day=to_day, document=document, elsewhere=elsewhere
+    )
+
+
+def _must_exist(units: Sequence[Unit], day: date, field: str) -> None:
+    if strange := [unit.code(1) for unit in units if not unit.exists(day)]:
+        says = f"ngày {viet_day(day)} không có đơn vị {', '.join(strange)}"
+        raise Refused(says, under=clause_about("cluster.members"), field=field)
 
 
 @act(
@@ -319,7 +325,7 @@ def leave(
         CLUSTER.format(cluster=cluster),
         lambda c: c.leave(unit, to_day=to_day, document=document),
     )
-    return record_of_clusters(desk, [cluster], [leaving])
+    return desk.record([leaving])
 
 
 def record_with_departures(
@@ -353,9 +359,7 @@ def record_with_departures(
                 caused_by=0,
             )
     reliance = {**(relies_on or {}), **{c.stream: c.version for c in clusters}}
-    receipt = record_of_clusters(
-        desk, departures, [*acts, *departures.values()], relies_on=reliance
-    )
+    receipt = desk.record([*acts, *departures.values()], relies_on=reliance)
     later = (
         f"{desk.ledger.state(Unit, b.what).names.last} còn được ghi là thành viên của "
         f"{cluster.names.last} {b.days()}; hãy tuyên bố việc đưa vào đó ghi nhầm"

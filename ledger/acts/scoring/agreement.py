@@ -5,7 +5,6 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import on_card, record_with_reviews
 from ledger.acts.faults import at_places, of_part
 from ledger.acts.lookups import cluster_meeting, with_cards_here
 from ledger.acts.needed import NeededWhen, Paper, Reason, Seen
@@ -106,14 +105,7 @@ def agree(
         return Act(Scorecard, stream, of_part(decision, "cards", n))
 
     acts = [agreeing(n, card) for n, card in enumerate(cards) if card.unit in ours]
-    return record_with_reviews(
-        desk,
-        season,
-        units,
-        acts,
-        cause="SCORE_MOVED",
-        relies_on={held.stream: held.version} if held else None,
-    )
+    return desk.record(acts, relies_on={held.stream: held.version} if held else None)
 
 
 @act(
@@ -131,8 +123,8 @@ def verify(
     desk: Desk, season: SeasonCode, unit: UnitCode, *, document: Document | None = None
 ) -> Receipt:
     """Verify the agreed figures without changing them."""
-    return on_card(
-        desk, season, unit, lambda card: card.verify(document=document, rules=desk.scope.rules)
+    return desk.on(Scorecard, season, unit).decide(
+        lambda card: card.verify(document=document, rules=desk.scope.rules)
     )
 
 
@@ -211,10 +203,7 @@ def determine(  # noqa: PLR0913 — each is a field of the body
         papers, answered = [], []
     for reliance in [*(p.relies_on for p in papers), *(w.relies_on for w in answered)]:
         relies_on |= reliance
-    return on_card(
-        desk,
-        season,
-        unit,
+    return desk.on(Scorecard, season, unit).decide(
         at_places(
             lambda card: with_citations(card, answered).determine(
                 {line.criterion: line.points for line in lines},

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from datetime import date
 from typing import Any, NamedTuple
 
-from ledger.acts.act import Desk
+from ledger.acts.context import ActContext
 from ledger.acts.judging import would_record
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
@@ -66,7 +66,7 @@ class Compared(NamedTuple):
 
 
 def others_of(
-    desk: Desk, season: str, unit: str, criteria: str
+    desk: ActContext, season: str, unit: str, criteria: str
 ) -> tuple[dict[str, Others], dict[str, int]]:
     """Return what the other units achieved, by criterion, and the versions relied on."""
     histories, reliance = _known(desk, season, criteria)
@@ -74,14 +74,16 @@ def others_of(
     return of_set.others_of(unit), reliance
 
 
-def others_together(desk: Desk, season: str, criteria: str, acts: Sequence[Act[Any]]) -> Compared:
+def others_together(
+    desk: ActContext, season: str, criteria: str, acts: Sequence[Act[Any]]
+) -> Compared:
     """Return what all units achieved, once several acts on their cards are recorded."""
     histories, _ = _known(desk, season, criteria)
-    return _set(criteria, _with(histories, imagined(desk, acts)), _season(desk, season))
+    return _set(criteria, with_events(histories, imagined(desk, acts)), _season(desk, season))
 
 
 def others_measured(
-    desk: Desk, season: str, unit: str, measured: str | None
+    desk: ActContext, season: str, unit: str, measured: str | None
 ) -> tuple[Mapping[str, Others], Mapping[str, int]]:
     """Return what the other units achieved, if a measured value could be scored against it."""
     if measured is None:
@@ -92,51 +94,45 @@ def others_measured(
     return others_of(desk, season, unit, card.criteria)
 
 
-def recomputations(
-    desk: Desk, season: str, acts: Sequence[Act[Any]], criteria: Collection[str] = ()
+def lines_after(
+    desk: ActContext, acts: Sequence[Act[Any]], cards: Histories, criteria: Collection[str]
 ) -> Recomputed:
-    """Return how acts on cards change the lines of the cluster's cards.
+    """Return how acts change the lines of cards.
 
-    `criteria` are criteria sets, in addition to those of the cards, that are known to compare
-    units.
+    `cards` are the histories of the acts' own cards. `criteria` are criteria sets, in addition to
+    those of these cards, that are known to compare units.
     """
-    del season  # each set names its own
-    streams = [act.stream for act in acts if Scorecard.owns(act.stream)]
-    if not streams and not criteria:
-        return Recomputed()
-    before = desk.ledger.journal.histories(streams)
-    sets = dict.fromkeys([*criteria, *_comparing(before)])
-    if not sets and not any(act.kind is Chronicle for act in acts):
+    sets = dict.fromkeys([*criteria, *_comparing(cards)])
+    if not sets and not any(act.kind is Chronicle and act.stream in cards for act in acts):
         return Recomputed()
     made = imagined(desk, acts)
-    sets |= dict.fromkeys(_comparing(_with(before, made)))
-    found = Recomputed(reliance=versions(before))
+    sets |= dict.fromkeys(_comparing(with_events(cards, made)))
+    found = Recomputed(reliance=versions(cards))
     for of in sets:
         _recompute(desk, of.split("/")[1], of, made, found)
     return found
 
 
-def recomputations_of_clusters(
-    desk: Desk, clusters: Collection[str], acts: Sequence[Act[Any]]
-) -> Recomputed:
-    """Return how acts on memberships, and on cards, change lines; closed seasons keep members."""
+def comparing_in(desk: ActContext, clusters: Collection[str]) -> list[str]:
+    """Return the criteria sets that compare the members of clusters; closed seasons keep theirs."""
     journal = desk.ledger.journal
     listed = journal.streams(CriteriaSet.stream_prefix()) if clusters else ()
     streams = [s for s in listed if s.split("/")[2] in clusters]
     comparing = [s.stream for s in desk.states(CriteriaSet, streams) if s.compares]
-    open_ = [s for s in comparing if not _season(desk, s.split("/")[1]).closed]
-    return recomputations(desk, "", acts, open_)
+    return [s for s in comparing if not _season(desk, s.split("/")[1]).closed]
 
 
 def _recompute(
-    desk: Desk, season: str, criteria: str, made: Sequence[AnyRecorded], found: Recomputed
+    desk: ActContext, season: str, criteria: str, made: Sequence[AnyRecorded], found: Recomputed
 ) -> None:
     """Add how the assumed events change the lines under one criteria set."""
-    histories, reliance = _known(desk, season, criteria)
+    histories, reliance = _known(desk, season, criteria, made)
     found.reliance.update(reliance)
     year = _season(desk, season)
+    if opening := [r for r in made if r.stream == year.stream and not year.ends_on]:
+        year = Season.folded(year.stream, opening)
     was = _set(criteria, histories, year).achieved()
-    will_be = _set(criteria, _with(histories, made), year)
+    will_be = _set(criteria, with_events(histories, made), year)
     achieved = will_be.achieved()
     decisions: dict[str, list[Decision]] = {}
     for card, due in will_be.due():
@@ -148,7 +144,7 @@ def _recompute(
         found.cards.append((season, unit))
 
 
-def lines_due(desk: Desk, criteria: str) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
+def lines_due(desk: ActContext, criteria: str) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
     """Yield each line under a criteria set that is not as computed, with its card before it."""
     season = criteria.split("/")[1]
     return _set(criteria, _known(desk, season, criteria)[0], _season(desk, season)).due()
@@ -181,11 +177,17 @@ def _whose(recorded: AnyRecorded) -> tuple[str, ...]:
     return (codes[1],) if kind == "scorecard" else recorded.facts.concerns()
 
 
-def _known(desk: Desk, season: str, criteria: str) -> tuple[dict[str, Any], dict[str, int]]:
-    """Return the histories of a set's cluster and its units' cards, with their versions."""
+def _known(
+    desk: ActContext, season: str, criteria: str, made: Sequence[AnyRecorded] = ()
+) -> tuple[dict[str, Any], dict[str, int]]:
+    """Return the histories of a set's cluster and its units' cards, with their versions.
+
+    The units that assumed events admit are among them.
+    """
     stream = Cluster.stream_id(criteria.split("/")[2])
-    cluster = desk.state(Cluster, stream)
-    units = dict.fromkeys(b.what for b in cluster.members)
+    before = desk.ledger.journal.histories([stream])
+    clusters = (Cluster.folded(stream, h[stream]) for h in (before, with_events(before, made)))
+    units = dict.fromkeys(b.what for cluster in clusters for b in cluster.members)
     histories = desk.ledger.journal.histories(
         [stream, *(Scorecard.stream_id(season, unit) for unit in units)]
     )
@@ -223,7 +225,10 @@ def _comparing(histories: Histories) -> list[str]:
     return [card.criteria for card in cards if card.compares]
 
 
-def _with(histories: Histories, made: Sequence[AnyRecorded]) -> dict[str, Sequence[AnyRecorded]]:
+def with_events(
+    histories: Histories, made: Sequence[AnyRecorded]
+) -> dict[str, Sequence[AnyRecorded]]:
+    """Return histories with the assumed events of their streams."""
     after = {stream: tuple(history) for stream, history in histories.items()}
     for recorded in made:
         if recorded.stream in after:
@@ -231,7 +236,7 @@ def _with(histories: Histories, made: Sequence[AnyRecorded]) -> dict[str, Sequen
     return dict(after)
 
 
-def _season(desk: Desk, season: str) -> Season:
+def _season(desk: ActContext, season: str) -> Season:
     known = desk.scope.season_state
     if known is not None and known.code(1) == season:
         return known
@@ -243,6 +248,6 @@ def versions(histories: Histories) -> dict[str, int]:
     return {stream: len(history) for stream, history in histories.items()}
 
 
-def imagined(desk: Desk, acts: Sequence[Act[Any]]) -> list[AnyRecorded]:
+def imagined(desk: ActContext, acts: Sequence[Act[Any]]) -> list[AnyRecorded]:
     """Return the events that the acts would record, with the positions that they would get."""
     return would_record(desk.ledger.journal, acts, desk.mandate)

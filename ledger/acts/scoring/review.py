@@ -7,7 +7,6 @@ from typing import Annotated, Any
 from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
-from ledger.acts.awarding.award_flags import on_card, record_with_reviews
 from ledger.acts.faults import at_places, of_part
 from ledger.acts.lookups import (
     cards_here,
@@ -86,7 +85,7 @@ REPRIMANDS = clause_about("reprimand.batch")
 )
 def open_review(desk: Desk, season: SeasonCode, unit: UnitCode) -> Receipt:
     """Begin the review of the latest submission."""
-    return on_card(desk, season, unit, lambda card: card.open_review())
+    return desk.on(Scorecard, season, unit).decide(lambda card: card.open_review())
 
 
 @act(
@@ -134,7 +133,7 @@ def score(
             conflict=conflict(desk, unit),
         )
 
-    return on_card(desk, season, unit, decision, relies_on=relies_on)
+    return desk.on(Scorecard, season, unit).decide(decision, relies_on=relies_on)
 
 
 def scorer(desk: Desk, card: Scorecard, criterion: str) -> str:
@@ -185,10 +184,7 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
     """
     at, relies_on = _at_meeting(desk, season, meeting)
     others, versions = others_measured(desk, season, unit, measured)
-    return on_card(
-        desk,
-        season,
-        unit,
+    return desk.on(Scorecard, season, unit).decide(
         lambda card: card.adjust(
             criterion,
             points,
@@ -276,8 +272,7 @@ def on_lines(
     Its errors name the places of the card's lines in the act's `lines`.
     """
     acts = acts_on_lines(desk, season, units, decision)
-    named = [act.stream.rpartition("/")[2] for act in acts]
-    return record_with_reviews(desk, season, named, acts, cause="SCORE_MOVED", relies_on=relies_on)
+    return desk.record(acts, relies_on=relies_on)
 
 
 def acts_on_lines(
@@ -358,10 +353,7 @@ def apply_reprimand(  # noqa: PLR0913 — each is a field of the body
     seen_card = desk.state(Scorecard, at).version
     paper = paper_for(desk, unit, batch_season or season, batch, document)
     (stream, code), *elsewhere = paper.places
-    return on_card(
-        desk,
-        season,
-        unit,
+    return desk.on(Scorecard, season, unit).decide(
         lambda card: card.apply_reprimand(
             criterion,
             points,
@@ -408,10 +400,7 @@ def reverse_reprimand(
     at = CARD.format(season=season, unit=unit)
     seen_card = desk.state(Scorecard, at).version
     paper = withdrawal_of(desk, withdrawal, "withdrawal")
-    return on_card(
-        desk,
-        season,
-        unit,
+    return desk.on(Scorecard, season, unit).decide(
         lambda card: with_citations(card, [paper]).reverse_reprimand(
             points,
             seen=seen,
@@ -442,11 +431,8 @@ def complete_review(
     desk: Desk, season: SeasonCode, unit: UnitCode, *, with_deputy: WithDeputy = False
 ) -> Receipt:
     """Close the review with its total."""
-    return on_card(
-        desk,
-        season,
-        unit,
-        lambda card: card.complete_review(with_deputy=with_deputy, conflict=conflict(desk, unit)),
+    return desk.on(Scorecard, season, unit).decide(
+        lambda card: card.complete_review(with_deputy=with_deputy, conflict=conflict(desk, unit))
     )
 
 

@@ -6,7 +6,6 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import on_card
 from ledger.acts.lookups import criteria_for, registered_units
 from ledger.acts.needed import Needed, NeededWhen, Reason
 from ledger.acts.offering import SELF_SCORING, Offering
@@ -147,13 +146,8 @@ def _first_points(
         )
         return (sent, ReviewOpened(submission=sent.submission)) if entered_by else sent
 
-    return on_card(
-        desk,
-        season,
-        unit,
-        decision,
-        relies_on={criteria.stream: criteria.version, **versions},
-        criteria=[criteria.stream] if compared else (),
+    return desk.on(Scorecard, season, unit).decide(
+        decision, relies_on={criteria.stream: criteria.version, **versions}
     )
 
 
@@ -182,10 +176,7 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
             last, set_by = by_rules.last, "quy định"
         elif due:
             last = yearly_day(due[0], *days)
-    return on_card(
-        desk,
-        season,
-        unit,
+    return desk.on(Scorecard, season, unit).decide(
         lambda card: card.miss(
             reason=reason, on=desk.mandate.on, due=last, set_by=set_by, no_head=_no_head(desk)
         ),
@@ -208,8 +199,8 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
 )
 def send_back(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
     """Send the card back to the unit before the review."""
-    return on_card(
-        desk, season, unit, lambda card: card.send_back(reason=reason, no_head=_no_head(desk))
+    return desk.on(Scorecard, season, unit).decide(
+        lambda card: card.send_back(reason=reason, no_head=_no_head(desk))
     )
 
 
@@ -331,10 +322,7 @@ def close(
         if outcome == "CARRIED":
             with desk.faults.at():
                 ended.must_be_succeeded_by(successor)
-    return on_card(
-        desk,
-        season,
-        unit,
+    return desk.on(Scorecard, season, unit).decide(
         lambda card: card.close(outcome, reason=reason, successor=successor, document=document),
         relies_on=relies_on,
     )

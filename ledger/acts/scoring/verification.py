@@ -8,7 +8,6 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import on_card, record_with_reviews
 from ledger.acts.combined import Combined
 from ledger.acts.faults import at_places, of_part
 from ledger.acts.lookups import cards_here, with_cards_here
@@ -138,9 +137,8 @@ def verify_scores(
                 or part.ledger.state(Scorecard, season, unit).waits_for_council(rules)
             ]
             if acts:
-                theirs = [one.stream.rpartition("/")[2] for one in acts]
                 there = replace(part, scope=scope)
-                record_with_reviews(there, season, theirs, acts, cause="SCORE_MOVED")
+                there.record(acts)
     receipt = whole.record()
     left = (card for card in cards if not units and card.code(2) not in named)
     notices = map(names_now(desk.ledger).within, _passed_over(left))
@@ -180,7 +178,9 @@ def _set(desk: Desk, season: str, line: VerifiedLine, document: DocumentRef | No
         )
 
     relies_on = {stream: n for paper in papers for stream, n in paper.relies_on.items()}
-    on_card(desk, season, line.unit, at_places(decision, "lines", [()]), relies_on=relies_on)
+    desk.on(Scorecard, season, line.unit).decide(
+        at_places(decision, "lines", [()]), relies_on=relies_on
+    )
 
 
 def _passed_over(cards: Iterable[Scorecard]) -> Iterator[str]:

@@ -12,7 +12,6 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import record_with_reviews
 from ledger.acts.combined import Combined
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import cards_here, conflict, criteria_for, with_cards_here
@@ -290,10 +289,7 @@ def submit_scores(
         acts = sending(
             lambda unit: known[sets[unit]].others_of(unit) if sets[unit] in known else {}
         )
-    named = [act.stream.rpartition("/")[2] for act in acts]
-    return record_with_reviews(
-        desk, season, named, acts, cause="SCORE_MOVED", criteria=sorted(comparing)
-    )
+    return desk.record(acts)
 
 
 @contextmanager
@@ -336,7 +332,7 @@ def _each(
         if not named:
             raise none_waits(cards)
     acts = [Act(Scorecard, CARD.format(season=season, unit=u), decide) for u, decide in named]
-    return record_with_reviews(desk, season, [u for u, _ in named], acts, cause="SCORE_MOVED")
+    return desk.record(acts)
 
 
 def none_waits(cards: Sequence[Scorecard]) -> WrongStage:

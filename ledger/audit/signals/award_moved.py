@@ -30,18 +30,19 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
         last = flags[-1].facts if flags else None
         unit = record.units.get(grant.unit)
         changes = [c for c in unit.changes if c.event.order > grant.decided.order] if unit else []
-        corrected = grounds.corrected
+        corrected, unflagged = grounds.corrected, grounds.unflagged
         had = corrected.points if corrected else then.points
         gained = unit.total - had if unit and had is not None else NO_POINTS
         if last and last.after.conclusion != then.conclusion:
             now = last.after.model_copy(update={"points": unit.total}) if unit else last.after
             since = f"sau đó {CAUSES[last.cause]}, nay xét theo quy định: {now.words(last.said)}"
-        elif unit and gained and (changes or flags):
+        elif unit and gained and (changes or flags or unflagged):
             since = f"tổng điểm nay là {viet(unit.total)}"
         else:
             continue
         stake = record.stakes.of_points(unit, gained) if unit and gained else NO_STAKE
-        if last and last.contradicts and not grant.decided.facts.against_rules:
+        is_unmet = grounds.is_unmet if unflagged else last and last.contradicts
+        if is_unmet and not grant.decided.facts.against_rules:
             stake = stake._replace(level="AWARD", says=f"Không còn đủ điều kiện: {grant.award}")
         total = "" if then.points is None else f" khi có {viet(then.points)} điểm"
         total = f" khi {corrected.says}" if corrected else total
@@ -52,6 +53,7 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
             about=[grant.unit, grant.decided.facts.level],
             positions=[
                 at,
+                *([unflagged.position] if unflagged else ()),
                 *(change.position for change in changes),
                 *(position for r in flags for position in (r.facts.because_of, r.position)),
             ],

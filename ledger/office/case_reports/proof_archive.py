@@ -9,7 +9,8 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade, EvidenceBundles
 from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.evidence.archive import INDEX

@@ -17,7 +17,8 @@ from urllib.parse import urlsplit
 
 from psycopg.errors import UniqueViolation
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.journal.accounts import IssuerAccount
 from ledger.journal.statements import Write, columns
 from ledger.kernel.actors import Actor

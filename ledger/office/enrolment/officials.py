@@ -11,7 +11,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any, NamedTuple
 
-from ledger.acts.act import ACTIONS
+from ledger.acts.act import ACTIONS, Desk
 from ledger.acts.organising.new_codes import person_code
 from ledger.acts.policy import Scope, require
 from ledger.acts.rights import granted_role
@@ -225,11 +225,10 @@ class Enrolling:
         """Record what was planned. Conflict: roles or names changed meanwhile."""
         acts, writes, enrolled = self.finished(inviting)
         first = not ever_linked(self._ledger)
-        self._ledger.journal.record(
+        Desk(self._ledger, Mandate(by=self._by, on=self._today), Scope()).record(
             acts,
-            under=Mandate(by=self._by, on=self._today),
             relies_on={stream: len(history) for stream, history in self.plan.histories.items()},
-            writes=[*writes, *beside],
+            beside=[*writes, *beside],
         )
         if first:
             end_sessions_if_invited(self._ledger, enrolled)

@@ -12,8 +12,8 @@ from hashlib import sha256
 from typing import NamedTuple, TypeVar
 
 from ledger.acts.act import Desk
-from ledger.acts.awarding.award_flags import record_of_clusters
 from ledger.acts.lookups import CODED
+from ledger.acts.organising.clusters import admission
 from ledger.acts.organising.new_codes import NewCodes
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.policy import SEASON_LOAD, require, resolve
@@ -206,7 +206,6 @@ class UnitChanges:
         new = [stream.partition("/")[2] for stream in touched if stream not in plan.histories]
         relies_on = {f"{kind}/{code}": 0 for code in new for kind in CODED}
         relies_on |= {stream: len(history) for stream, history in plan.histories.items()}
-        clusters = [s.partition("/")[2] for s in touched if Cluster.owns(s)]
         under = Mandate(by=self._by, on=self._today, regulation=scope.regulation, rules=scope.rules)
         first = not ever_linked(self._ledger)
         rulings = [*self._rulings] if self.changed else []
@@ -214,9 +213,7 @@ class UnitChanges:
         if begins and self.answers.preview and self._day != self.terms.signed_on:
             rulings.append(f"«Từ ngày {viet_day(self._day)}» {CHOSEN}")
         noted = noting_rulings(self._by, rulings)
-        receipt = record_of_clusters(
-            Desk(self._ledger, under, scope),
-            [code for code in clusters if code not in new],
+        receipt = Desk(self._ledger, under, scope).record(
             [
                 *plan.acts(),
                 *of_people,
@@ -431,10 +428,20 @@ class UnitChanges:
                     leading = ", thôi làm trưởng, phó ở đó" if len(left) > 1 else ""
                     self.units[unit].changes.append(f"Rời {old.names.last}{leading}")
                 cluster = self._cluster(code)
-                admitted = cluster.admit(unit, from_day=day, document=self._paper)
+                admitted = admission(cluster, self._existing(unit), (), day, None, self._paper)
                 self._put(Cluster, cluster.stream, admitted, behalf=self._founder)
                 self._admits = True
                 self.units[unit].changes.append(f"Vào {cluster.names.last}")
+
+    def _existing(self, code: str) -> Unit:
+        """Return a unit; one that the ledger knows only from a later day begins on the list's."""
+        unit = self._plan.state(Unit, Unit.stream_id(code))
+        if unit.from_day and unit.from_day > self._day:
+            earlier = unit.register_earlier(unit.names.on(unit.from_day), from_day=self._day)
+            self._put(Unit, unit.stream, earlier)
+            days = f"{viet_day(self._day)}; sổ đang ghi từ ngày {viet_day(unit.from_day)}"
+            self.units[code].changes.append(f"Đơn vị có từ ngày {days}")
+        return self._plan.state(Unit, unit.stream)
 
     def _without_leaders(self, row: FileRow) -> None:
         """Leave out heads that the regulation does not have; a page asks first."""

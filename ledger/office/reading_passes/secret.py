@@ -6,8 +6,9 @@ from datetime import date, timedelta
 from hashlib import sha256
 from typing import NamedTuple
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
 from ledger.acts.administering.reading_passes import passes_of
+from ledger.acts.submitting import put
 from ledger.aggregates.reading_pass import STREAM, PassIssued
 from ledger.journal.server.replication import UNCONFIRMED
 from ledger.kernel.actors import Actor

@@ -1,7 +1,8 @@
 """Plan self-scores that are computed by comparing the units of a cluster (tính theo cụm, khối).
 
 Each scorecard is planned using those planned before it. The lines that it changes on other cards
-are planned directly after it, and name its future position as their cause.
+are planned directly after it, and name its future position as their cause. So each has the day of
+its cause, and the files' points are checked against the result. `Desk.record` adds all else.
 """
 
 from collections.abc import Sequence
@@ -16,7 +17,7 @@ from ledger.journal.journal import Decided
 from ledger.ledger import Ledger
 from ledger.office.season_files.check import Check
 from ledger.office.season_files.files import SeasonFiles
-from ledger.rulebook.formulas import Quantitative
+from ledger.rulebook.leaf import compares
 
 
 def compared_in(check: Check, criteria: str) -> Compared:
@@ -45,13 +46,9 @@ def recompute_joined(check: Check) -> None:
 
 def _recompute(check: Check, criteria: str, unit: str, on: date, nth: int) -> None:
     """Plan the lines whose figures change because of the nth planned event, which is a unit's."""
-    together = compared_in(check, criteria)
-    for one in sorted(together.units & together.cards.keys()):
-        card = together.cards[one]
-        for due in card.recomputed(together.others_of(one)):
-            made = decision(card, due, nth, None if one == unit else unit)
-            check.plan.put(Scorecard, card.stream, partial(_made, made), on=on)
-            card = check.plan.state(Scorecard, card.stream)
+    for card, due in compared_in(check, criteria).due():
+        made = decision(card, due, nth, None if card.code(2) == unit else unit)
+        check.plan.put(Scorecard, card.stream, partial(_made, made), on=on)
 
 
 def _made(decided: Decided, _: Scorecard) -> Decided:
@@ -63,7 +60,7 @@ def cards_about(ledger: Ledger, files: SeasonFiles, units: Sequence[str]) -> lis
     season = files.season["id"]
     found = [Scorecard.stream_id(season, unit) for unit in units]
     rules = (row["rule"] for row in files.criteria.rows)
-    if any(isinstance(r, Quantitative) and r.formula == "AGAINST_LEADER" for r in rules) or any(
+    if any(map(compares, rules)) or any(
         issued.compares for issued in ledger.states(CriteriaSet, season).values()
     ):
         found += ledger.journal.streams(Scorecard.stream_prefix(season))

@@ -9,8 +9,9 @@ from dataclasses import replace
 from datetime import date
 from typing import Any
 
+from ledger.acts.act import Desk
 from ledger.acts.organising.persons import ROLES
-from ledger.acts.policy import LEDGER_INIT
+from ledger.acts.policy import LEDGER_INIT, Scope
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council, Level
 from ledger.aggregates.role_binding import AdministratorAppointed, RoleBinding
@@ -132,11 +133,11 @@ def appoint_administrator(
     faults.check(bool(reason.strip()), "phải nêu lý do", field="reason")
     faults.refuse()
     appointed = AdministratorAppointed(body=body, reason=reason, document=document)
-    return ledger.journal.decide(
+    under = Mandate(by=Actor(person=person, body=body, role=Role.ADMIN), on=today)
+    return Desk(ledger, under, Scope()).decide(
         RoleBinding,
         ROLES.format(person=person),
         lambda roles: (appointed, roles.grant(body, Role.ADMIN, from_day=today, document=document)),
-        under=Mandate(by=Actor(person=person, body=body, role=Role.ADMIN), on=today),
     )
 
 

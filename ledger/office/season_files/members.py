@@ -11,6 +11,7 @@ from datetime import date, timedelta
 from functools import partial
 from typing import NamedTuple
 
+from ledger.acts.organising.clusters import admission
 from ledger.aggregates.cluster import (
     Cluster,
     ClusterEstablished,
@@ -375,14 +376,8 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
         return _same_membership(check, row, days.last, there[-1])
     if not meets_season(check, table, row) or not _lives(check, row):
         return False
-    elsewhere = next(
-        (
-            f"{m.cluster} từ ngày {viet_day(m.from_day)}"
-            for m in known
-            if m.cluster != row["cluster"] and days.meet(Days(m.from_day, m.to_day))
-        ),
-        None,
-    )
+    joining = check.plan.state(Unit, Unit.stream_id(unit))
+    others = [check.held(Cluster, Cluster.stream_id(m.cluster)) for m in known]
     if not cluster_stands(check, row["cluster"]):
         return False
     clusters = check.files.clusters.rows_by("cluster")
@@ -392,13 +387,7 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
         At(table, row, "unit"),
         Cluster,
         stream,
-        lambda cluster: cluster.admit(
-            unit,
-            from_day=days.first,
-            to_day=days.last,
-            document=DocumentRef(printed=paper),
-            elsewhere=elsewhere,
-        ),
+        lambda cluster: admission(cluster, joining, others, *days, DocumentRef(printed=paper)),
         on=days.first,
         behalf=_founder(check),
     )

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection
 
+from ledger.acts.act import Desk
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.policy import SEASON_LOAD, Scope, require
 from ledger.aggregates.body import BodyKind
@@ -62,6 +63,7 @@ _COUNTED = {
     "scorecard.self-score-submitted.v1": "phiếu tự chấm",
     "scorecard.line-recomputed.v1": "dòng điểm tính lại",
     "scorecard.recomputation-flagged.v1": "dòng điểm đã khóa cần xem lại",
+    "award.review-flagged.v1": "khen thưởng đã tặng cần xem xét lại",
 }
 
 Totals = tuple[tuple[str, Decimal | None], ...]
@@ -172,8 +174,8 @@ def season_load(
         ledger.journal.wait_replicated()  # «nothing new» vouches for what was read
         return Loaded(season, (), remarks=remarks)
     acts += noting_rulings(by, rulings_said(answers.preview) if answers.preview else ())
-    mandate = replace(mandate, rules=rules)
-    receipt = ledger.journal.record(acts, under=mandate, content=content, relies_on=relies_on)
+    desk = Desk(ledger, replace(mandate, rules=rules), Scope(), content)
+    receipt = desk.record(acts, relies_on=relies_on)
     return Loaded(season, receipt.events, receipt.again, remarks, totals)
 
 

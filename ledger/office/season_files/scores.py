@@ -41,7 +41,7 @@ from ledger.office.season_files.line_points import as_meant
 from ledger.office.season_files.members import cluster_stands, in_file
 from ledger.office.season_files.rules import is_measure
 from ledger.rulebook.formulas import SCALE, Lookup, Measured, PassFail
-from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.leaf import Leaf, compares
 from ledger.tables.cells import MEASURED
 from ledger.tables.file_table import FileRow
 
@@ -216,8 +216,8 @@ def _submit(
         return
     leaves = criteria.leaves(unit)
     lines = [_scored(row, leaves[row["code"]]) for row in rows]
-    compares = any(leaf.compares for leaf in leaves.values())
-    others = compared_in(check, criteria.stream).others_of(unit) if compares else {}
+    is_compared = any(leaf.compares for leaf in leaves.values())
+    others = compared_in(check, criteria.stream).others_of(unit) if is_compared else {}
     notes = [LineNote(criterion=row["code"], note=row["note"]) for row in rows if row["note"]]
     sent = check.put(
         At(table, rows[0], "unit"),
@@ -236,7 +236,7 @@ def _submit(
         on=on,
         behalf=unit,
     )
-    if sent and compares:
+    if sent and is_compared:
         recompute(check, criteria.stream, unit, on)
 
 
@@ -327,10 +327,6 @@ def _same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date)
         check.season_differs("self_scored_on", sent.on, sent, way)
 
 
-def _compares(line: Line) -> bool:
-    return Leaf(line.type, line.max, line.scored_by, rule=line.rule).compares
-
-
 def _lines(sent: AnyRecorded) -> dict[str, Line]:
     return {line.criterion: line for line in sent.facts.lines}
 
@@ -349,7 +345,7 @@ def _other(row: FileRow, line: Line | None, sent: AnyRecorded) -> dict[str, obje
         "measured": line.key or line.measured,
         "evidence": " | ".join(paper.printed for paper in line.evidence) or None,
     }
-    if line.rule is not None and (row["points"] is None or _compares(line)):
+    if line.rule is not None and (row["points"] is None or compares(line.rule)):
         del held["points"]
     if not sent.erased:
         held["note"] = notes.get(line.criterion)

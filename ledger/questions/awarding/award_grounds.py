@@ -14,6 +14,7 @@ from itertools import groupby
 from ledger.aggregates.award import Award, Level, Verdict, contradicts
 from ledger.aggregates.award.events import only_lowered
 from ledger.aggregates.award.wording import Wording, recorded_names
+from ledger.aggregates.scorecard import LineRecomputed, SelfScoreSubmitted
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import VIETNAM, Points, viet, viet_day
@@ -21,6 +22,8 @@ from ledger.projections.card_score import scores_of
 from ledger.projections.cluster_result import MemberResult
 from ledger.projections.eligibility import UnitCase, case, verdict_for
 from ledger.rulebook.regulation import Regulation
+
+_FROM_FILES = (SelfScoreSubmitted, LineRecomputed)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -132,6 +135,18 @@ class AwardGrounds:
     def flags(self) -> list[AnyRecorded]:
         """The flags on the step, if it is a grant; also the closed ones."""
         return [r for r, _ in self.member.award.reviews if r.facts.decided == self.step.position]
+
+    @property
+    def unflagged(self) -> AnyRecorded | None:
+        """The event that moved a grant's total without a flag, as loaded files did before 0.6.0."""
+        flags, card = self.flags, self.member.card_events
+        since = max(r.position for r in (self.step, *flags))
+        later = standing([r for r in card if r.position > since])
+        loaded = [r for r in later if isinstance(r.facts, _FROM_FILES) and not r.corrects]
+        if not loaded or self.now is None:
+            return None
+        told = flags[-1].facts.after if flags else self.corrected or self.then
+        return loaded[-1] if self.now.points != told.points else None
 
     @cached_property
     def is_unmet(self) -> bool:

@@ -2,7 +2,8 @@
 
 import pytest
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.audit.evidence.zip import unpacked
 from ledger.kernel.actors import Actor, Role
 from ledger.office.desk import papers

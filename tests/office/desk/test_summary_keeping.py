@@ -12,9 +12,10 @@ from starlette.testclient import TestClient
 from api.app import create_app
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.series import ActSeries
+from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.audit.evidence.bundle import bundle

@@ -6,7 +6,8 @@ from datetime import date
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.office.desk import forms, letters, local_accounts, sessions
 from ledger.office.desk.delivery import Mail, MailFile, deliver

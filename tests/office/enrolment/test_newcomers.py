@@ -5,7 +5,8 @@ from stat import S_IMODE
 
 import pytest
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Conflict, Refused
 from ledger.office.desk import letters, local_accounts

@@ -5,7 +5,8 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, Scorecard
 from ledger.journal.journal import Mandate

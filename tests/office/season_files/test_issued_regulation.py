@@ -2,7 +2,8 @@
 
 from datetime import date
 
-from ledger.acts.act import ACTIONS, put
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.office.season_files import season_load
 from tests.office.season_files.office import OFFICER, SEASON, faults
 from tests.regulations.ward import WARD

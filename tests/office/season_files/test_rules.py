@@ -332,7 +332,7 @@ def test_a_unit_of_another_cluster_in_the_ledger_is_told(founded, directory):
     )
     assert found == [
         (
-            "units.csv, dòng 2, cột unit: «PX01» đơn vị PX01 đang là thành viên của C1 từ ngày "
+            "units.csv, dòng 2, cột unit: «PX01» đơn vị PX01 đang là thành viên của Cụm thi đua các phường Mẫu từ ngày "
             "01/01/2024; một đơn vị chỉ thuộc một cụm, khối tại một thời điểm (điều khoản A.I.1)"
         )
     ]

@@ -22,6 +22,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet
+from ledger.questions.awarding.award_grounds import AwardGrounds
 from ledger.questions.awarding.award_register import case_of_award, is_passed_over
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.working_year.dossier import Dossier
@@ -62,6 +63,33 @@ def awards(of: Dossier) -> Iterator[Finding]:
             positions=(flagged.facts.decided, flagged.facts.because_of, flagged.position),
             arose_on=flagged.on, **cured(cures),
         )  # fmt: skip
+
+
+def unflagged(of: Dossier) -> Iterator[Finding]:
+    """Granted awards whose total has moved, though no flag was recorded (R-27)."""
+    for unit, history in _awards(of).items():
+        decided = {r.facts.level: r for r in history if isinstance(r.facts, AwardDecided)}
+        card = of.streams.get(Scorecard.stream_id(of.code, unit), ())
+        for level, grant in decided.items():
+            if grant.facts.outcome != "GRANTED" or not card or card[-1].position < grant.position:
+                continue
+            grounds = AwardGrounds(of.result.units[unit], grant)
+            if (cause := grounds.unflagged) is None or (now := grounds.now) is None:
+                continue
+            stored = (r.facts for r in of.with_errors.get(grant.stream, ()))
+            if any(type(e) is AwardReviewFlagged and e.after.points == now.points for e in stored):
+                continue  # it had its flag, which was declared an error
+            cancelled = [*_cancelled(of, grant)]
+            if cancelled and cancelled[0].position < cause.position:
+                continue
+            yield Finding(
+                code="MOVED_AFTER_AWARD", clause=clause_about("award.decide"), rule="R-27",
+                says=f"{grant.facts.said.award(level)} được tặng khi có "
+                f"{viet(grounds.then.points)} điểm, nay là {viet(now.points)} điểm; "
+                "chưa đánh dấu xem xét lại",
+                unit=unit, positions=(grant.position, cause.position),
+                arose_on=max(grant.on, cause.on), **cured(cancelled),
+            )  # fmt: skip
 
 
 def _cancelled(of: Dossier, recorded: AnyRecorded) -> Iterator[AnyRecorded]:

@@ -59,6 +59,7 @@ from ledger.questions.working_year.findings.awards import (
     over_quota,
     steps_left_out,
     unequal_ties,
+    unflagged,
 )
 from ledger.questions.working_year.findings.charges import off_tariff
 from ledger.questions.working_year.findings.duties import missed
@@ -86,7 +87,8 @@ _ONE_DAY = timedelta(days=1)
 
 def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
     """Return the findings, without the flags that only bring an award's verdict back."""
-    found = *findings_to_seal(of, known), *(f for f in miscounted(of) if f.arose_on <= of.on)
+    never_sealed = (f for f in miscounted(of) if f.arose_on <= of.on)
+    found = *findings_to_seal(of, known), *never_sealed, *as_of_its_day(of, [*unflagged(of)])
     return tuple(
         one
         for one in sorted(found, key=_order)
