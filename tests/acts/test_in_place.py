@@ -484,14 +484,14 @@ def test_a_case_that_counts_for_another_unit_is_not_changed_under_that_decision(
 @pytest.fixture
 def meanwhile(monkeypatch):
     """Do something once, after a correction has read the ledger and before it records."""
-    record, works = in_place.record_with_flags, []
+    record, works = in_place.in_one_cluster, []
 
     def later(*given, **named):
         while works:
             works.pop()()
         return record(*given, **named)
 
-    monkeypatch.setattr(in_place, "record_with_flags", later)
+    monkeypatch.setattr(in_place, "in_one_cluster", later)
     return works.append
 
 

@@ -378,7 +378,7 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
         return False
     joining = check.plan.state(Unit, Unit.stream_id(unit))
     others = [check.held(Cluster, Cluster.stream_id(m.cluster)) for m in known]
-    if not cluster_stands(check, row["cluster"]):
+    if joining.from_day is None or not cluster_stands(check, row["cluster"]):
         return False
     clusters = check.files.clusters.rows_by("cluster")
     of_cluster = (r["decision"] for r in clusters.get(row["cluster"], ()))

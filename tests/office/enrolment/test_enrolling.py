@@ -8,6 +8,7 @@ from starlette.testclient import TestClient
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
+from ledger.aggregates.unit import Unit
 from ledger.kernel.actors import Actor, Role
 from ledger.office.desk import forms, letters, local_accounts, sessions
 from ledger.office.desk.delivery import Mail, MailFile, deliver
@@ -314,3 +315,13 @@ def test_the_list_bears_the_day_of_the_decision_that_is_sent_with_it(ledger):
     events = [ledger.journal.at(n + 1) for n in range(before, ledger.journal.head()[0])]
     of_block = [event for event in events if event.stream.startswith("cluster/")]
     assert {(e.on, e.facts.from_day) for e in of_block} == {(date(2026, 1, 5), FIRST)}
+
+
+def test_a_list_admits_no_unit_before_its_first_day_but_says_that_it_began_earlier(ledger):
+    unit = ACTIONS["unit.register"].body(code="SEN", name="Trường Sen", from_day=TODAY)
+    put(ledger, "unit.register", {}, unit, by=actor(Role.STANDING_BODY))
+    clerk = seated(ledger)
+    shown = send(clerk, "Trường Sen;Khối Trường học;;;;\n")
+    assert "Đơn vị có từ ngày 01/01/2026; sổ đang ghi từ ngày 26/12/2026" in shown
+    clerk.press("Ghi vào sổ")
+    assert ledger.state(Unit, "SEN").exists(FIRST)

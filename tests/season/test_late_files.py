@@ -1,0 +1,100 @@
+"""A late self-score that takes a granted flag's points away, as acts and as files."""
+
+from datetime import date
+
+import pytest
+
+from ledger.acts import act
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.audit.signals.query import signals
+from ledger.office.season_files import season_load
+from ledger.questions.working_year.calendar import findings_of_season
+from tests.season import world
+from tests.season.late_files import ACHIEVED, CLERK, by_acts, by_files, write_files
+from tests.season.story import HEAD, UNIT, UNITS
+from tests.season.world import actor, member, paper
+
+GRANTED, LATER = date(2024, 12, 15), date(2024, 12, 28)
+FLAG = {"level": "CITY_FLAG"}
+
+
+@pytest.fixture
+def granted(story):
+    """The ward leads its cluster, and has the city's flag before its card is locked."""
+    story.put(
+        "criteria.issue", {"cluster": "C1", "group": "CHUNG"}, HEAD, date(2024, 3, 2),
+        **world.computing(UNITS), document=paper(6), reason="chấm theo kết quả",
+    )  # fmt: skip
+    achieved = ACHIEVED | {"I.1": "110", "II.1": "HTXS"}
+    lines = [{"criterion": c, "measured" if v.isdigit() else "key": v} for c, v in achieved.items()]
+    story.on_card("submit", member(UNIT), date(2024, 12, 2), lines=lines)
+    story.rated("EXCELLENT", "OFFICIAL", date(2024, 12, 3))
+    story.put(
+        "award.decide",
+        {"unit": UNIT},
+        actor("UBTP"),
+        GRANTED,
+        **FLAG,
+        outcome="GRANTED",
+        document=paper(7),
+    )
+    return story
+
+
+def criteria(story):
+    return story.ledger.state(CriteriaSet, "2024", "C1", "CHUNG")
+
+
+def load(story, folder):
+    write_files(story.ledger, criteria(story), folder)
+    return season_load(story.ledger, folder, by=CLERK)
+
+
+def moved(story):
+    listed = findings_of_season(story.ledger, "2024").findings
+    return [f for f in listed if f.finding == "MOVED_AFTER_AWARD" and not f.cured_on]
+
+
+def strengths(story):
+    return [s.strength for s in signals(story.ledger, "2024").signals if s.code == "AWARD_MOVED"]
+
+
+def test_a_file_has_the_same_consequences_as_its_acts(granted):
+    followed = by_files(granted.ledger, criteria(granted))
+    assert followed == by_acts(granted.ledger, criteria(granted))
+    assert [stream for stream, *_ in followed] == [f"scorecard/2024/{UNIT}", f"award/2024/{UNIT}"]
+
+
+def test_a_load_flags_the_award_and_gives_a_finding_and_a_strong_signal(granted, tmp_path):
+    loaded = load(granted, tmp_path)
+    *_, line, flag = loaded.events
+    assert "1 khen thưởng đã tặng cần xem xét lại" in loaded.words()
+    assert (flag.facts.because_of, flag.facts.contradicts) == (line.position, True)
+    assert [finding.positions[-1] for finding in moved(granted)] == [flag.position]
+    assert strengths(granted) == ["STRONG"]
+
+    granted.put(
+        "event.declare-error", {"position": flag.position}, actor("HD"), LATER, reason="nhầm"
+    )
+    assert moved(granted) == []
+
+
+def test_an_award_that_an_earlier_release_left_unflagged_is_found_until_it_is_reviewed(
+    granted, tmp_path, monkeypatch
+):
+    assert moved(granted) == strengths(granted) == []
+    with monkeypatch.context() as earlier:
+        earlier.setattr(act, "consequences", lambda *_: ([], {}))
+        line = load(granted, tmp_path).events[-1]
+    (finding,) = moved(granted)
+    assert (finding.unit, finding.positions[-1]) == (UNIT, line.position)
+    assert "khi có 962,50 điểm, nay là 740,31 điểm" in finding.says
+    assert strengths(granted) == ["STRONG"]
+
+    by_clerk = {"unit": UNIT}, actor("PNV"), LATER
+    granted.put(
+        "award.flag-review", *by_clerk, **FLAG, because_of=line.position, cause="SCORE_MOVED"
+    )
+    assert len(moved(granted)) == 1
+    granted.put("award.close-review", *by_clerk, **FLAG, reason="giữ nguyên")
+    assert moved(granted) == []
