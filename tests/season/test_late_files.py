@@ -56,7 +56,7 @@ def moved(story):
 
 
 def strengths(story):
-    return [s.strength for s in signals(story.ledger, "2024").signals if s.code == "AWARD_MOVED"]
+    return [s.strength for s in signals(story.ledger, "2024").signals if s.signal == "AWARD_MOVED"]
 
 
 def test_a_file_has_the_same_consequences_as_its_acts(granted):
