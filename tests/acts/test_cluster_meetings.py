@@ -2,11 +2,13 @@
 
 from datetime import date
 from decimal import Decimal
+from functools import partial
 
 import pytest
 
+from ledger.kernel.events import standing
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused
-from tests.acts.conftest import DEPUTY, HEAD, HEAD_UNIT, PAPER, UNITS, A, member
+from tests.acts.conftest import DEPUTY, FIRST, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS, A, member
 
 OF_CLUSTER = {"season": "2024", "cluster": "C1"}
 B, C = UNITS[3:5]
@@ -153,3 +155,20 @@ def test_votes_that_cannot_be_are_refused_with_the_unit_they_are_about(office):
     )  # fmt: skip
     places = {fault.path for fault in answer.errors}
     assert {("elected", 0), ("elected", 1), ("document",), ("content",)} <= places
+
+
+@pytest.mark.parametrize(("typed", "right"), [(DAY_AFTER, FIRST), (FIRST, DAY_AFTER)])
+def test_the_list_of_delegates_follows_the_corrected_admission_of_an_absent_unit(
+    office, typed, right
+):
+    office.put("unit.register", STANDING, FIRST, code="PX99", name="Phường Mới", from_day=FIRST)
+    admit = partial(
+        office.put, "cluster.admit", STANDING, FIRST, cluster="C1", unit="PX99", document=PAPER,
+        on_behalf_of="TP",
+    )  # fmt: skip
+    wrong = admit(from_day=typed)
+    office.put("cluster.hold-preparatory", HEAD, DAY, **came(*UNITS), **OF_CLUSTER)
+    admit(from_day=right, corrects={"position": wrong.position, "reason": "gõ nhầm"})
+    held, listed = (r.facts for r in standing(office.stand.journal.history("meeting/2024/HOP-01")))
+    assert ("PX99" in held.members) == (right == FIRST)
+    assert tuple(row.unit for row in listed.delegates) == held.members

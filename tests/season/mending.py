@@ -22,7 +22,6 @@ from typing import Any
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.judging import NotRehearsed, rehearsing
-from ledger.aggregates.meeting import AttendanceDetailed
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
@@ -302,15 +301,12 @@ def _steps(events: Events) -> list[Any]:
     for r in events:
         if not is_computed(r) and not NameRegister.owns(r.stream):  # a name stays as it was stored
             facts = decided(r.facts) | dict.fromkeys(r.facts.as_known)
-            if isinstance(r.facts, AttendanceDetailed):  # who was absent, the meeting itself says
-                facts["delegates"] = [one for one in facts["delegates"] if one["came"]]
             envelope = r.on, r.by, r.author, r.source, r.clause
             steps[r.stream].append((r.topic, facts, vars(r.facts).get("total"), *envelope))
     return [(stream, *step) for stream, own in steps.items() for step in enumerate(own)]
 
 
 def _as_known(events: Events) -> list[Any]:
-    """Return what a correction leaves as it was: verdicts, flags, sealed files, lists of delegates."""
-    topics = ("award.review", AttendanceDetailed.topic)
-    kept = (r for r in _by_stream(events) if r.facts.as_known or r.topic.startswith(topics))
+    """Return what a correction leaves as it was: verdicts, flags on awards and sealed files."""
+    kept = (r for r in _by_stream(events) if r.facts.as_known or "award.review" in r.topic)
     return [*map(decided, kept)]

@@ -17,7 +17,13 @@ from pydantic import BaseModel, ValidationError
 
 from ledger.acts.act import ENVELOPE, Action, Desk, carry_out, scope_named
 from ledger.acts.correcting.falling import codes_named
-from ledger.acts.correcting.requests import acts_that_record, request_of, row_model, typed_into
+from ledger.acts.correcting.requests import (
+    Known,
+    acts_that_record,
+    request_of,
+    row_model,
+    typed_into,
+)
 from ledger.acts.judging import Judging, judged, would_record
 from ledger.acts.policy import require
 from ledger.acts.scope import named_by_stream
@@ -26,6 +32,7 @@ from ledger.acts.steps import holders
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.erasure_register import ErasureRegister
+from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
@@ -258,6 +265,8 @@ def _request(
     for name in fields_with(step.facts.__class__, STATED) if step.erased or step.corrects else ():
         known.setdefault(name, "đã xóa theo luật")
     known["seen"] = _seen(ledger, known)
+    if action.name == "meeting.detail-attendance":
+        known["delegates"] = _delegates(step, known["delegates"], past)
     for name, field in action.body.model_fields.items():
         if (item := row_model(field.annotation)) and "seen" in item.model_fields:
             known[name] = [row | {"seen": _seen(ledger, known | row)} for row in known[name]]
@@ -272,6 +281,15 @@ def _request(
         mandate = replace(mandate, by=step.author, on_behalf_of=None)
     scope = scope_named(action, ledger, where, fields, mandate)
     return Desk(ledger, mandate, replace(scope, act=action.name)), where, fields
+
+
+def _delegates(step: AnyRecorded, rows: Sequence[Known], past: Past) -> Sequence[Known]:
+    """Return the delegates. A list recorded with its meeting has a row for each absent member."""
+    for held in standing(past.history(step.stream)):
+        if isinstance(held.facts, MeetingHeld) and held.first_recorded_at == step.first_recorded_at:
+            members = {unit: {"unit": unit} for unit in held.facts.members}
+            return [*(members | {row["unit"]: row for row in rows if row["came"]}).values()]
+    return rows
 
 
 def _seen(ledger: Ledger, known: Mapping[str, Any]) -> object:
