@@ -16,6 +16,7 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.policy import councils_served, held
 from ledger.acts.scope import Scope, resolve, scope_of
 from ledger.acts.steps import rights_in, stages_in
+from ledger.aggregates.award import Award
 from ledger.aggregates.scorecard import CardStage
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
@@ -48,7 +49,7 @@ class Offer(NamedTuple):
 _STAGE = "select stage from reading.score where season = %s and unit = %s"
 _RESTS_ON = frozenset(
     {"role", "unit", "body", "council", "cluster", "season", "party-organisation", "regulation",
-     *(kind for name, kind in MATTERS.items() if name in THINGS)}
+     "award", *(kind for name, kind in MATTERS.items() if name in THINGS)}
 )  # fmt: skip
 
 
@@ -112,6 +113,13 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
         for a, query in _about(about, topic, scope, today)
         if takes(ledger, a.name, query, usual=False)
     ]
+    if any(action.offer.follows_award for action, *_ in possible):
+        award = ledger.state(Award, about["season"], about["unit"])
+        possible = [
+            (a, query, where)
+            for a, query, where in possible
+            if not a.offer.follows_award or a.offer.has_level(award)
+        ]
     for role in roles:
         by = Actor(person=person, body=role.body, role=role.role)
         serves = councils_served(ledger, role.body, today, standing)

@@ -256,7 +256,7 @@ def held_meeting(
     """
     meeting = desk.state(Meeting, stream)
     if meeting.held_on is None:
-        raise WrongStage(
+        raise Refused(
             f"cuộc họp {meeting.code(2)} chưa được ghi nhận đã họp",
             under=clause_about("cluster.quorum"),
             field="meeting",

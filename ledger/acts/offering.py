@@ -82,6 +82,15 @@ class Offering(NamedTuple):
     latest_criteria: bool = False
     """Whether its lines are those of the latest criteria, rather than those that a card has."""
 
+    @property
+    def follows_award(self) -> bool:
+        """Tell whether it needs an earlier step on an award, such as a file or a grant."""
+        return self.levels not in {None, Award.is_open}
+
+    def has_level(self, award: Award) -> bool:
+        """Tell whether it is possible for one of the awards on which a unit has a step."""
+        return any(self.levels and self.levels(award, step.facts.level) for step in award.past)
+
 
 ALWAYS = Offering()
 OFFERS: dict[str, Offering] = {}

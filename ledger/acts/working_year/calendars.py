@@ -7,7 +7,7 @@ from ledger.acts.offering import Offering
 from ledger.acts.rights import HEAD, MEMBER, STANDING_BODY
 from ledger.aggregates.calendar_feed import AddressLabel, CalendarFeed, SecretHash
 from ledger.journal.journal import Receipt
-from ledger.kernel.actors import Role
+from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import CodeOf
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.terms import ClusterCode, SeasonCode
@@ -58,8 +58,7 @@ def revoke_address(
     """Revoke an address; its own body or unit, the Head and the standing body may do so."""
     feed = desk.ledger.state(CalendarFeed, season, cluster)
     issued_to = dict(feed.in_use).get(secret_sha256)
-    by = desk.mandate.by
-    if issued_to not in {None, by.body} and by.role not in {Role.HEAD, Role.STANDING_BODY}:
+    if issued_to and not may_revoke(desk.mandate.by, issued_to):
         raise NotAllowed(
             f"địa chỉ này cấp cho {issued_to}; chỉ {issued_to}, cụm, khối trưởng và Thường trực "
             "Hội đồng TĐKT được thu hồi"
@@ -67,3 +66,8 @@ def revoke_address(
     return desk.on(CalendarFeed, season, cluster).decide(
         lambda known: known.revoke(secret_sha256), relies_on={feed.stream: feed.version}
     )
+
+
+def may_revoke(by: Actor, issued_to: str) -> bool:
+    """Tell whether somebody may revoke an address that was issued to a body."""
+    return issued_to == by.body or by.role in {Role.HEAD, Role.STANDING_BODY}

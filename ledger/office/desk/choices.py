@@ -20,7 +20,7 @@ from ledger.acts.organising.new_codes import person_code
 from ledger.acts.policy import LEADS, TABLE
 from ledger.acts.rights import DELEGATED, Behalf, Of
 from ledger.acts.scope import resolve
-from ledger.aggregates.award import Award
+from ledger.acts.working_year.calendars import may_revoke
 from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.calendar_feed import CalendarAddressIssued, CalendarFeed
@@ -180,13 +180,8 @@ class Choices(KnownPlace):
         act = self._action.name
         if "unit" not in self._action.parameters:
             return None
-        if (possible := self._action.offer.levels) and possible is not Award.is_open:
-            return {
-                unit
-                for unit, award in self._awards.items()
-                for level in {*self.rules.rank, *(r.facts.level for r in award.past)}
-                if possible(award, level)
-            }
+        if (offer := self._action.offer).follows_award:
+            return {unit for unit, award in self._awards.items() if offer.has_level(award)}
         begins = NEW_CODE in marks_in(self._action.hints[self._action.parameters[-1]], object)
         return None if begins else open_within(self._ledger, act, self.season)
 
@@ -562,7 +557,7 @@ class Choices(KnownPlace):
         ]
 
     def _addresses(self) -> Names:
-        """Return the secret addresses of the cluster's calendar, by the hash of each."""
+        """Return the secret addresses of the calendar that the role may revoke, by their hashes."""
         stream = CalendarFeed.stream_id(self.season, self._place.get("cluster"))
         history = self._ledger.journal.history(stream)
         in_use = dict(CalendarFeed.folded(stream, history).in_use)
@@ -570,7 +565,7 @@ class Choices(KnownPlace):
         return {
             r.facts.secret_sha256: self._numbered(r)
             for r in issued
-            if r.facts.secret_sha256 in in_use
+            if r.facts.secret_sha256 in in_use and may_revoke(self._by, r.facts.issued_to)
         }
 
     def _within(self, kind: str) -> Names:

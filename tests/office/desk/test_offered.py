@@ -148,3 +148,22 @@ def test_acts_on_registers_and_a_determination_are_offered_what_they_can_take(of
     office.agreed(A)
     office.reviewing(UNITS[-1])
     assert offered(COUNCIL, "scorecard.determine?season=2024", "unit") == [A]
+
+
+def test_a_units_page_offers_to_cancel_an_award_only_once_it_is_granted(office, at_desk):
+    office.verified(A)
+    city, page = at_desk(CITY.person), f"/seasons/2024/units/{A}/history"
+    assert "/acts/award.cancel?" not in city.read(page).response.text
+    office.granted(A, "CITY_MERIT")
+    assert "/acts/award.cancel?" in city.read(page).response.text
+
+
+def test_a_member_is_offered_only_its_own_calendar_addresses_to_revoke(office):
+    place, revoke = {"season": "2024", "cluster": "C1"}, ACTIONS["calendar.revoke-address"]
+    own, heads = "a" * 64, "b" * 64
+    office.put("calendar.issue-address", member(A), secret_sha256=own, **place)
+    office.put("calendar.issue-address", HEAD, secret_sha256=heads, **place)
+    for by, offered in ((member(A), {own}), (HEAD, {own, heads})):
+        assert {
+            *Choices(office.stand.ledger, by, revoke, place).names("calendar-address")
+        } == offered
