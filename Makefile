@@ -8,11 +8,14 @@ PYTEST := .venv/bin/pytest
 CODE   := $(wildcard ledger api bench examples)
 # 1: «make test» also verifies the whole ledger after each test, as CI does.
 VERIFY_LEDGERS ?= 0
+# «make explore»: how long it runs, and the seed of its order and of its generated examples.
+MINUTES ?= 30
+SEED    ?= $(shell date +%s)
 
 # The tests start the program hundreds of times; without saved bytecode, each start compiles it.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help setup run start example example-http other-day test test-all check slow seeds signals tables bench bench-province regold pictures verify lock
+.PHONY: help setup run start example example-http other-day rules test test-all check slow explore signals tables bench bench-province regold pictures verify lock
 .DEFAULT_GOAL := help
 
 help: ## danh sách các lệnh
@@ -33,6 +36,9 @@ example: setup ## một câu chuyện ngắn trên sổ dùng một lần, kể 
 example-http: setup ## cùng câu chuyện đó, qua HTTP
 	@$(PYTHON) -m examples.over_http
 
+rules: setup ## phép thử các quyết định và quy tắc, không cần cơ sở dữ liệu
+	NO_DATABASE=1 $(PYTEST) -q -m "not slow" $(foreach part,aggregates rulebook kernel,tests/$(part) ledger/$(part))
+
 # A third worker fills the cores while the others wait for PostgreSQL.
 test: setup ## các phép thử nhanh, cả doctest, trên PostgreSQL thật
 	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -n 3 --dist worksteal -m "not slow and not browser"
@@ -48,11 +54,11 @@ check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệ
 slow: setup ## lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis, trình duyệt
 	$(PYTEST) -n 4 --dist loadfile --no-loadscope-reorder -m "(slow or browser) and not resting" -rsfE
 
-test-all: check ## mọi phép thử, cả những phần mà «make slow» chạy luân phiên
+test-all: check ## mọi phép thử, cả những phần mà «make slow» không chạy
 	PRELOAD=0 $(PYTEST) -n 3 --dist worksteal --every-act -rsfE
 
-seeds: setup ## mọi phép thử dài trên dữ liệu sinh ngẫu nhiên; «make slow» chỉ chạy một phần, đổi theo từng commit
-	$(PYTEST) -n 2 --dist worksteal -m seeded --every-act
+explore: setup ## những phần mà «make slow» không chạy, mỗi lần một thứ tự, trong MINUTES=30 phút
+	$(PYTEST) -q -n 2 --dist worksteal --explore=$(MINUTES) --hypothesis-seed=$(SEED)
 
 other-day: setup ## chạy phép thử như vào một ngày khác: DAY=2028-02-29, thêm TARGET=slow nếu cần
 	scripts/other-day "$(DAY)" $(MAKE) $(or $(TARGET),test)

@@ -25,12 +25,14 @@ from ledger.operations.bootstrap import prepare
 from ledger.operations.hosting.register import Register
 from ledger.settings import Settings
 from tests import server
+from tests.exploring import Exploring
 from tests.opening import check_ledger, open_ledger
 from tests.operations.hosting.wards import registered
 from tests.preloaded import preloading
 from tests.refused import every_refusal_is_read
+from tests.season.excuses import Excuse
 from tests.season.not_played import NOT_REACHED
-from tests.seeds import MENDED, REACHED, rotate
+from tests.seeds import EXCUSED, MENDED, REACHED, check_pins, rotate
 
 __all__ = ["every_refusal_is_read"]
 
@@ -49,13 +51,24 @@ SLOW_FOLDERS = {"attacks", "backup", "format_1", "verification"}
 """Their tests each tamper with a whole ledger, or restore one."""
 QUICK_IN_SLOW_FOLDERS = {"test_archive.py", "test_checksums.py", "test_replaying.py"}
 SLOW_MODULES = {TESTS / line for line in (TESTS / "slow_modules.txt").read_text().splitlines()[1:]}
+WALKS = TESTS / "season" / "test_season.py"
 
-hypothesis.settings.register_profile("untimed", deadline=None)  # machines are shared and noisy
-hypothesis.settings.load_profile("untimed")
+
+def pytest_configure(config: pytest.Config) -> None:
+    seed = config.getoption("hypothesis_seed")
+    # No deadline: machines are shared and noisy. No database: an earlier run picks no examples.
+    hypothesis.settings.register_profile(
+        "repeatable", deadline=None, database=None, derandomize=seed is None
+    )
+    hypothesis.settings.load_profile("repeatable")
+    if (minutes := config.getoption("explore")) is not None:
+        config.pluginmanager.register(Exploring(minutes, seed or "0"))
 
 
 @pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> None:
+    if session.config.args_source is pytest.Config.ArgsSource.TESTPATHS and not session.testsfailed:
+        check_pins(items)
     for item in items:
         in_slow_folder = item.path.parent.name in SLOW_FOLDERS and item.path.is_relative_to(TESTS)
         if in_slow_folder and item.path.name not in QUICK_IN_SLOW_FOLDERS:
@@ -67,10 +80,12 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 
 def _turn(item: pytest.Item) -> tuple[bool, int]:
-    """Put short slow modules last, so that workers end together, and mix the folders of the others.
+    """Put the walks first and short slow modules last, so that workers end together; mix the others.
 
     Modules of one folder wait for the same template, or all for timeouts, and leave the cores idle.
     """
+    if item.path == WALKS:
+        return False, -1
     module = item.nodeid.partition("::")[0]
     is_long = item.path not in SLOW_MODULES and item.get_closest_marker("slow")
     return item.path in SLOW_MODULES, crc32(module.encode()) if is_long else 0
@@ -83,17 +98,32 @@ def pytest_collection_finish() -> None:
 def pytest_addoption(parser: pytest.Parser) -> None:
     says = "fail unless the walks of tests/season, taken together, put every act"
     parser.addoption("--every-act", action="store_true", help=says)
+    says = "run resting tests for so many minutes, in the order that --hypothesis-seed gives"
+    parser.addoption("--explore", type=float, metavar="MINUTES", help=says)
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    if walks := _reported(terminalreporter, EXCUSED):
+        fired = sum(map(Counter, walks), Counter())
+        terminalreporter.section(f"excuses of the laws, in {len(walks)} walks")
+        for excuse in Excuse:
+            terminalreporter.write_line(f"{fired[excuse.value]:6}  {excuse.value}")
+
+
+def _reported(terminal: pytest.TerminalReporter, wanted: str) -> list:
+    """Return a property of each test that passed, on whichever worker."""
+    passed = terminal.stats.get("passed", ())
+    return [value for report in passed for name, value in report.user_properties if name == wanted]
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
     if not session.config.getoption("every_act") or hasattr(session.config, "workerinput"):
         return
     terminal = session.config.pluginmanager.get_plugin("terminalreporter")
-    told = [p for report in terminal.stats.get("passed", ()) for p in report.user_properties]
-    reached = {act for name, acts in told if name == REACHED for act in acts}
+    reached = {act for acts in _reported(terminal, REACHED) for act in acts}
     missed = sorted(ACTIONS.keys() - reached - NOT_REACHED.keys())
     terminal.write_line(f"\nthe walks put {len(reached & ACTIONS.keys())} acts; never: {missed}")
-    mended = sum((Counter(counted) for name, counted in told if name == MENDED), Counter())
+    mended = sum(map(Counter, _reported(terminal, MENDED)), Counter())
     terminal.write_line(", ".join(f"{n} {what}" for what, n in sorted(mended.items())))
     if missed or len(mended) < 6:  # each kind of mending that the walks count
         session.exitstatus = pytest.ExitCode.TESTS_FAILED
@@ -134,6 +164,7 @@ class Stand:
 @pytest.fixture(scope="session")
 def postgres() -> Iterator[str]:
     """The owner's address of the run's server."""
+    assert not os.environ.get("NO_DATABASE"), "a test of `make rules` asks for a database"
     with server.server() as conninfo:
         yield conninfo
     server.clear()

@@ -1,15 +1,23 @@
-"""Which seeds and variants a commit runs in `make slow`; `make test-all` runs all."""
+"""Which seeds and variants `make slow` runs: a fixed part of each test's, and those in `pinned.txt`.
+
+The others are marked `resting`, and left to `make explore` and `make test-all`.
+"""
 
 import re
-import subprocess
-from collections.abc import Iterable
-from functools import cache
+from collections.abc import Collection, Iterable
 from pathlib import Path
 
 import pytest
 
-PARTS = 40
+CHOICE = 1191
+"""Picks the part that runs. Any number would do."""
+SEED_PARTS = 40
 VARIANT_PARTS = 6
+PINNED = frozenset(
+    line.partition("  #")[0].strip()
+    for line in Path(__file__).with_name("pinned.txt").read_text("utf-8").splitlines()
+    if line and not line.startswith("#")
+)
 NEVER_ROTATING = re.compile(
     r"/(attacks|verification|evidence|proofs|interop|sign_in|golden|format_\d+)/|test_policy"
 )
@@ -18,23 +26,20 @@ REACHED = "reached"
 """The property in which a walk reports the acts that the ledger accepted."""
 MENDED = "mended"
 """The property in which it counts the corrections and restorings, accepted and refused."""
+EXCUSED = "excused"
+"""The property in which it counts the cases that its laws let pass."""
 
 
-def rotating(seeds: Iterable[object], parts: int = PARTS) -> list[object]:
-    """Return seeds as parameters, marked `resting` unless it is their turn at this commit."""
-    seeds = [*seeds]
-    parts = min(parts, len(seeds))
-    turn, seeded, resting = _commit() % parts, pytest.mark.seeded, pytest.mark.resting
-    return [
-        pytest.param(seed, marks=[seeded] if n % parts == turn else [seeded, resting])
-        for n, seed in enumerate(seeds)
-    ]
+def rotating(seeds: Iterable[object]) -> list[object]:
+    """Return seeds as parameters, of which one in `SEED_PARTS` runs."""
+    return [pytest.param(seed, marks=pytest.mark.rotates(parts=SEED_PARTS)) for seed in seeds]
 
 
-def rotate(items: Iterable[pytest.Item]) -> None:
-    """Of each test that is marked `rotates`, let all variants rest but a part, and at least one.
+def rotate(items: Iterable[pytest.Item], pinned: Collection[str] = PINNED) -> None:
+    """Of each test that is marked `rotates`, let all variants rest but a part and the pinned ones.
 
-    Tests of a module with the same `among=` are variants of one matrix.
+    Tests of a module with the same `among=` are variants of one matrix. With `only_pinned=True`
+    there is no such part.
     """
     matrices: dict[str, list[pytest.Item]] = {}
     for item in items:
@@ -44,16 +49,16 @@ def rotate(items: Iterable[pytest.Item]) -> None:
     for name, variants in matrices.items():
         if NEVER_ROTATING.search(name):
             raise pytest.UsageError(f"{name} must run at every commit")
-        parts = min(VARIANT_PARTS, len(variants))
         for n, item in enumerate(variants):
+            options = item.get_closest_marker("rotates").kwargs
+            parts = min(options.get("parts", VARIANT_PARTS), len(variants))
+            is_chosen = n % parts == CHOICE % parts and not options.get("only_pinned")
             item.add_marker(pytest.mark.slow)
-            if n % parts != _commit() % parts:
+            if not is_chosen and item.nodeid not in pinned:
                 item.add_marker(pytest.mark.resting)
 
 
-@cache
-def _commit() -> int:
-    """Return the commit's hash as a number; 0 outside a clone."""
-    asked = ["git", "-C", str(Path(__file__).parent), "rev-parse", "HEAD"]
-    answer = subprocess.run(asked, capture_output=True, text=True, check=False)
-    return int(answer.stdout, 16) if answer.returncode == 0 else 0
+def check_pins(items: Iterable[pytest.Item], pinned: Collection[str] = PINNED) -> None:
+    """Refuse a pin that names none of all the tests, as after a renaming."""
+    if lost := {*pinned} - {item.nodeid for item in items}:
+        raise pytest.UsageError(f"tests/pinned.txt names no test: {sorted(lost)}")

@@ -1,6 +1,7 @@
 """The contract: what OpenAPI says is what is served, as schemathesis finds by trying."""
 
 import json
+import os
 import re
 import subprocess
 import sys
@@ -36,7 +37,10 @@ def tried(web, directory, paths, *options, config):
             "--phases", TRIED, "--generation-deterministic", "--no-color",
             "--include-path-regex", chosen, *options,
         ]  # fmt: skip
-        ran = subprocess.run(command, capture_output=True, text=True, cwd=directory, check=False)
+        fixed = os.environ | {"PYTHONHASHSEED": "0"}  # the order of sets must not pick its cases
+        ran = subprocess.run(
+            command, env=fixed, capture_output=True, text=True, cwd=directory, check=False
+        )
     return ran.stdout + ran.stderr, ran.returncode
 
 

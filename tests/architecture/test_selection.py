@@ -1,4 +1,4 @@
-"""What leaves `make test` or rests at a commit is still run."""
+"""What leaves `make test` or rests in `make slow` is still run."""
 
 from types import SimpleNamespace
 
@@ -8,12 +8,12 @@ from tests import seeds
 from tests.conftest import SLOW_MODULES
 
 
-def matrix(module, size):
+def matrix(module, size, **options):
     marks = [[] for _ in range(size)]
     return [
         SimpleNamespace(
             nodeid=f"tests/{module}::test[{n}]",
-            get_closest_marker=lambda _: pytest.mark.rotates,
+            get_closest_marker=lambda _: pytest.mark.rotates(**options),
             add_marker=own.append,
             marks=own,
         )
@@ -21,15 +21,26 @@ def matrix(module, size):
     ]
 
 
-@pytest.mark.parametrize("size", [1, 2, 5, 14])
-def test_every_commit_runs_a_variant_and_every_variant_has_its_turn(size, monkeypatch):
-    turns = []
-    for commit in range(seeds.VARIANT_PARTS):
-        monkeypatch.setattr(seeds, "_commit", lambda commit=commit: commit)
-        seeds.rotate(items := matrix("log/test_faults.py", size))
-        turns.append({item.nodeid for item in items if pytest.mark.resting not in item.marks})
-    assert all(turns)
-    assert len(set().union(*turns)) == size
+def running(items, *pinned):
+    seeds.rotate(items, [items[n].nodeid for n in pinned])
+    return [n for n, item in enumerate(items) if pytest.mark.resting not in item.marks]
+
+
+@pytest.mark.parametrize(("size", "chosen"), [(1, [0]), (2, [1]), (5, [1]), (14, [3, 9])])
+def test_a_fixed_part_of_every_matrix_runs(size, chosen):
+    assert running(matrix("log/test_faults.py", size)) == chosen
+
+
+def test_a_pinned_variant_runs_beside_that_part_or_in_its_place():
+    assert running(matrix("log/test_faults.py", 14), 4) == [3, 4, 9]
+    assert running(matrix("log/test_faults.py", 14, only_pinned=True), 4) == [4]
+
+
+def test_a_pin_must_name_a_test():
+    first, second = matrix("log/test_faults.py", 2)
+    seeds.check_pins([first], [first.nodeid])
+    with pytest.raises(pytest.UsageError, match="names no test"):
+        seeds.check_pins([first], [second.nodeid])
 
 
 @pytest.mark.parametrize(

@@ -4,11 +4,12 @@ The clerk knows no act by heart. It takes the place, the proposals and the choic
 form offers, types something into the rest, and mends what the form then says is wrong.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from contextvars import copy_context
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
+from functools import partial
 from hashlib import sha256
 from random import Random
 
@@ -17,6 +18,7 @@ from api.desk.forms.places import chosen
 from api.desk.forms.sheets import new_form
 from api.desk.forms.trying import place_for, tried
 from ledger.acts.act import ACTIONS, Action
+from ledger.acts.rehearsal import NotRehearsed, rehearse
 from ledger.acts.steps import present_scopes, rights_among
 from ledger.aggregates.scorecard.stages import only_council_changes
 from ledger.kernel.actors import Actor
@@ -80,7 +82,10 @@ class Clerk:
         self.days_off: Sequence[int] = (0, 0, 1, 9, 40)
         """By how many days a typed day lies from today."""
         self.shares: Sequence[int] = SHARES
-        self.of_the_whole: list[Sequence[str]] = []
+        self.usual = {"document"}
+        """The kinds of optional fields that are mostly filled in."""
+        self.last_try: Callable[[], object] | None = None
+        """Rehearses the last form that could be read."""
 
     def next(self, near: Sequence[str] = (), act: str = "") -> Put | None:
         """Return an act that its form found nothing wrong with, about `near` codes if it can."""
@@ -114,12 +119,24 @@ class Clerk:
         self.near = near
         return copy_context().run(fill_in)
 
-    def refused(self, by: Actor, act: str, place: dict[str, str]) -> Sequence[str]:
-        """Return what an act's form says at each try, though none of its fields is to blame."""
-        self.of_the_whole, self.days_off = [], (0,)
-        with suppress(LedgerError):
-            self._filled_in(by, ACTIONS[act], place)
-        return self.of_the_whole[0] if self.of_the_whole and all(self.of_the_whole) else ()
+    def refusals(
+        self, by: Actor, act: str, place: dict[str, str], times: int
+    ) -> Iterator[LedgerError | None]:
+        """Fill in a form so many times; for each that can be read, yield its refusal or None."""
+        self.days_off = (0,)
+        for _ in range(times):
+            self.last_try = None
+            with suppress(LedgerError):
+                self._filled_in(by, ACTIONS[act], place)
+            self.usual.add("checks")  # an act may be possible only for some units
+            if self.last_try:
+                try:
+                    with suppress(NotRehearsed):
+                        self.last_try()
+                except LedgerError as refusal:
+                    yield refusal
+                else:
+                    yield None
 
     def _may(self, by: Actor, act: str) -> bool:
         return any(r.role is by.role for r in rights_among(present_scopes(self.ledger, by), act))
@@ -156,10 +173,11 @@ class Clerk:
             form = Form("", by, action.name, where, typed, 0, datetime.now(UTC), None, head)
             found = tried(self.ledger, form)
             if found.body is not None:
-                self.of_the_whole.append(found.faults.get("", ()))
+                at = place_for(self.ledger, form, found.body)
+                self.last_try = partial(rehearse, self.ledger, action.name, at, found.body, by=by)
             if not (faults := found.faults):
                 body = found.body.model_dump(exclude_unset=True)
-                path = action.located(place_for(self.ledger, form, found.body))
+                path = action.located(at)
                 who = by.person, by.body, by.role.value
                 return Put(action.name, path, body, who, body.pop("on", None))
         return None
@@ -242,13 +260,14 @@ class _Typing:
         self.filled, self.first = filled, first
 
     def all(self, fields: Sequence[FormField], *, wanted: bool = True) -> Iterator[tuple[str, str]]:
+        usual = self.clerk.usual
         for field in fields:
             needed = (
                 bool(field.faults)
                 or field.name.startswith("approver.")
                 or (wanted and field.required and not field.filled)
             )
-            chance = 0.85 if field.kind == "document" or field.name.endswith("reason") else 0.2
+            chance = 0.85 if field.kind in usual or field.name.endswith("reason") else 0.2
             may = wanted and self.first and not field.seldom and not field.filled
             yield from self.field(field, anew=needed or (may and self.rng.random() < chance))
 

@@ -3,6 +3,7 @@
 A law is a function under `@law` that yields probes: calls that take the walk and assert something.
 `whole` asks for all of them; otherwise it yields a few, about the events in `near` if it can. A
 probe that fails is run again on ever shorter walks, so it takes all that it needs as arguments.
+A case that a law lets pass is an `Excuse`, and is counted.
 """
 
 import re
@@ -44,7 +45,7 @@ from ledger.exports.workbooks.results import STANDINGS
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.fields import EVENT, fields_with
-from ledger.kernel.refusals import LedgerError
+from ledger.kernel.refusals import LedgerError, NotAllowed, WrongStage
 from ledger.kernel.values import DocumentRef, Value, viet
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
@@ -75,6 +76,7 @@ from tests.pages.reading import Read
 from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import same
 from tests.season.entering import Entry, as_own
+from tests.season.excuses import Excuse
 from tests.season.oracle import Put
 from tests.season.outcomes import moved, outcome_without, outcomes_of
 from tests.season.playing import told
@@ -208,7 +210,8 @@ def _duties(season: str, cluster: str, ledger: Ledger) -> Sequence[Any]:
 
 
 def _findings(season: str, ledger: Ledger) -> Sequence[Any]:
-    return [f for f in findings_of_season(ledger, season).findings if f.finding not in _OF_FLAGS]
+    listed = findings_of_season(ledger, season).findings
+    return [f for f in listed if not Excuse.FLAG.covers(f.finding in _OF_FLAGS)]
 
 
 def _awards(season: str, ledger: Ledger) -> Sequence[Any]:
@@ -249,7 +252,7 @@ def opens_as_it_was(mistake: Put, made: Sequence[AnyRecorded], walk: Any) -> Non
     """The form of an act that was taken back would record the same again, if nothing is changed."""
     ledger, by = walk.ledger, made[0].by
     topic = made[0].topic.rpartition(".")[0]
-    if topic not in ACTIONS[mistake.name].records or is_computed(made[0]):
+    if Excuse.NO_FORM.covers(topic not in ACTIONS[mistake.name].records or is_computed(made[0])):
         return
     hat = Hat(by, scopes=(scope_of(ledger, made[0], made[0].on),))
     action = act_that_records(hat, made)
@@ -413,7 +416,8 @@ def verdicts(season: str, cluster: str, walk: Any) -> None:
     fed_rows = rows_of(walk.ledger, "eligibility", season=season, cluster=cluster)
     for unit in {row["unit"] for row in fed_rows}:
         found = eligibility(walk.ledger, season, unit)
-        if found.regulation == next(r["regulation"] for r in fed_rows if r["unit"] == unit):
+        fed_under = next(r["regulation"] for r in fed_rows if r["unit"] == unit)
+        if not Excuse.OTHER_REGULATION.covers(found.regulation != fed_under):
             alike(
                 f"verdicts on {unit} in {season}, and their feed",
                 [(v.requested, v.headline, v.award) for v in found.verdicts],
@@ -436,7 +440,7 @@ def printed(season: str, cluster: str, walk: Any) -> None:
     cells = [*book["Xếp hạng"].iter_rows(values_only=True)]
     heads = next(line for line in cells if _RANKED[0] in line)
     summary = None
-    with suppress(LedgerError):  # it is not drawn before its step
+    with suppress(LedgerError):
         drawing = Drawing(walk.ledger, season, lambda _: OfficeSettings())
         summary = repr(drawing.paper(WantedPaper(PaperKind.SUMMARY, cluster)))
     for row in rows:
@@ -445,7 +449,8 @@ def printed(season: str, cluster: str, walk: Any) -> None:
         assert any(viet(row.figure) in line.text for line in own), f"{what} is not on the page"
         own = [[line[heads.index(h)] for h in _RANKED] for line in cells if row.unit in line]
         same(f"{what} in the workbook", own, [[row.rank, float(row.figure)]])
-        assert summary is None or viet(row.figure) in summary, f"{what} is not on the summary"
+        if not Excuse.NO_SUMMARY.covers(summary is None):
+            assert viet(row.figure) in summary, f"{what} is not on the summary"
 
 
 _RANKED = (STANDINGS[0].name, STANDINGS[3].name)
@@ -487,8 +492,10 @@ def awards(season: str, walk: Any) -> None:
         history = standing(walk.ledger.journal.history(f"award/{season}/{row['unit']}"))
         steps = [r.facts for r in history if isinstance(r.facts, _STEPS)]
         steps = [e for e in steps if e.level == row["level"]]
-        if not any(isinstance(e, AwardDecided) for e in steps):  # a void grant is not cancelled
-            steps = [e for e in steps if not isinstance(e, AwardCancelled)]
+        if not any(isinstance(e, AwardDecided) for e in steps):
+            steps = [
+                e for e in steps if not Excuse.VOID_GRANT.covers(isinstance(e, AwardCancelled))
+            ]
         papers = [e.document.printed for e in steps if e.document]
         same(f"document of {row['unit']}", row["document"], papers[-1] if papers else None)
 
@@ -520,7 +527,7 @@ def offered(page: Any) -> list[str]:
 
 
 def is_taken(person: str, address: str, form: str, walk: Any) -> None:
-    """A refusal for stage or role is one for which nothing typed or chosen is to blame."""
+    """If a form is refused for stage or role, another way of filling it in gets past that."""
     if form not in offered(walk.readers.get(person, address)):
         return
     _, _, hat, _, act = unquote(form.partition("?")[0]).split("/")
@@ -528,25 +535,19 @@ def is_taken(person: str, address: str, form: str, walk: Any) -> None:
     by, place = Actor(person=person, body=body, role=role), dict(parse_qsl(form.partition("?")[2]))
     clerk = Clerk(Random(form), walk.ledger, frozenset())  # noqa: S311 — no secret
     assert walk.readers.get(person, form).status_code == 200, f"{address} offers {form}"
-    says = [one for one in clerk.refused(by, act, place) if "ghi nhầm" not in one]  # a void ground
-    if _CHOSEN & ACTIONS[act].body.model_fields.keys():
-        says = [one for one in says if "» là việc của" in one]
-    if "table" in ACTIONS[act].body.model_fields:  # a step that is ticked there needs its own right
-        says = [one for one in says if ACTIONS[act].says in one]
-    assert not says, f"{address} offers {form}: {says}"
+    barred = None
+    for refusal in clerk.refusals(by, act, place, _FILLINGS):
+        if not isinstance(refusal, WrongStage | NotAllowed):
+            Excuse.CHOICE.covers(barred)
+            Excuse.OTHER_RULE.covers(refusal)
+            return
+        if Excuse.ROW.covers(refusal.errors[0].path[1:]):
+            return
+        barred = refusal
+    assert Excuse.NOT_FILLED.covers(not barred), f"{address} offers {form}: {barred!r}"
 
 
-_CHOSEN = {
-    "level",
-    "criterion",
-    "lines",
-    "units",
-    "cards",
-    "explanation",
-    "secret_sha256",
-    "meeting",
-}
-"""Where a form chooses among these, a refusal may be about the choice; only the policy's counts."""
+_FILLINGS = 30
 
 
 # 6. An entered act is the body's own
@@ -562,12 +563,12 @@ def is_as_its_own(entry: Entry, ledger: Ledger) -> bool:
     (ours, kind, clause, why), (theirs, *refusal, says) = (
         told(tried_on, one) for one in (as_own(act), act)
     )
-    if kind and entry.by_own_right:
+    if Excuse.OWN_RIGHT.covers(kind and entry.by_own_right):
         return False
     if kind == 403:
         assert not theirs, f"{act}\nis accepted, but the body's own is not: {why}"
         return False
-    if act.author[2] == "SCORER" and "với tư cách nào" in says:  # the body has a higher role
+    if Excuse.HIGHER_ROLE.covers(act.author[2] == "SCORER" and "với tư cách nào" in says):
         return False
     assert refusal == [kind, clause], f"{act}\nentered: «{says}»; the body's own: «{why}»"
     both = ([(r.stream, r.on, r.clause, r.facts) for r in one] for one in (theirs, ours))
@@ -623,7 +624,8 @@ def named_acts_decide(season: str, cluster: str, walk: Any) -> None:
             fewer = [whole - act for act in named] + [s for s in steps if min(s) > one.position]
             enough = whole, frozenset(at for act in one.deciding for at in act.decisive)
             for gone in filter(None, [*enough, *(fewer if named[1:] else ())]):
-                if outcome := without(unit.unit, gone):
+                outcome = without(unit.unit, gone)
+                if not Excuse.NO_OUTCOME.covers(not outcome):
                     is_back = change.isdisjoint(traits_of(then) ^ traits_of(outcome))
                     assert is_back == (gone in enough), f"{said}; without {gone}: {outcome}"
 
@@ -646,7 +648,7 @@ def causes_are_named(season: str, cluster: str, walk: Any) -> None:
             acts = [act for act in listed.get(unit, ()) if act.events[0].position > notice]
             acts.sort(key=lambda act: not act.differences)
             assert any(
-                n >= _REPLAYED
+                Excuse.NOT_REPLAYED.covers(n >= _REPLAYED)
                 or at(act.events[0].position - 1, [unit]) != at(act.events[-1].position, [unit])
                 for act in acts
             ), f"{unit} in {season}: {then.get(unit)} at {notice}, now {now.get(unit)}"
@@ -681,7 +683,7 @@ def _objections(ledger: Ledger) -> list[AnyRecorded]:
 
 def shows_objections(person: str, address: str, walk: Any) -> None:
     response = walk.readers.get(person, address)
-    if response.status_code != 200 or "as_of=" in address:
+    if Excuse.NOT_PRESENT.covers(response.status_code != 200 or "as_of=" in address):
         return
     text = re.sub(
         r'<details class="cut">.*?</details>|<a rel=.*?>', "", response.text, flags=re.DOTALL

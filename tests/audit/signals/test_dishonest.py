@@ -53,7 +53,7 @@ FEW, WHOLE = 6, 200
 ROUNDS = {FEW: 0, WHOLE: 2}
 SIZES = [
     pytest.param(FEW, id="few"),
-    pytest.param(WHOLE, id="whole", marks=[pytest.mark.seeded, pytest.mark.resting]),
+    pytest.param(WHOLE, id="whole", marks=pytest.mark.rotates(only_pinned=True)),
 ]
 
 

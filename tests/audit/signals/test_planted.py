@@ -92,7 +92,7 @@ def share_at_the_top(signals_of, seeds, *, aimed=True):
 
 
 TWENTY = range(20)
-ON_REQUEST = [pytest.mark.seeded, pytest.mark.resting]
+ON_REQUEST = pytest.mark.rotates(only_pinned=True)
 SEEDS = [pytest.param([1], id="single"), pytest.param(TWENTY, id="twenty", marks=ON_REQUEST)]
 
 

@@ -1,0 +1,32 @@
+"""The cases that a law lets pass. A run prints how often each occurred, so none grows unseen."""
+
+from collections import Counter
+from enum import Enum
+
+
+class Excuse(Enum):
+    """The value begins with the number of the law in `laws.py`."""
+
+    FLAG = "2: a flag on an award stays after its cause is taken back"
+    NO_FORM = "2: the act taken back cannot be corrected, so no form reopens it"
+    OTHER_REGULATION = "4: a verdict and its feed go by different regulations"
+    NO_SUMMARY = "4: the summary is not drawn before its step"
+    VOID_GRANT = "4: the cancellation of a void grant has no effect"
+    CHOICE = "5: refused for stage or role, but not with another choice"
+    ROW = "5: refused for the stage of a unit that one row names"
+    OTHER_RULE = "5: refused by a rule that is about neither stage nor role"
+    NOT_FILLED = "5: the clerk could not fill in the form"
+    OWN_RIGHT = "6: the standing body's own right allows more than the body's"
+    HIGHER_ROLE = "6: a scorer is represented in its higher role"
+    NO_OUTCOME = "7: no outcome can be computed without these acts"
+    NOT_REPLAYED = "7: only the first units of a notice are replayed"
+    NOT_PRESENT = "8: the page is refused, or shows the past"
+
+    def covers(self, case: object) -> bool:
+        """Return whether the case is true, and count it if so."""
+        FIRED[self.value] += bool(case)
+        return bool(case)
+
+
+FIRED = Counter[str]()
+"""The counts of the walk under way."""
