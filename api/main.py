@@ -25,8 +25,6 @@ from api.incidents import Incidents, reporting_to
 from api.metrics import shared_counters
 from api.opening import (
     FAULT,
-    MEND_FIRST,
-    TRY_AGAIN,
     UNSENT,
     CannotServe,
     ServedLedger,
@@ -56,7 +54,7 @@ from ledger.operations.health import ServiceHealth
 from ledger.operations.hosting.register import Register, open_register
 from ledger.settings import Settings
 
-__all__ = ["FAULT", "MEND_FIRST", "TRY_AGAIN", "CannotServe", "believed", "run", "serve", "work"]
+__all__ = ["FAULT", "CannotServe", "believed", "run", "serve", "work"]
 
 GRACE_SECONDS = 10
 """How long open requests may take to finish after a stop signal."""

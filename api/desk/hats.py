@@ -6,12 +6,12 @@ from fastapi import Depends, Path
 from starlette.requests import Request
 
 from api.asking import ROLE_OF_BODY, Asked, By, acting
-from api.pages.hat import ROOMS, Hat
+from api.pages.hat import Hat
 from ledger.acts.policy import holds_role
 from ledger.kernel.refusals import NotAllowed
 from ledger.questions.organising.present_roles import at_work, seasons_of
 
-__all__ = ["ROOMS", "Hat", "Worn"]
+__all__ = ["Hat", "Worn"]
 
 
 def _hat(

@@ -12,7 +12,7 @@ from typing import Literal, NamedTuple
 
 from ledger.acts.denials import why_not
 from ledger.acts.rights import ADMIN, LEADS, STANDING_BODY, Behalf, Right, granted_role
-from ledger.acts.scope import Scope, cluster_of, is_author, resolve, stands
+from ledger.acts.scope import Scope, is_author, resolve, stands
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council
 from ledger.aggregates.role_binding import RoleBinding
@@ -38,7 +38,6 @@ __all__ = [
     "Right",
     "Scope",
     "acts_as",
-    "cluster_of",
     "councils_served",
     "held",
     "holds_role",

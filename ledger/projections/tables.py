@@ -10,7 +10,7 @@ from psycopg.rows import tuple_row
 from psycopg.sql import SQL, Composable, Composed, Identifier, Literal
 
 from ledger.journal.server.programs import MendFirst
-from ledger.journal.server.roles import APP_ROLE, serving
+from ledger.journal.server.roles import serving
 from ledger.projections.definition import definition
 from ledger.projections.projection import Projection, Table
 
@@ -34,8 +34,6 @@ _OLD = TableSet(SCHEMA, "__old")
 _LOCK = 7_271_900_003
 _SERVICE = "select, insert, update, delete"
 """What a role that serves the ledger may do with a read model."""
-
-__all__ = ["APP_ROLE"]  # from when its name was written here
 
 
 class ViewsInTheWay(MendFirst):

@@ -22,8 +22,7 @@ from ledger.tables.cells import a_text, words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import Column
 from ledger.tables.headings import find_header, plain
-from ledger.tables.names import is_collective, suggestion
-from ledger.tables.names import unit_named as unit_named  # noqa: PLC0414 — programs import it here
+from ledger.tables.names import is_collective, suggestion, unit_named
 from ledger.tables.paper_head import paper_head
 from ledger.tables.sheets import Sheets
 from ledger.tables.shorthand import AWARD_BEGINS, is_none, several

@@ -1,8 +1,8 @@
-"""Programs written against release 0.2.0 or 0.4.0 find everything that it offered.
+"""Programs written against release 0.2.0, 0.4.0 or 0.5.0 find everything that it offered.
 
 `promised_COMMIT.txt.xz` is what `promised.py` printed for a release; it is never made anew. A
 name that moves gets a line in `ledger/compat/old_names.txt`. New parameters and fields are optional.
-Of the names of 0.4.0, only those of `ledger.public` are promised and kept.
+Of the names of 0.4.0 and later, only those of `ledger.public` are promised and kept.
 """
 
 # ruff: noqa: ARG005 — only the signatures of the sample functions count
@@ -17,7 +17,11 @@ import pytest
 from ledger.compat.old_names import NAMES, new_place
 from tests.architecture import promised
 
-KEPT = {"0.2.0": "promised_f846f1f.txt.xz", "0.4.0": "promised_061b1c71.txt.xz"}
+KEPT = {
+    "0.2.0": "promised_f846f1f.txt.xz",
+    "0.4.0": "promised_061b1c71.txt.xz",
+    "0.5.0": "promised_fe430c9e.txt.xz",
+}
 
 
 def offered(release: str, kind: str) -> dict[str, set[str]]:

@@ -13,7 +13,7 @@ from pathlib import Path
 import psycopg
 import pytest
 
-from api.main import MEND_FIRST
+from api.opening import MEND_FIRST
 from ledger.journal.server.connecting import connect
 from ledger.log.comparing import expect_history
 from ledger.log.view import LogView

@@ -12,7 +12,6 @@ from pathlib import Path
 from statistics import median_low
 
 from ledger.audit.evidence.checkpoint_checks import Bound
-from ledger.audit.evidence.times import SKEW as SKEW_SECONDS  # noqa: F401 — programs import it
 from ledger.audit.evidence.times import WRONG, ClockSteps
 from ledger.audit.verification.finding import FORK, TIMES, TRUST, Discrepancy
 from ledger.audit.verification.marks import SOUND, Marks

@@ -5,7 +5,6 @@ from time import monotonic
 
 from ledger.operations.health import Faults, in_time, shared_faults
 from ledger.operations.hosting.register import Register
-from ledger.operations.hosting.state import SILENT as SILENT  # noqa: PLC0414 — programs import it here
 from ledger.operations.hosting.state import LedgerState, silent, state_of
 from ledger.operations.probes import CONNECT_SECONDS
 

@@ -33,7 +33,6 @@ from ledger.questions.reporting.feed_definitions.declaration import (
     POSITION,
     Feed,
     FeedColumn,
-    Row,
     Selected,
 )
 from ledger.questions.reporting.feed_tokens import reached
@@ -46,7 +45,6 @@ __all__ = [
     "FeedColumn",
     "FeedPage",
     "FeedRow",
-    "Row",
     "WholeFeed",
     "feed",
     "moved_rows",

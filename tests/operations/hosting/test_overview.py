@@ -14,8 +14,8 @@ from ledger.operations.bootstrap import log_view
 from ledger.operations.hosting.listing import LISTING
 from ledger.operations.hosting.outcomes import LastRun, note_outcome
 from ledger.operations.hosting.saved_keys import save_keys
-from ledger.operations.hosting.state import LedgerState
-from ledger.operations.hosting.survey import SILENT, Survey
+from ledger.operations.hosting.state import SILENT, LedgerState
+from ledger.operations.hosting.survey import Survey
 from tests.operations.hosting.test_commands import publish
 from tests.operations.hosting.test_switchboard import found
 from tests.operations.hosting.wards import registered
