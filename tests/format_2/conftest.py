@@ -12,12 +12,13 @@ import lzma
 import re
 import shutil
 import sys
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from datetime import date
 from pathlib import Path
 
 import psycopg
 import pytest
+from psycopg.errors import DuplicateObject, UniqueViolation
 from starlette.testclient import TestClient
 
 from ledger import cli
@@ -50,6 +51,9 @@ def kept(name: str, kept_in: Path = HERE) -> bytes:
 def load(owner: str, kept_in: Path = HERE) -> None:
     """Fill a database from the dump as psql would, without any code of today."""
     dump = kept("ledger.sql", kept_in).decode()
+    for role in {*re.findall(r"\bthidua_app_test_\w+", dump)}:  # the service's, from format 4 on
+        with suppress(DuplicateObject, UniqueViolation), psycopg.connect(owner) as connection:
+            connection.execute(f"create role {role}")
     pieces = _COPY.split(re.sub(r"(?m)^\\(un)?restrict .*", "", dump))
     with psycopg.connect(owner) as connection, connection.cursor() as cursor:
         for before, statement, rows in zip(pieces[::3], pieces[1::3], pieces[2::3], strict=False):

@@ -20,16 +20,20 @@ Three files are those of `tests/format_3/`. `answers.json.xz` is what that relea
 inspector, by address. None of them is ever made anew.
 """
 
-from contextlib import suppress
+import json
 from datetime import date
+from decimal import Decimal
 from pathlib import Path
 
-import psycopg
 import pytest
-from psycopg.errors import DuplicateObject, UniqueViolation
+from starlette.testclient import TestClient
 
-from tests.format_2.conftest import opened, stored, upgraded  # noqa: F401 — fixtures
+from ledger.office.desk import local_accounts
+from tests.acts.conftest import INSPECTOR, OWN, STANDING
+from tests.format_2.conftest import kept, opened, seated, stored, upgraded  # noqa: F401 — fixtures
+from tests.office.desk.test_recording import confirm
 from tests.operations.backup.conftest import log_round, thidua  # noqa: F401 — fixtures
+from tests.pages.conftest import application
 
 HEAD = 125
 TODAY = date(2026, 12, 29)
@@ -43,10 +47,7 @@ INVITATION = "IDnA-_Sbevnlq4o0wLTXguMtTlg_2UWukV-apTSjFB8"
 
 
 @pytest.fixture(scope="module")
-def kept_in(postgres):
-    """The folder with the files, once the server has the service's role that the dump names."""
-    with suppress(DuplicateObject, UniqueViolation), psycopg.connect(postgres) as connection:
-        connection.execute("create role thidua_app_test_a9de5616f7dd4c329ecd5303cfe37f12")
+def kept_in():
     return Path(__file__).parent
 
 
@@ -55,3 +56,48 @@ def ledger(stored):  # noqa: F811
     """The open ledger after each way into today's release. The tests of a module share it."""
     with opened(stored, TODAY) as ledger:
         yield ledger
+
+
+def differences(then, now, place=""):
+    """Yield where an answer has changed. It may gain fields, and `says` may be reworded."""
+    if isinstance(then, dict) and isinstance(now, dict):
+        for name, value in then.items():
+            if name not in now:
+                yield f"{place} {name} is gone"
+            elif name != "says":
+                yield from differences(value, now[name], f"{place} {name}")
+    elif isinstance(then, list) and isinstance(now, list) and len(then) == len(now):
+        for n, value in enumerate(then):
+            yield from differences(value, now[n], f"{place} {n}")
+    elif then != now:
+        yield f"{place} was {then!r}, is {now!r}"
+
+
+def changed_answers(ledger, kept_in):
+    """Return where the API answers an inspector otherwise than the release of the files did."""
+    then = json.loads(kept("answers.json", kept_in))
+    client = seated(application(ledger, demo=False), ledger, INSPECTOR.person).client
+    now = {address: client.get(address).json() for address in then}
+    return [line for line in differences(then, now) if " witnesses 0 at was " not in line]
+
+
+def expect_drafts_recorded(ledger, shared, own):
+    """Send the drafted self-score of PX06, and the clerk's drafted unit with its file."""
+    app, head = application(ledger, demo=False), ledger.journal.head()[0]
+    for person, draft in (("n-PX06", shared), (STANDING.person, own)):
+        browser = seated(app, ledger, person)
+        confirm(browser, browser.read(draft))
+    sent, registered = (r.facts for r in ledger.journal.all() if r.position > head)
+    assert [line.points for line in sent.lines] == [*map(Decimal, OWN.values())]
+    assert ledger.file(registered.document.file)[1] == "%PDF-1.7 Quyết định 50".encode()
+
+
+def feed_after_signing_in(ledger, invitation, reading_pass):
+    """Expect the password and the invitation to hold; return the standings that the pass reads."""
+    assert local_accounts.signed_in(ledger, "van.mau", "trời hôm nay nhiều mây").person == "n-PX04"
+    invited = local_accounts.invited(ledger, invitation)
+    assert local_accounts.invited_person(ledger, invited) == "n-PX06"
+    program = TestClient(application(ledger, demo=False))
+    feed = program.get("/v1/feeds/standings", headers={"Authorization": f"Bearer {reading_pass}"})
+    assert feed.status_code == 200, feed.text
+    return feed.text

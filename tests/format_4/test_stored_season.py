@@ -1,39 +1,30 @@
 """A ledger of format 4 is whole after an upgrade, and after a restore of its backup or its dump."""
 
-import json
 from hashlib import sha256
 
 import psycopg
-from starlette.testclient import TestClient
 
 from ledger.kernel.events import EnteredInError
 from ledger.office.case_files.reading import case_file
-from ledger.office.desk import local_accounts, papers
+from ledger.office.desk import papers
 from ledger.office.desk.letterheads import letterhead
 from ledger.questions.disagreements.roll_call import roll_calls
 from ledger.questions.organising.persons import Seer
 from tests.acts.conftest import INSPECTOR, STANDING
 from tests.exports.reporting.reading import copied, fed
-from tests.format_2.conftest import kept, seated
-from tests.format_4.conftest import CASE, HEAD, INVITATION, LOG, MINUTES, PASS
-from tests.pages.conftest import application
+from tests.format_4.conftest import (
+    CASE,
+    HEAD,
+    INVITATION,
+    LOG,
+    MINUTES,
+    PASS,
+    changed_answers,
+    differences,
+    feed_after_signing_in,
+)
 
 ON_BEHALF, OBJECTION, WELL_SIGNED, SIGNED_AFTER_REVOCATION = 72, 73, 83, 84
-
-
-def differences(then, now, place=""):
-    """Yield where an answer has changed. It may gain fields, and `says` may be reworded."""
-    if isinstance(then, dict) and isinstance(now, dict):
-        for name, value in then.items():
-            if name not in now:
-                yield f"{place} {name} is gone"
-            elif name != "says":
-                yield from differences(value, now[name], f"{place} {name}")
-    elif isinstance(then, list) and isinstance(now, list) and len(then) == len(now):
-        for n, value in enumerate(then):
-            yield from differences(value, now[n], f"{place} {n}")
-    elif then != now:
-        yield f"{place} was {then!r}, is {now!r}"
 
 
 def test_a_changed_figure_a_lost_field_and_a_lost_row_are_noticed_but_no_new_field():
@@ -54,10 +45,7 @@ def test_it_is_verified_with_its_corrections(stored, ledger, thidua):
 def test_it_answers_as_its_release_did(stored, ledger, kept_in, log_round):
     """A restore rebuilds the read models. A dump has no log, so that is witnessed anew."""
     assert log_round(stored) == set()
-    then = json.loads(kept("answers.json", kept_in))
-    client = seated(application(ledger, demo=False), ledger, INSPECTOR.person).client
-    now = {address: client.get(address).json() for address in then}
-    assert [line for line in differences(then, now) if " witnesses 0 at was " not in line] == []
+    assert changed_answers(ledger, kept_in) == []
 
 
 def test_its_entry_on_behalf_keeps_its_author_its_source_and_the_objection(ledger):
@@ -100,12 +88,7 @@ def test_its_case_keeps_its_pins_and_its_note(ledger):
 
 
 def test_its_password_its_invitation_and_its_reading_pass_are_accepted(ledger):
-    assert local_accounts.signed_in(ledger, "van.mau", "trời hôm nay nhiều mây").person == "n-PX04"
-    invited = local_accounts.invited(ledger, INVITATION)
-    assert local_accounts.invited_person(ledger, invited) == "n-PX06"
-    program = TestClient(application(ledger, demo=False))
-    feed = program.get("/v1/feeds/standings", headers={"Authorization": f"Bearer {PASS}"})
-    assert (feed.status_code, "Phường Tên Đúng" in feed.text) == (200, True), feed.text
+    assert "Phường Tên Đúng" in feed_after_signing_in(ledger, INVITATION, PASS)
 
 
 def test_its_reports_say_what_its_feeds_say(stored, ledger, thidua):

@@ -1,0 +1,37 @@
+"""A ledger of format 5 takes new acts. The test changes `stored`, so it has a module to itself."""
+
+from decimal import Decimal
+
+import pytest
+
+from ledger.aggregates.dispute import Dispute
+from tests.acts.conftest import COUNCIL, HEAD, PAPER, Office
+from tests.conftest import Stand
+from tests.format_4.conftest import expect_drafts_recorded
+from tests.format_5.conftest import CORRECTED_CUT, OWN_DRAFT, SHARED_DRAFT
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("stored", ["upgraded", "ledger.backup"], indirect=True)
+def test_its_drafts_its_correction_and_its_disagreement_go_on(stored, ledger, thidua, log_round):
+    expect_drafts_recorded(ledger, SHARED_DRAFT, OWN_DRAFT)
+
+    office = Office(Stand(stored.owner, "", ledger))
+    office.put(
+        "scorecard.adjust", HEAD, criterion="I.3", seen="75", points="60", reason="Thiếu minh chứng",
+        documents=[PAPER], corrects={"position": CORRECTED_CUT, "reason": "Ghi nhầm lần nữa"},
+        **office.of("PX04"),
+    )  # fmt: skip
+    assert office.total("PX04", "review") == Decimal("932.50")
+
+    of = {"season": "2024", "dispute": "YK"}
+    effect = {"unit": "PX05", "criterion": "I.2", "seen": "122", "points": "124"}
+    office.put("dispute.escalate", HEAD, reason="Xem lại", **of)
+    office.put(
+        "dispute.decide", COUNCIL, effects=[effect], document=PAPER, reasons="Có căn cứ", **of
+    )
+    assert ledger.state(Dispute, "2024", "YK").round == 2
+    assert office.total("PX05", "council") == Decimal("946.50")
+
+    assert log_round(stored) == set()
+    assert thidua(stored, "verify")[0] == 0
