@@ -38,8 +38,10 @@ def main() -> None:
         sys.exit(ONLY_LINUX)
     else:
         gc.disable()  # all that is loaded stays: nothing is searched for unused objects
-        from ledger.cli import main as run  # noqa: PLC0415 — loading this takes seconds
+        from ledger.cli import main as run  # noqa: PLC0415 — --help does without it
+        from ledger.cli.program import program  # noqa: PLC0415
 
+        program(words)  # loads the command
         gc.freeze()
         gc.set_threshold(_NEW_OBJECTS)
         gc.enable()
