@@ -2,8 +2,8 @@
 
 A NAME is how the names of figures begin, as the JSON has them: only those are measured, and nothing
 is written. `--quick` measures a small history in few rounds. Both are for work on the code: the
-verdict is that of a whole run. DIR is another checkout, with its `.venv`, to compare first views
-and memory with; without it these are plain figures.
+verdict is that of a whole run. DIR is another checkout, with its `.venv`, to compare first views,
+memory and the figures `checkout-…` with; without it these are plain figures.
 """
 
 import argparse
@@ -20,6 +20,7 @@ import psycopg
 
 import ledger.acts  # noqa: F401 — makes every act and every topic known
 from bench import (
+    checkouts,
     deciding,
     integrating,
     memory,
@@ -157,6 +158,13 @@ PARTS = (
     Part(
         starting.NAMES,
         lambda on, plan, _rng, _wanted: starting.figures(on, plan.rounds),
+        on_history=False,
+    ),
+    Part(
+        checkouts.NAMES,
+        lambda on, plan, _rng, wanted: checkouts.figures(
+            on, plan.size, plan.rounds, plan.other, wanted
+        ),
         on_history=False,
     ),
     Part(

@@ -3,7 +3,7 @@
 Every unit opens its form, sends it with a mistake, corrects it, records it and reads its card; then
 it does so once more with other figures. One hour of the last day is pressed into some minutes.
 Prints how long people waited, and every answer that refused something they could not understand;
-1 if there was one, or if one in twenty answers took longer than a second.
+1 if there was one, or if one in twenty answers took longer than 80 bare loops, about a second.
 """
 
 import argparse
@@ -19,10 +19,11 @@ from tempfile import TemporaryDirectory
 from urllib.parse import urlencode
 
 from api.sign_in.sessions import COOKIE
+from bench.bare import bare_seconds
 from bench.season import YEAR, Served, leaves, person, served
 from ledger.office.desk import sessions
 
-_SECOND = 1.0
+_BARE_LOOPS = 80
 _IDLE = 4.0
 """After so many seconds without a request a browser opens a new connection."""
 _OFFICIALS = 50
@@ -152,7 +153,9 @@ def main() -> int:
             if (many := day.recorded[unit]) != 2:  # noqa: PLR2004 — sent, and corrected
                 day.odd.append(f"{unit}: ghi {many} lần")
         print(*day.odd[:20], sep="\n")
-        return 1 if day.odd or _late(whole, 0.95) > _SECOND else 0
+        loops = _late(whole, 0.95) / bare_seconds()
+        print(f"95 %: {loops:.0f} lần vòng trần, giới hạn {_BARE_LOOPS}")
+        return 1 if day.odd or loops > _BARE_LOOPS else 0
 
 
 def _late(times: list[float], part: float) -> float:

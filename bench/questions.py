@@ -17,6 +17,7 @@ import psycopg
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
+from bench.bare import bare_seconds
 from bench.figures import Figure, in_turns, p95
 from bench.ground import Ground
 from bench.office import Size
@@ -121,14 +122,15 @@ def searched(on: Ground, each: int, rng: Random) -> Iterator[Figure]:
         asked = [rng.choice(named[rng.choice([*named])]) for _ in range(_WARM + 5 * each)]
         rounds = [asked[n : n + each] for n in range(_WARM, len(asked), each)]
         _, *times = in_turns(partial(search, ledger), len, [asked[:_WARM], *rounds]).candidate
+    loop, late = bare_seconds(), p95(*times)
     yield Figure(
         name=SEARCH,
-        says="tìm theo tên, số văn bản hoặc vai trò (p95)",
-        rounds=[p95(some) * 1000 for some in times],
-        overall=p95(*times) * 1000,
-        unit="ms",
-        bound=100,
-        beside=f"trung vị {median(chain(*times)) * 1000:.1f} ms",
+        says="tìm theo tên, số văn bản hoặc vai trò (p95), so với vòng trần",
+        rounds=[p95(some) / loop for some in times],
+        overall=late / loop,
+        bound=8.0,
+        beside=f"{late * 1000:.1f} so với {loop * 1000:.1f} ms; "
+        f"trung vị {median(chain(*times)) * 1000:.1f} ms",
     )
 
 

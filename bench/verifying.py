@@ -16,6 +16,7 @@ from statistics import median
 import psycopg
 
 from bench import office, rebuilding
+from bench.bare import TEXTS, bare_seconds
 from bench.figures import Figure
 from bench.ground import Ground, another
 from bench.history import settle, store
@@ -55,16 +56,18 @@ def figures(on: Ground, size: Size, rng: Random) -> Iterator[Figure]:
     with another(on, "million") as ledger:
         _filled(ledger, size, rng)
         many = head(ledger)
-        without = [_verification(ledger, signatures=False) for _ in range(ROUNDS)]
-        rate = many / median(seconds for seconds, _ in without)
+        without, bare = [], []
+        for _ in range(ROUNDS):
+            bare.append(TEXTS / bare_seconds())
+            without.append(_verification(ledger, signatures=False))
+        ours = [many / seconds for seconds, _ in without]
         yield Figure(
             name=NAMES[0],
-            says=f"kiểm tra trọn {many:,} sự kiện, cả bảng đọc, không kiểm chữ ký",
-            rounds=[many / seconds for seconds, _ in without],
-            overall=rate,
-            unit="/s",
-            bound=12_000,
+            says=f"kiểm tra trọn {many:,} sự kiện, không kiểm chữ ký, so với vòng trần",
+            rounds=[o / b for o, b in zip(ours, bare, strict=True)],
+            bound=0.15,
             sense="least",
+            beside=f"{median(ours):,.0f} so với {median(bare):,.0f}/s",
         )
         rates, whole = [], []
         with ProcessPoolExecutor(CORES, mp_context=get_context("spawn")) as pool:
