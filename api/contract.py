@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Callable
+from importlib.resources import files
 from itertools import starmap
 from typing import Any
 
@@ -87,26 +88,41 @@ NEXT = 'trang sau, với rel="next"; không có ở trang cuối'
 READ = errors(403, 404, 422)
 """The error responses that a query may give."""
 
-_DESCRIPTIONS: dict[tuple[str, ...], str] = {}
-"""As JSON, by the operations described. One takes seconds, and a service may have many ledgers."""
+GENERATED = "openapi.json"
+"""The description's file in this package, which `python -m ledger.docs` writes from the routes.
+
+To compute it takes seconds and some 80 MB, which each process of a service would keep.
+"""
 
 
 def describer(app: FastAPI) -> Callable[[], dict[str, Any]]:
-    """Return the function that describes the application; it computes the description once."""
+    """Return the function that describes the application: by the file, if that has its routes."""
 
     def describe() -> dict[str, Any]:
         if app.openapi_schema is None:
+            description: dict[str, Any] = json.loads((files("api") / GENERATED).read_bytes())
+            listed = {o["operationId"] for at in description["paths"].values() for o in at.values()}
             routes = (route for route in app.routes if isinstance(route, APIRoute))
-            operations = tuple(route.unique_id for route in routes if route.include_in_schema)
-            if operations not in _DESCRIPTIONS:
-                _DESCRIPTIONS[operations] = json.dumps(_described(app))
-            description: dict[str, Any] = json.loads(_DESCRIPTIONS[operations])
+            if listed != {route.unique_id for route in routes if route.include_in_schema}:
+                description = _described(app)
             if public := app.state.identity.public:
                 description["servers"] = [{"url": public}]
             app.openapi_schema = description
         return app.openapi_schema
 
     return describe
+
+
+def description_text(app: FastAPI) -> str:
+    """Compute the text of the file. Each operation and schema has one line, for short diffs."""
+    return _in_lines(_described(app), depth=3) + "\n"
+
+
+def _in_lines(value: object, depth: int) -> str:
+    if not (depth and isinstance(value, dict)):
+        return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
+    members = (f"{json.dumps(key)}:{_in_lines(part, depth - 1)}" for key, part in value.items())
+    return "{" + ",\n".join(members) + "}"
 
 
 def _described(app: FastAPI) -> dict[str, Any]:

@@ -7,9 +7,13 @@ status is 0 after writing or if all pages are up to date, and 1 if one is not.
 import argparse
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 
+from api.app import create_app
+from api.contract import GENERATED, description_text
+from api.sign_in.identity import Identity
+from api.sign_in.sessions import BrowserSessions
 from ledger.acts.matrix import policy_page
 from ledger.cli.help_page import help_page
 from ledger.command import HELP
@@ -74,6 +78,13 @@ def events_page() -> str:
     return "\n".join(lines) + "\n"
 
 
+@cache
+def api_description() -> str:
+    """Return the OpenAPI description, computed from the routes; these need no open ledger."""
+    nobody = Identity([], BrowserSessions(), None)
+    return description_text(create_app(None, nobody))  # type: ignore[arg-type]
+
+
 PAGES: Mapping[str, Callable[[], str]] = {
     "docs/reference/rulebook.md": rulebook_page,
     **{
@@ -86,6 +97,7 @@ PAGES: Mapping[str, Callable[[], str]] = {
     "docs/reference/feeds.md": feeds_page,
     "docs/adr/README.md": decisions_page,
     f"ledger/{HELP}": help_page,
+    f"api/{GENERATED}": api_description,
 }
 """Every generated page: its path in the clone, and what returns its text."""
 

@@ -5,6 +5,10 @@ from collections import Counter
 
 import pytest
 
+from api import contract
+from api.app import create_app
+from api.sign_in.identity import Identity
+from api.sign_in.sessions import BrowserSessions
 from ledger.acts.act import ACTIONS
 from ledger.acts.needed import Needed
 
@@ -12,6 +16,24 @@ from ledger.acts.needed import Needed
 @pytest.fixture(scope="module")
 def told(app):
     return app.openapi()
+
+
+@pytest.fixture
+def new_app():
+    return create_app(None, Identity([], BrowserSessions(), None))
+
+
+def test_it_is_served_without_computing_it_and_is_what_the_routes_give(new_app, monkeypatch):
+    computed = json.loads(contract.description_text(new_app))
+    monkeypatch.delattr(contract, "get_openapi")
+    is_current = new_app.openapi() == computed  # too large for pytest's diff
+    assert is_current, "run python -m ledger.docs"
+
+
+@pytest.mark.slow
+def test_a_route_that_a_program_adds_is_described_too(new_app):
+    new_app.get("/v1/own")(lambda: None)
+    assert "/v1/own" in new_app.openapi()["paths"]
 
 
 def test_every_schema_has_a_name_of_its_own_and_no_name_of_a_module(told):
