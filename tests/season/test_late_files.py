@@ -14,7 +14,7 @@ from tests.season.late_files import ACHIEVED, CLERK, by_acts, by_files, write_fi
 from tests.season.story import HEAD, UNIT, UNITS
 from tests.season.world import actor, member, paper
 
-GRANTED, LATER = date(2024, 12, 15), date(2024, 12, 28)
+GRANTED, LATER = date(2024, 12, 15), date(2024, 12, 20)
 FLAG = {"level": "CITY_FLAG"}
 
 
