@@ -21,6 +21,7 @@ class Excuse(Enum):
     NO_OUTCOME = "7: no outcome can be computed without these acts"
     NOT_REPLAYED = "7: only the first units of a notice are replayed"
     NOT_PRESENT = "8: the page is refused, or shows the past"
+    NO_LATE_UNIT = "9: the late unit is refused, as acts or as files"
 
     def covers(self, case: object) -> bool:
         """Return whether the case is true, and count it if so."""

@@ -32,6 +32,7 @@ from ledger.acts.correcting.falling import DERIVED
 from ledger.acts.judging import rehearsing
 from ledger.acts.scope import scope_of
 from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardNominated, AwardProposed
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import Objections
 from ledger.aggregates.scorecard import ResultNotified, Scorecard
@@ -70,6 +71,7 @@ from ledger.questions.working_year.dossier import Upto, cluster_dossier, dossier
 from ledger.questions.working_year.findings import findings, impossible
 from ledger.questions.working_year.findings.impossible import impossible_streams
 from ledger.questions.working_year.turns import turns
+from ledger.tables.faults import FaultyFiles
 from tests.exports.reporting.reading import copied, fed
 from tests.opening import open_ledger
 from tests.pages.reading import Read
@@ -77,7 +79,9 @@ from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import same
 from tests.season.entering import Entry, as_own
 from tests.season.excuses import Excuse
+from tests.season.late_files import by_acts, by_files
 from tests.season.oracle import Put
+from tests.season.oracle_facts import SEASON
 from tests.season.outcomes import moved, outcome_without, outcomes_of
 from tests.season.playing import told
 from tests.season.readers import Addresses
@@ -704,3 +708,21 @@ def feed_names_objectors(walk: Any) -> None:
     for row in (*rows_of(walk.ledger, "changes"), *rows_of(walk.ledger, "ballots")):
         bodies = {one.body for one in objections if row["event"] in one.events}
         assert {*filter(None, (row["objected_by"] or "").split("; "))} == bodies, row
+
+
+# 9. A file has the same consequences as its acts
+
+
+@law
+def files_are_as_their_acts(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
+    for criteria in walk.ledger.states(CriteriaSet, SEASON).values():
+        if criteria.compares:
+            yield partial(follows_alike, criteria)
+
+
+def follows_alike(criteria: CriteriaSet, walk: Any) -> None:
+    entered = loaded = None
+    with suppress(LedgerError, FaultyFiles):
+        entered, loaded = by_acts(walk.ledger, criteria), by_files(walk.ledger, criteria)
+    if not Excuse.NO_LATE_UNIT.covers(loaded is None):
+        alike(f"what follows from a late unit under {criteria.stream}", loaded, entered)

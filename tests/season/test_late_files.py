@@ -5,8 +5,10 @@ from datetime import date
 import pytest
 
 from ledger.acts import act
+from ledger.acts.series import ActSeries
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.audit.signals.query import signals
+from ledger.kernel.actors import Actor
 from ledger.office.season_files import season_load
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.season import world
@@ -98,3 +100,30 @@ def test_an_award_that_an_earlier_release_left_unflagged_is_found_until_it_is_re
     assert len(moved(granted)) == 1
     granted.put("award.close-review", *by_clerk, **FLAG, reason="giữ nguyên")
     assert moved(granted) == []
+
+
+def test_a_flag_names_the_last_of_a_loads_self_scores_and_is_not_dated_before_the_grant(
+    granted, tmp_path
+):
+    write_files(granted.ledger, criteria(granted), tmp_path)
+    scores, units = tmp_path / "self_scores.csv", tmp_path / "units.csv"
+    head, *late = scores.read_text().replace("12-20", "12-10").splitlines(keepends=True)
+    first = (
+        "".join(late).replace("MUON", "C1-4").replace(";900;", ";111;").replace("12-10", "12-05")
+    )
+    scores.write_text(head + first + "".join(late))
+    units.write_text(
+        units.read_text("utf-8") + "C1-4;Phường Mẫu C1-4;C1;2023-06-01;;CHUNG;\n", "utf-8"
+    )
+    flag = season_load(granted.ledger, tmp_path, by=CLERK).events[-1]
+    cause = granted.ledger.journal.at(flag.facts.because_of)
+    assert (cause.facts.moved_by, flag.on) == ("MUON", GRANTED)
+
+
+def test_an_act_that_moves_nothing_relies_on_no_other_card(granted):
+    granted.on_card("open-review", HEAD, LATER)
+    series = ActSeries(granted.ledger, Actor(person=f"p-{UNIT}", body=UNIT, role="MEMBER"))
+    series.put(
+        "scorecard.explain", season="2024", unit=UNIT, criterion="I.1", explanation="Đã bổ sung"
+    )
+    assert {*series.relies_on} == {f"scorecard/2024/{UNIT}", f"award/2024/{UNIT}"}

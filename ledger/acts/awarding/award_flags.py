@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any, cast
 
 from ledger.acts.context import ActContext
-from ledger.acts.scoring.recomputing import imagined, versions, with_events
+from ledger.acts.scoring.recomputing import Histories, imagined, may_move, versions, with_events
 from ledger.aggregates.award import Award, Level, ReviewCause
 from ledger.aggregates.award import Verdict as Relied
 from ledger.aggregates.award.award import Decision
@@ -23,8 +23,6 @@ from ledger.projections.eligibility import NOTHING_KNOWN, UnitCase, case, known_
 from ledger.projections.projection import kind_of
 from ledger.questions.awarding.award_grounds import corrected_total, relied
 from ledger.rulebook.regulation import Regulation
-
-Histories = Mapping[str, Sequence[AnyRecorded]]
 
 CAUSES = {k: cast("ReviewCause", s.review_cause) for k, s in STREAMS.items() if s.review_cause}
 """The kinds of streams that bear on verdicts, each with the cause that a flag names."""
@@ -84,21 +82,28 @@ def flags_after(
     reliance, made = versions(of_acts) | reliance, imagined(desk, acts)
     for award in granted:
         streams = grounds[award.stream]
-        because = next((n for n, event in enumerate(made) if event.stream in streams), None)
-        if because is None:
+        causes = [n for n, event in enumerate(made) if event.stream in streams and may_move(event)]
+        if not causes:
             continue
         before = histories_about(desk, award.code(1), award.code(2))
         reliance = versions(before) | reliance  # the version read first is the one relied on
-        on = next(act.on for act in acts if act.stream in streams)  # a file dates each of its acts
-        flags += [replace(flag, on=on) for flag in _flags(desk, award, before, made, because)]
+        # Files bring several steps, each with its own day; the verdict is that after the last.
+        days = [act.on for act in acts if act.on and act.stream in streams]
+        because, on = (causes[-1], max(days)) if days else (causes[0], desk.mandate.on)
+        flags += _flags(desk, award, before, made, because, on)
     return flags, reliance
 
 
 def _flags(
-    desk: ActContext, award: Award, before: Histories, made: Sequence[AnyRecorded], because: int
+    desk: ActContext,
+    award: Award,
+    before: Histories,
+    made: Sequence[AnyRecorded],
+    because: int,
+    on: date,
 ) -> list[Act[Award]]:
     """Return the flags on one unit's awards; `because` is the index of their cause in `made`."""
-    season, unit, on = award.code(1), award.code(2), desk.mandate.on
+    season, unit = award.code(1), award.code(2)
     after, cause = with_events(before, made), CAUSES[kind_of(made[because].stream)]
     was, now = (case_of(season, unit, histories, on) for histories in (before, after))
     rules = desk.ledger.regulations.by_id(now.regulation)
@@ -112,7 +117,11 @@ def _flags(
         if grant and then and not grant.moved and not verdict.differs(then):
             continue  # it is as it was granted, and no flag is left to close
         if award.granted(level) and verdict.differs(relied(was, level, award, rules)):
-            flags.append(_flag(award.stream, level, cause, (then, verdict), because, rules))
+            flag = _flag(award.stream, level, cause, (then, verdict), because, rules)
+            granted_on = next(
+                r.on for r in history if r.position == award.decisions[level].position
+            )
+            flags.append(replace(flag, on=max(on, min(granted_on, desk.ledger.today()))))
     return flags
 
 

@@ -26,6 +26,11 @@ from ledger.rulebook.leaf import Others
 Histories = Mapping[str, Sequence[AnyRecorded]]
 Decision = Callable[[int], Event]
 
+_MOVING_NOTHING = (
+    "scorecard.explanation-", "scorecard.result-notified", "scorecard.changes-confirmed",
+    "cluster.renamed", "cluster.leadership-", "cluster.delegation-",
+)  # fmt: skip
+
 
 @dataclass(slots=True)
 class Recomputed:
@@ -106,11 +111,18 @@ def lines_after(
     if not sets and not any(act.kind is Chronicle and act.stream in cards for act in acts):
         return Recomputed()
     made = imagined(desk, acts)
+    if not any(map(may_move, made)):
+        return Recomputed()
     sets |= dict.fromkeys(_comparing(with_events(cards, made)))
     found = Recomputed(reliance=versions(cards))
     for of in sets:
         _recompute(desk, of.split("/")[1], of, made, found)
     return found
+
+
+def may_move(recorded: AnyRecorded) -> bool:
+    """Tell whether an event can move a line or a verdict; if not, its act reads no other cards."""
+    return not recorded.topic.startswith(_MOVING_NOTHING)
 
 
 def comparing_in(desk: ActContext, clusters: Collection[str]) -> list[str]:

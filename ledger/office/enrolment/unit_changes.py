@@ -22,7 +22,7 @@ from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster, ClusterKind
 from ledger.aggregates.overruling import CHOSEN
 from ledger.aggregates.party_organisation import PartyOrganisation
-from ledger.aggregates.unit import Unit, UnitKind
+from ledger.aggregates.unit import Unit, UnitInherited, UnitKind
 from ledger.journal.journal import Mandate
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
@@ -436,7 +436,8 @@ class UnitChanges:
     def _existing(self, code: str) -> Unit:
         """Return a unit; one that the ledger knows only from a later day begins on the list's."""
         unit = self._plan.state(Unit, Unit.stream_id(code))
-        if unit.from_day and unit.from_day > self._day:
+        is_heir = any(isinstance(r.facts, UnitInherited) for r in unit.past)  # its day is no guess
+        if unit.from_day and unit.from_day > self._day and not is_heir:
             earlier = unit.register_earlier(unit.names.on(unit.from_day), from_day=self._day)
             self._put(Unit, unit.stream, earlier)
             days = f"{viet_day(self._day)}; sổ đang ghi từ ngày {viet_day(unit.from_day)}"

@@ -75,6 +75,11 @@ def _total(card: Sequence[AnyRecorded]) -> Points | None:
     return next((score.figure for score in scores.values()), None)
 
 
+def _moves_total(event: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
+    before = [r for r in card if r.position < event.position]
+    return _total(before) != _total([*before, event])
+
+
 def _giving_the_total(card: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
     """Yield an event of each act that brought a corrected card to its total, the last first."""
     if not any(r.corrects for r in card):
@@ -143,6 +148,7 @@ class AwardGrounds:
         since = max(r.position for r in (self.step, *flags))
         later = standing([r for r in card if r.position > since])
         loaded = [r for r in later if isinstance(r.facts, _FROM_FILES) and not r.corrects]
+        loaded = [r for r in loaded if _moves_total(r, card)]
         if not loaded or self.now is None:
             return None
         told = flags[-1].facts.after if flags else self.corrected or self.then
