@@ -1,17 +1,20 @@
 """A file has the same consequences as its acts: a late unit is tried both ways, recording nothing."""
 
+from contextlib import suppress
 from datetime import date
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from ledger.acts.judging import rehearsing
 from ledger.acts.series import ActSeries
 from ledger.aggregates.cluster import Cluster, ClusterEstablished
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import TAKES
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
 from ledger.office.season_files import season_load
 
@@ -23,6 +26,19 @@ ACHIEVED = {
     "P.1": "0",
 }  # fmt: skip
 """On the table of `world.computing`, so much that the unit leads its cluster."""
+
+
+def with_grants(ledger: Ledger, criteria: CriteriaSet) -> Ledger:
+    """Suppose a flag for each card under review; a walk seldom grants one so early."""
+    series = ActSeries(ledger, Actor(person="p-UBTP", body="UBTP", role="CITY"))
+    grant = {"level": "CITY_FLAG", "outcome": "GRANTED", "document": {"printed": PAPER}}
+    for unit, card in ledger.states(Scorecard, criteria.code(1)).items():
+        if card.criteria == criteria.stream and card.stage in TAKES:
+            with suppress(LedgerError):
+                series.put(
+                    "award.decide", season=card.code(1), unit=unit, reason="xét riêng", **grant
+                )
+    return series.ledger
 
 
 def by_acts(ledger: Ledger, criteria: CriteriaSet) -> list[Any]:
@@ -47,7 +63,9 @@ def by_files(ledger: Ledger, criteria: CriteriaSet) -> list[Any]:
     """Return what follows if she loads it. FaultyFiles: she cannot."""
     with TemporaryDirectory() as folder:
         write_files(ledger, criteria, Path(folder))
-        return following(season_load(rehearsing(ledger), Path(folder), by=CLERK).events)
+        return following(
+            season_load(ActSeries(ledger, CLERK).ledger, Path(folder), by=CLERK).events
+        )
 
 
 def write_files(ledger: Ledger, criteria: CriteriaSet, folder: Path) -> None:

@@ -79,7 +79,7 @@ from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import same
 from tests.season.entering import Entry, as_own
 from tests.season.excuses import Excuse
-from tests.season.late_files import by_acts, by_files
+from tests.season.late_files import by_acts, by_files, with_grants
 from tests.season.oracle import Put
 from tests.season.oracle_facts import SEASON
 from tests.season.outcomes import moved, outcome_without, outcomes_of
@@ -721,8 +721,8 @@ def files_are_as_their_acts(walk: Any, _: Sequence[AnyRecorded], *, whole: bool)
 
 
 def follows_alike(criteria: CriteriaSet, walk: Any) -> None:
-    entered = loaded = None
+    ledger, entered, loaded = with_grants(walk.ledger, criteria), None, None
     with suppress(LedgerError, FaultyFiles):
-        entered, loaded = by_acts(walk.ledger, criteria), by_files(walk.ledger, criteria)
+        entered, loaded = by_acts(ledger, criteria), by_files(ledger, criteria)
     if not Excuse.NO_LATE_UNIT.covers(loaded is None):
         alike(f"what follows from a late unit under {criteria.stream}", loaded, entered)

@@ -12,7 +12,7 @@ from ledger.kernel.actors import Actor
 from ledger.office.season_files import season_load
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.season import world
-from tests.season.late_files import ACHIEVED, CLERK, by_acts, by_files, write_files
+from tests.season.late_files import ACHIEVED, CLERK, by_acts, by_files, with_grants, write_files
 from tests.season.story import HEAD, UNIT, UNITS
 from tests.season.world import actor, member, paper
 
@@ -21,8 +21,8 @@ FLAG = {"level": "CITY_FLAG"}
 
 
 @pytest.fixture
-def granted(story):
-    """The ward leads its cluster, and has the city's flag before its card is locked."""
+def leading(story):
+    """The ward leads its cluster, and its card is not locked."""
     story.put(
         "criteria.issue", {"cluster": "C1", "group": "CHUNG"}, HEAD, date(2024, 3, 2),
         **world.computing(UNITS), document=paper(6), reason="chấm theo kết quả",
@@ -31,6 +31,11 @@ def granted(story):
     lines = [{"criterion": c, "measured" if v.isdigit() else "key": v} for c, v in achieved.items()]
     story.on_card("submit", member(UNIT), date(2024, 12, 2), lines=lines)
     story.rated("EXCELLENT", "OFFICIAL", date(2024, 12, 3))
+    return story
+
+
+@pytest.fixture
+def granted(leading, story):
     story.put(
         "award.decide",
         {"unit": UNIT},
@@ -61,9 +66,10 @@ def strengths(story):
     return [s.strength for s in signals(story.ledger, "2024").signals if s.signal == "AWARD_MOVED"]
 
 
-def test_a_file_has_the_same_consequences_as_its_acts(granted):
-    followed = by_files(granted.ledger, criteria(granted))
-    assert followed == by_acts(granted.ledger, criteria(granted))
+def test_a_file_has_the_same_consequences_as_its_acts(leading):
+    ledger = with_grants(leading.ledger, criteria(leading))
+    followed = by_files(ledger, criteria(leading))
+    assert followed == by_acts(ledger, criteria(leading))
     assert [stream for stream, *_ in followed] == [f"scorecard/2024/{UNIT}", f"award/2024/{UNIT}"]
 
 
