@@ -22,7 +22,7 @@ class Exploring:
     """A pytest plugin. `seed` gives the order of the tests, and is also that of Hypothesis."""
 
     def __init__(self, minutes: float, seed: str) -> None:
-        self.seed = seed
+        self.seed, self.has_passed = seed, False
         # Workers inherit the deadline from the process that starts them.
         self.deadline = float(
             os.environ.setdefault("EXPLORE_UNTIL", str(time.time() + 60 * minutes))
@@ -61,6 +61,14 @@ class Exploring:
     def pytest_runtest_protocol(self, item: pytest.Item) -> None:
         if time.time() >= self.deadline:
             item.add_marker(pytest.mark.skip("time is up"))
+
+    def pytest_sessionfinish(self, session: pytest.Session) -> None:
+        """A run in which no test came to its end is no success."""
+        if session.exitstatus == pytest.ExitCode.OK and not self.has_passed:
+            session.exitstatus = pytest.ExitCode.NO_TESTS_COLLECTED
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        self.has_passed |= report.when == "call" and report.passed
 
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
         stats, say = terminalreporter.stats, terminalreporter.write_line

@@ -9,6 +9,7 @@ from random import Random
 import pytest
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
+from ledger.acts.organising import new_codes
 from ledger.ledger import Ledger
 from ledger.office.season_files.founding import init
 from tests import server
@@ -78,8 +79,11 @@ def name_of(owner: str) -> str:
 
 
 @pytest.fixture
-def stands(postgres: str, template: str, founded: str) -> Stands:
+def stands(postgres: str, template: str, founded: str, monkeypatch: pytest.MonkeyPatch) -> Stands:
     """Give ledgers just founded, or with the demo, each on a database of its own."""
+    # People are sorted by their random codes, and a walk draws from that list.
+    codes = Random(0)  # noqa: S311 — no secret
+    monkeypatch.setattr(new_codes, "token_hex", lambda size: codes.randbytes(size).hex())
 
     def stand(start: Start = Start.SHIPPED) -> AbstractContextManager[Founded]:
         if start is Start.DEMO:
