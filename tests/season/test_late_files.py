@@ -5,10 +5,14 @@ from datetime import date
 import pytest
 
 from ledger.acts import act
+from ledger.acts.scope import Scope
 from ledger.acts.series import ActSeries
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.audit.signals.query import signals
+from ledger.journal.journal import Act, Mandate
 from ledger.kernel.actors import Actor
+from ledger.kernel.values import DocumentRef
 from ledger.office.season_files import season_load
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.season import world
@@ -108,22 +112,43 @@ def test_an_award_that_an_earlier_release_left_unflagged_is_found_until_it_is_re
     assert moved(granted) == []
 
 
-def test_a_flag_names_the_last_of_a_loads_self_scores_and_is_not_dated_before_the_grant(
+def test_each_self_score_of_a_load_has_its_flag_and_none_is_dated_before_the_grant(
     granted, tmp_path
 ):
     write_files(granted.ledger, criteria(granted), tmp_path)
     scores, units = tmp_path / "self_scores.csv", tmp_path / "units.csv"
-    head, *late = scores.read_text().replace("12-20", "12-10").splitlines(keepends=True)
+    head, *late = scores.read_text().splitlines(keepends=True)
     first = (
-        "".join(late).replace("MUON", "C1-4").replace(";900;", ";111;").replace("12-10", "12-05")
+        "".join(late).replace("MUON", "C1-4").replace(";900;", ";111;").replace("12-20", "12-05")
     )
     scores.write_text(head + first + "".join(late))
     units.write_text(
         units.read_text("utf-8") + "C1-4;Phường Mẫu C1-4;C1;2023-06-01;;CHUNG;\n", "utf-8"
     )
-    flag = season_load(granted.ledger, tmp_path, by=CLERK).events[-1]
-    cause = granted.ledger.journal.at(flag.facts.because_of)
-    assert (cause.facts.moved_by, flag.on) == ("MUON", GRANTED)
+    flags = season_load(granted.ledger, tmp_path, by=CLERK).events[-2:]
+    causes = granted.ledger.journal.chosen([flag.facts.because_of for flag in flags])
+    assert [cause.facts.moved_by for cause in causes] == ["C1-4", "MUON"]
+    assert [(flag.on, flag.facts.contradicts) for flag in flags] == [
+        (GRANTED, False),
+        (LATER, True),
+    ]
+
+
+def test_what_follows_from_a_list_of_units_has_the_lists_day(granted, tmp_path):
+    load(granted, tmp_path)
+    granted.ledger.today, day = lambda: date(2024, 12, 30), date(2024, 12, 23)
+    leaving = Act(
+        Cluster,
+        "cluster/C1",
+        lambda c: c.leave("MUON", to_day=day, document=DocumentRef(**paper(8))),
+        on=day,
+    )
+    desk = act.Desk(granted.ledger, Mandate(by=CLERK, on=granted.ledger.today()), Scope())
+    assert [(r.stream.partition("/")[0], r.on) for r in desk.record([leaving]).events] == [
+        ("cluster", day),
+        ("scorecard", day),
+        ("award", day),
+    ]
 
 
 def test_an_act_that_moves_nothing_relies_on_no_other_card(granted):

@@ -1,9 +1,10 @@
 """Flag granted awards for review when the facts that they relied on have changed (R-27)."""
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
-from typing import Any, cast
+from itertools import groupby
+from typing import Any, NamedTuple, cast
 
 from ledger.acts.context import ActContext
 from ledger.acts.scoring.recomputing import Histories, imagined, may_move, versions, with_events
@@ -18,7 +19,7 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act
-from ledger.kernel.events import STREAMS, AnyRecorded, Event
+from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event
 from ledger.projections.eligibility import NOTHING_KNOWN, UnitCase, case, known_in_memory
 from ledger.projections.projection import kind_of
 from ledger.questions.awarding.award_grounds import corrected_total, relied
@@ -87,42 +88,54 @@ def flags_after(
             continue
         before = histories_about(desk, award.code(1), award.code(2))
         reliance = versions(before) | reliance  # the version read first is the one relied on
-        # Files bring several steps, each with its own day; the verdict is that after the last.
-        days = [act.on for act in acts if act.on and act.stream in streams]
-        because, on = (causes[-1], max(days)) if days else (causes[0], desk.mandate.on)
-        flags += _flags(desk, award, before, made, because, on)
+        is_dated = any(act.on for act in acts if act.stream in streams)
+        steps = _steps(made, causes) if is_dated else [_Step(causes[0], made, desk.mandate.on)]
+        flags += _flags(desk, award, before, steps)
     return flags, reliance
 
 
+class _Step(NamedTuple):
+    """One change of a unit's facts: the index of its event, all events up to its end, its day."""
+
+    because: int
+    made: Sequence[AnyRecorded]
+    on: date
+
+
+def _steps(made: Sequence[AnyRecorded], causes: Sequence[int]) -> Iterator[_Step]:
+    """Yield a file's changes as its acts would make them; a voiding goes with its replacement."""
+    facts = [n for n in causes if not isinstance(made[n].facts, EnteredInError)] or causes
+    for _, (*step,) in groupby(
+        facts, lambda n: getattr(made[n].facts, "because_of", made[n].position)
+    ):
+        yield _Step(step[0], made[: step[-1] + 1], made[step[0]].on)
+
+
 def _flags(
-    desk: ActContext,
-    award: Award,
-    before: Histories,
-    made: Sequence[AnyRecorded],
-    because: int,
-    on: date,
-) -> list[Act[Award]]:
-    """Return the flags on one unit's awards; `because` is the index of their cause in `made`."""
-    season, unit = award.code(1), award.code(2)
-    after, cause = with_events(before, made), CAUSES[kind_of(made[because].stream)]
-    was, now = (case_of(season, unit, histories, on) for histories in (before, after))
-    rules = desk.ledger.regulations.by_id(now.regulation)
+    desk: ActContext, award: Award, before: Histories, steps: Iterable[_Step]
+) -> Iterator[Act[Award]]:
+    """Yield the flags on one unit's granted awards, for each step that changes their verdict."""
+    season, unit, today = award.code(1), award.code(2), desk.ledger.today()
     history = desk.ledger.journal.history(award.stream)
-    left = Award.folded(award.stream, [*history, *(r for r in made if r.stream == award.stream)])
-    card, flags = after[Scorecard.stream_id(season, unit)], []
-    for level in (level for level in award.decisions if level in rules.rank):
-        verdict = relied(now, level, award, rules)
-        grant = left.decisions.get(level)
-        then = _as_corrected(left, grant, card, verdict) if grant else None
-        if grant and then and not grant.moved and not verdict.differs(then):
-            continue  # it is as it was granted, and no flag is left to close
-        if award.granted(level) and verdict.differs(relied(was, level, award, rules)):
-            flag = _flag(award.stream, level, cause, (then, verdict), because, rules)
-            granted_on = next(
-                r.on for r in history if r.position == award.decisions[level].position
-            )
-            flags.append(replace(flag, on=max(on, min(granted_on, desk.ledger.today()))))
-    return flags
+    days, after, flagged = {r.position: min(r.on, today) for r in history}, before, set[Level]()
+    for because, made, on in steps:
+        was, after = case_of(season, unit, after, on), with_events(before, made)
+        now, cause = case_of(season, unit, after, on), CAUSES[kind_of(made[because].stream)]
+        rules = desk.ledger.regulations.by_id(now.regulation)
+        card = after[Scorecard.stream_id(season, unit)]
+        left = Award.folded(
+            award.stream, [*history, *(r for r in made if r.stream == award.stream)]
+        )
+        for level in (level for level in award.decisions if level in rules.rank):
+            verdict = relied(now, level, award, rules)
+            grant = left.decisions.get(level)
+            then = _as_corrected(left, grant, card, verdict) if grant else None
+            if grant and then and not (grant.moved or level in flagged or verdict.differs(then)):
+                continue  # it is as it was granted, and no flag is left to close
+            if award.granted(level) and verdict.differs(relied(was, level, award, rules)):
+                flagged.add(level)
+                flag = _flag(award.stream, level, cause, (then, verdict), because, rules)
+                yield replace(flag, on=max(on, days[award.decisions[level].position]))
 
 
 def _as_corrected(

@@ -147,12 +147,18 @@ def _recompute(
     will_be = _set(criteria, with_events(histories, made), year)
     achieved = will_be.achieved()
     decisions: dict[str, list[Decision]] = {}
+    days: dict[str, date] = {}
     for card, due in will_be.due():
         unit, then, now = card.code(2), was.get(due.criterion, {}), achieved.get(due.criterion, {})
         moved = {other for other in {*then, *now} if then.get(other) != now.get(other)}
-        decisions.setdefault(unit, []).append(decision(card, due, *_cause(made, moved, unit)))
+        nth, moved_by = _cause(made, moved, unit)
+        decisions.setdefault(unit, []).append(decision(card, due, nth, moved_by))
+        cause = made[nth]
+        if Cluster.owns(cause.stream) and not cause.corrects and cause.on < desk.mandate.on:
+            days[unit] = cause.on  # a list of units has a day of its own
     for unit, own in decisions.items():
-        found.acts.append(Act(Scorecard, Scorecard.stream_id(season, unit), _decided(own)))
+        stream = Scorecard.stream_id(season, unit)
+        found.acts.append(Act(Scorecard, stream, _decided(own), on=days.get(unit)))
         found.cards.append((season, unit))
 
 

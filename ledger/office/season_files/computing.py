@@ -37,11 +37,11 @@ def recompute(check: Check, criteria: str, unit: str, on: date) -> None:
 
 def recompute_joined(check: Check) -> None:
     """Plan the changes caused by units that join a cluster again where they have a scorecard."""
-    for nth, (stream, event, _, _) in enumerate(tuple(check.plan.planned)):
+    for nth, (stream, event, on, _) in enumerate(tuple(check.plan.planned)):
         if isinstance(event, MemberAdmitted):
             card = check.plan.state(Scorecard, Scorecard.stream_id(check.season, event.unit))
             if card.compares and card.criteria.split("/")[2] == stream.split("/")[1]:
-                _recompute(check, card.criteria, event.unit, check.on, nth)
+                _recompute(check, card.criteria, event.unit, min(on, check.on), nth)
 
 
 def _recompute(check: Check, criteria: str, unit: str, on: date, nth: int) -> None:

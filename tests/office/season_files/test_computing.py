@@ -210,6 +210,7 @@ def test_a_unit_that_joins_again_by_the_files_is_compared_again(founded, directo
     admitted, moved = again.events
     assert own(founded, "PX01")["I.1"] == Decimal("375.00")
     assert (moved.stream, moved.causation) == ("scorecard/2024/PX01", admitted.position)
+    assert moved.on == admitted.on != ON
     assert moved.facts.moved_by == "PX02"
 
 

@@ -84,7 +84,7 @@ def unflagged(of: Dossier) -> Iterator[Finding]:
                 continue
             yield Finding(
                 code="MOVED_AFTER_AWARD", clause=clause_about("award.decide"), rule="R-27",
-                says=f"{grant.facts.said.award(level)} được tặng khi có "
+                says=f"{unit}, {grant.facts.said.award(level)}: được tặng khi có "
                 f"{viet(grounds.then.points)} điểm, nay là {viet(now.points)} điểm; "
                 "chưa đánh dấu xem xét lại",
                 unit=unit, positions=(grant.position, cause.position),
