@@ -96,7 +96,7 @@ To compute it takes seconds and some 80 MB, which each process of a service woul
 
 
 def describer(app: FastAPI) -> Callable[[], dict[str, Any]]:
-    """Return the function that describes the application: by the file, if that has its routes."""
+    """Return the function that reads the description, or computes it if routes were added."""
 
     def describe() -> dict[str, Any]:
         if app.openapi_schema is None:

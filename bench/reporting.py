@@ -43,7 +43,7 @@ _FILLS = 3
 _PATIENCE_SECONDS = 60.0
 _LOOK_SECONDS = 0.05
 _BARE_PAUSE_SECONDS = 1.0
-"""A bare follower looks once a second. This is not the product's pause, so a longer one shows."""
+"""A bare follower looks once a second. The product's own pause must not move the bound."""
 _SHOWN = "select coalesce(max(position), 0) from reports.scores"
 _COPIED = "select coalesce(max(position), 0) from reports.sources"
 

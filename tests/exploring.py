@@ -90,6 +90,8 @@ def _interrupt(*_: object) -> None:
 
 
 def _was_interrupted(error: BaseException | None) -> bool:
+    if isinstance(error, BaseExceptionGroup):
+        return any(map(_was_interrupted, error.exceptions))
     return error is not None and (
         isinstance(error, TimeIsUp) or _was_interrupted(error.__context__)
     )

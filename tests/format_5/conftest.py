@@ -15,8 +15,8 @@ set to 2024-12-24. A second cluster, C2, has the unit PX08. Among the events:
 It also left a signed notice and a case file from before the corrections, two drafts, a reading
 pass, an account, an invitation and schema `reports`.
 
-The four files are those of `tests/format_4/`, and none is ever made anew. The answers leave out the
-histories of corrected units, which that release told wrongly.
+The four files are of the same kinds as in `tests/format_4/`, and are never made anew. The answers
+leave out the histories of corrected units, which that release told wrongly.
 """
 
 from datetime import date

@@ -21,7 +21,8 @@ class Excuse(Enum):
     NO_OUTCOME = "7: no outcome can be computed without these acts"
     NOT_REPLAYED = "7: only the first units of a notice are replayed"
     NOT_PRESENT = "8: the page is refused, or shows the past"
-    NO_LATE_UNIT = "9: the late unit is refused, as acts or as files"
+    NO_LATE_UNIT = "9: the acts of the late unit are refused"
+    FAULTY_FILES = "9: only its files are refused, which restate season and cluster"
 
     def covers(self, case: object) -> bool:
         """Return whether the case is true, and count it if so."""

@@ -29,7 +29,7 @@ ACHIEVED = {
 
 
 def with_grants(ledger: Ledger, criteria: CriteriaSet) -> Ledger:
-    """Suppose a flag for each card under review; a walk seldom grants one so early."""
+    """Suppose an award for each card under review; a walk seldom grants one so early."""
     series = ActSeries(ledger, Actor(person="p-UBTP", body="UBTP", role="CITY"))
     grant = {"level": "CITY_FLAG", "outcome": "GRANTED", "document": {"printed": PAPER}}
     for unit, card in ledger.states(Scorecard, criteria.code(1)).items():

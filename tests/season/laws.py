@@ -545,7 +545,7 @@ def is_taken(person: str, address: str, form: str, walk: Any) -> None:
             Excuse.CHOICE.covers(barred)
             Excuse.OTHER_RULE.covers(refusal)
             return
-        if Excuse.ROW.covers(refusal.errors[0].path[1:]):
+        if Excuse.ROW.covers(isinstance(refusal, WrongStage) and refusal.errors[0].path[1:]):
             return
         barred = refusal
     assert Excuse.NOT_FILLED.covers(not barred), f"{address} offers {form}: {barred!r}"
@@ -722,7 +722,11 @@ def files_are_as_their_acts(walk: Any, _: Sequence[AnyRecorded], *, whole: bool)
 
 def follows_alike(criteria: CriteriaSet, walk: Any) -> None:
     ledger, entered, loaded = with_grants(walk.ledger, criteria), None, None
-    with suppress(LedgerError, FaultyFiles):
-        entered, loaded = by_acts(ledger, criteria), by_files(ledger, criteria)
-    if not Excuse.NO_LATE_UNIT.covers(loaded is None):
+    with suppress(LedgerError):
+        entered = by_acts(ledger, criteria)
+    if Excuse.NO_LATE_UNIT.covers(entered is None):
+        return
+    with suppress(FaultyFiles):
+        loaded = by_files(ledger, criteria)
+    if not Excuse.FAULTY_FILES.covers(loaded is None):
         alike(f"what follows from a late unit under {criteria.stream}", loaded, entered)

@@ -1,4 +1,4 @@
-"""A late self-score that takes a granted flag's points away, as acts and as files."""
+"""A late self-score that lowers a unit that has its award, as acts and as files."""
 
 from datetime import date
 

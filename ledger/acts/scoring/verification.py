@@ -137,8 +137,7 @@ def verify_scores(
                 or part.ledger.state(Scorecard, season, unit).waits_for_council(rules)
             ]
             if acts:
-                there = replace(part, scope=scope)
-                there.record(acts)
+                replace(part, scope=scope).record(acts)
     receipt = whole.record()
     left = (card for card in cards if not units and card.code(2) not in named)
     notices = map(names_now(desk.ledger).within, _passed_over(left))
