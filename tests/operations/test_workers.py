@@ -3,6 +3,7 @@
 import os
 import signal
 import threading
+from contextlib import suppress
 from pathlib import Path
 
 import httpx2
@@ -44,10 +45,10 @@ def served(settings, tmp_path):
 
 def children(service):
     """The further processes of a service."""
-    pid = service.process.pid
-    found = " ".join(
-        file.read_text() for file in Path(f"/proc/{pid}/task").glob("*/children")
-    ).split()
+    found = []
+    for file in Path(f"/proc/{service.process.pid}/task").glob("*/children"):
+        with suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended meanwhile
+            found += file.read_text().split()
     return [int(one) for one in found if b"ledger.cli.worker" in command(int(one))]
 
 
