@@ -18,6 +18,7 @@ from ledger.acts.scope import Scope, resolve, scope_of
 from ledger.acts.steps import rights_in, stages_in
 from ledger.aggregates.award import Award
 from ledger.aggregates.scorecard import CardStage
+from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
 from ledger.kernel.refusals import Unknown
@@ -25,6 +26,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import MATTERS, cluster_takes, done_by, takes
 from ledger.questions.organising.directory import roles_of, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
+from ledger.questions.working_year.turns import Turn, turns
 
 THINGS = frozenset({"season", "cluster", "unit", "dispute", "meeting", "complaint", "position"})
 """Names in the addresses of pages that say which thing a page shows."""
@@ -69,8 +71,22 @@ def offers(
     return [one for one in found if not one.on_cluster or cluster_takes(ledger, *one.on_cluster)]
 
 
+def has_ended(ledger: Ledger, act: str | None, season: str) -> bool:
+    """Tell whether an act is refused because its season is closed."""
+    return bool(act and ACTIONS[act].ends_with_season and ledger.state(Season, season).closed)
+
+
+def open_turns(ledger: Ledger, season: str, by: Actor) -> list[Turn]:
+    """Return what waits for a role, but for what a closed season refuses."""
+    waiting = turns(ledger, season, by)
+    ended = {act for act in {turn.act for turn in waiting} if has_ended(ledger, act, season)}
+    return [turn for turn in waiting if turn.act not in ended]
+
+
 def can_be_met(ledger: Ledger, by: Actor, act: str, season: str, cluster: str | None) -> bool:
-    """Tell whether a cluster's stage allows a duty now, and whether a unit still has the right."""
+    """Tell whether season and cluster allow a duty now, and whether a unit still has the right."""
+    if has_ended(ledger, act, season):
+        return False
     if cluster is None or "cluster" not in ACTIONS[act].parameters:
         return True
     if by.role in {Role.DEPUTY, Role.MEMBER}:

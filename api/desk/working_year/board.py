@@ -10,7 +10,7 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, page_router
 from api.desk.forms.places import about
 from api.desk.hats import Hat, Worn
-from api.pages.offers import can_be_met
+from api.pages.offers import can_be_met, open_turns
 from api.pages.rendering import CutAsked, Page, render
 from api.pages.starting.awaited import awaited
 from api.pages.starting.places import address_of, places
@@ -27,7 +27,6 @@ from ledger.questions.organising.directory import names_in_season
 from ledger.questions.organising.present_roles import at_work, bygone_seasons
 from ledger.questions.working_year.board import LEADS, Board, WorkView, board
 from ledger.questions.working_year.reminder_letter import days_of_reminders
-from ledger.questions.working_year.turns import turns
 
 _SEES_LETTERS = frozenset({Role.ADMIN, Role.STANDING_BODY})
 """Who can do something about a letter that was not sent."""
@@ -52,7 +51,7 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
     begun = shared.begun(ledger, hat.actor)
     presented = shared.presented(ledger, begun)
     ready = [f for f in begun if f.id in presented and presented[f.id].person != hat.actor.person]
-    waiting = turns(ledger, season, hat.actor) if cut == (None, None) else ()
+    waiting = open_turns(ledger, season, hat.actor) if cut == (None, None) else ()
     tasks = of_turns(((t, address_of(t, season, f"/desk/{hat.written}")) for t in waiting), season)
     tasks += of_duties(ledger, hat, season, answer.own)
     if hat.actor.role in {Role.MEMBER, Role.HEAD} and cut == (None, None):

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from api.pages.hat import Hat
-from api.pages.offers import can_be_met
+from api.pages.offers import can_be_met, has_ended, open_turns
 from api.pages.rendering import address
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.body import BodyKind
@@ -28,7 +28,7 @@ from ledger.questions.scoring.awaited_scores import stages_in
 from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.questions.working_year.board import LEADS, boards
 from ledger.questions.working_year.calendar import clusters_of
-from ledger.questions.working_year.turns import UPWARD, before_council, turns
+from ledger.questions.working_year.turns import UPWARD, before_council
 from ledger.rulebook.steps import asks_for_report
 
 _OFFICES = (
@@ -125,7 +125,9 @@ def _occasional(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
 
 def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the units of each cluster that have criteria and have sent no self-score."""
-    if not rules_at_hand(ledger, season).scoring.self:
+    if not rules_at_hand(ledger, season).scoring.self or has_ended(
+        ledger, "scorecard.submit", season
+    ):
         return
     read = ledger.reckoning()
     sets = [one for one in read.states(CriteriaSet, season).values() if one.latest]
@@ -194,7 +196,7 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the turns and the near duties of heads, deputies, offices and the council."""
     others = dict(_others(ledger, hat.actor.person, season))
     for (by, who), owed in zip(others.items(), boards(ledger, season, [*others]), strict=True):
-        for turn in turns(ledger, season, by):
+        for turn in open_turns(ledger, season, by):
             is_review = turn.act == "cluster.adjust"
             if turn.voted or (is_review and by.role is Role.DEPUTY):  # the clerk's, or the head's
                 continue

@@ -7,7 +7,7 @@ from urllib.parse import urlencode
 
 from api.pages.hat import Hat
 from api.pages.menu import CASES, NEXT_SEASON, READERS, MenuLink, board_of, desk
-from api.pages.offers import can_be_met
+from api.pages.offers import can_be_met, open_turns
 from api.pages.rendering import address
 from api.pages.starting.awaited import Awaiting, awaited, papers_to_enter
 from api.pages.starting.guide import TITLE as GUIDE
@@ -26,7 +26,7 @@ from ledger.questions.organising.coming_season import awaits_next
 from ledger.questions.organising.present_roles import AtWork, PresentRole, at_work, seasons_of
 from ledger.questions.working_year.board import SOON, act_for, board
 from ledger.questions.working_year.calendar import DutyView, duties_of_cluster
-from ledger.questions.working_year.turns import Turn, turns
+from ledger.questions.working_year.turns import Turn
 
 SHOWN = FIRST
 """How many tasks the start page shows before the rest is folded."""
@@ -152,7 +152,7 @@ def _turns(
     if season is None or role.role in READERS:
         return []
     by = Actor(person=person, body=role.body, role=role.role)
-    return [(turn, address_of(turn, season, desk(role))) for turn in turns(ledger, season, by)]
+    return [(turn, address_of(turn, season, desk(role))) for turn in open_turns(ledger, season, by)]
 
 
 def _together(duties: Iterable[DutyView]) -> list[DutyOfUnits]:

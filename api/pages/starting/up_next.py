@@ -1,11 +1,11 @@
 """What the clerk of a small office can record next (ghi tiếp), as a receipt offers it."""
 
 from api.pages.hat import Hat
+from api.pages.offers import open_turns
 from api.pages.starting.awaited import Awaiting, keeps_small_office, papers_to_enter
 from api.pages.starting.places import address_of
 from ledger.ledger import Ledger
 from ledger.questions.working_year.calendar import clusters_of
-from ledger.questions.working_year.turns import turns
 
 
 def up_next(
@@ -16,7 +16,7 @@ def up_next(
         return {}
     clusters, others = clusters_of(ledger, season), papers_to_enter(ledger, hat, season)
     found = {of: [*others.get(of, ())] for of in (cluster, *clusters, None)}
-    for turn in turns(ledger, season, hat.actor):
+    for turn in open_turns(ledger, season, hat.actor):
         path = address_of(turn, season, f"/desk/{hat.written}")
         own = Awaiting("", turn.says, path, turn.cluster, turn.units)
         found.setdefault(turn.cluster, []).append(own)
