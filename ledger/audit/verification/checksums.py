@@ -7,12 +7,11 @@ differently. The rows are then compared in the database.
 """
 
 import secrets
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
 import psycopg
 from psycopg import Connection
-from psycopg.abc import Buffer, PQGen
-from psycopg.generators import copy_from
+from psycopg.abc import Buffer
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL, Identifier
 
@@ -57,7 +56,7 @@ def live_checksums(connection: Connection[TupleRow]) -> dict[str, int]:
     try:
         with connection.transaction():
             tables = [t for t in all_tables(SUMMED) if _has_its_columns(connection, t)]
-            return {t.name: _live_checksum(connection, t) for t in tables}
+            return {t.name: _checksum(_live_rows(connection, t)) for t in tables}
     except (psycopg.ProgrammingError, psycopg.DataError):  # the comparison of rows says why
         return {}
 
@@ -68,8 +67,8 @@ def _has_its_columns(connection: Connection[TupleRow], table: Table) -> bool:
     return [column.name for column in columns or ()] == [*table.names]
 
 
-def _live_checksum(connection: Connection[TupleRow], table: Table) -> int:
-    """Return the checksum of a live table's rows, quoted as `as_csv_rows` quotes them."""
+def _live_rows(connection: Connection[TupleRow], table: Table) -> Iterator[Buffer]:
+    """Yield the rows of a live table, quoted as `as_csv_rows` quotes them."""
     # As text a boolean is «true», as in JSON; COPY by itself would write «t».
     columns = SQL(", ").join(
         SQL("{}::text" if kind == "bool" else "{}").format(Identifier(name))
@@ -77,13 +76,5 @@ def _live_checksum(connection: Connection[TupleRow], table: Table) -> int:
     )
     quoted = [Identifier(n) for n, kind in table.columns if not kind.startswith(("int", "bool"))]
     statement = _COPY.format(columns, LIVE.of(table), SQL(", ").join(quoted))
-    with connection.cursor().copy(statement):
-        return connection.wait(_copied_checksum(connection))
-
-
-def _copied_checksum(connection: Connection[TupleRow]) -> PQGen[int]:
-    """Sum the rows of a running COPY in one wait; the driver's iterator begins one for each row."""
-    checksum = 0
-    while isinstance(row := (yield from copy_from(connection.pgconn)), memoryview):
-        checksum += hash(_SECRET + row)
-    return checksum
+    with connection.cursor().copy(statement) as copy:
+        yield from copy
