@@ -1,6 +1,6 @@
 """AWARD_MOVED: an award stands on a total or a verdict that has changed since it was granted.
 
-Nothing is judged here: the act that changes a granted award's grounds flags it with a new verdict.
+The new verdict is that of the award's last flag, or today's if the change has no flag.
 """
 
 from collections.abc import Iterator
