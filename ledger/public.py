@@ -48,6 +48,7 @@ from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.disagreements.dispute import dispute
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.inspecting.fact_versions import FactVersion, version_of
 from ledger.questions.inspecting.history import event, events, history
 from ledger.questions.inspecting.search import search
 from ledger.questions.reporting.feeds import feed
@@ -75,6 +76,7 @@ __all__ = [
     "CannotRun",
     "ClockWrong",
     "Conflict",
+    "FactVersion",
     "HistoryChanged",
     "Invalid",
     "KeyUnusable",
@@ -119,6 +121,7 @@ __all__ = [
     "standings",
     "temporary_ledger",
     "verify",
+    "version_of",
     "what_if",
 ]
 

@@ -30,8 +30,12 @@ async def _override_filter(
     cluster: Annotated[Code | None, Query(description="Chỉ của cụm, khối này.")] = None,
     person: Annotated[Code | None, Query(description="Chỉ do người này ghi.")] = None,
     body: Annotated[Code | None, Query(description="Chỉ liên quan đến nơi này.")] = None,
+    *,
+    corrections: Annotated[
+        bool, Query(description="Những lần tự sửa sai vô hại, thay cho các lần ghi đè.")
+    ] = False,
 ) -> OverrideFilter:
-    return OverrideFilter(None, cluster, person, body)
+    return OverrideFilter(None, cluster, person, body, corrections)
 
 
 _Overriding = Annotated[OverrideFilter, Depends(_override_filter)]

@@ -29,7 +29,10 @@ ErasedAt = Annotated[
     Topics(*_WITH_PERSONS),
 ]
 Approver = Annotated[
-    Actor, Called("Người phê duyệt", "Người thứ hai đồng ý việc xóa, khác người ra lệnh.")
+    Actor,
+    Called(
+        "Người phê duyệt, theo lời người ghi", "Người thứ hai đồng ý việc xóa, khác người ra lệnh."
+    ),
 ]
 
 
@@ -57,8 +60,8 @@ class ErasureOrdered(Event, topic="erasure.ordered.v1", called="xóa theo luật
         which = ", ".join(map(str, self.positions))
         return (
             f"Xóa theo luật phần nội dung và người liên quan của sự kiện số {which}: theo "
-            f"{self.law}, theo {self.document.printed}; {self.approver.role.viet} "
-            f"{self.approver.body} ({self.approver.person}) phê duyệt"
+            f"{self.law}, theo {self.document.printed}; theo lời người ghi, "
+            f"{self.approver.role.viet} {self.approver.body} ({self.approver.person}) đã phê duyệt"
         )
 
 

@@ -6,7 +6,6 @@ from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.scorecard import Layer
 from ledger.cli.console import say
 from ledger.kernel.code_names import names_of
-from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import VIETNAM, viet_day
 from ledger.questions.answer import EventView
 from ledger.questions.inspecting.attribution import attribution
@@ -30,9 +29,7 @@ def void_mark(event: EventView) -> str:
 
 def recording_time(event: EventView) -> str:
     """Return when an event was first recorded, in Vietnam's time."""
-    is_step = event.topic != EnteredInError.topic
-    at = event.corrects.first_recorded_at if event.corrects and is_step else event.recorded_at
-    return f"{at.astimezone(VIETNAM):%H:%M:%S %d/%m/%Y}"
+    return f"{event.first_recorded_at.astimezone(VIETNAM):%H:%M:%S %d/%m/%Y}"
 
 
 def say_event(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:

@@ -180,6 +180,13 @@ class Reckoning:
         recorded = self._journal.chosen(stored) if stored else []
         return [*recorded, *sorted(coming, key=lambda r: r.position)]
 
+    def with_its_act(self, recorded: AnyRecorded) -> list[AnyRecorded]:
+        """Return in order, with erasable parts, the events of the act that recorded one."""
+        if recorded.position <= self.cut.position:
+            return self._journal.with_its_act(recorded)
+        coming = (r for some in self._coming.values() for r in some if r.act == recorded.act)
+        return sorted(coming, key=lambda r: r.position)
+
     def _read(
         self,
         names: Sequence[str],

@@ -40,14 +40,14 @@ EVENT = Table(
         ("position", "int8"),
     ),
     key=1,
-    indexes=("voids", "words", "behalf"),
+    indexes=("voids", "words", "behalf", "stands_at"),
 )
 """`criteria` are the codes between blanks. `papers` are the documents as `fold_marks` gives them,
 each on a line, and `words` the words of all of them, with their codes. `lowered` and `raised` are
 the sums of the points that its lines lost and gained; both are None unless the event changed a
 figure. `voids` is what it declares entered in error. `behalf` is the body for which it was
-recorded, and `represented` that body's role. `stands_at` is set if a correction put it in another
-event's place; `recorded_on` is then the day of the first entry."""
+recorded, and `represented` that body's role. `stands_at` is set if a correction recorded it;
+`recorded_on` is the day of a step's first entry."""
 
 _SEASONED = 3
 """Streams with a season have three parts or more, kind, season, code; but for its own."""
@@ -81,7 +81,8 @@ class EventDraft(RowBuilder):
     def fold_all(self, events: Sequence[AnyRecorded]) -> None:
         """Add a row for each event."""
         rows, season, cluster, stream = self.rows["event"], self.season, self.cluster, self.stream
-        for envelope in map(vars, events):  # the attributes of a model are slow to read
+        for recorded in events:
+            envelope = vars(recorded)  # the attributes of a model are slow to read
             facts, position = envelope["facts"], envelope["position"]
             fields, by = vars(facts), vars(envelope["by"])
             lost = gained = None
@@ -92,7 +93,7 @@ class EventDraft(RowBuilder):
                 criteria = fields.get("criterion")
             papers, words = cited(facts, envelope["source"])
             corrects = envelope["corrects"]
-            entered = corrects.first_recorded_at if corrects else envelope["recorded_at"]
+            entered = recorded.first_recorded_at if corrects else envelope["recorded_at"]
             rows[(position,)] = [
                 season,
                 cluster or fields.get("cluster"),
@@ -111,7 +112,7 @@ class EventDraft(RowBuilder):
                 facts.position if type(facts) is EnteredInError else None,
                 envelope["on_behalf_of"],
                 envelope["represented"] and envelope["represented"]._value_,
-                corrects and corrects.stands_at,
+                corrects and recorded.stands_at,
                 position,
             ]
 

@@ -12,11 +12,12 @@ from pydantic import Field
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
-from ledger.kernel.events import AnyRecorded, EnteredInError, Event, InPlace, standing, voided
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, InPlace, standing
 from ledger.kernel.fields import BASIS, STATED, fields_with
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code, DocumentRef, Value, viet_day, viet_moment
 from ledger.ledger import AsOf, Ledger
+from ledger.projections.versions import Versions
 from ledger.rulebook.regulation import SHIPPED, regulation
 
 Moment = int | datetime | None
@@ -71,6 +72,18 @@ class By:
     role_name: str
 
 
+@dataclass(frozen=True, kw_only=True)
+class RevisionView:
+    """What a correction made of a step: who made it and when, and the event that it recorded."""
+
+    position: int
+    by: By
+    recorded_at: datetime
+    says: str
+    moves_figure: bool
+    """Whether it changed points or a count, or whose they are."""
+
+
 @dataclass(unsafe_hash=True, kw_only=True)
 class EventView:
     """An event as people read it: what, who, when, in what role, on which document and clause.
@@ -105,16 +118,25 @@ class EventView:
     voided_by: int | None = None
     corrects: InPlace | None = None
     """Given if a correction recorded it in the place of another event."""
+    revisions: tuple[RevisionView, ...] = ()
+    """The corrections that changed this step, or took it from its unit; the oldest first."""
+    replaced_by: int | None = None
+    """If a correction voided it: the event in its place."""
 
     @property
     def order(self) -> tuple[int, int]:
         """Return the key by which events are sorted as they happened."""
-        return self.corrects.stands_at if self.corrects else self.position, self.position
+        is_step = self.topic != EnteredInError.topic
+        return (
+            self.corrects.stands_at if self.corrects and is_step else self.position,
+            self.position,
+        )
 
     @property
     def first_recorded_at(self) -> datetime:
         """Return when the step was first entered, rightly or not."""
-        return self.corrects.first_recorded_at if self.corrects else self.recorded_at
+        is_step = self.topic != EnteredInError.topic
+        return self.corrects.first_recorded_at if self.corrects and is_step else self.recorded_at
 
     @property
     def is_verifying(self) -> bool:
@@ -188,6 +210,34 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
     return fields
 
 
+def version_fields(recorded: AnyRecorded, versions: Versions) -> dict[str, Any]:
+    """Return the same, with what corrections and declarations of error made of the event."""
+    fields = view_fields(recorded, versions.voiders.get(recorded.position))
+    if recorded.corrects or fields["voided_by"]:
+        later = None if type(recorded.facts) is EnteredInError else versions.replacement(recorded)
+        fields["says"], fields["replaced_by"] = versions.says(recorded), later and later.position
+        fields["revisions"] = tuple(
+            RevisionView(
+                position=r.position, by=_by(by.person, by.body, by.role, r.regulation),
+                recorded_at=r.recorded_at, says=says, moves_figure=moves,
+            )
+            for r, says, moves in versions.revisions(recorded)
+            for by in [(r.corrects or r).by]
+        )  # fmt: skip
+    return fields
+
+
+def version_view(recorded: AnyRecorded, versions: Versions) -> EventView:
+    """Return the view of an event with those fields."""
+    return EventView(**version_fields(recorded, versions))
+
+
+def views_at(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[EventView, ...]:
+    """Return such views of any events, as they were known at a point in time."""
+    versions = Versions.around(ledger.journal, events, cut)
+    return tuple(version_view(recorded, versions) for recorded in events)
+
+
 @lru_cache(maxsize=1_024)
 def _by(person: str, body: str, role: Role, under: str | None) -> By:
     called = role.called(regulation(under).names) if under and under in SHIPPED else role.viet
@@ -245,11 +295,4 @@ def _documents_in(fields: Mapping[str, Any], names: Sequence[str]) -> tuple[Docu
 
 def voiders(history: Sequence[AnyRecorded]) -> Mapping[int, int]:
     """Return, for each event declared entered in error, the position of the valid declaration."""
-    gone = voided(history)
-    if not gone:
-        return {}
-    return {
-        r.facts.position: r.position
-        for r in history
-        if isinstance(r.facts, EnteredInError) and r.position not in gone
-    }
+    return Versions(history).voiders

@@ -46,12 +46,13 @@ SIGNATURES = {
     "search": "ledger, asked, *, as_of=None",
     "what_if": "ledger, scenario",
     "application_of": "ledger, *, whole=False",
+    "version_of": "ledger, event",
 }
 CLASSES = {
     "Actor", "BundleFindings", "CannotRun", "Conflict", "Invalid", "Ledger", "LedgerError", "NotAllowed", "Receipt",
     "Refused", "Role", "Scenario", "Settings", "Stale", "Unknown", "VerificationResult", "VerifierInput",
     "ClockWrong", "KeyUnusable", "ServerUnavailable", "Batch", "BatchProjection", "BatchRunner", "BatchView", "HistoryChanged",
-    "LedgerApplication", "Recorded",
+    "LedgerApplication", "Recorded", "FactVersion",
 }  # fmt: skip
 
 

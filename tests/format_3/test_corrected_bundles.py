@@ -10,7 +10,7 @@ import pytest
 
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.zip import unpacked
-from tests.acts.conftest import INSPECTOR, PAPER, PARTY, A
+from tests.acts.conftest import INSPECTOR, PAPER, PARTY, UNITS, A
 from tests.acts.typed_year import B, TypedYear
 from tests.audit.evidence.published import Log
 from tests.office.desk.conftest import office, stand  # noqa: F401 — fixtures
@@ -23,7 +23,8 @@ def accepted(office, tmp_path):  # noqa: F811
     """Make a bundle, put it to each verifier, and return its parts."""
     log = Log(office.stand, tmp_path / "log")
     handed_out = unpacked(lzma.decompress((TESTS / "format_1/bundle.zip.xz").read_bytes()))
-    kept = handed_out["verify.py"], lzma.decompress((TESTS / "format_3/verify.py.xz").read_bytes())
+    kept = [lzma.decompress((TESTS / f"format_{n}/verify.py.xz").read_bytes()) for n in (3, 5)]
+    kept.append(handed_out["verify.py"])
 
     def verified(**about):
         made = office.put(
@@ -55,6 +56,14 @@ def test_a_figure_a_day_a_decision_a_disagreement_and_a_unit_are_mended(office, 
     accepted(unit=A)
     # The cut on B's card replaces events on A's.
     assert f"scorecard/2024/{A}" in json.loads(accepted(unit=B)["manifest.json"])["streams"]
+
+
+def test_a_grant_and_a_rating_are_moved_to_other_units(office, accepted):  # noqa: F811
+    year, other = TypedYear(office).verified().granted(), UNITS[4]
+    year.mend("cut", points="111")
+    year.mend("grant", unit=other)
+    year.mend("rating", organisation=f"DB-{other}")
+    accepted(unit=A)
 
 
 def test_of_two_ratings_the_later_still_counts_when_the_older_is_mended(office, accepted):  # noqa: F811

@@ -5,9 +5,10 @@ from enum import Enum
 
 
 class Excuse(Enum):
-    """The value begins with the number of the law in `laws.py`."""
+    """The value begins with the number of the law in `laws.py` or `histories.py`."""
 
     FLAG = "2: a flag on an award stays after its cause is taken back"
+    TOLD = "2: a notified total that a correction changed stays a finding"
     NO_FORM = "2: the act taken back cannot be corrected, so no form reopens it"
     OTHER_REGULATION = "4: a verdict and its feed go by different regulations"
     NO_SUMMARY = "4: the summary is not drawn before its step"
@@ -23,6 +24,7 @@ class Excuse(Enum):
     NOT_PRESENT = "8: the page is refused, or shows the past"
     NO_LATE_UNIT = "9: the acts of the late unit are refused"
     FAULTY_FILES = "9: only its files are refused, which restate season and cluster"
+    UNDONE = "10: a figure that only followed a correction goes when that is undone"
 
     def covers(self, case: object) -> bool:
         """Return whether the case is true, and count it if so."""

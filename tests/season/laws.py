@@ -215,6 +215,9 @@ def _duties(season: str, cluster: str, ledger: Ledger) -> Sequence[Any]:
 
 def _findings(season: str, ledger: Ledger) -> Sequence[Any]:
     listed = findings_of_season(ledger, season).findings
+    listed = [
+        f for f in listed if not Excuse.TOLD.covers("được sửa sau khi đã thông báo" in f.says)
+    ]
     return [f for f in listed if not Excuse.FLAG.covers(f.finding in _OF_FLAGS)]
 
 

@@ -12,11 +12,12 @@ correction changes points that another body recorded itself.
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from copy import deepcopy
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from decimal import Decimal
+from itertools import islice
 from random import Random
 from typing import Any
 
@@ -32,6 +33,7 @@ from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.questions.answer import event_view
 from tests.season.clerk import roles_today
+from tests.season.histories import forgets_nothing, is_watched, weeks_later
 from tests.season.laws import alike, decided, is_computed
 from tests.season.oracle import Put
 from tests.season.playing import renumbered, rewind, told
@@ -43,6 +45,8 @@ RESTORINGS = 0.04
 """How often an accepted act is voided and restored; one on a card thrice as often."""
 LATE = 1
 """How many entries are corrected to a slip and back, when the walk has ended."""
+WATCHED = 4
+"""How many corrections are then made under the laws of `histories.py`."""
 
 Events = Sequence[AnyRecorded]
 
@@ -141,6 +145,23 @@ class Mending:
                 alike(f"{right}\ncorrected to\n{wrong}\nand back", _steps(before), _steps(after))
             rewind(self.twin, head)
 
+    def correct_under_watch(self) -> None:
+        """Try laws 10 to 12 on the walk's own ledger, which nothing reads afterwards."""
+        walk = self.walk
+        given = sorted(self.rng.sample(self.given, len(self.given)), key=_is_unwatched)
+        trials = (
+            (wrong, events)
+            for act, events in given
+            for wrong in islice(self._mistyped(replace(act, version=None), walk.ledger), 2)
+        )
+        is_late = self.rng.random() < 0.5
+        with weeks_later(walk.stand) if is_late else nullcontext(walk.ledger) as ledger:
+            watched = (
+                is_watched(ledger, *one, self.counted) for one in islice(trials, 5 * WATCHED)
+            )
+            for _ in islice(filter(None, watched), WATCHED):
+                self.counted["corrections watched"] += 1
+
     def _undo(self, head: int, before: Events) -> None:
         """Undoing the correction after `head` leaves the steps before it, and none of its copies."""
         corrected = self.twin.journal.head()[0]
@@ -154,6 +175,7 @@ class Mending:
         corrects = {"position": position, "whole": True, "reason": "gõ nhầm"}
         events, *_ = told(self.twin, replace(act, body=act.body | {"corrects": corrects}))
         self.counted["corrections accepted" if events else "corrections refused"] += 1
+        forgets_nothing(self.twin, events)
         figures_add_up(self.twin, {r.stream for r in events if Scorecard.owns(r.stream)})
         self._keeps_the_locks(events)
         return events
@@ -175,16 +197,17 @@ class Mending:
                 assert old.entered_for or event_view(old).documents, f"from no paper:\n{old}"
                 assert event_view(new).documents, f"cites no paper:\n{new}"
 
-    def _mistyped(self, act: Put | None) -> Iterator[Put]:
+    def _mistyped(self, act: Put | None, ledger: Ledger | None = None) -> Iterator[Put]:
         """Yield an act with a wrong figure, day, paper or unit, one of each if it has such."""
-        units = [stream.partition("/")[2] for stream in self.twin.journal.streams("unit/")]
+        ledger = ledger or self.twin
+        units = [stream.partition("/")[2] for stream in ledger.journal.streams("unit/")]
         kinds = self.rng.sample(("figure", "day", "paper", "unit"), 7, counts=(3, 1, 1, 2))
         for kind in dict.fromkeys(kinds) if act else ():
             typed = deepcopy({"path": act.path, "body": act.body, "on": act.on})
             if places := [at for at in _places(typed) if _kind(*at, units) == kind]:
                 within, name = self.rng.choice(places)
                 within[name] = self._other(kind, within[name], units)
-                yield _as_seen(self.twin, replace(act, **typed))
+                yield _as_seen(ledger, replace(act, **typed))
 
     def _other(self, kind: str, value: Any, units: Sequence[str]) -> Any:
         if kind == "figure":
@@ -196,7 +219,8 @@ class Mending:
         if kind == "paper":
             return value.replace("số ", "số 9") if "số " in value else f"{value} B"
         others = [unit for unit in units if unit != value]
-        return self.rng.choice([u for u in others if u[:2] == value[:2]] or others or units)
+        is_near = self.rng.random() < 0.5  # in its own cluster, or in another
+        return self.rng.choice([u for u in others if (u[:2] == value[:2]) == is_near] or units)
 
     # Restoring
 
@@ -247,6 +271,11 @@ class Mending:
 
 def _can_be_corrected(act: Put) -> bool:
     return act.name in ACTIONS and bool(ACTIONS[act.name].records)
+
+
+def _is_unwatched(given: tuple[Put, Events]) -> bool:
+    """Tell whether an act bears on no outcome, so that the laws on signals say little about it."""
+    return not given[1][0].stream.startswith(("scorecard", "award", "conduct", "party-r", "repr"))
 
 
 def _points(step: AnyRecorded) -> list[Decimal]:

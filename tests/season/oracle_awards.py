@@ -160,12 +160,14 @@ def declare_error(history: list[Fact], known: list[Fact], act: Any, scope: Any, 
 
 
 def flagged(decision: Fact, flag: Fact) -> None:
-    """Add a flag; if the verdict is again that of the grant, those that moved it are closed."""
-    if flag["verdict"] != decision["verdict"]:
-        decision["moved"].append(flag["because"])
-    elif moved := decision["moved"]:
-        decision.update(flags=[at for at in decision["flags"] if at not in moved], moved=[])
+    """Add a flag; if the verdict is again an earlier one, those that moved it since are closed."""
+    been = [decision["verdict"], *(one["verdict"] for one in decision["moved"])]
+    if flag["verdict"] in been and flag["verdict"] != been[-1]:
+        while been.pop() != flag["verdict"]:
+            because = decision["moved"].pop()["because"]
+            decision["flags"] = [at for at in decision["flags"] if at != because]
         return
+    decision["moved"] += [flag] if flag["verdict"] != decision["verdict"] else []
     decision["flags"].append(flag["because"])
 
 

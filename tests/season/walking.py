@@ -30,6 +30,7 @@ from tests.season.acts import Season
 from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import compare, compare_lineage, compare_year
 from tests.season.entering import Entry, as_own, entry_of, keep_signed_file, objection
+from tests.season.histories import forgets_nothing
 from tests.season.laws import (
     LAWS,
     Probe,
@@ -51,7 +52,7 @@ from tests.season.world import setting_up
 
 DECLARE, OBJECT, CLOSE = "event.declare-error", "event.object", "award.close-review"
 ERR, MEND = "a mistake begins", "the mistake is taken back"
-LATE = "old entries are corrected"
+LATE, WATCH = "old entries are corrected", "corrections are made under watch"
 MISTAKES = 0.06
 """How often a mistake is made in place of the next act."""
 ENTRIES = 0.3
@@ -144,6 +145,7 @@ class Walk:
         self.probe(Walk.correct)
         self.is_over = True
         self.check(whole=whole)
+        self.take(WATCH)
 
     def _steps(self, length: int) -> Iterator[Step]:
         while sum(isinstance(step, Taken) for step in self.steps) < length:
@@ -236,6 +238,8 @@ class Walk:
             self.held = []
         elif step == LATE:
             self.probe(partial(Walk.correct, late=True))
+        elif step == WATCH:
+            self.probe(Walk.watch)
         elif step == MEND:
             self.probe(Walk.mend)
         else:
@@ -252,6 +256,8 @@ class Walk:
             self.held.append((act, events))
         elif events and self.twin:
             self.mending.give(act, events)
+        if events and self.lawful and act.name in {DECLARE, "erasure.order"}:
+            forgets_nothing(self.ledger, events)
         if events and act.name == DECLARE:
             self.check(events)
 
@@ -277,6 +283,10 @@ class Walk:
         self.mending.correct()
         if late:
             self.mending.correct_late()
+
+    def watch(self) -> None:
+        if self.lawful and roles_today(self.ledger):
+            self.mending.correct_under_watch()
 
     def mend(self) -> None:
         """Take the mistake back, and whatever else went on from it that the twin would not take."""
@@ -476,6 +486,7 @@ def _fails(stands: Any, seed: int, start: Start, steps: Sequence[Step], probe: P
         Walk.put,
         Walk.mend,
         Walk.correct,
+        Walk.watch,
         opens_as_it_was,
     }
     with walk_on(stands, seed, start) as walk:

@@ -141,13 +141,11 @@ def rows_of(
     grounds: Container[int],
     begun: str,
     way: Sequence[TotalStep] = (),
-    corrected: Container[int] = (),
 ) -> list[TimelineRow]:
     """Return what is not routine, by day.
 
     `grounds` are the events that stand against an award; `begun` names the first score. `way` has
-    the totals as they were, where those are not the card's own. `corrected` are steps that were
-    corrected, and perhaps carried along since.
+    the totals as they were, where those are not the card's own.
     """
     rows: list[TimelineRow] = []
     first = date.min  # a change that is dated before the first score counts from that one's day
@@ -168,7 +166,7 @@ def rows_of(
             continue
         if event.position in grounds:
             rows.append(TimelineRow(event, (_mark(event) or _ANY_GROUND)._replace(listed=True)))
-        elif event.position in corrected or (event.corrects and event.corrects.changes):
+        elif event.revisions:
             rows.append(TimelineRow(event, (_mark(event) or _CORRECTED)._replace(listed=True)))
         elif marked := _mark(event):
             rows.append(TimelineRow(event, marked))
@@ -191,7 +189,7 @@ def months_of(
         if row.move
     ]
     marks = [
-        (-1 if row.event.position in grounds else _ORDER.get(_kind(row.event), len(_ORDER)), n)
+        (-1 if _is_grave(row.event, grounds) else _ORDER.get(_kind(row.event), len(_ORDER)), n)
         for n, row in enumerate(listed)
         if row.total is None
     ]
@@ -215,6 +213,10 @@ def months_of(
             )
         months.append(one)
     return months
+
+
+def _is_grave(event: EventView, grounds: Container[int]) -> bool:
+    return event.position in grounds or any(one.moves_figure for one in event.revisions)
 
 
 def _slips(rows: Iterable[TimelineRow]) -> set[int]:

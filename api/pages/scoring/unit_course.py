@@ -27,11 +27,10 @@ from ledger.journal.journal import Cut
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import SCALE
 from ledger.ledger import Ledger
-from ledger.office.desk.corrected import corrections_of
+from ledger.projections.versions import as_corrected
 from ledger.questions.awarding.eligibility import Eligibility, VerdictView
 from ledger.questions.awarding.placing import lost_ties
 from ledger.questions.disagreements.dispute_list import DisputeRow
-from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.inspecting.history import HistoryEntry, history_entries
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.scoring.card_page import CardPage, verdicts_on_card
@@ -147,8 +146,7 @@ def course_of(
     # Up to a day before its declaration, a card is shown as if the error had never been made.
     too_early = bool(declared and valid_on and valid_on < max(declared))
     way = way_as_it_was(whole.history) if declared and not too_early else ()
-    corrected = {at for at, said in corrections_of(ledger, events).items() if said}
-    rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"], way, corrected)
+    rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"], way)
     against = [row for row in rows if row.total is None and row.event.position in grounds]
     ground = against[-1] if against else None
     disagreements: tuple[OwnDisagreement, ...] = ()

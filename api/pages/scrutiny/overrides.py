@@ -16,6 +16,7 @@ from ledger.audit.signals.override_list import (
     override_views,
     ranked_overrides,
 )
+from ledger.audit.signals.overriding import override_said
 from ledger.kernel.values import Code
 from ledger.questions.answer import Answer, cut_view
 from ledger.questions.inspecting.event_list import Sorting, Wanted, event_list
@@ -47,10 +48,11 @@ def overrides_page(
     """Return a page of overrides, or that of one `event`; `kind` asks for another list."""
     until, at = ledger.cut(*cut)
     read, entries = ledger.reckoning(until), None
-    every = ranked_overrides(ledger, read, OverrideFilter(season, body=body))
+    weighty, harmless = ranked_overrides(ledger, read, OverrideFilter(season, body=body))
+    every = [*weighty, *harmless]
     listed = [
         one
-        for one in every
+        for one in (every if event else harmless if asked.kind == "corrections" else weighty)
         if person in {None, one.by.person} and (one.objections or asked.kind != "objected")
         if event in {0, *(link.event.position for link in one.links)}
     ]
@@ -70,6 +72,8 @@ def overrides_page(
         persons=dict.fromkeys(filter(None, (person, *(one.by.person for one in every)))),
         shown=shown,
         rows=override_views(ledger, read, shown.rows),
+        harmless=[one for one in harmless if person in {None, one.by.person}],
+        override_said=override_said,
         concerned=[*map(bodies_concerned, shown.rows)],
         entries=entries,
         units={one.position: one.units for one in entries.events} if entries else {},

@@ -54,6 +54,7 @@ from ledger.questions.organising.directory import (
     people,
 )
 from ledger.questions.organising.present_roles import NOWHERE, PresentRole, at_work, bygone_seasons
+from ledger.questions.scoring.notified import outdated_notice
 from ledger.questions.scoring.own_card import own_disagreements
 from ledger.rulebook.regulation import Regulation
 
@@ -162,6 +163,12 @@ def start(request: Request, ledger: Asked) -> Response:
             for roles in [{r.role for r in at.roles if r.body == body} & OBJECTING]
         },
         override_said=override_said,
+        outdated=[
+            (place.season, place.role.body, told)
+            for place in own
+            if place.season and place.role.role is Role.MEMBER
+            if (told := outdated_notice(ledger.reckoning(), place.season, place.role.body))
+        ],
         waiting=waiting,
         disagreements=[
             (place.season, place.role.body, one)

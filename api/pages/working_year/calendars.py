@@ -25,8 +25,7 @@ from api.pages.working_year.narrowing import Narrowed, NarrowedTo, duties_shown,
 from ledger.audit.signals.view import SignalView
 from ledger.kernel.values import VIETNAM, Code
 from ledger.ledger import Ledger
-from ledger.questions.inspecting.corrected import carried_from
-from ledger.questions.inspecting.overrides import GRACE
+from ledger.projections.versions import GRACE, carried_from
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.working_year.calendar import (
     FindingsView,

@@ -52,7 +52,7 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.topics import clause_about
-from ledger.questions.inspecting.corrected import carried_from
+from ledger.projections.versions import carried_from
 from ledger.rulebook.regulation import AwardLevel, Regulation
 
 AWARD = Award.stream_template

@@ -15,7 +15,7 @@ from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import Position
 from ledger.questions.inspecting.entries import first_of_entry
-from ledger.questions.inspecting.overrides import overrides_by
+from ledger.questions.inspecting.overrides import changes_by
 
 OBJECTING = REPRESENTABLE - {*LEADS} | {Role.INSPECTOR}
 
@@ -43,7 +43,7 @@ def object_to(
     named = journal.at(entry) if entry <= journal.head()[0] else None
     first = first_of_entry(journal, named) if named and named.entered_for == body else None
     if named and first is None:
-        listed = overrides_by(desk.ledger.reckoning(), journal.with_its_act(named))
+        listed = changes_by(desk.ledger.reckoning(), journal.with_its_act(named))
         first = min((o.event.position for o in listed if body in bodies_concerned(o)), default=None)
     if named is None or first is None:
         says = f"sự kiện số {entry} không phải việc ghi thay {body} hay ghi đè việc của nơi này"

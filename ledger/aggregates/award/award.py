@@ -83,17 +83,27 @@ class Decision:
     cancelled: int = 0
     flags: tuple[int, ...] = ()
     """The events because of which it is still to be reviewed."""
-    moved: tuple[int, ...] = ()
-    """The causes of the flags since the verdict last was that of the grant."""
+    moved: tuple[AwardReviewFlagged, ...] = ()
+    """The flags since the verdict last was that of the grant."""
+    reviewed: Verdict | None = None
+    """The verdict with which a review last kept the award."""
 
     def flagged(self, flag: AwardReviewFlagged) -> Self:
-        """Return it after a flag; one that brings the verdict back closes those that moved it."""
-        flags = (*self.flags, flag.because_of)
-        if flag.after.differs(flag.before):
-            return replace(self, flags=flags, moved=(*self.moved, flag.because_of))
-        if self.moved:
-            flags = tuple(cause for cause in self.flags if cause not in self.moved)
-        return replace(self, flags=flags, moved=())
+        """Return it after a flag; one that brings an earlier verdict back closes those since."""
+        now, moved, flags = flag.after, self.moved, (*self.flags, flag.because_of)
+        is_granted = not now.differs(flag.before)
+        same = [n + 1 for n, one in enumerate(moved) if not now.differs(one.after)]
+        kept = 0 if is_granted else max(same, default=len(moved))
+        if since := {one.because_of for one in moved[kept:]}:
+            flags = tuple(cause for cause in self.flags if cause not in since)
+            return replace(self, flags=flags, moved=moved[:kept])
+        is_reviewed = not moved and self.reviewed and not now.differs(self.reviewed)
+        moved += () if is_granted else (flag,)
+        return replace(self, flags=self.flags if is_reviewed and moved else flags, moved=moved)
+
+    def closed(self) -> Self:
+        """Return it after a review that keeps the award."""
+        return replace(self, flags=(), reviewed=self.moved[-1].after if self.moved else None)
 
     @property
     def stands(self) -> bool:
@@ -524,7 +534,7 @@ class Award(
                 lowered_to = self._lowered_to(e.verdict)
                 return replace(self, decisions=decisions, lowered_to=lowered_to, against=against)
             case AwardReviewClosed(level=level) if level in self.decisions:
-                closed = replace(self.decisions[level], flags=())
+                closed = self.decisions[level].closed()
                 return replace(self, decisions={**self.decisions, level: closed})
             case AwardReviewFlagged(level=level) as e if level in self.decisions:
                 flagged = self.decisions[level].flagged(e)

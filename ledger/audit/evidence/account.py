@@ -190,6 +190,10 @@ class _Account:
             yield f"BỊ GHI ĐÈ {by(self.at[link['event']])}"
         if changes := _correction(e).get("changes"):
             yield f"SỬA SAI {by(e)}: {'; '.join(changes)}"
+        first, total = self.at.get(next(iter(_replaced(e)), 0)), e.facts.get("total")
+        is_running = e.facts.keys() & {"criterion", "lines"}
+        if first and not is_running and (told := first.facts.get("total")) not in {None, total}:
+            yield f"TÍNH LẠI khi sửa sai {by(e)}: tổng ghi lần đầu là {told.replace('.', ',')}"
         for link in self.links(e):
             ends = {link.get("rested"): "sau", link.get("earlier"): "lên"}
             over = "".join(

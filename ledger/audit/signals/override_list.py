@@ -5,25 +5,32 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
-from ledger.audit.signals.overriding import EffectKind, effects_of, is_strong, override_said
+from ledger.audit.signals.overriding import (
+    EffectKind,
+    effects_of,
+    is_harmless,
+    is_strong,
+    override_said,
+)
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
+from ledger.projections.versions import Versions
 from ledger.questions.answer import (
     Answer,
     EventView,
     Moment,
     cut_view,
-    event_view,
     season_at,
-    voiders,
+    version_view,
 )
-from ledger.questions.inspecting.overrides import Override, OverrideKind, overrides_by, overrides_in
+from ledger.questions.inspecting.overrides import Override, OverrideKind, changes_by, changes_in
 from ledger.questions.organising.directory import directory
 from ledger.questions.plain_words import without_meeting
 from ledger.questions.supposing.foreseen import before_and_after
@@ -75,6 +82,8 @@ class OverridesView(Answer):
     """Overrides, the strong ones first, then the latest. An act is listed once a season."""
 
     overrides: tuple[OverrideView, ...]
+    corrections: int = 0
+    """How many harmless corrections there are; they are listed only when asked for."""
 
 
 class OverrideFilter(NamedTuple):
@@ -84,6 +93,8 @@ class OverrideFilter(NamedTuple):
     cluster: str | None = None
     person: str | None = None
     body: str | None = None
+    corrections: bool = False
+    """The harmless corrections, in place of the overrides."""
 
 
 def overrides(
@@ -92,13 +103,21 @@ def overrides(
     """Return overrides with their texts and effects. Unknown: no such season or cluster by then."""
     cut, at = ledger.cut(as_of, valid_on)
     read = ledger.reckoning(cut)
-    views = override_views(ledger, read, ranked_overrides(ledger, read, wanted))
-    return OverridesView(as_of=cut_view(at), valid_on=valid_on, overrides=views)
+    listed, harmless = ranked_overrides(ledger, read, wanted)
+    views = override_views(ledger, read, harmless if wanted.corrections else listed)
+    return OverridesView(
+        as_of=cut_view(at), valid_on=valid_on, overrides=views, corrections=len(harmless)
+    )
 
 
-def ranked_overrides(ledger: Ledger, read: Reckoning, wanted: OverrideFilter) -> list[Override]:
-    """Return overrides, the strong ones first, then the latest. Unknown: as for `overrides`."""
-    (season, cluster, person, body), on = wanted, read.valid_on or ledger.today()
+def ranked_overrides(
+    ledger: Ledger, read: Reckoning, wanted: OverrideFilter
+) -> tuple[list[Override], list[Override]]:
+    """Return overrides, the strong ones first, then the latest; and the harmless corrections.
+
+    Unknown: as for `overrides`.
+    """
+    (season, cluster, person, body, _), on = wanted, read.valid_on or ledger.today()
     if season:
         season_at(ledger, season, read.cut)
     if cluster and not read.state(Cluster, cluster, undated=True).version:
@@ -106,11 +125,14 @@ def ranked_overrides(ledger: Ledger, read: Reckoning, wanted: OverrideFilter) ->
     listed = (
         one
         for code in ([season] if season else read.states(Season))
-        for one in overrides_in(read, code)
+        for one in changes_in(read, code)
         if cluster in {None, *one.clusters} and person in {None, one.by.person}
         if body is None or body in bodies_concerned(one)
     )
-    return sorted(listed, key=lambda one: (not is_strong(read, one, on), -one.event.position))
+    parts: tuple[list[Override], list[Override]] = [], []
+    for one in sorted(listed, key=lambda one: (not is_strong(read, one, on), -one.event.position)):
+        parts[is_harmless(read, one, on)].append(one)
+    return parts
 
 
 def override_views(
@@ -121,16 +143,13 @@ def override_views(
     named = [r for link in links for r in (link.event, link.earlier, link.rested) if r]
     named += [r for one in listed for r in one.objections]
     histories = read.histories(sorted({r.stream for r in named}), whole=True, undated=True).values()
-    whole = {r.position: r for history in histories for r in history}
-    void = voiders([*whole.values()])
+    versions = Versions((r for history in histories for r in history), read)
 
     def view(r: AnyRecorded) -> EventView:
-        return event_view(whole[r.position], void.get(r.position))
+        return version_view(versions.events.get(r.position, r), versions)
 
     def fact(r: AnyRecorded | None) -> EventView | None:
-        while r and type(r.facts) is EnteredInError:
-            r = whole[r.facts.position]
-        return view(r) if r else None
+        return view(versions.fact(r)) if r else None
 
     return tuple(
         OverrideView(
@@ -157,27 +176,35 @@ def overrides_foreseen(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[O
     if not events:
         return ()
     _, read = before_and_after(ledger, events)
-    return override_views(ledger, read, overrides_by(read, events))
+    listed = (one for one in changes_by(read, events) if not is_harmless(read, one, ledger.today()))
+    return override_views(ledger, read, [*listed])
 
 
 def bodies_concerned(override: Override) -> set[str]:
-    """Return who is told of an override and may object: those it goes over, and is about."""
-    about = () if override.kinds == ("CONTESTED",) else override.units
-    return {*override.over, *about} - {override.by.body}
+    """Return who is told and may object: those it goes over, is about, or names as approver."""
+    about, e = () if override.kinds == ("CONTESTED",) else override.units, override.event.facts
+    approving = [e.approver.body] if type(e) is ErasureOrdered else []
+    return {*override.over, *about, *approving} - {override.by.body}
 
 
 def overrides_of_body(
     read: Reckoning, seasons: Iterable[str], body: str, roles: Collection[Role]
 ) -> list[Override]:
-    """Return each act once that concerns a body, the latest first, but mere typing last."""
+    """Return each act once that concerns a body, the latest first; mere typing comes last."""
     in_cluster = {*roles} <= {Role.MEMBER, Role.HEAD, Role.DEPUTY}
     acts = {
         one.event.act: one
         for season in seasons
-        for one in overrides_in(read, season, [Unit.stream_id(body)] if in_cluster else None)
+        for one in changes_in(read, season, [Unit.stream_id(body)] if in_cluster else None)
         if body in bodies_concerned(one) and one.kinds != ("CONTESTED",)
     }
-    return sorted(acts.values(), key=lambda one: (one.is_clerical, -one.event.position))
+    return sorted(
+        acts.values(),
+        key=lambda one: (
+            one.is_clerical and body not in one.losing | one.gaining,
+            -one.event.position,
+        ),
+    )
 
 
 def seasons_in_use(ledger: Ledger) -> list[str]:

@@ -4,12 +4,14 @@ What it changed is the difference between its clusters just before it and just a
 do not alter that, so what it removed can still be read.
 """
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from difflib import SequenceMatcher
 from typing import Literal, NamedTuple
 
 from ledger.aggregates.award import AwardBallotRecorded
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.complaint import ComplaintReceived
 from ledger.aggregates.conduct import InspectionOpened
 from ledger.aggregates.dispute import (
@@ -24,6 +26,7 @@ from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.inquiry import InquiryPut
 from ledger.aggregates.matter import MatterOpened
 from ledger.aggregates.name_register import NameRegister
+from ledger.aggregates.objection import Objections
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.audit.signals.catalogue import signals_within
@@ -35,11 +38,19 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrect
 from ledger.kernel.values import fold_marks, viet_day
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
+from ledger.questions.answer import reason_of
 from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
-from ledger.questions.inspecting.overrides import ClusterSpan, Override
+from ledger.questions.inspecting.overrides import (
+    ClusterSpan,
+    Override,
+    OverrideLink,
+    is_statement,
+    replaces,
+)
 from ledger.questions.organising.season_streams import streams_of
+from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.findings import findings
 from ledger.questions.working_year.findings.kinds import kind_by_code
 from ledger.rulebook.regulation import Regulation
@@ -47,12 +58,15 @@ from ledger.rulebook.regulation import Regulation
 OVERRIDE = SignalKind(
     "OVERRIDE", "Ghi đè việc đã ghi", "Việc trước đúng là ghi nhầm, hoặc văn bản đến muộn."
 )
-EffectKind = Literal["OUTCOME", "FINDING", "SIGNAL", "MATTER"]
+EffectKind = Literal["OUTCOME", "FINDING", "SIGNAL", "MATTER", "SCORING", "STATEMENT", "REMARK"]
 EFFECT_KINDS: dict[EffectKind, str] = {
     "OUTCOME": "đổi kết quả xét",
     "FINDING": "làm mất phát hiện về khen thưởng",
     "SIGNAL": "làm mất dấu hiệu mạnh",
     "MATTER": "rút vụ việc khỏi nơi xem xét",
+    "SCORING": "làm mất phát hiện về chấm điểm",
+    "STATEMENT": "đổi hoặc xóa lời đã trình bày",
+    "REMARK": "làm mất phát hiện khác, dấu hiệu yếu",
 }
 name_codes(EffectKind, EFFECT_KINDS)
 
@@ -81,29 +95,52 @@ class _Seen(NamedTuple):
     outcomes: Mapping[str, AwardOutcome]
     removable: Mapping[object, OverrideEffect]
     rules: Regulation
+    minor: Mapping[object, OverrideEffect]
+    """All signals; a weak one counts only if it goes with a fact that is voided or corrected."""
 
 
 def effects_of(read: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
     """Return what an override changed, the weightiest first, without what was mended as a slip."""
-    changed = (e for span in override.spans for e in _changed(read, override.season, span, on))
-    effects = dict.fromkeys((*_renamed(read, override), *changed))
+    events = (link.event for link in override.links)
+    is_change = any(r.corrects or type(r.facts) is EnteredInError for r in events)
+    asked = (_changed, _removed) if is_change else (_changed,)
+    changed = (
+        e for s in override.spans for ask in asked for e in ask(read, override.season, s, on)
+    )
+    effects = dict.fromkeys((*_renamed(read, override), *changed, *_reworded(read, override)))
     return sorted(effects, key=lambda effect: [*EFFECT_KINDS].index(effect.kind))
 
 
 def is_strong(read: Reckoning, override: Override, on: date) -> bool:
-    """Tell whether an override is a strong signal."""
-    return bool(
-        override.objections or (not override.is_clerical and effects_of(read, override, on))
+    """Tell whether it is a strong signal; outcomes may move while nothing rests on them."""
+    light = {"REMARK", "OUTCOME"} if override.is_plain else {"REMARK"}
+    return bool(override.objections) or (
+        not override.is_clerical
+        and any(e.kind not in light for e in effects_of(read, override, on))
     )
+
+
+def is_harmless(read: Reckoning, change: Override, on: date) -> bool:
+    """Tell whether a plain correction mended a slip in time, or changed nothing that is judged."""
+    return change.is_plain and (change.is_clerical or not effects_of(read, change, on))
 
 
 def override_signals(
     read: Reckoning, overrides: Sequence[Override], on: date, others: Sequence[SignalView]
 ) -> Iterator[SignalView]:
-    """Yield a signal for each strong override: one of the `others`, if that tells all it did."""
+    """Yield a signal for each strong override: one of the `others`, if that tells all it did.
+
+    The undoing of a correction is told with that correction, if both are strong.
+    """
     told = {at: s for s in reversed(others) if s.strength == "STRONG" for at in s.positions}
-    for one in (one for one in overrides if is_strong(read, one, on)):
-        effects, positions = effects_of(read, one, on), [link.event.position for link in one.links]
+    strong = {one.event.act: one for one in overrides if is_strong(read, one, on)}
+    undone = {act: one.undoes.declaration.act for act, one in strong.items() if one.undoes}
+    for act, one in strong.items():
+        if undone.get(act) in strong and not one.objections:
+            continue
+        effects = [effect for effect in effects_of(read, one, on) if effect.kind != "REMARK"]
+        undoing = [strong[other] for other, of in undone.items() if of == act]
+        positions = [link.event.position for o in (one, *undoing) for link in o.links]
         kinds = dict.fromkeys(effect.kind for effect in effects)
         mended = {span.mended for span in one.spans}
         story = (o for o in overrides if any(span.mended in mended for span in o.spans))
@@ -117,7 +154,7 @@ def override_signals(
         clusters = rosters(read, one.season)
         homes = (c for unit in units for c in one.clusters if unit in dict(clusters.get(c, ())))
         yield OVERRIDE.seen(
-            _sentence(read, one, units),
+            _sentence(read, one, units) + (" Lần sửa này đã bị bỏ." if len(undoing) % 2 else ""),
             cluster=next(homes, None) or next(iter(one.clusters or clusters), ""),
             units=units,
             about=[str(one.event.position)],
@@ -133,27 +170,39 @@ def override_signals(
 def override_said(override: Override) -> str:
     """Return in Vietnamese what was done, as the end of a sentence about who did it."""
     kind, event, earlier, rested = override.links[0]
+    new, old = (f"việc «{r.facts.called_in_short}»" for r in (event, earlier or event))
+    if undone := override.undoes:
+        did = "khôi phục" if undone.is_again else "bỏ"
+        return f"{did} lần sửa việc «{undone.fact.facts.called_in_short}»"
     if earlier and type(earlier.facts) is EnteredInError:
         return "khôi phục một việc đã bỏ"
-    new, old = (f"việc «{r.facts.called_in_short}»" for r in (event, earlier or event))
-    if kind == "BACKDATED" and rested:
+    if kind == "BACKDATED" and rested and not override.losing:
         return f"ghi lùi ngày {new} khi đã có quyết định ngày {viet_day(rested.on)}"
-    if type(event.facts) is EnteredInError:
-        did = f"gạch bỏ {old}"
-    elif ErasureRegister.owns(event.stream):
-        did = f"xóa nội dung {old}"
-    elif NameRegister.owns(event.stream):
-        return "sửa hoặc xóa họ tên một thành viên đã biểu quyết"
-    elif type(event.facts) is NameCorrected:
-        did = "sửa tên"
-    elif kind == "OTHERS" or (event.corrects and earlier):
-        did = f"sửa {old}"
-    else:
-        again = " lần nữa" if earlier and new == old else ""
-        did = f"{'ghi thay' if event.entered_for else 'ghi'} {new}{again}"
+    if NameRegister.owns(event.stream) and not earlier:
+        return f"sửa hoặc xóa họ tên một {'thành viên đã biểu quyết' if rested else 'người'}"
+    did = _did(override.links[0], new, old)
     if kind == "OTHERS":
         return f"{did} của nơi khác"
-    return f"{did} sau «{rested.facts.called_in_short}»" if rested and rested != earlier else did
+    is_itself = rested == earlier or (
+        rested and replaces(override.links[0]) and rested.topic == event.topic
+    )
+    return f"{did} sau «{rested.facts.called_in_short}»" if rested and not is_itself else did
+
+
+def _did(link: OverrideLink, new: str, old: str) -> str:
+    kind, event, earlier, _ = link
+    if type(event.facts) in {EnteredInError, NameCorrected}:
+        return f"gạch bỏ {old}" if type(event.facts) is EnteredInError else "sửa tên"
+    if ErasureRegister.owns(event.stream):
+        return f"xóa nội dung {old}"
+    if earlier and replaces(link):
+        is_others = not {*units_of(earlier)} <= {*units_of(event)} and units_of(event)
+        return f"đổi đơn vị trong {old}" if is_others else f"sửa {old}"
+    if event.corrects:
+        return f"ghi bổ sung {new}"
+    again = " lần nữa" if earlier and new == old else ""
+    entered = f"{'ghi thay' if event.entered_for else 'ghi'} {new}{again}"
+    return f"sửa {old}" if kind == "OTHERS" else entered
 
 
 def _sentence(read: Reckoning, override: Override, units: Sequence[str]) -> str:
@@ -181,6 +230,59 @@ def _changed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[
     return [*effects, *(effect for key, effect in before.removable.items() if key in removed)]
 
 
+@reckoned
+def _removed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[OverrideEffect]:
+    """Return the weak signals, and the findings on anything but awards, that went with a change."""
+
+    def at(position: int) -> dict[object, OverrideEffect]:
+        asked = season, span.cluster, on, position
+        return {**_other_findings(read, *asked), **_seen(read, *asked).minor}
+
+    first, last = map(at, span.mended)
+    if not (gone := first.keys() - last.keys()):
+        return []
+    before, after = map(at, span.own)
+    gone -= after.keys() | _seen(read, season, span.cluster, on, span.own[0]).removable.keys()
+    return [effect for key, effect in before.items() if key in gone]
+
+
+@reckoned
+def _other_findings(
+    read: Reckoning, season: str, cluster: str, on: date, position: int
+) -> dict[object, OverrideEffect]:
+    """Return a cluster's findings, cured ones too, by code, unit and number; none on awards."""
+    then = read.at(position)
+    if cluster not in rosters(then, season, on) or cluster not in then.states(Cluster):
+        return {}
+    found, counted = dict[object, OverrideEffect](), Counter[object]()
+    for f in findings(cluster_dossier(then, season, cluster, on)):
+        if (kind := kind_by_code(f.code)).code != "AWARDS":
+            counted[f.code, f.unit] += 1
+            effect = OverrideEffect("SCORING" if kind.serious else "REMARK", f.unit, f.says)
+            found[f.code, f.unit, counted[f.code, f.unit]] = effect
+    return found
+
+
+def _reworded(read: Reckoning, override: Override) -> Iterator[OverrideEffect]:
+    """Yield the words that were changed or taken back after others had them before them."""
+    for link in override.links:
+        kind, event, earlier, rested = link
+        if earlier and kind == "OTHERS" and Objections.owns(earlier.stream):
+            yield OverrideEffect("STATEMENT", None, "lý do phản đối của nơi khác")
+        is_void = earlier and type(event.facts) is EnteredInError and is_statement(earlier)
+        if not (earlier and earlier.commitment and rested and (is_void or replaces(link))):
+            continue
+        until = max(event.position, *(span.mended[1] for span in override.spans))
+        histories = read.histories([*{earlier.stream, event.stream}], whole=True, undated=True)
+        words = reason_of(histories[earlier.stream][earlier.version - 1].facts)
+        left = (
+            r for h in histories.values() for r in standing([r for r in h if r.position <= until])
+        )
+        if not any(r.topic == earlier.topic and reason_of(r.facts) == words for r in left):
+            says = f"lời trong việc «{earlier.facts.called_in_short}», khi nơi khác đã có lời đó"
+            yield OverrideEffect("STATEMENT", next(iter(units_of(earlier)), None), says)
+
+
 def _moved(was: AwardOutcome, now: AwardOutcome) -> set[tuple[str, str]]:
     """Return what a unit gained or lost, with a nomination or an award that was to be expected."""
     gained = traits_of(now) - traits_of(was)
@@ -192,19 +294,24 @@ def _seen(read: Reckoning, season: str, cluster: str, on: date, position: int) -
     then = read.at(position)
     year, histories = then.state(Season, season), then.histories(streams_of(then, season, cluster))
     removable = {key: one for h in histories.values() for key, one in _pending(standing(h))}
-    members = dict(rosters(then, season, on).get(cluster, ()))
+    members, minor = (
+        dict(rosters(then, season, on).get(cluster, ())),
+        dict[object, OverrideEffect](),
+    )
     if record := season_record(then, season, on, members).clusters.get(cluster):
         removable |= _award_findings(record)
         for signal in signals_within(then, record):
+            unit = next(iter(signal.units), None)
             if signal.strength == "STRONG":
-                removable[signal.key] = OverrideEffect("SIGNAL", signal.units[0], signal.says)
+                removable[signal.key] = OverrideEffect("SIGNAL", unit, signal.says)
+            minor[signal.key] = OverrideEffect("REMARK", unit, signal.says)
     # What is still ahead counts, as in the standings. If nothing is, the record's replay serves.
     days = on, max(on, year.ends_on or on)
     now, ahead = ((rosters(then, season, day).get(cluster), year.regulation(day)) for day in days)
     day = min(days) if now == ahead else max(days)
     scored = cluster_outcomes(then, season, cluster, day, reviews=False) if members else {}
     outcomes = {unit: history.outcome for unit, history in scored.items()}
-    return _Seen(outcomes, removable, then.regulations.of(year, on))
+    return _Seen(outcomes, removable, then.regulations.of(year, on), minor)
 
 
 def _pending(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEffect]]:

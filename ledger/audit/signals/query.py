@@ -17,7 +17,7 @@ from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.inspecting.document import units_citing
-from ledger.questions.inspecting.overrides import overrides_in
+from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.findings.signed_papers import streams_outside_seasons
@@ -60,9 +60,7 @@ def signals(
     rules = ledger.regulations.of(year, record.on)
     beside = streams_outside_seasons([rules.id], record.clusters, record.units)
     ranked = signals_in(read, record, cited_pdfs(ledger, season, cut, beside))
-    first = {
-        s.key: s for s in override_signals(read, overrides_in(read, season), record.on, ranked)
-    }
+    first = {s.key: s for s in override_signals(read, changes_in(read, season), record.on, ranked)}
     own = [signal for signal in first.values() if signal.signal == OVERRIDE.code]
     ranked = *own, *ranked
     if any(signal.key in first for signal in ranked[_READ_FIRST:]):

@@ -22,9 +22,10 @@ from ledger.aggregates.unit import Unit
 from ledger.audit.signals.changes import UnitRecord, unit_record
 from ledger.audit.signals.stake import Stakes
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded, standing, successors
+from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.cluster_result import ClusterResult, cluster_result
 from ledger.projections.rosters import rosters
+from ledger.projections.versions import Versions
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
 from ledger.questions.inspecting.corrected import reasoned_acts
 from ledger.questions.inspecting.overrides import clerical_acts
@@ -91,8 +92,11 @@ class ClusterRecord:
 
     def present(self, event: AnyRecorded) -> int:
         """Return the position that an event of `outcomes` has since the last correction."""
-        copies = successors(standing(self.histories[event.stream]))
-        return copies.get(event.position, event).position
+        return self._versions.present(event).position
+
+    @cached_property
+    def _versions(self) -> Versions:
+        return Versions(r for history in self.histories.values() for r in history)
 
 
 @dataclass(frozen=True)

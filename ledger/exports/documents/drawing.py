@@ -9,6 +9,7 @@ from typing import NamedTuple, TypedDict
 from ledger.aggregates.award import AwardProposed
 from ledger.aggregates.dispute import CouncilBallotRecorded, CouncilDecisionIssued, DisputeStage
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
+from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.exports.documents.award_decision import award_decision
 from ledger.exports.documents.award_proposal import ProposingCouncil, award_proposal
 from ledger.exports.documents.council import CouncilYear, head_title, in_full, is_committee
@@ -45,6 +46,7 @@ from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, sheet_in
 from ledger.questions.disagreements.roll_call import RollCall, roll_call
 from ledger.questions.inspecting.attribution import concerning, objections_at, positions_in
+from ledger.questions.inspecting.corrected import corrected_figures
 from ledger.questions.inspecting.log_root import made_from
 from ledger.questions.organising.directory import (
     NamesView,
@@ -120,16 +122,27 @@ class Drawing:
         return with_laws_dated(self.content(wanted, typed), day)
 
     def content(self, wanted: WantedPaper, typed: Particulars) -> PrintedPaper:
-        """Return what a paper says, with the objections at its end or above its ballot.
+        """Return what a paper says, with corrections and objections last, or above its ballot.
 
         Its laws have no dates yet, so that a paper can be compared with one of another day.
         """
         paper, every = self._paper(wanted, typed), objections_at(self._ledger, self._read.cut)
-        own = concerning(every, {*positions_in(self._sources(wanted))}) if every else ()
-        notes = Notes(tuple(one.words(self._names) for one in own))
+        cited = {*positions_in(self._sources(wanted))} if every or self._corrected else set()
+        own = [
+            note
+            for step, note in self._corrected
+            if step.position in cited
+            if wanted.kind is not PaperKind.SELF_SCORE or type(step.facts) is SelfScoreSubmitted
+        ]
+        own += (one.words(self._names) for one in concerning(every, cited))
+        notes = Notes(tuple(own))
         parts = paper.parts
         at = next((n for n, part in enumerate(parts) if isinstance(part, BlankBallot)), len(parts))
         return replace(paper, parts=(*parts[:at], notes, *parts[at:])) if own else paper
+
+    @cached_property
+    def _corrected(self) -> list[tuple[AnyRecorded, str]]:
+        return [*corrected_figures(self._ledger, self._code, self._read.cut, self._names)]
 
     def _sources(self, wanted: WantedPaper) -> object:
         """Return the answers or events from which a paper is drawn."""

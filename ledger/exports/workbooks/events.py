@@ -44,7 +44,7 @@ def _rows(
             "; ".join(names.on(unit, event.on) for unit in event.units),
             "; ".join(event.units),
         )
-        mends = [*event.corrects.changes] if event.corrects else []
+        mends = [one.says.removeprefix("đã sửa: ") for one in event.revisions]
         mends += [f"Khi xét, {event.corrected.says}"] if event.corrected else []
         last = (
             event.by.role_name,

@@ -4,11 +4,13 @@ Standings, points by criterion, changes after the self-scores, and awards, all f
 time. That of a whole season ends with its signals.
 """
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.signals.query import signals
 from ledger.exports.workbooks.book import Cell, Drawn
 from ledger.exports.workbooks.criteria_table import CriteriaTable
@@ -22,6 +24,7 @@ from ledger.questions.answer import CutView, Moment, ObjectionView
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister, award_register
 from ledger.questions.awarding.eligibility import eligibilities_at, verdict_words
 from ledger.questions.inspecting.attribution import attribution, objections_at
+from ledger.questions.inspecting.corrected import corrected_figures
 from ledger.questions.inspecting.log_root import made_from
 from ledger.questions.organising.clauses import event_clauses
 from ledger.questions.organising.directory import (
@@ -106,8 +109,12 @@ def _results(
         for of in eligibilities_at(ledger, season, units, at, as_of=as_of, valid_on=valid_on)
         for verdict in of.verdicts
     }
+    corrected = defaultdict(list)
+    for step, note in corrected_figures(ledger, season, Cut(at, valid_on), found.names):
+        if Scorecard.owns(step.stream):
+            corrected[Scorecard.part(step.stream, "unit")].append(note)
     sheets: list[Drawn] = [
-        found.standings(verdicts, found.rules),
+        found._replace(corrected=corrected).standings(verdicts, found.rules),
         *found.tables(),
         found.changes(ledger, objections_at(ledger, Cut(at, valid_on))),
         found.awards(register),
@@ -145,6 +152,8 @@ class _Found(NamedTuple):
     rules: Regulation
     whole: bool
     """All clusters of the season: then every table says which cluster a row is about."""
+    corrected: Mapping[str, Sequence[str]] = {}
+    """By unit, the notes on its corrected figures."""
 
     def _sheet(
         self,
@@ -187,11 +196,12 @@ class _Found(NamedTuple):
         figures = [LAYER_FIELDS[layer] for layer in self._layers()]
         for of in self.ranked:
             for row in of.rows:
+                notes = _capital(_note(row)), *self.corrected.get(row.unit, ())
                 yield (
                     of.name, row.rank, self.names.get(row.unit, row.unit), row.unit,
                     *(getattr(row, figure) for figure in figures), row.figure,
                     layers.get(row.layer or "", ""),
-                    _capital(stages.get(row.stage, row.stage)), _capital(_note(row)),
+                    _capital(stages.get(row.stage, row.stage)), "\n".join(filter(None, notes)),
                     *([row.grade.says if row.grade else None] if rules.grades else []),
                     *(verdicts.get((row.unit, level)) for level in rules.requestable),
                     row.position,

@@ -24,8 +24,8 @@ from ledger.office.case_files.contents import (
     SignalClosing,
 )
 from ledger.office.case_files.pinning import STORED_SIGNAL, figure_at, signals_at
-from ledger.questions.answer import EventView, cut_view, event_view, voiders
-from ledger.questions.inspecting.corrected import as_typed
+from ledger.projections.versions import Versions
+from ledger.questions.answer import EventView, cut_view, views_at
 from ledger.questions.inspecting.inquiries import inquiries
 from ledger.questions.organising.directory import names_now
 
@@ -147,7 +147,8 @@ def concluded_signals(
 
 def _followed(ledger: Ledger, then: Collection[int], now: Collection[int]) -> tuple[int, ...]:
     """Return a signal's earlier positions, those of carried events as they are numbered now."""
-    typed = as_typed(ledger.journal, ledger.journal.chosen([*then, *now]))
+    versions = Versions(ledger.journal.chosen([*then, *now]), ledger.journal)
+    typed = {at: versions.typed(r) for at, r in versions.events.items()}
     copies = {entry.position: at for at, entry in typed.items() if at in now}
     return tuple(
         sorted(copies.get(entry.position, at) for at, entry in typed.items() if at in then)
@@ -158,9 +159,7 @@ def _as_counted(ledger: Ledger, positions: Collection[int], cut: Cut) -> tuple[E
     """Return events as they counted at a cut."""
     if not positions:
         return ()
-    recorded = ledger.journal.chosen(sorted(positions))
-    void = voiders(ledger.journal.errors(sorted({one.stream for one in recorded}), cut))
-    return tuple(event_view(one, void.get(one.position)) for one in recorded)
+    return views_at(ledger, ledger.journal.chosen(sorted(positions)), cut)
 
 
 def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:

@@ -3,9 +3,10 @@
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from ledger.kernel.events import AnyRecorded, EnteredInError, successors
+from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import viet_moment
 from ledger.ledger import Ledger
+from ledger.projections.versions import Versions
 from ledger.questions.answer import EventView, reason_of
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.plain_words import for_officials
@@ -13,22 +14,22 @@ from ledger.questions.plain_words import for_officials
 
 def corrections_said(ledger: Ledger, event: EventView) -> list[str]:
     """Return in Vietnamese each correction of a step so far: what, by whom, when and why."""
-    if event.corrects is None:
+    if not (event.corrects or event.revisions):
         return []
-    names, said = names_over_time(ledger, None, None), []
-    for copy in ledger.journal.chosen([*event.corrects.replaced, event.position]):
-        if copy.corrects and copy.corrects.changes:
-            what = for_officials("; ".join(copy.corrects.changes), names)
-            body, first = copy.corrects.by.body, ledger.journal.at(copy.act_from or copy.position)
-            why = reason_of(first.facts) if isinstance(first.facts, EnteredInError) else None
-            who = f"{names.get(body, body)}, {viet_moment(copy.recorded_at)}"
-            said.append(f"đã sửa: {what} ({who}{f', vì «{why}»' if why else ''})")
+    journal, names, said = ledger.journal, names_over_time(ledger, None, None), []
+    recorded = journal.at(event.position)
+    declared = [journal.at(event.voided_by)] if event.replaced_by and event.voided_by else []
+    for copy, what, _ in Versions([recorded, *declared], journal).revisions(recorded):
+        body, first = (copy.corrects or copy).by.body, journal.at(copy.act_from or copy.position)
+        why = reason_of(first.facts) if isinstance(first.facts, EnteredInError) else None
+        who = f"{names.get(body, body)}, {viet_moment(copy.recorded_at)}"
+        said.append(f"{for_officials(what, names)} ({who}{f', vì «{why}»' if why else ''})")
     return said
 
 
 def corrections_of(ledger: Ledger, events: Iterable[EventView]) -> dict[int, list[str]]:
-    """Return the same for several events, by position."""
-    corrected = {event.position: event for event in events if event.corrects}
+    """Return the same for several events, by position; the views must have their `revisions`."""
+    corrected = {event.position: event for event in events if event.revisions}
     return {position: corrections_said(ledger, event) for position, event in corrected.items()}
 
 
@@ -37,7 +38,7 @@ def replacement(ledger: Ledger, declared: int | None) -> AnyRecorded | None:
     declaration = ledger.journal.at(declared) if declared else None
     if declaration is None or declaration.corrects is None:
         return None
-    return successors(ledger.journal.with_its_act(declaration)).get(declaration.facts.position)
+    return Versions((), ledger.journal).replacement(declaration)
 
 
 class NetEffect(NamedTuple):

@@ -38,10 +38,10 @@ from ledger.projections.cluster_result import (
     result_among,
 )
 from ledger.projections.rosters import MemberPlace, places
+from ledger.projections.versions import mistaken
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
 from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
 from ledger.questions.awarding.place_views import outside_places
-from ledger.questions.inspecting.corrected import mistaken
 from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
 from ledger.questions.organising.council_size import faults_of_count, head_count
 from ledger.rulebook.awarding import CONDITION, AwardCase, contradictions, steps_asked, void_grounds

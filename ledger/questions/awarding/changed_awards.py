@@ -6,9 +6,9 @@ from datetime import date
 from ledger.aggregates.award import Award
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
+from ledger.projections.versions import Versions
 from ledger.questions.answer import Answer, EventView, Moment, event_view
 from ledger.questions.awarding.award_register import AwardProgress, award_register
-from ledger.questions.inspecting.corrected import as_typed
 from ledger.questions.inspecting.event_list import ListedEvent, Sorting, Wanted, whole_list
 
 
@@ -49,10 +49,11 @@ def changed_awards(
             as_of=position,
             valid_on=valid_on,
         )
-        typed = as_typed(
-            ledger.journal, ledger.journal.chosen([e.position for e in changed.events])
+        known = Versions(
+            ledger.journal.chosen([e.position for e in changed.events]), ledger.journal
         )
-        since = tuple(e for e in changed.events if typed[e.position].position > act.stands_at)
+        typed = {at: known.typed(r).position for at, r in known.events.items()}
+        since = tuple(e for e in changed.events if typed[e.position] > act.stands_at)
         found.append(ChangedAward(award=award, act=event_view(act), changes=since))
     return ChangedAwards(
         as_of=register.as_of, valid_on=valid_on, season=season, awards=tuple(found)

@@ -16,6 +16,7 @@ from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjuste
 from ledger.aggregates.scorecard.movements import SETTING_TOPICS, lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
+from ledger.projections.versions import carried_from
 from ledger.questions.awarding.outcomes import (
     ActEvents,
     AwardOutcome,
@@ -27,7 +28,6 @@ from ledger.questions.awarding.outcomes import (
     replayed_year,
     telling_events,
 )
-from ledger.questions.inspecting.corrected import carried_from
 
 Traits = set[tuple[str, str]]
 """Fields of an outcome, each with an award or a grade that it has."""

@@ -17,6 +17,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, Points, Value, viet
 from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
+from ledger.projections.versions import mistaken
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -41,7 +42,6 @@ from ledger.questions.awarding.outcomes import (
     OutcomeHistory,
     cluster_outcomes,
 )
-from ledger.questions.inspecting.corrected import mistaken
 from ledger.rulebook.regulation import Regulation
 
 BASELINES: dict[str, str] = {

@@ -6,8 +6,14 @@ from ledger.aggregates.complaint import Complaint, Matter
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
-from ledger.questions.inspecting.corrected import as_corrected
+from ledger.projections.versions import Versions
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    version_view,
+)
 from ledger.rulebook.complaints import INSTANCES, SHORTFALLS, Clock, clocks, shortfalls
 
 
@@ -56,7 +62,8 @@ def complaint(
     """
     stream = Complaint.stream_id(season, code)
     histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
-    history = as_corrected(histories[stream])
+    versions = Versions(histories[stream], ledger.journal)
+    history = versions.listed()
     state = Complaint.folded(stream, history)
     if state.matter is None:
         raise Unknown(f"không có khiếu nại {code} trong năm thi đua {season}")
@@ -64,7 +71,6 @@ def complaint(
     running: tuple[Clock, ...] = ()
     if state.known_on is not None:
         running = clocks(state.known_on, state.courses, on=on, withdrawn_on=state.withdrawn_on)
-    by = voiders(history)
     late = [clock.words() for clock in running if clock.days_late]
     lacking = [f"{INSTANCES[n]}: {SHORTFALLS[what]}" for n, what in shortfalls(state.courses)]
     return ComplaintView(
@@ -80,7 +86,7 @@ def complaint(
         counted_on=on,
         clocks=tuple(_clock_view(clock) for clock in running),
         findings=(*late, *lacking),
-        events=tuple(event_view(r, by.get(r.position)) for r in history),
+        events=tuple(version_view(r, versions) for r in history),
     )
 
 

@@ -18,13 +18,21 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.meeting import Meeting
 from ledger.journal.journal import Cut
-from ledger.kernel.events import AnyRecorded, standing, voided
+from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import AsOf, Ledger
-from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
+from ledger.projections.versions import Versions
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    event_view,
+    version_view,
+    views_at,
+)
 from ledger.questions.disagreements.hearing import as_frozen, papers, prepared, reproduced
-from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.working_year.dossier import Upto
 from ledger.questions.working_year.findings import READING
 from ledger.rulebook.quorum import too_few
@@ -114,12 +122,12 @@ def dispute(
         claimed=state.claimed,
         stage=state.stage.value,
         stage_name=state.stage.viet,
-        rounds=_rounds(ledger, stream, as_corrected(history)),
+        rounds=_rounds(ledger, stream, Versions(history, ledger.journal)),
     )
 
 
-def _rounds(ledger: Ledger, stream: str, history: Sequence[AnyRecorded]) -> tuple[RoundView, ...]:
-    gone, by = voided(history), voiders(history)
+def _rounds(ledger: Ledger, stream: str, versions: Versions) -> tuple[RoundView, ...]:
+    history, gone = versions.listed(), versions.voiders.keys()
     begins = [
         n
         for n, r in enumerate(history)
@@ -144,7 +152,7 @@ def _rounds(ledger: Ledger, stream: str, history: Sequence[AnyRecorded]) -> tupl
                 outcome=state.outcome
                 if state.stage in {DisputeStage.DECIDED, DisputeStage.NOTIFIED}
                 else None,
-                events=tuple(event_view(r, by.get(r.position)) for r in history[first:end]),
+                events=tuple(version_view(r, versions) for r in history[first:end]),
                 ballot=state.ballot,
                 told=state.notified,
                 flaws=tuple(dict.fromkeys(flaws)),
@@ -264,5 +272,4 @@ def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[Event
         *(p for f in (file.procedure.findings if file.procedure else ()) for p in f.positions),
     }
     found = ledger.journal.chosen(sorted(positions))
-    void = voiders(ledger.journal.errors(sorted({r.stream for r in found}), cut))
-    return tuple(event_view(r, void.get(r.position)) for r in found if r.position <= cut.position)
+    return views_at(ledger, [r for r in found if r.position <= cut.position], cut)

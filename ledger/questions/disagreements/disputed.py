@@ -12,7 +12,7 @@ from ledger.aggregates.scorecard.movements import movements
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.ledger import Ledger
-from ledger.questions.inspecting.corrected import as_corrected
+from ledger.projections.versions import as_corrected
 
 
 def disputed_event(raised: AnyRecorded, card: Sequence[AnyRecorded]) -> int | None:

@@ -55,7 +55,7 @@ from ledger.journal.mapper import canonical
 from ledger.kernel.events import AnyRecorded, Recorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
-from ledger.questions.inspecting.corrected import carried_from
+from ledger.projections.versions import carried_from
 from ledger.questions.working_year.dossier import DossierSources, dossier, regulations_in
 from ledger.questions.working_year.findings.year import READING, findings_to_seal
 

@@ -15,8 +15,9 @@ from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, Recorded, standing
 from ledger.kernel.values import LAST_POSITION, Value
 from ledger.ledger import Ledger
+from ledger.projections.versions import carried_from
 from ledger.questions.answer import Answer, CutView, EventView, Moment, ObjectionView
-from ledger.questions.inspecting.corrected import carried_from, copies_from
+from ledger.questions.inspecting.corrected import copies_from
 
 A = TypeVar("A", bound=Answer)
 CONTESTED = "bị phản đối"
@@ -45,7 +46,9 @@ def attribution(
     against = ", ".join(str(one.position) for one in objections if event.position in one.events)
     return Attribution(
         typed="Thường trực ghi thay" if event.represented else typed,
-        corrected="đã sửa" if event.corrects and event.corrects.changes else "",
+        corrected="đã sửa"
+        if event.revisions or (event.corrects and event.corrects.changes)
+        else "",
         void=f"vô hiệu theo sự kiện số {event.voided_by}" if event.voided_by else "",
         contested=f"{CONTESTED} tại sự kiện số {against}" if against else "",
     )

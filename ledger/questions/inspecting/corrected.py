@@ -1,23 +1,16 @@
-"""How queries read events that a correction in place (sửa sai) recorded anew (ADR 51).
+"""Queries on corrections in place (sửa sai, ADR 51): where they are, and which acts they copy."""
 
-A replaced event is void, but its step did happen. A copy that only followed the mistake is carried.
-"""
-
-from collections.abc import Callable, Collection, Iterable, Sequence
-from operator import attrgetter
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
 from ledger.aggregates.inquiry import ReasonVolunteered
-from ledger.journal.journal import Journal
-from ledger.kernel.events import AnyRecorded, EnteredInError, voided
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.values import VIETNAM, viet_day
 from ledger.ledger import Ledger
-
-
-def carried_from(recorded: AnyRecorded) -> int | None:
-    """Return the position of the event of which this one is a carried copy."""
-    corrects = recorded.corrects
-    return (
-        corrects.replaced[-1] if corrects and corrects.replaced and not corrects.changes else None
-    )
+from ledger.projections.history import units_of
+from ledger.projections.versions import Versions, carried_from
+from ledger.questions.organising.directory import NamesView
+from ledger.questions.plain_words import for_officials, without_meeting
 
 
 def copies_from(ledger: Ledger, position: int) -> list[AnyRecorded]:
@@ -28,52 +21,39 @@ def copies_from(ledger: Ledger, position: int) -> list[AnyRecorded]:
     return ledger.journal.chosen(positions)
 
 
-def superseded(history: Sequence[AnyRecorded], *, with_undone: bool = True) -> set[int]:
-    """Return the positions that no history shows.
+def mended_streams(ledger: Ledger, season: str, cut: Cut) -> Mapping[str, Sequence[AnyRecorded]]:
+    """Return the histories of a season's streams, and of registers, that have corrections."""
+    query = "select distinct stream from reading.event where stands_at is not null"
+    query += " and season in (%s, '')"
+    with ledger.glancing() as connection:
+        streams = [stream for (stream,) in connection.execute(query, (season,))]
+    return ledger.journal.histories(sorted(streams), cut) if streams else {}
 
-    These are replaced events, the copies of an undone correction, and the declarations on both.
-    `with_undone`, the entry that an undone correction changed is still shown.
+
+def corrected_figures(
+    ledger: Ledger, season: str, cut: Cut, names: NamesView
+) -> Iterator[tuple[AnyRecorded, str]]:
+    """Yield the steps whose figures were corrected, each with the note that a paper has on it.
+
+    A step that only followed a correction has a note if somebody was told its figure.
     """
-    if not (copies := [r for r in history if r.corrects]):
-        return set()
-    gone, declared = voided(history), [r for r in history if type(r.facts) is EnteredInError]
-    hidden = {r.facts.position for r in declared if r.corrects and r.position not in gone}
-    hidden |= gone & {r.position for r in copies if (at := carried_from(r)) and at not in hidden}
-    undone = {r.act for r in declared if r.corrects and r.position in gone}
-    left = (r for r in copies if r.act in undone and r.position in gone)
-    hidden |= {r.position for r in left if carried_from(r) or not with_undone}
-    for r in declared:
-        if r.corrects or r.facts.position in hidden:
-            hidden.add(r.position)
-    return hidden
-
-
-def as_corrected(
-    history: Sequence[AnyRecorded], *, with_undone: bool = True
-) -> Sequence[AnyRecorded]:
-    """Return a stored history with each step once, as it reads now and where it first stood."""
-    if not any(r.corrects for r in history):
-        return history
-    hidden = superseded(history, with_undone=with_undone)
-    return sorted((r for r in history if r.position not in hidden), key=attrgetter("order"))
-
-
-def mistaken(history: Sequence[AnyRecorded]) -> set[int]:
-    """Return void positions, except those with a valid carried copy."""
-    gone = {*voided(history)}
-    for r in reversed(history) if gone else ():
-        if r.position not in gone and (position := carried_from(r)):
-            gone.discard(position)
-    return gone
-
-
-def as_typed(journal: Journal, events: Sequence[AnyRecorded]) -> dict[int, AnyRecorded]:
-    """Return each event by its position; for a carried copy, the last one that somebody typed."""
-    earlier = [position for r in events if r.corrects for position in r.corrects.replaced]
-    typed: dict[int, AnyRecorded] = {}
-    for r in (*(journal.chosen(earlier) if earlier else ()), *events):
-        typed[r.position] = typed.get(carried_from(r) or 0, r)
-    return {r.position: typed[r.position] for r in events}
+    for history in mended_streams(ledger, season, cut).values():
+        versions = Versions(history, ledger.journal)
+        for step in versions.listed():
+            is_void = step.position in versions.voiders and not versions.replacement(step)
+            if is_void or type(step.facts) is EnteredInError:
+                continue
+            units, line = units_of(step), vars(step.facts).get("criterion")
+            about = (
+                *(units if len(units) == 1 else ()),
+                without_meeting(f"«{step.facts.called_in_short}» ngày {viet_day(step.on)}"),
+                *([f"tiêu chí {line}"] if line else ()),
+            )
+            for r, says, moves_figure in versions.revisions(step):
+                if moves_figure and r.corrects and (r.corrects.changes or step.facts.settles):
+                    day = viet_day(r.recorded_at.astimezone(VIETNAM).date())
+                    note = f"{', '.join(about)}, {says} ({r.corrects.by.body} sửa ngày {day})."
+                    yield step, for_officials(note, names)
 
 
 def first_acts(events: Iterable[AnyRecorded]) -> Callable[[AnyRecorded], object]:

@@ -11,8 +11,15 @@ from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.projections.papers import papers_of
-from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
-from ledger.questions.inspecting.corrected import superseded
+from ledger.projections.versions import Versions
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    version_view,
+    voiders,
+)
 from ledger.questions.inspecting.papers import PaperFate, fates, noted
 
 EVENTS_SHOWN = 100
@@ -71,16 +78,15 @@ def document(ledger: Ledger, code: str, *, as_of: Moment = None) -> DocumentView
         for e in events
         for paper in [papers_of(e.facts, e.source)[code].document]
     }
-    errors = ledger.journal.errors(sorted({event.stream for event in events}), cut)
-    by, hidden = voiders(errors), superseded([*events, *errors])
-    # A paper that only a replaced entry names is still shown with that entry.
-    shown = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order) or events
+    versions = Versions.around(ledger.journal, events, cut)
+    hidden = versions.hidden()
+    shown = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order)
     return DocumentView(
         as_of=cut_view(at),
         code=code,
         written=tuple(written.values()),
         total=len(found) - len(events) + len(shown),
-        events=tuple(event_view(event, by.get(event.position)) for event in shown),
+        events=tuple(version_view(event, versions) for event in shown),
         units={event.position: units_of(event) for event in events},
         fates=fates(written.values(), noted(ledger, cut)),
         file_cited=file_citations(

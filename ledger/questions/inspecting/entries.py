@@ -1,14 +1,15 @@
 """Query: what did the standing body enter for a body (việc ghi thay), and who has objected?"""
 
-from collections.abc import Sequence
 from typing import NamedTuple
 
 from ledger.aggregates.objection import Objections
 from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded, voided
+from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
-from ledger.questions.answer import EventView, event_view, voiders
-from ledger.questions.inspecting.corrected import as_typed, carried_from, copies_from
+from ledger.projections.versions import Versions, carried_from
+from ledger.questions.answer import EventView, event_view
+from ledger.questions.inspecting.corrected import copies_from
 from ledger.questions.supposing.foreseen import unit_of
 
 _BODIES = (
@@ -44,7 +45,8 @@ def entered_for(ledger: Ledger, body: str) -> list[EnteredAct]:
     if not found:
         return []
     events, objected = ledger.journal.chosen(found), ledger.state(Objections, body).entries
-    void, typed = _void(ledger, events), as_typed(ledger.journal, events)
+    versions = Versions.around(ledger.journal, events, Cut(LAST_POSITION))
+    void, typed = versions.voiders, {r.position: versions.typed(r) for r in events}
     contested_acts = {r.act for r in typed.values() if r.position in objected}
     acts: dict[object, list[AnyRecorded]] = {}
     for r in sorted(events, key=lambda r: typed[r.position].position):
@@ -60,7 +62,7 @@ def entered_for(ledger: Ledger, body: str) -> list[EnteredAct]:
 
 def first_of_entry(journal: Journal, recorded: AnyRecorded) -> int:
     """Return the position by which an objection names an event's entry; a correction is one too."""
-    act = journal.with_its_act(as_typed(journal, [recorded])[recorded.position])
+    act = journal.with_its_act(Versions((), journal).typed(recorded))
     return next(
         r.position for r in act if r.entered_for == recorded.entered_for and not carried_from(r)
     )
@@ -83,8 +85,3 @@ def contested(ledger: Ledger) -> list[AnyRecorded]:
 def _versions(step: AnyRecorded) -> list[int]:
     """Return the positions that a step has had; an objection outlasts its correction."""
     return [*(step.corrects.replaced if step.corrects else ()), step.position]
-
-
-def _void(ledger: Ledger, events: Sequence[AnyRecorded]) -> frozenset[int]:
-    streams = sorted({recorded.stream for recorded in events})
-    return frozenset(voiders(ledger.journal.errors(streams, Cut(ledger.journal.head()[0]))))

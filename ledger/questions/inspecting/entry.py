@@ -15,6 +15,7 @@ from ledger.kernel.fields import EVENT, STREAM, fields_with
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
+from ledger.projections.versions import Versions
 from ledger.questions.answer import Moment
 from ledger.questions.disagreements.disputed import disagreements_about, figure_of
 from ledger.questions.supposing.causes import Key, gives, needs
@@ -81,8 +82,8 @@ def entry(
     return StoredEvent(
         stored=stored,
         act=None if first is None else ActSpan(first, min(last, cut.position)),
-        rests_on=tuple(_related(r) for r in before if cut.keeps(r)),
-        followed_by=tuple(_related(r) for r in after if cut.keeps(r)),
+        rests_on=_related(ledger, before, cut),
+        followed_by=_related(ledger, after, cut),
     )
 
 
@@ -202,5 +203,7 @@ def _streams_named(facts: Event) -> list[str]:
     return [stream for stream in named if stream and stream.partition("/")[0] in _KINDS]
 
 
-def _related(recorded: AnyRecorded) -> Related:
-    return Related(position=recorded.position, stream=recorded.stream, says=recorded.facts.words())
+def _related(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[Related, ...]:
+    says = Versions(events, ledger.journal).says
+    kept = filter(cut.keeps, events)
+    return tuple(Related(position=r.position, stream=r.stream, says=says(r)) for r in kept)

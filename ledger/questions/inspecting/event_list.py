@@ -24,19 +24,20 @@ from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import VIETNAM, Code, Points, Value, fold_marks
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
+from ledger.projections.versions import Versions
 from ledger.questions.answer import (
     Answer,
     EventView,
     Moment,
     cut_view,
     season_at,
-    view_fields,
-    voiders,
+    version_fields,
 )
 from ledger.questions.awarding.award_grounds import CorrectedTotal
-from ledger.questions.inspecting.corrected import is_reasoned, reasoned_acts, superseded
+from ledger.questions.inspecting.corrected import is_reasoned, mended_streams, reasoned_acts
 from ledger.questions.inspecting.history import corrected_step
 from ledger.questions.inspecting.proof import clock_steps, doubted_by
+from ledger.questions.scoring.notified import changed_after_notice
 
 PAGE_SIZE = 50
 ALL_AT_ONCE = 20_000
@@ -200,13 +201,15 @@ def event_list(
     """Return a page of the events of a season. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
-    among = _unexplained(ledger, season, cut) if wanted.unexplained else []
-    mended = _mended(ledger, season, cut)
-    hidden = [position for history in mended.values() for position in superseded(history)]
+    mended = mended_streams(ledger, season, cut)
+    known: dict[str, Sequence[object]] = {
+        "among": _unexplained(ledger, season, cut) if wanted.unexplained else [],
+        "hidden": [at for one in mended.values() for at in Versions(one).hidden(by_unit=True)],
+        "since_notice": _since_notice(ledger, mended, cut) if wanted.after_notice else [],
+        "mended": [*mended],
+    }
     with ledger.reading() as connection:
-        found = partial(
-            _found, connection, season, wanted, sorting, cut, among=among, hidden=hidden, size=size
-        )
+        found = partial(_found, connection, season, wanted, sorting, cut, known=known, size=size)
         total, positions = found(skipped=(page - 1) * size)
         pages = max(-(-total // size), 1)
         if page > pages:
@@ -301,7 +304,9 @@ _CONDITIONS = {
     "until": "e.on_day <= %(until)s",
     "late": "e.recorded_on > e.on_day",
     "without_setup": _WITHOUT_SETUP,
-    "after_notice": f"{_CHANGED} and e.at_position > notice.first",
+    "after_notice": "case when e.stream = any(%(mended)s::text[])"
+    " then e.at_position = any(%(since_notice)s::int8[])"
+    f" else {_CHANGED} and e.at_position > notice.first end",
     "own_unit": "split_part(e.stream, '/', 3) in (e.body, " + _AS_REPRESENTED + ")",
     "entered": "e.behalf is not null and e.role = 'STANDING_BODY'",
     "entered_for": "e.behalf = %(entered_for)s and e.role = 'STANDING_BODY'",
@@ -310,15 +315,12 @@ _CONDITIONS = {
 _OF_CHANGE: dict[Change, str] = {"ANY": _CHANGED, "DOWN": "e.lowered > 0", "UP": "e.raised > 0"}
 
 
-def _mended(ledger: Ledger, season: str, cut: Cut) -> Mapping[str, Sequence[AnyRecorded]]:
-    """Return the histories of the streams that have corrections in place."""
-    query = (
-        "select distinct stream from reading.event"
-        " where voids is not null and stands_at is not null and season in (%s, '')"
-    )
-    with ledger.glancing() as connection:
-        streams = [stream for (stream,) in connection.execute(query, (season,))]
-    return ledger.journal.histories(streams, cut) if streams else {}
+def _since_notice(
+    ledger: Ledger, mended: Mapping[str, Sequence[AnyRecorded]], cut: Cut
+) -> list[int]:
+    """Return what changed points after the notice in those streams; SQL finds it in the others."""
+    whole = ledger.journal.histories([*mended], Cut(cut.position)) if cut.valid_on else mended
+    return [at for stream, one in mended.items() for at in changed_after_notice(whole[stream], one)]
 
 
 def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
@@ -341,9 +343,9 @@ def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
     ]
 
 
-def _found(  # noqa: PLR0913 — the parts of one statement
+def _found(
     connection: Connection[Any], season: str, wanted: Wanted, sorting: Sorting, cut: Cut,
-    *, among: list[int], hidden: list[int], skipped: int, size: int,
+    *, known: Mapping[str, Sequence[object]], skipped: int, size: int,
 ) -> tuple[int, list[int]]:  # fmt: skip
     """Return how many events are found, and the positions of those on one page."""
     asked = {name: value for name, value in wanted if value}
@@ -351,13 +353,13 @@ def _found(  # noqa: PLR0913 — the parts of one statement
     clauses += [clause for name, clause in _CONDITIONS.items() if name in asked]
     if wanted.change:
         clauses.append(_OF_CHANGE[wanted.change])
-    if hidden:
+    if known["hidden"]:
         clauses.append("e.at_position <> all(%(hidden)s::int8[])")
     if cut.valid_on:
         clauses.append("e.on_day <= %(valid_on)s")
     # What excludes little is quicker counted apart: one page of it is found by the key alone.
     few = asked.keys() - {"late", "without_setup", "since", "until"}
-    place = "coalesce(e.stands_at, e.at_position)" if hidden else "e.at_position"
+    place = "coalesce(e.stands_at, e.at_position)" if known["mended"] else "e.at_position"
     query = _FOUND.format(
         place=place,
         once="materialized" if few else "not materialized",
@@ -374,8 +376,7 @@ def _found(  # noqa: PLR0913 — the parts of one statement
         "role": wanted.role and wanted.role.value,
         "paper": fold_marks(" ".join((wanted.paper or "").split())),
         "criterion": f" {wanted.criterion} ",
-        "among": among,
-        "hidden": hidden,
+        **known,
         "size": size,
         "skipped": skipped,
     }
@@ -388,10 +389,10 @@ def _listed(
 ) -> tuple[ListedEvent, ...]:
     """Return the events at these positions, in this order."""
     found = {r.position: r for r in ledger.journal.chosen(positions)}
-    errors = ledger.journal.errors(sorted({r.stream for r in found.values()}), cut)
-    by, names = voiders(errors), _criterion_names(ledger, found.values())
+    versions = Versions.around(ledger.journal, found.values(), cut)
+    names = _criterion_names(ledger, found.values())
     right = {at: corrected_step(ledger, r, mended.get) for at, r in found.items()} if mended else {}
-    views = tuple(_view(found[at], by.get(at), names, right.get(at)) for at in positions)
+    views = tuple(_view(found[at], versions, names, right.get(at)) for at in positions)
     if clock_steps(ledger):  # a doubtful time makes nobody late
         for view in views:
             if doubted_by(ledger, view.corrects.act_from if view.corrects else view.position):
@@ -401,7 +402,7 @@ def _listed(
 
 def _view(
     recorded: AnyRecorded,
-    voided_by: int | None,
+    versions: Versions,
     names: Mapping[tuple[str, str], str],
     corrected: CorrectedTotal | None,
 ) -> ListedEvent:
@@ -409,7 +410,7 @@ def _view(
     moved = [m for m in lines if m.layer != "SELF" and m.before != m.after]
     day = recorded.first_recorded_at.astimezone(VIETNAM).date()
     return ListedEvent(
-        **view_fields(recorded, voided_by),
+        **version_fields(recorded, versions),
         units=units_of(recorded),
         changes=tuple(
             FigureChange(

@@ -12,6 +12,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
+from ledger.projections.versions import Versions
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -19,11 +20,11 @@ from ledger.questions.answer import (
     cut_view,
     event_view,
     season_at,
-    view_fields,
-    voiders,
+    version_fields,
+    version_view,
+    views_at,
 )
 from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total
-from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.inspecting.papers import PaperFate, fates, noted
 from ledger.questions.inspecting.proof import ProofView, proof_view
 from ledger.questions.organising.persons import NOBODY, Seer, names_of, reference
@@ -116,8 +117,10 @@ def history_entries(
     figures = {row[0]: row[1:] for row in rows}
     known = {r.position: r for r in read}
     known |= {r.position: r for r in ledger.journal.chosen([*figures.keys() - known.keys()])}
-    events = as_corrected([known[p] for p in figures if p in known and cut.keeps(known[p])])
-    by, names = voiders(events), names_of(ledger, events, to)
+    kept = (known[p] for p in figures if p in known and cut.keeps(known[p]))
+    versions = Versions(kept, ledger.journal)
+    events = versions.listed()
+    names = names_of(ledger, events, to)
     stream, entries = Scorecard.stream_id(season, unit), []
     is_corrected = any(r.corrects for r in known.values() if r.stream == stream)
     card = ledger.journal.history(stream, cut) if is_corrected else ()
@@ -125,7 +128,7 @@ def history_entries(
         criterion, before, after = figures[recorded.position]
         entries.append(
             HistoryEntry(
-                **view_fields(recorded, by.get(recorded.position)),
+                **version_fields(recorded, versions),
                 criterion=criterion,
                 before=before,
                 after=after,
@@ -178,11 +181,10 @@ def events(
     found = ledger.journal.since(after, limit=min(max(limit, 1), PAGE_MAX))
     known = [r for r in found if r.position <= cut.position]
     last = known[-1].position if known else None
-    by = voiders(ledger.journal.errors(sorted({r.stream for r in known}), cut))
     return EventPage(
         as_of=cut_view(at),
         valid_on=valid_on,
-        events=tuple(event_view(r, by.get(r.position)) for r in known if cut.keeps(r)),
+        events=views_at(ledger, [*filter(cut.keeps, known)], cut),
         next=last if last and last < cut.position else None,
     )
 
@@ -204,12 +206,11 @@ def event(
     if not cut.keeps(recorded):
         raise Unknown(f"ở mốc được hỏi chưa biết sự kiện số {position}")
     stream = ledger.journal.history(recorded.stream, cut)
-    by = voiders(stream).get(position)
     at_index = next(n for n, r in enumerate(stream) if r.position == position)
     return EventWhole(
         as_of=cut_view(at),
         valid_on=valid_on,
-        event=event_view(recorded, by),
+        event=version_view(recorded, Versions(stream, ledger.journal)),
         papers=_fates(ledger, recorded, cut),
         facts=recorded.facts.model_dump(mode="json", exclude_none=True),
         commitment=recorded.commitment,

@@ -1,51 +1,55 @@
 """Overrides (ghi đè): acts that go over what another body did, or over what was settled (ADR 57).
 
-An override is a relation between events, whichever act recorded them. What it changed is asked
-in `ledger.audit.signals.overriding`.
+An override is a relation between events, whichever act recorded them. Any other change to a
+recorded fact is a plain correction. What either changed is asked in `audit/signals/overriding.py`.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from itertools import groupby
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
-from ledger.aggregates.award import AwardNominated, AwardReviewFlagged
+from ledger.aggregates.award import AwardReviewFlagged
 from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.name_register import NameRegister
-from ledger.aggregates.objection import Objections
+from ledger.aggregates.objection import EntryObjected, Objections
 from ledger.aggregates.paper import same_paper
-from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
-from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected
-from ledger.kernel.fields import values_in
-from ledger.kernel.values import VIETNAM
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event
+from ledger.kernel.fields import STATED, fields_with, values_in
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
+from ledger.projections.versions import (
+    Undoing,
+    Versions,
+    carried_from,
+    is_moved,
+    is_soon,
+    mistaken,
+    typist,
+    went_by_paper,
+)
 from ledger.questions.answer import documents_of
-from ledger.questions.inspecting.corrected import carried_from, mistaken
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.season_streams import ELSEWHERE, parts_of, season_of, streams_of
 
-GRACE = timedelta(days=14)
-"""For so long a paper may follow the decision into the ledger, and a typist may mend a slip."""
-
-OverrideKind = Literal["OTHERS", "ANEW", "BACKDATED", "CONTESTED"]
+OverrideKind = Literal["OTHERS", "ANEW", "BACKDATED", "CONTESTED", "OWN"]
 OVERRIDE_KINDS: dict[OverrideKind, str] = {
     "OTHERS": "bỏ hoặc sửa việc của nơi khác",
     "ANEW": "đổi việc đã thông báo, bỏ phiếu hoặc quyết định",
     "BACKDATED": "ghi sau quyết định, đề ngày trước",
     "CONTESTED": "ghi thay, bị phản đối",
+    "OWN": "tự sửa việc của mình",
 }
 name_codes(OverrideKind, OVERRIDE_KINDS)
 
@@ -59,6 +63,8 @@ _GROUNDS: Mapping[str, tuple[Sequence[str], Sequence[str]]] = {
 }
 """What a notice, vote or decision in a kind of stream goes by, besides that stream and its meeting:
 kinds of streams as far as they are about its unit or about none, and those about any member."""
+_EXCHANGES = ("dispute", "complaint", "inquiry", "scorecard.explanation")
+"""Begin the topics of events by which bodies answer each other."""
 _BY_POSITION = attrgetter("position")
 
 
@@ -81,10 +87,11 @@ class ClusterSpan(NamedTuple):
 
 @dataclass(frozen=True)
 class Override:
-    """One act that overrides, as far as a season is concerned. Its events lack their texts.
+    """An override or a plain correction, as far as a season is concerned. Events may lack texts.
 
     `is_clerical`: it is a first entry from a paper, or it mends the typist's own slip before
     anything rested on that; both within `GRACE`. Or a body restores its own event.
+    `undoes` is the correction that it takes back, or puts in force again.
     """
 
     season: str
@@ -93,6 +100,26 @@ class Override:
     is_clerical: bool = False
     objections: tuple[AnyRecorded, ...] = ()
     council: str = ""
+    undoes: Undoing | None = None
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether a body only changed its own entry, on which nothing had rested."""
+        return self.kinds == ("OWN",) and not self.objections
+
+    @property
+    def losing(self) -> set[str]:
+        """The units that a correction takes an entry from."""
+        return {unit for old, new in self._replaced for unit in {*units_of(old)} - {*units_of(new)}}
+
+    @property
+    def gaining(self) -> set[str]:
+        """The units that it gives one."""
+        return {unit for old, new in self._replaced for unit in {*units_of(new)} - {*units_of(old)}}
+
+    @property
+    def _replaced(self) -> list[tuple[AnyRecorded, AnyRecorded]]:
+        return [(n.earlier, n.event) for n in self.links if n.earlier and replaces(n)]
 
     @property
     def event(self) -> AnyRecorded:
@@ -102,7 +129,7 @@ class Override:
     @property
     def by(self) -> Actor:
         """Who typed it."""
-        return _typist(self.event)
+        return typist(self.event)
 
     @property
     def kinds(self) -> tuple[OverrideKind, ...]:
@@ -128,39 +155,62 @@ class Override:
         return tuple(span.cluster for span in self.spans if span.cluster != ELSEWHERE)
 
 
-def overrides_in(
+def replaces(link: OverrideLink) -> bool:
+    """Tell whether a link is between an event and the version that its correction replaced."""
+    corrects = link.event.corrects
+    return bool(corrects and link.earlier and link.earlier.position in corrects.replaced)
+
+
+def is_statement(r: AnyRecorded) -> bool:
+    """Tell whether an event has a body's words to others, who may answer or decide on them."""
+    model: type[Event] = type(r.facts)
+    is_addressed = r.topic.startswith(_EXCHANGES) or model is EntryObjected
+    return is_addressed and bool(fields_with(model, STATED))
+
+
+def changes_in(
     read: Reckoning, season: str, streams: Collection[str] | None = None
 ) -> list[Override]:
-    """Return a season's overrides in order; with `streams`, only of the clusters that have any."""
+    """Return a season's overrides and plain corrections in order.
+
+    With `streams`, only those of the clusters that have any of them.
+    """
     found = [o for part in parts_of(read, season, streams) for o in _of_cluster(read, season, part)]
     found += _of_texts(read, season)
     joined, council = [], read.state(Season, season).council
-    for _, (first, *more) in groupby(
+    for act, (*parts,) in groupby(
         sorted(found, key=lambda o: o.event.position), lambda o: o.event.act
     ):
-        parts = first, *more
-        links = {link.event.position: link for part in more for link in part.links}
+        first, *more = [part for part in parts if not part.is_plain] or parts
         own = {link.event.position for link in first.links}
-        positions = own | links.keys()
+        links = {n.event.position: n for o in more for n in o.links if n.event.position not in own}
         joined.append(
             Override(
                 season,
-                (*first.links, *(links[at] for at in sorted(positions - own))),
+                (*first.links, *(links[at] for at in sorted(links))),
                 tuple(span for part in parts for span in part.spans),
                 all(part.is_clerical for part in parts),
-                _objections(read).get(first.event.act, ()),
+                _objections(read).get(act, ()),
                 council,
+                next((part.undoes for part in parts if part.undoes), None),
             )
         )
     return joined
 
 
-def overrides_by(read: Reckoning, act: Sequence[AnyRecorded]) -> list[Override]:
-    """Return what an act overrides, recorded or supposed: one override for each such season."""
+def overrides_in(
+    read: Reckoning, season: str, streams: Collection[str] | None = None
+) -> list[Override]:
+    """Return the same without the plain corrections."""
+    return [one for one in changes_in(read, season, streams) if not one.is_plain]
+
+
+def changes_by(read: Reckoning, act: Sequence[AnyRecorded]) -> list[Override]:
+    """Return what an act overrides or corrects, recorded or supposed: one for each such season."""
     streams = {r.stream for r in act if r.facts.nature not in {"DERIVED", "DEED"}}
     named, positions = {*map(season_of, streams)}, {*map(_BY_POSITION, act)}
     seasons = (code for code in read.states(Season) if named & {code, None})
-    found = (one for season in seasons for one in overrides_in(read, season, streams))
+    found = (one for season in seasons for one in changes_in(read, season, streams))
     return [one for one in found if one.event.position in positions]
 
 
@@ -178,22 +228,41 @@ def _objections(read: Reckoning) -> Mapping[object, tuple[AnyRecorded, ...]]:
 
 
 @reckoned
+def _openings(read: Reckoning) -> tuple[tuple[int, str], ...]:
+    seasons = read.states(Season, undated=True).items()
+    return tuple(sorted((one.past[0].stands_at, code) for code, one in seasons if one.starts_on))
+
+
+def _latest_season(read: Reckoning, change: AnyRecorded) -> str | None:
+    """Return the season that lists a change outside all seasons: the last opened, or the first."""
+    opened = _openings(read)
+    before = [code for position, code in opened if position < change.position]
+    return before[-1] if before else next((code for _, code in opened), None)
+
+
+@reckoned
 def _of_texts(read: Reckoning, season: str) -> list[Override]:
-    """Return the erasures of others' texts, and the changes of the names of those who had voted."""
+    """Return the erasures of texts, and the changes of persons' names."""
+
+    def season_about(r: AnyRecorded) -> str | None:
+        objected = read.chosen([r.facts.entry]) if type(r.facts) is EntryObjected else ()
+        return season_of(next(iter(objected), r).stream)
+
     found = []
     for order in (r for state in read.states(ErasureRegister).values() for r in state.past):
-        erased = (r for r in read.chosen(order.facts.positions) if season_of(r.stream) == season)
-        found.append(
-            [OverrideLink("OTHERS", order, r) for r in erased if _whose(r) != order.by.body]
-        )
+        latest, erased = _latest_season(read, order), read.chosen(order.facts.positions)
+        erased = [r for r in erased if (season_about(r) or latest) == season]
+        others = [OverrideLink("OTHERS", order, r) for r in erased if _whose(r) != order.by.body]
+        found.append(others or [OverrideLink("OWN", order, r) for r in erased])
     registers = read.states(NameRegister).values()
     changes = [r.position for one in registers for r in one.past if getattr(r.facts, "again", True)]
     disputes = read.states(Dispute, season).values() if changes else ()
     votes = read.chosen([r.position for one in disputes for r in one.past if _settles(r)])
-    for change in read.chosen(changes if votes else ()):
+    for change in read.chosen(changes):
         person, earlier = change.facts.person, (r for r in votes if r.position < change.position)
         theirs = (r for r in earlier if person and person in (v for *_, v in values_in(r.facts)))
-        found.append([OverrideLink("ANEW", change, None, vote) for vote in theirs])
+        plain = [OverrideLink("OWN", change)] if _latest_season(read, change) == season else []
+        found.append([OverrideLink("ANEW", change, None, vote) for vote in theirs] or plain)
     return [Override(season, tuple(links)) for links in found if links]
 
 
@@ -203,13 +272,13 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
     if not (opened := [r for r in year if type(r.facts) is SeasonOpened]):
         return []
     histories = read.histories(streams_of(read, season, cluster)).values()
-    events = sorted((r for history in histories for r in history), key=_BY_POSITION)
-    past = _Settled(events, opened[-1].facts.ends_on)
+    versions = Versions((r for history in histories for r in history), read)
+    past = _Settled(versions, opened, lambda r: _latest_season(read, r) == season)
     entries = {r.facts.entry for some in _objections(read).values() for r in some}
     found: list[Override] = []
     slips: set[object] = set()
-    for _, (*act,) in groupby(events, attrgetter("act")):
-        links = [*past.links(act)] if act[0].position > opened[0].position else []
+    for _, (*act,) in groupby(versions.events.values(), attrgetter("act")):
+        links = past.links(act)
         retyped = past.retypes(act)
         past.take(act, links)
         contested = (r for r in act if r.position in entries and r.entered_for and past.bears(r))
@@ -218,11 +287,11 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
             is_clerical = _is_first_entry(act, links) or past.restores_own(links)
             if all(map(past.mends_slip, links)):
                 mended |= {link.earlier.act for link in links if link.earlier}
-                if all(_is_soon(link.event, link.rested) for link in links if link.rested):
+                if all(is_soon(link.event, link.rested) for link in links if link.rested):
                     slips.add(act[0].act)
                     is_clerical = all(map(_keeps_to_the_paper, links))
-            spans = (ClusterSpan(cluster, span, span),)
-            found.append(Override(season, tuple(links), spans, is_clerical))
+            spans, undoes = (ClusterSpan(cluster, span, span),), versions.undoing(act)
+            found.append(Override(season, tuple(links), spans, is_clerical, undoes=undoes))
         if mended:
             excused = {at for at in slips & retyped.keys() if _same_source(retyped[at], act[0])}
             found = _together(found, {*mended, act[0].act}, span[1], excused)
@@ -244,13 +313,6 @@ def _together(
     return [story.get(n, one) for n, one in enumerate(found)]
 
 
-def _went_by_paper(settled: AnyRecorded, copy: AnyRecorded) -> bool:
-    """Tell whether a notice or vote is that copy, or was made on paper before it was typed."""
-    typed_on = copy.first_recorded_at.astimezone(VIETNAM).date()
-    is_older = settled.stands_at == copy.stands_at or settled.on < typed_on
-    return bool(settled.source and settled.facts.settles and is_older)
-
-
 def _keeps_to_the_paper(link: OverrideLink) -> bool:
     """Tell whether another body's act still stands, from the same paper. A void one does not."""
     if link.kind != "OTHERS" or not link.earlier:
@@ -269,17 +331,23 @@ def _is_first_entry(act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -
     """Tell whether an act only brings a paper in, soon after the decision was entered."""
     has_paper = any(r.source or documents_of(r.facts) or vars(r.facts).get("meeting") for r in act)
     return has_paper and all(
-        n.rested and not n.earlier and _is_soon(n.event, n.rested) for n in links
+        n.rested and not n.earlier and is_soon(n.event, n.rested) for n in links
     )
 
 
 class _Settled:
     """What a cluster's acts so far have said, and the notices, votes and decisions among them."""
 
-    def __init__(self, events: Sequence[AnyRecorded], ends_on: date) -> None:
-        self.at, self.ends_on = {r.position: r for r in events}, ends_on
-        self.said: dict[object, AnyRecorded] = {}
+    def __init__(
+        self,
+        versions: Versions,
+        opened: Sequence[AnyRecorded],
+        is_latest: Callable[[AnyRecorded], bool],
+    ) -> None:
+        self.versions, self.at, self.is_latest = versions, versions.events, is_latest
+        self.opened_at, self.ends_on = opened[0].position, opened[-1].facts.ends_on
         self.resting: dict[object, list[AnyRecorded]] = defaultdict(list)
+        self.exchanges: dict[str, list[AnyRecorded]] = defaultdict(list)
         self.decided_on = date.min
         self.overriding: set[int] = set()
         self.mending: list[AnyRecorded] = []
@@ -287,15 +355,18 @@ class _Settled:
         self.retyping: set[object] = set()
 
     def take(self, act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> None:
-        self.overriding.update(link.event.position for link in links)
+        self.overriding.update(link.event.position for link in links if link.kind != "OWN")
         for r in act:
-            if r.corrects or type(r.facts) is EnteredInError:
+            is_declaration = type(r.facts) is EnteredInError
+            if r.corrects or is_declaration:
                 self.mending.append(r)
-            if type(r.facts) is EnteredInError and not r.corrects and (void := self._meant(r)):
+            if is_declaration and not r.corrects and (void := self.versions.meant(r)):
                 self.dropped[void.topic] += [r] if void.by.body == r.by.body else []
-            if r.facts.nature != "DERIVED" and "reprimand" not in r.facts.identity:
-                self.said.update(dict.fromkeys(_things(r), r))
-            if _settles(r) and not carried_from(r):
+            if carried_from(r):
+                continue
+            if r.topic.startswith(_EXCHANGES):
+                self.exchanges[r.stream].append(r)
+            if _settles(r):
                 for ground in _grounds(r):
                     self.resting[ground].append(r)
                 if r.facts.nature == "DECISION":
@@ -308,79 +379,92 @@ class _Settled:
             for declared in [*self.dropped.get(r.topic, ())]:
                 void = self.at[declared.facts.position]
                 is_same = r.subject == void.subject or (r.source and _same_source(r, void))
-                if is_same and r.by.body == declared.by.body and _is_soon(r, declared):
+                if is_same and r.by.body == declared.by.body and is_soon(r, declared):
                     self.dropped[r.topic].remove(declared)
                     if {one.act for one in self._rested(void, declared.position)} <= self.retyping:
                         acts[declared.act] = void
                         self.retyping.add(r.act)
         return acts
 
-    def links(self, act: Sequence[AnyRecorded]) -> Iterator[OverrideLink]:
-        """Yield how the events of the next act override."""
-        # A correction also voids and copies later steps, and its undoing voids all that.
-        meant = {r.position: self._meant(r) for r in act}
-        undoes = any(r and r.corrects and type(r.facts) is EnteredInError for r in meant.values())
-        for r in act:
-            earlier = meant[r.position]
-            if _is_carried(r) or (undoes and earlier and _is_carried(earlier)):
+    def links(self, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
+        """Return how the events of the next act override; failing that, what they correct."""
+        links, plain = [], []
+        for r in self.versions.done_in(act):
+            earlier = self.versions.meant(r)
+            if r.facts.nature == "DERIVED" or (earlier and not _is_open_to_change(earlier)):
                 continue
-            if r.facts.nature in {"DERIVED", "DEED"}:
-                continue
-            link = self._over(r, earlier) if earlier else None
-            # A harmless entry can be corrected into one that overrides.
-            if not earlier or (r.corrects and not (link and link.rested)):
-                link = self._anew(r) or self._backdated(r) or link
-            if link and (self.bears(earlier or r) or (r.corrects and self.bears(r))):
-                yield link
+            is_change = bool(earlier or r.corrects)
+            is_listed = is_change and (season_of(r.stream) or self.is_latest(r))
+            link = self._link(r, earlier)
+            bears = link and (self.bears(earlier or r) or (r.corrects and self.bears(r)))
+            if link and (is_listed or (bears and r.position > self.opened_at)):
+                links.append(link)
+            elif is_listed:
+                plain.append(OverrideLink("OWN", r, earlier))
+        return links or plain
 
     def bears(self, r: AnyRecorded) -> bool:
         """Tell whether an event is of the season, or of a register before the season's end."""
-        while type(r.facts) is EnteredInError and (meant := self._meant(r)):
-            r = meant
+        r = self.versions.fact(r)
         return bool(season_of(r.stream)) or Council.owns(r.stream) or _day(r) <= self.ends_on
 
     def mends_slip(self, link: OverrideLink) -> bool:
         """Tell whether a body soon changed what it had typed itself, before anything went by it."""
-        if (earlier := link.earlier) is None or earlier.facts.nature == "DERIVED":
+        if (earlier := link.earlier) is None:
+            return link.kind == "OWN" and is_soon(
+                link.event, link.event
+            )  # it adds what was skipped
+        if earlier.facts.nature == "DERIVED":
             return False
         since = earlier.stands_at if carried_from(earlier) else earlier.position
-        rested = [r for r in self._rested(earlier, since) if r.act != link.event.act]
-        if earlier.source and self._meant(link.event):  # a paper is now copied better
-            rested = [r for r in rested if not _went_by_paper(r, earlier)]
-        is_own = _typist(earlier).body == _typist(link.event).body
-        return is_own and _is_soon(link.event, earlier) and not rested
+        is_version = self.versions.meant(link.event) is not None
+        rested = self._relied(link.event, earlier, since) if is_version else None
+        rested = [r for r in rested or self._rested(earlier, since) if r.act != link.event.act]
+        if earlier.source and is_version:  # a paper is now copied better
+            rested = [r for r in rested if not went_by_paper(r, earlier)]
+        is_own = typist(earlier).body == typist(link.event).body
+        return is_own and is_soon(link.event, earlier) and not rested
 
     def restores_own(self, links: Sequence[OverrideLink]) -> bool:
         """Tell whether a body only undoes the act by which another voided its event."""
         voids = [n.earlier for n in links if n.earlier and n.kind == "OTHERS"]
         voids = [r for r in voids if type(r.facts) is EnteredInError]
-        whose = (_whose(r) for r in map(self._meant, voids) if r)
+        whose = (_whose(r) for r in map(self.versions.meant, voids) if r)
         return len(voids) == len(links) and links[0].event.by.body in whose
 
-    def _meant(self, r: AnyRecorded) -> AnyRecorded | None:
-        """Return the event that one voids or corrects."""
-        if type(r.facts) in {EnteredInError, NameCorrected}:
-            return self.at.get(r.facts.position)
-        return self.at.get(r.corrects.replaced[-1]) if r.corrects and r.corrects.replaced else None
+    def _link(self, r: AnyRecorded, earlier: AnyRecorded | None) -> OverrideLink | None:
+        link = self._over(r, earlier) if earlier else None
+        if r.facts.nature == "DEED" or (earlier and not r.corrects) or (link and link.rested):
+            return link
+        # A harmless entry can be corrected into one that overrides.
+        other = (self._restating(r) or self._backdated(r)) if r.position in self.at else None
+        return other._replace(earlier=earlier) if other and earlier else other or link
 
     def _over(self, r: AnyRecorded, earlier: AnyRecorded) -> OverrideLink | None:
-        if earlier.facts.nature == "DERIVED" and type(earlier.facts) is not AwardReviewFlagged:
-            return None
-        rested = _weightiest(self._rested(earlier, self._since(earlier)))
-        if _whose(earlier) != _typist(r).body:
+        rested = _weightiest(self._relied(r, earlier, self._since(earlier)))
+        if _whose(earlier) != typist(r).body:
             return OverrideLink("OTHERS", r, earlier, rested)
         is_anew = rested or earlier.position in self.overriding
         return OverrideLink("ANEW", r, earlier, rested) if is_anew else None
 
-    def _anew(self, r: AnyRecorded) -> OverrideLink | None:
-        for earlier in filter(None, map(self.said.get, _things(r))):
+    def _relied(self, r: AnyRecorded, earlier: AnyRecorded, since: int) -> list[AnyRecorded]:
+        """Return what went by a version, or by the place that it is moved to; and who answered."""
+        sides = [earlier, r] if r.corrects and is_moved(earlier, r) else [earlier]
+        found = [one for s in sides if s.position in self.at for one in self._rested(s, since)]
+        line, whose = vars(earlier.facts).get("criterion"), _whose(earlier)
+        later = self.exchanges[earlier.stream] if is_statement(earlier) else ()
+        answers = (one for one in later if one.position > since and _whose(one) != whose)
+        return found + [one for one in answers if line in {None, vars(one.facts).get("criterion")}]
+
+    def _restating(self, r: AnyRecorded) -> OverrideLink | None:
+        for earlier in self.versions.restated(r):
             # A register only says something anew for the days that it covers.
             first_day = date.min if season_of(r.stream) else _day(r)
             if "reprimand" in r.facts.identity:  # it is news, unless it claims to have come before
                 first_day = r.on + timedelta(days=1)
             rested = (one for one in self._rested(r, self._since(earlier)) if one.on >= first_day)
             link = OverrideLink("ANEW", r, earlier, _weightiest(rested))
-            if _replaces(r, earlier) and earlier.position not in mistaken(self.mending):
+            if _displaces(r, earlier) and earlier.position not in mistaken(self.mending):
                 return link._replace(kind="OTHERS")
             if link.rested:
                 return link
@@ -400,7 +484,7 @@ class _Settled:
             return None
         void = mistaken(self.mending)
         for one in self._rested(r, 0):
-            is_before = day < one.on or (day == one.on and r.dated and not _is_soon(r, one))
+            is_before = day < one.on or (day == one.on and r.dated and not is_soon(r, one))
             if is_before and one.facts.nature == "DECISION" and one.position not in void:
                 return OverrideLink("BACKDATED", r, None, one)
         return None
@@ -435,34 +519,17 @@ def _grounds(r: AnyRecorded) -> Iterator[object]:
     yield from ((kind, unit) for unit in (None, *units_of(r)) for kind in own)
 
 
-def _things(r: AnyRecorded) -> Sequence[object]:
-    """Return what an event says something about. Each layer of a card has its own say on a line."""
-    facts, stream = r.facts, r.stream
-    if type(facts) is EnteredInError:
-        return ()
-    if type(facts) is SelfScoreSubmitted:  # it stands in the review until that changes it
-        return [r.subject, *((stream, "REVIEW", line.criterion) for line in facts.lines)]
-    if type(facts) is AwardNominated and not facts.beside:  # it replaces one for any other award
-        return [(stream, r.topic)]
-    if Scorecard.owns(stream):
-        return [(stream, line.layer, line.criterion) for line in lines_set(facts)]
-    return [stream if PartyRating.owns(stream) and not facts.identity else r.subject]
+def _is_open_to_change(r: AnyRecorded) -> bool:
+    """Tell whether somebody can change an event; what the ledger derived only goes along."""
+    return r.facts.nature != "DERIVED" or type(r.facts) is AwardReviewFlagged
 
 
-def _replaces(r: AnyRecorded, earlier: AnyRecorded) -> bool:
+def _displaces(r: AnyRecorded, earlier: AnyRecorded) -> bool:
     """Tell whether an event takes the place of another body's word; a review is there for that."""
     is_review = Scorecard.owns(r.stream) and type(r.facts) is not SelfScoreSubmitted
     is_own = r.by.body == _whose(earlier)
     next_paper = (r.by.body, _whose(r)) == (earlier.by.body, _whose(earlier))
     return bool(season_of(r.stream)) and not (is_review or is_own or next_paper)
-
-
-def _is_carried(r: AnyRecorded) -> bool:
-    return bool(r.corrects) and (type(r.facts) is EnteredInError or bool(carried_from(r)))
-
-
-def _is_soon(r: AnyRecorded, earlier: AnyRecorded) -> bool:
-    return abs(r.recorded_at - earlier.first_recorded_at) <= GRACE
 
 
 def _day(r: AnyRecorded) -> date:
@@ -476,7 +543,3 @@ def _day(r: AnyRecorded) -> date:
 
 def _whose(r: AnyRecorded) -> str:
     return r.entered_for or r.by.body
-
-
-def _typist(r: AnyRecorded) -> Actor:
-    return r.corrects.by if r.corrects and not carried_from(r) else r.by

@@ -7,8 +7,14 @@ from ledger.journal.names import events_naming
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import code
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, voiders
-from ledger.questions.inspecting.corrected import superseded
+from ledger.projections.versions import Versions
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    version_view,
+)
 from ledger.questions.organising.directory import RoleListed
 from ledger.questions.organising.persons import NOBODY, Seer, names_of
 
@@ -38,8 +44,8 @@ def person(ledger: Ledger, who: str, *, as_of: Moment = None, to: Seer = NOBODY)
         raise Unknown(f"sổ cái không có người mang mã {who}")
     events = ledger.journal.chosen(naming)
     names = names_of(ledger, events, to).values()
-    errors = ledger.journal.errors(sorted({event.stream for event in events}), cut)
-    by, hidden = voiders(errors), superseded([*events, *errors])
+    versions = Versions.around(ledger.journal, events, cut)
+    hidden = versions.hidden()
     events = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order)
     return PersonView(
         as_of=cut_view(at),
@@ -49,5 +55,5 @@ def person(ledger: Ledger, who: str, *, as_of: Moment = None, to: Seer = NOBODY)
             RoleListed(body=b.what.body, role=b.what.role, from_day=b.from_day, to_day=b.to_day)
             for b in RoleBinding.folded(stream, history).bindings
         ),
-        named_in=tuple(event_view(event, by.get(event.position)) for event in events),
+        named_in=tuple(version_view(event, versions) for event in events),
     )

@@ -7,11 +7,11 @@ from typing import NamedTuple
 
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import movements
-from ledger.kernel.events import voided
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
-from ledger.questions.answer import EventView, Moment, event_view
-from ledger.questions.scoring.scorecard import CardHistory, ScorecardView, cards, scorecard_view
+from ledger.projections.versions import Versions
+from ledger.questions.answer import EventView, Moment, version_view
+from ledger.questions.scoring.scorecard import ScorecardView, cards, scorecard_view
 from ledger.rulebook.scale import Rescaling, Summing
 
 
@@ -49,24 +49,23 @@ def card_results(
         unit: CardResult(
             scorecard_view(of, season, unit, valid_on),
             of.rescaling,
-            _changes(of, Scorecard.stream_id(season, unit)),
+            _changes(Versions(of.history, ledger.journal), Scorecard.stream_id(season, unit)),
             of.summing,
         )
         for unit, of in found.items()
     }
 
 
-def _changes(of: CardHistory, stream: str) -> tuple[PointsChange, ...]:
+def _changes(versions: Versions, stream: str) -> tuple[PointsChange, ...]:
     """Return the changes that count: a self-score that is sent again begins the card anew."""
-    gone = voided(of.history)
     found: list[PointsChange] = []
-    for recorded, moves in movements(stream, of.history):
-        if recorded.position in gone or not moves:
+    for recorded, moves in movements(stream, [*versions.events.values()]):
+        if recorded.position in versions.voiders or not moves:
             continue
         if isinstance(recorded.facts, SelfScoreSubmitted):
             found.clear()
             continue
-        event = event_view(recorded)
+        event = version_view(recorded, versions)
         found += [
             PointsChange(
                 criterion=move.criterion, layer=move.layer, before=move.before, after=move.after,

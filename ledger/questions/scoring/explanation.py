@@ -33,16 +33,15 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing, v
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points
 from ledger.ledger import Ledger
+from ledger.projections.versions import Versions, as_corrected
 from ledger.questions.answer import (
     Answer,
     EventView,
     Moment,
     cut_view,
-    event_view,
-    view_fields,
-    voiders,
+    version_fields,
+    version_view,
 )
-from ledger.questions.inspecting.corrected import as_corrected
 from ledger.questions.inspecting.proof import ProofView, proof_view
 from ledger.questions.scoring.scorecard import (
     CardHistory,
@@ -172,17 +171,17 @@ def explained(
     were read already. Unknown: the card has no such criterion.
     """
     plain = with_scale(ledger, scorecard_view(of, season, unit, valid_on))
-    of = of._replace(history=(*as_corrected(of.history),))
-    by = voiders(of.history)
+    versions = Versions(of.history, ledger.journal)
+    of, by = of._replace(history=(*versions.listed(),)), versions.voiders
     causes = _causes(ledger, of, around or {})
-    handed = _evidence(as_corrected(of.evidence))
+    handed = _evidence(Versions(of.evidence, ledger.journal))
     papers, notes = _named_by_unit(of.history)
     steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
     other: list[EventView] = []
     counted: list[_Counted] = []
     for recorded, moves in movements(Scorecard.stream_id(season, unit), of.history):
         position = recorded.position
-        shown = view_fields(recorded, by.get(position))
+        shown = version_fields(recorded, versions)
         if not moves:
             other.append(EventView(**shown))
             continue
@@ -270,7 +269,7 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
     A declaration of error is a step too: to the total without the event, or with it again. It names
     the criterion if the event set only one. A void self-score's total stays until the next is sent.
     """
-    history = as_corrected(history, with_undone=False)
+    history = Versions(history).listed(with_undone=False)
     recorded = {r.position: r for r in history}
 
     def known(events: Sequence[AnyRecorded]) -> list[TotalStep]:
@@ -313,15 +312,13 @@ def _step(
     )  # fmt: skip
 
 
-def _evidence(history: Sequence[AnyRecorded]) -> dict[str, list[EventView]]:
+def _evidence(versions: Versions) -> dict[str, list[EventView]]:
     """Return by criterion what other offices handed over on the unit; it moves no figure."""
-    by = voiders(history)
     found: dict[str, list[EventView]] = {}
-    for recorded in history:
+    for recorded in versions.listed():
         facts = recorded.facts
         if isinstance(facts, EvidenceProvided) and facts.criterion:
-            shown = event_view(recorded, by.get(recorded.position))
-            found.setdefault(facts.criterion, []).append(shown)
+            found.setdefault(facts.criterion, []).append(version_view(recorded, versions))
     return found
 
 

@@ -27,7 +27,7 @@ from ledger.aggregates.season import Season
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, Points
-from ledger.questions.inspecting.corrected import as_corrected
+from ledger.projections.versions import as_corrected
 from ledger.questions.scoring.reprimand_costs import batch_known
 from ledger.questions.scoring.reprimand_deductions import (
     DeductedBy,

@@ -6,17 +6,15 @@ from datetime import date
 from functools import cached_property
 
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.scorecard import ResultNotified, Scorecard
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import standing
 from ledger.ledger import Ledger
 from ledger.projections.card_score import NO_SCORE
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.inspecting.corrected import superseded
+from ledger.questions.scoring.notified import changed_after_notice
 from ledger.questions.scoring.standings import Standing, ranked
 from ledger.rulebook.placing import has_places
 
@@ -128,16 +126,9 @@ def _cards_by_cluster(read: Reckoning, season: str) -> Mapping[str | None, list[
 
 @reckoned
 def _after_notice(read: Reckoning, season: str, cluster: str | None) -> int:
-    count, cards = 0, _cards_by_cluster(read, season)[cluster]
-    dated = read.histories(cards)
-    for stream, history in read.histories(cards, undated=True).items():
-        notices = (r.position for r in standing(history) if type(r.facts) is ResultNotified)
-        if notice := next(notices, None):
-            hidden = superseded(dated[stream])
-            later = (r for r in dated[stream] if r.position > notice and r.position not in hidden)
-            moves = (lines_set(r.facts) for r in later)
-            count += sum(any(m.before not in {None, m.after} for m in some) for some in moves)
-    return count
+    cards = _cards_by_cluster(read, season)[cluster]
+    dated, whole = read.histories(cards), read.histories(cards, undated=True)
+    return sum(len(changed_after_notice(whole[stream], dated[stream])) for stream in cards)
 
 
 def is_past(row: Standing, layer: str) -> bool:

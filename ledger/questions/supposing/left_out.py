@@ -10,10 +10,10 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Scorecard
 from ledger.journal.journal import Cut, Journal
-from ledger.kernel.events import AnyRecorded, successors, voided
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Position, Value
-from ledger.questions.inspecting.corrected import as_corrected
+from ledger.projections.versions import Versions, as_corrected
 from ledger.questions.scoring.reprimand_deductions import deductions
 from ledger.questions.supposing.consequences import WITHDRAWN, ExclusionCause, Paper, consequences
 from ledger.questions.supposing.resting import resting
@@ -92,12 +92,8 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
 
 def _present(journal: Journal, recorded: AnyRecorded, cut: Cut) -> AnyRecorded:
     """Return an event, or the one that corrections have put in its place, in whichever stream."""
-    for declared in journal.errors([recorded.stream], cut):
-        if declared.corrects and declared.facts.position == recorded.position:
-            new = successors(journal.with_its_act(declared))[recorded.position]
-            if declared.position not in voided(journal.history(recorded.stream, cut)):
-                return _present(journal, new, cut)
-    return recorded
+    later = Versions.around(journal, [recorded], cut).replacement(recorded)
+    return _present(journal, later, cut) if later else recorded
 
 
 def _papers(journal: Journal, scenario: Scenario, cut: Cut) -> dict[Paper, int]:

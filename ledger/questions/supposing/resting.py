@@ -17,7 +17,7 @@ from ledger.aggregates.scorecard import Layer, ResultNotified, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import viet, viet_day
-from ledger.questions.inspecting.corrected import as_corrected
+from ledger.projections.versions import as_corrected
 from ledger.questions.supposing.consequences import ExclusionCause
 from ledger.rulebook.regulation import PARTY_LEVELS
 

@@ -37,7 +37,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.topics import clause_about
 from ledger.projections.cluster_result import ClusterResult, result_of
 from ledger.projections.rosters import MemberPlace, bearing_on, places
-from ledger.questions.inspecting.corrected import mistaken
+from ledger.projections.versions import mistaken
 from ledger.questions.organising.council_size import CountFault, count_faults
 from ledger.rulebook.deadlines import Due, due_in_season
 from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regulation

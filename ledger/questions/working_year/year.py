@@ -27,6 +27,7 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.rosters import places
+from ledger.projections.versions import as_corrected
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -37,7 +38,6 @@ from ledger.questions.answer import (
     view_fields,
     voiders,
 )
-from ledger.questions.inspecting.corrected import as_corrected
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import AgendaItem, Part, observer_clause, untreated

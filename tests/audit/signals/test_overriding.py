@@ -10,8 +10,9 @@ from ledger.audit.signals.query import signals
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.values import VIETNAM
+from ledger.projections.versions import GRACE
 from ledger.questions.awarding.outcomes import cluster_outcomes
-from ledger.questions.inspecting.overrides import GRACE, overrides_in
+from ledger.questions.inspecting.overrides import overrides_in
 from tests.acts.conftest import (
     CITY,
     COUNCIL,

@@ -5,6 +5,7 @@
 
 # ruff: noqa: S311, T201 — seeded draws are no secrets, and the figures are printed to be read
 
+import os
 from collections import Counter
 from contextlib import closing
 from functools import partial
@@ -91,7 +92,8 @@ def share_at_the_top(signals_of, seeds, *, aimed=True):
     return share
 
 
-TWENTY = range(20)
+FIRST_SEED = int(os.environ.get("FIRST_SEED", "0"))
+TWENTY = range(FIRST_SEED, FIRST_SEED + 20)
 ON_REQUEST = pytest.mark.rotates(only_pinned=True)
 SEEDS = [pytest.param([1], id="single"), pytest.param(TWENTY, id="twenty", marks=ON_REQUEST)]
 

@@ -20,6 +20,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
+from ledger.projections.versions import Versions
 from ledger.questions.reporting.feed_definitions import surroundings as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
     POSITION,
@@ -103,7 +104,8 @@ def _add_changes(
         changes += _changes(stream, history)
     moves = {(recorded.position, move.criterion): move for recorded, move in changes}
     events = {recorded.position: recorded for recorded, _ in changes}
-    of_events = {position: _columns(ledger, recorded) for position, recorded in events.items()}
+    versions = Versions(r for history in histories.values() for r in history)
+    of_events = {at: _columns(ledger, r, versions.typed(r)) for at, r in events.items()}
     for row in rows:
         move = moves.get((row["event"], row["criterion"]))
         row["to_points"] = move and move.after
@@ -112,8 +114,8 @@ def _add_changes(
             row["difference"] = None if move.before is None else move.after - move.before
 
 
-def _columns(ledger: Ledger, recorded: AnyRecorded) -> Selected:
-    """Return what all rows of an event share."""
+def _columns(ledger: Ledger, recorded: AnyRecorded, typed: AnyRecorded) -> Selected:
+    """Return what all rows of an event share; `typed` is its last version that is no mere copy."""
     facts = vars(recorded.facts)
     papers = [facts["document"]] if facts.get("document") else facts.get("documents", ())
     papers = dict.fromkeys(filter(None, (*papers, recorded.source)))
@@ -129,7 +131,9 @@ def _columns(ledger: Ledger, recorded: AnyRecorded) -> Selected:
         "reprimand_batch": facts.get("reprimand", "").rpartition("/")[2] or None,
         "reprimand_code": facts.get("reprimand_code"),
         "replaces": corrects.replaced[-1] if corrects and corrects.replaced else None,
-        "corrected_by": corrects.by.body if corrects and corrects.changes else None,
+        "corrected_by": typed.corrects.by.body
+        if typed.corrects and typed.corrects.changes
+        else None,
     }
 
 
@@ -171,7 +175,9 @@ CHANGES = declare(
     FeedColumn(
         "replaces", "integer", "Sự kiện mà dòng này thay khi sửa sai; trống nếu là việc mới"
     ),
-    text("corrected_by", "Mã nơi sửa sai; trống nếu việc chỉ được ghi lại theo một việc đã sửa"),
+    text(
+        "corrected_by", "Mã nơi sửa việc này lần cuối; trống nếu nó chỉ được ghi lại theo việc khác"
+    ),
     OBJECTED_BY,
     present="to_points",
     # Events since `begun` are found by position; earlier ones only for cards or bodies that moved.

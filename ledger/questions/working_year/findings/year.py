@@ -49,9 +49,11 @@ from ledger.aggregates.unit import UnitDissolved
 from ledger.aggregates.year import DocumentAdopted
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import viet_day
+from ledger.kernel.values import VIETNAM, viet, viet_day
+from ledger.projections.versions import Versions
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.in_force import out_of_date_in
+from ledger.questions.scoring.notified import corrected_after
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import CONFERENCES, Duty, duties
 from ledger.questions.working_year.findings.awards import (
@@ -88,7 +90,11 @@ _ONE_DAY = timedelta(days=1)
 def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
     """Return the findings, without the flags that only bring an award's verdict back."""
     never_sealed = (f for f in miscounted(of) if f.arose_on <= of.on)
-    found = *findings_to_seal(of, known), *never_sealed, *as_of_its_day(of, [*unflagged(of)])
+    found = (
+        *findings_to_seal(of, known),
+        *never_sealed,
+        *as_of_its_day(of, [*unflagged(of), *corrected_notices(of)]),
+    )
     return tuple(
         one
         for one in sorted(found, key=_order)
@@ -211,6 +217,27 @@ def moved_after_notice(of: Dossier) -> Iterator[Finding]:
             unit=unit.unit, positions=tuple(r.position for r in after), arose_on=after[0].on,
             **cured([*anew, *agreed]),
         )  # fmt: skip
+
+
+def corrected_notices(of: Dossier) -> Iterator[Finding]:
+    """Notified totals that a correction in place made others, without a new notice."""
+    for unit in of.members if of.notice_clause else ():
+        stream = Scorecard.stream_id(of.code, unit.unit)
+        card, notices = of.with_errors.get(stream, ()), [*of.of(ResultNotified, stream)]
+        for notice in reversed(notices) if card else ():
+            if not (changes := corrected_after(notice, card)):
+                continue
+            told = (Versions(card).first_told(notice) or notice).facts.total
+            anew: list[AnyRecorded] = [*notices, *of.of(ScoresAgreed, stream)]
+            yield Finding(
+                code="MOVED_AFTER_NOTICE", clause=of.notice_clause, rule="R-13", unit=unit.unit,
+                says=f"Điểm của {unit.unit} được sửa sau khi đã thông báo kết quả: đã thông báo "
+                f"{viet(told)}, sửa thành {viet(notice.facts.total)} điểm",
+                positions=(*(r.position for r in changes), notice.position),
+                arose_on=min(changes[0].recorded_at.astimezone(VIETNAM).date(), of.on),
+                **cured(r for r in anew if r.stands_at > changes[-1].position),
+            )  # fmt: skip
+            break
 
 
 def missing_cards(of: Dossier) -> Iterator[Finding]:

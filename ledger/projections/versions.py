@@ -1,0 +1,356 @@
+"""The versions of a fact: its first entry, corrections, carried copies, voiding and restoring.
+
+A correction (ADR 51) voids an event and records its replacement, in whichever stream. It also
+records later steps anew. Those are carried copies: nobody typed them. Every reader pairs events
+here, when it reads them, so nothing is stored.
+"""
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from datetime import timedelta
+from decimal import Decimal
+from difflib import SequenceMatcher
+from functools import cached_property
+from itertools import groupby, takewhile
+from operator import attrgetter
+from typing import NamedTuple, Protocol, Self
+
+from ledger.aggregates.award import AwardNominated
+from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.journal.journal import Cut, Journal
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, viet_stream, voided
+from ledger.kernel.fields import EVENT, fields_with, values_in
+from ledger.kernel.values import VIETNAM
+from ledger.projections.history import units_of
+
+GRACE = timedelta(days=14)
+"""For so long a paper may follow the decision into the ledger, and a typist may mend a slip."""
+
+_BY_POSITION = attrgetter("position")
+_CITED = re.compile(r"sự kiện số \d+(?:, \d+(?![\d,]* \w))*")
+_CLAUSE = re.compile(r"([,;:] | \(|\) ?)")
+
+
+class VersionSource(Protocol):
+    """Where the versions are read that lie in other streams: a journal, or a reckoning."""
+
+    def chosen(self, positions: Sequence[int], /) -> Sequence[AnyRecorded]:
+        """Return the events at some positions."""
+        ...
+
+    def with_its_act(self, recorded: AnyRecorded, /) -> Sequence[AnyRecorded]:
+        """Return the events that were recorded together with one."""
+        ...
+
+
+class Revision(NamedTuple):
+    """What a correction made of a fact, in Vietnamese; `event` is the version that it recorded."""
+
+    event: AnyRecorded
+    says: str
+    moves_figure: bool
+
+
+class Undoing(NamedTuple):
+    """A correction's `declaration`, which voided a `fact`, became void, or valid again."""
+
+    declaration: AnyRecorded
+    fact: AnyRecorded
+    is_again: bool
+
+
+class Versions:
+    """The versions among some events, which must include the declarations of error on them."""
+
+    def __init__(self, events: Iterable[AnyRecorded], source: VersionSource | None = None) -> None:
+        """Take the events; without a source, a version that is not among them is unknown."""
+        self.events = {r.position: r for r in sorted(events, key=_BY_POSITION)}
+        self._source, self._acts_read = source, set[object]()
+
+    @classmethod
+    def around(cls, journal: Journal, events: Collection[AnyRecorded], cut: Cut) -> Self:
+        """Return the versions of any events, as far as they were known at a point in time."""
+        errors = journal.errors(sorted({r.stream for r in events}), cut) if events else ()
+        return cls((*errors, *events), journal)
+
+    @cached_property
+    def voiders(self) -> dict[int, int]:
+        """For each void event, the position of the valid declaration."""
+        declared = [r for r in self.events.values() if type(r.facts) is EnteredInError]
+        gone = voided(declared)
+        return {r.facts.position: r.position for r in declared if r.position not in gone}
+
+    def meant(self, r: AnyRecorded) -> AnyRecorded | None:
+        """Return the event that one voids, respells or replaces."""
+        if type(r.facts) in {EnteredInError, NameCorrected}:
+            return self._at(r.facts.position)
+        return self._at(r.corrects.replaced[-1]) if r.corrects and r.corrects.replaced else None
+
+    def fact(self, r: AnyRecorded) -> AnyRecorded:
+        """Return an event; for a declaration of error, the one that it voids or restores."""
+        return self._declared(r)[-1]
+
+    def typed(self, r: AnyRecorded) -> AnyRecorded:
+        """Return an event; for a carried copy, the last version that somebody typed."""
+        while carried_from(r) and (earlier := self.meant(r)):
+            r = earlier
+        return r
+
+    def of(self, r: AnyRecorded) -> list[AnyRecorded]:
+        """Return the versions of a fact up to this one, the oldest first."""
+        return [*filter(None, map(self._at, r.corrects.replaced if r.corrects else ())), r]
+
+    def replacement(self, r: AnyRecorded) -> AnyRecorded | None:
+        """Return what a correction put in an event's place; also for that correction's voiding."""
+        is_own = r.corrects and type(r.facts) is EnteredInError
+        declared = r if is_own else self.events.get(self.voiders.get(r.position, 0))
+        if declared is None or declared.corrects is None:
+            return None
+        key = declared.facts.position, declared.act
+        if key not in self._copies and self._source and declared.act not in self._acts_read:
+            self._acts_read.add(declared.act)
+            self._copies.update(_by_replaced(self._source.with_its_act(declared)))
+        return self._copies.get(key)
+
+    def present(self, r: AnyRecorded) -> AnyRecorded:
+        """Return an event, or the last version that corrections have put in its place."""
+        while later := self.replacement(r):
+            r = later
+        return r
+
+    def first_told(self, r: AnyRecorded) -> AnyRecorded | None:
+        """Return a notice, agreement or vote as first recorded, if it had other figures then."""
+        if not (r.corrects and (r.facts.settles or r.facts.goes_by_total)):
+            return None
+        *_, first = takewhile(lambda one: one.stream == r.stream, reversed(self.of(r)))
+        return first if figures_of(first) != figures_of(r) else None
+
+    def says(self, r: AnyRecorded) -> str:
+        """Return an event's sentence; what somebody was told stays, beside what is right now."""
+        if (first := self.first_told(r)) is None:
+            return str(r.facts.words())
+        parts = _compared(first.facts.words(), r.facts.words())
+        return "".join(
+            was if now is None else f"{was} (sau khi sửa sai: {now})" for was, now in parts
+        )
+
+    def revisions(self, r: AnyRecorded) -> list[Revision]:
+        """Return how corrections changed a step, and last where one took it from its unit."""
+        is_declaration = type(r.facts) is EnteredInError
+        versions = [] if is_declaration else self.of(r)
+        found = []
+        for old, new in zip((None, *versions), versions, strict=False):
+            moves = old is None or figures_of(old) != figures_of(new) or is_moved(old, new)
+            if new.corrects and new.corrects.changes:
+                found.append(Revision(new, f"đã sửa: {'; '.join(new.corrects.changes)}", moves))
+            elif old and (said := _differences(old.facts.words(), new.facts.words())):
+                found.append(Revision(new, f"tính lại khi sửa một việc trước đó: {said}", moves))
+        if (later := self.replacement(r)) and later.corrects and is_moved(self.fact(r), later):
+            says = f"đã chuyển sang {viet_stream(later.stream)}"
+            if later.stream == r.stream:
+                says = f"đã sửa: {'; '.join(later.corrects.changes) or 'theo một việc trước đó'}"
+            found.append(Revision(later, says, moves_figure=True))
+        return found
+
+    def hidden(self, *, with_undone: bool = True, by_unit: bool = False) -> set[int]:
+        """Return the positions that a history of these events leaves out.
+
+        These are events whose replacement is among them, the carried copies of an undone
+        correction, and the declarations that did and undid that. `by_unit`, a replacement must also
+        have all units of its event. Not `with_undone`, nothing is left of an undone correction.
+        """
+        if not any(r.corrects for r in self.events.values()):
+            return set()
+        declared = [r for r in self.events.values() if type(r.facts) is EnteredInError]
+        copies, hidden = _by_replaced(self.events.values()), set[int]()
+        for r in (r for r in declared if r.corrects):
+            old, new = self.events.get(r.facts.position), copies.get((r.facts.position, r.act))
+            if new is None or (by_unit and old and is_moved(old, new)):
+                continue
+            hidden.add(r.position)
+            if r.position not in self.voiders:
+                hidden.add(r.facts.position)
+            elif new.position in self.voiders and (carried_from(new) or not with_undone):
+                hidden.add(new.position)
+        for _, (*act,) in groupby(declared, attrgetter("act")):
+            along = (r for r in act if not with_undone or self._goes_along(r, act))
+            hidden.update(r.position for r in along if r.facts.position in hidden)
+        return hidden
+
+    def listed(self, *, with_undone: bool = True) -> list[AnyRecorded]:
+        """Return the events with each step once, as it reads now and where it first stood."""
+        hidden = self.hidden(with_undone=with_undone)
+        shown = (r for r in self.events.values() if r.position not in hidden)
+        return sorted(shown, key=attrgetter("order"))
+
+    def done_in(self, act: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
+        """Yield what an act's author did, without what a correction or its undoing took along.
+
+        A replacement that lies outside these events stands in for the voiding that it caused here.
+        """
+        for r in act:
+            if type(r.facts) is not EnteredInError:
+                yield from () if carried_from(r) else [r]
+            elif r.corrects:
+                new = self.replacement(r)
+                yield from [new] if new and new.position not in self.events else ()
+            elif not self._goes_along(r, act) or self._undoes_move(r):
+                yield r
+
+    def undoing(self, act: Iterable[AnyRecorded]) -> Undoing | None:
+        """Return the correction that an act undoes, or puts in force again."""
+        for chain in map(self._declared, act):
+            if chain[2:] and chain[-2].corrects:
+                return Undoing(chain[-2], chain[-1], is_again=len(chain) % 2 == 0)
+        return None
+
+    def restated(self, r: AnyRecorded) -> Sequence[AnyRecorded]:
+        """Return what earlier acts last said on the things that an event is about."""
+        return self._restated.get(r.position, ())
+
+    def _at(self, position: int) -> AnyRecorded | None:
+        return self.events.get(position) or self._elsewhere.get(position) or self._read(position)
+
+    def _read(self, position: int) -> AnyRecorded | None:
+        if self._source:
+            wanted = {at for r in self.events.values() if r.corrects for at in r.corrects.replaced}
+            unread = {position, *wanted} - self.events.keys() - self._elsewhere.keys()
+            self._elsewhere.update((r.position, r) for r in self._source.chosen([*unread]))
+        return self._elsewhere.get(position)
+
+    @cached_property
+    def _elsewhere(self) -> dict[int, AnyRecorded]:
+        return {}
+
+    @cached_property
+    def _copies(self) -> dict[tuple[int, object], AnyRecorded]:
+        return _by_replaced(self.events.values())
+
+    @cached_property
+    def _restated(self) -> dict[int, list[AnyRecorded]]:
+        said: dict[object, AnyRecorded] = {}
+        found: dict[int, list[AnyRecorded]] = {}
+        for _, events in groupby(self.events.values(), attrgetter("act")):
+            act = [(r, _things(r)) for r in events]
+            found |= {r.position: [*filter(None, map(said.get, things))] for r, things in act}
+            for r, things in act:
+                if r.facts.nature != "DERIVED" and "reprimand" not in r.facts.identity:
+                    said.update(dict.fromkeys(things, r))
+        return found
+
+    def _declared(self, r: AnyRecorded) -> list[AnyRecorded]:
+        """Return an event, what it declares an error, what that declares one, and so on."""
+        chain = [r]
+        while type(chain[-1].facts) is EnteredInError and (earlier := self.meant(chain[-1])):
+            chain.append(earlier)
+        return chain
+
+    def _goes_along(self, r: AnyRecorded, act: Sequence[AnyRecorded]) -> bool:
+        """Tell whether a declaration only takes back a correction's voiding or carried copy."""
+        return bool(self.undoing([r]) or (carried_from(self.fact(r)) and self.undoing(act)))
+
+    def _undoes_move(self, r: AnyRecorded) -> bool:
+        undone = self.undoing([r])
+        new = self.replacement(undone.declaration) if undone else None
+        return bool(new and is_moved(self.fact(r), new))
+
+
+def carried_from(recorded: AnyRecorded) -> int | None:
+    """Return the position of the event of which this one is a carried copy."""
+    corrects = recorded.corrects
+    return (
+        corrects.replaced[-1] if corrects and corrects.replaced and not corrects.changes else None
+    )
+
+
+def typist(recorded: AnyRecorded) -> Actor:
+    """Return who typed a version; a carried copy keeps the author of its step."""
+    return recorded.corrects.by if recorded.corrects and not carried_from(recorded) else recorded.by
+
+
+def is_moved(old: AnyRecorded, new: AnyRecorded) -> bool:
+    """Tell whether a replacement lies in another stream, or is no longer about some unit."""
+    return old.stream != new.stream or not {*units_of(old)} <= {*units_of(new)}
+
+
+def as_corrected(history: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
+    """Return a stream's history as `Versions.listed` does."""
+    return Versions(history).listed() if any(r.corrects for r in history) else history
+
+
+def mistaken(history: Sequence[AnyRecorded]) -> set[int]:
+    """Return void positions, except those with a valid carried copy."""
+    gone = {*voided(history)}
+    for r in reversed(history) if gone else ():
+        if r.position not in gone and (position := carried_from(r)):
+            gone.discard(position)
+    return gone
+
+
+def is_soon(r: AnyRecorded, earlier: AnyRecorded) -> bool:
+    """Tell whether an event came within `GRACE` of another's first entry."""
+    return abs(r.recorded_at - earlier.first_recorded_at) <= GRACE
+
+
+def went_by_paper(settled: AnyRecorded, copy: AnyRecorded) -> bool:
+    """Tell whether a notice or vote is that copy, or was made on paper before it was typed."""
+    typed_on = copy.first_recorded_at.astimezone(VIETNAM).date()
+    is_older = settled.stands_at == copy.stands_at or settled.on < typed_on
+    return bool(settled.source and settled.facts.settles and is_older)
+
+
+def figures_of(recorded: AnyRecorded) -> list[Decimal | int]:
+    """Return an event's points and counts, but for the running total beside lines that it sets."""
+    running = "total" if lines_set(recorded.facts) else ""
+    return [
+        value
+        for model, name, value in values_in(recorded.facts)
+        if type(value) in {Decimal, int} and name not in {running, *fields_with(model, EVENT)}
+    ]
+
+
+def _by_replaced(events: Iterable[AnyRecorded]) -> dict[tuple[int, object], AnyRecorded]:
+    return {
+        (r.corrects.replaced[-1], r.act): r for r in events if r.corrects and r.corrects.replaced
+    }
+
+
+def _things(r: AnyRecorded) -> Sequence[object]:
+    """Return what an event says something about. Each layer of a card has its own say on a line."""
+    facts, stream = r.facts, r.stream
+    if type(facts) is EnteredInError:
+        return ()
+    if type(facts) is SelfScoreSubmitted:  # it stands in the review until that changes it
+        return [r.subject, *((stream, "REVIEW", line.criterion) for line in facts.lines)]
+    if type(facts) is AwardNominated and not facts.beside:  # it replaces one for any other award
+        return [(stream, r.topic)]
+    if Scorecard.owns(stream):
+        return [(stream, line.layer, line.criterion) for line in lines_set(facts)]
+    return [stream if PartyRating.owns(stream) and not facts.identity else r.subject]
+
+
+def _compared(was: str, now: str) -> Iterator[tuple[str, str | None]]:
+    """Yield the parts of a sentence, each with what another has in its place; None if the same.
+
+    >>> [*_compared("Tổng 93 điểm (sự kiện số 1), đạt", "Tổng 90 điểm (sự kiện số 2), đạt")]
+    [('Tổng ', None), ('93 điểm', '90 điểm'), (' (sự kiện số 1), đạt', None)]
+    """
+    old, new = _CLAUSE.split(was), _CLAUSE.split(now)
+    one, other = ([_CITED.sub("", clause) for clause in clauses] for clauses in (old, new))
+    for how, a, b, c, d in SequenceMatcher(None, one, other, autojunk=False).get_opcodes():
+        before, after = "".join(old[a:b]), "".join(new[c:d])
+        if how == "equal":
+            yield before, None
+            continue
+        words = zip(before.split(" ")[:-1], after.split(" ")[:-1], strict=False)
+        same = "".join(f"{word} " for word, _ in takewhile(lambda two: two[0] == two[1], words))
+        yield from [(same, None)] if same else ()
+        yield before.removeprefix(same), after.removeprefix(same).strip(",;: ") or "không còn"
+
+
+def _differences(was: str, now: str) -> str:
+    changed = ((old.strip(",;: "), new) for old, new in _compared(was, now) if new)
+    return "; ".join(f"{old} thành {new}" if old else f"thêm {new}" for old, new in changed)

@@ -1,0 +1,40 @@
+"""Query: what does one event do to a fact? For projections that follow the journal."""
+
+from typing import Literal, NamedTuple
+
+from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.ledger import Ledger
+from ledger.projections.versions import Versions, carried_from
+
+VersionKind = Literal["NEW", "CORRECTED", "COPY", "REPLACED", "VOIDED", "RESTORED"]
+
+
+class FactVersion(NamedTuple):
+    """What an event does to a fact.
+
+    `event` is the version that it records, or that it voids or restores. `first` is the position
+    of the fact's first version. `counts` is 1 if `event` begins to count, -1 if it ends, else 0.
+    """
+
+    kind: VersionKind
+    event: AnyRecorded
+    first: int
+    counts: int
+
+
+def version_of(ledger: Ledger, event: AnyRecorded) -> FactVersion:
+    """Tell a new fact from a correction, a copy and a voiding; later events never change this."""
+    if type(event.facts) is not EnteredInError:
+        if not (event.corrects and event.corrects.replaced):
+            return FactVersion("NEW", event, event.position, 1)
+        first = event.corrects.replaced[0]
+        return FactVersion("COPY" if carried_from(event) else "CORRECTED", event, first, 1)
+    journal = ledger.journal
+    *earlier, _ = declared = journal.errors([event.stream], Cut(event.position))
+    meant = Versions(declared, journal).fact(event)
+    was_void, is_void = (meant.position in Versions(some).voiders for some in (earlier, declared))
+    kind: VersionKind = "REPLACED" if event.corrects else "VOIDED" if is_void else "RESTORED"
+    text_free = meant.facts.model_copy(update=dict.fromkeys(meant.facts.erasable))
+    meant = meant.model_copy(update={"facts": text_free})
+    return FactVersion(kind, meant, version_of(ledger, meant).first, was_void - is_void)

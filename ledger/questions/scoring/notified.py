@@ -1,0 +1,84 @@
+"""What a unit was told of its total (điểm đã thông báo), and what has changed it since."""
+
+from collections.abc import Sequence
+from decimal import Decimal
+from itertools import pairwise
+from typing import NamedTuple
+
+from ledger.aggregates.scorecard import ResultNotified, Scorecard, ScoresAgreed
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.projections.card_score import scores_of
+from ledger.projections.versions import Versions, is_soon, went_by_paper
+
+
+class ToldTotal(NamedTuple):
+    """The last notice or agreement on a card, the total that it first had, and the present one."""
+
+    event: AnyRecorded
+    told: Decimal
+    now: Decimal | None
+
+
+@reckoned
+def outdated_notice(read: Reckoning, season: str, unit: str) -> ToldTotal | None:
+    """Return what a unit was told last, if its total is another now."""
+    stream = Scorecard.stream_id(season, unit)
+    card = read.histories([stream])[stream]
+    told = [r for r in standing(card) if type(r.facts) in {ResultNotified, ScoresAgreed}]
+    if not told:
+        return None
+    total = (Versions(card).first_told(told[-1]) or told[-1]).facts.total
+    now = next((score.figure for score in scores_of([(stream, card)]).values()), None)
+    return None if total in {None, now} else ToldTotal(told[-1], total, now)
+
+
+def changed_after_notice(card: Sequence[AnyRecorded], dated: Sequence[AnyRecorded]) -> list[int]:
+    """Return the steps that changed points after a card's first notice, or were corrected to.
+
+    `dated` are those of its events that had taken effect by the day asked for.
+    """
+    notice = next((r.stands_at for r in standing(card) if type(r.facts) is ResultNotified), None)
+    if notice is None:
+        return []
+    versions = Versions(dated)
+
+    def is_late(r: AnyRecorded) -> bool:
+        if r.stands_at > notice:
+            return any(line.before not in {None, line.after} for line in lines_set(r.facts))
+        return any(one.position > notice for one in _corrections(r, versions))
+
+    return [r.position for r in versions.listed() if is_late(r)]
+
+
+def corrected_after(notice: AnyRecorded, card: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+    """Return the corrections by which a notice has another total than it first had.
+
+    Left out is a slip in copying, mended in time, if the notice was given on paper before it.
+    """
+    versions = Versions(card)
+    if versions.first_told(notice) is None:
+        return []
+    copies = pairwise(versions.of(notice))
+    acts = {new.act for old, new in copies if old.facts.total != new.facts.total}
+    found = []
+    for act in ([r for r in card if r.act == one] for one in acts):
+        changed = next(versions.done_in(act), act[0])
+        slip = versions.fact(changed)
+        if not (slip.source and went_by_paper(notice, slip) and is_soon(changed, slip)):
+            found.append(changed)
+    return sorted(found, key=lambda r: r.position)
+
+
+def _corrections(step: AnyRecorded, versions: Versions) -> list[AnyRecorded]:
+    """Return the versions that gave a step's lines other points on its card, or took them away."""
+
+    def points(r: AnyRecorded | None) -> dict[str, Decimal]:
+        return {line.criterion: line.after for line in lines_set(r.facts)} if r else {}
+
+    own = versions.of(step)
+    pairs = [*zip((None, *own), own, strict=False)][0 if own[0].corrects else 1 :]
+    voider = versions.events.get(versions.voiders.get(step.position, 0))
+    pairs += [(step, voider)] if voider and voider.corrects else []
+    return [new for old, new in pairs if points(old) != points(new)]
