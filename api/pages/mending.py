@@ -13,7 +13,7 @@ from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, Sc
 from ledger.kernel.actors import Role
 from ledger.kernel.events import EnteredInError, standing
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, version_view
 from ledger.questions.inspecting.attribution import objections_at
 from ledger.questions.organising.present_roles import PresentRole, at_work
@@ -62,7 +62,7 @@ def meant_by(ledger: Ledger, position: int) -> tuple[EventView, bool]:
         recorded, restores = ledger.journal.at(position), True
         while isinstance(recorded.facts, EnteredInError):
             recorded, restores = ledger.journal.at(recorded.facts.position), not restores
-        return version_view(recorded, Versions((), ledger.journal)), restores
+        return version_view(recorded, FactVersions((), ledger.journal)), restores
 
     return ledger.kept.answer((), ("meant", position), ask)
 

@@ -42,8 +42,9 @@ def say_source(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> No
     """Print who did it, when, in which role, under which clause, why and with which documents."""
     papers = "; ".join(d.printed for d in event.documents)
     behalf = event.on_behalf_of
+    when = "ghi lúc" if event.first_recorded_at == event.recorded_at else "lần đầu ghi lúc"
     say(
-        f"             số {event.position}, ngày {viet_day(event.on)}, ghi lúc "
+        f"             số {event.position}, ngày {viet_day(event.on)}, {when} "
         f"{recording_time(event)}, {event.by.role_name} {event.by.body} ({event.by.person})"
         + (f", thay mặt {_UNREGISTERED.get(behalf, behalf)}" if behalf else "")
         + (f" ({event.represented_name})" if event.represented else "")

@@ -332,7 +332,7 @@ def event_command(
         clauses = event_clauses(ledger, [answer.event])
         mended = corrections_said(ledger, answer.event)
         if right := replacement(ledger, answer.event.voided_by):
-            mended.append(f"đã được sửa, nay là sự kiện số {right.position}")
+            mended.append(f"đã được ghi lại khi sửa sai, ở sự kiện số {right.position}")
         answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     say(f"Sự kiện số {position}: {answer.event.says}{void_mark(answer.event)}")

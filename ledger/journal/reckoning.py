@@ -183,7 +183,8 @@ class Reckoning:
     def with_its_act(self, recorded: AnyRecorded) -> list[AnyRecorded]:
         """Return in order, with erasable parts, the events of the act that recorded one."""
         if recorded.position <= self.cut.position:
-            return self._journal.with_its_act(recorded)
+            act = self._journal.with_its_act(recorded)
+            return [r for r in act if r.position <= self.cut.position]
         coming = (r for some in self._coming.values() for r in some if r.act == recorded.act)
         return sorted(coming, key=lambda r: r.position)
 

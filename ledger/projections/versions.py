@@ -1,8 +1,8 @@
 """The versions of a fact: its first entry, corrections, carried copies, voiding and restoring.
 
 A correction (ADR 51) voids an event and records its replacement, in whichever stream. It also
-records later steps anew. Those are carried copies: nobody typed them. Every reader pairs events
-here, when it reads them, so nothing is stored.
+records later steps anew. Those are carried copies: nobody typed them. Histories, overrides, signals
+and papers pair events here, when they read them, so nothing is stored.
 """
 
 import re
@@ -23,7 +23,7 @@ from ledger.journal.journal import Cut, Journal
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, viet_stream, voided
 from ledger.kernel.fields import EVENT, fields_with, values_in
-from ledger.kernel.values import VIETNAM
+from ledger.kernel.values import LAST_POSITION, VIETNAM
 from ledger.projections.history import units_of
 
 GRACE = timedelta(days=14)
@@ -60,21 +60,25 @@ class Undoing(NamedTuple):
     declaration: AnyRecorded
     fact: AnyRecorded
     is_again: bool
+    replacement: AnyRecorded | None
 
 
-class Versions:
+class FactVersions:
     """The versions among some events, which must include the declarations of error on them."""
 
     def __init__(self, events: Iterable[AnyRecorded], source: VersionSource | None = None) -> None:
         """Take the events; without a source, a version that is not among them is unknown."""
         self.events = {r.position: r for r in sorted(events, key=_BY_POSITION)}
-        self._source, self._acts_read = source, set[object]()
+        self._source, self._acts_read, self._until = source, set[object](), LAST_POSITION
+        self._elsewhere: dict[int, AnyRecorded] = {}
 
     @classmethod
     def around(cls, journal: Journal, events: Collection[AnyRecorded], cut: Cut) -> Self:
         """Return the versions of any events, as far as they were known at a point in time."""
         errors = journal.errors(sorted({r.stream for r in events}), cut) if events else ()
-        return cls((*errors, *events), journal)
+        versions = cls((*errors, *events), journal)
+        versions._until = cut.position
+        return versions
 
     @cached_property
     def voiders(self) -> dict[int, int]:
@@ -104,7 +108,7 @@ class Versions:
         return [*filter(None, map(self._at, r.corrects.replaced if r.corrects else ())), r]
 
     def replacement(self, r: AnyRecorded) -> AnyRecorded | None:
-        """Return what a correction put in an event's place; also for that correction's voiding."""
+        """Return what a correction put in the place of an event, or of one that it voids."""
         is_own = r.corrects and type(r.facts) is EnteredInError
         declared = r if is_own else self.events.get(self.voiders.get(r.position, 0))
         if declared is None or declared.corrects is None:
@@ -113,7 +117,8 @@ class Versions:
         if key not in self._copies and self._source and declared.act not in self._acts_read:
             self._acts_read.add(declared.act)
             self._copies.update(_by_replaced(self._source.with_its_act(declared)))
-        return self._copies.get(key)
+        later = self._copies.get(key)
+        return later if later and later.position <= self._until else None
 
     def present(self, r: AnyRecorded) -> AnyRecorded:
         """Return an event, or the last version that corrections have put in its place."""
@@ -134,16 +139,19 @@ class Versions:
             return str(r.facts.words())
         parts = _compared(first.facts.words(), r.facts.words())
         return "".join(
-            was if now is None else f"{was} (sau khi sửa sai: {now})" for was, now in parts
+            was if now is None else f"{was} (sau khi sửa sai: {'' if was else 'thêm '}{now})"
+            for was, now in parts
         )
 
     def revisions(self, r: AnyRecorded) -> list[Revision]:
-        """Return how corrections changed a step, and last where one took it from its unit."""
+        """Return how corrections changed a step. A move to another unit comes last."""
         is_declaration = type(r.facts) is EnteredInError
         versions = [] if is_declaration else self.of(r)
         found = []
         for old, new in zip((None, *versions), versions, strict=False):
             moves = old is None or figures_of(old) != figures_of(new) or is_moved(old, new)
+            if new.stream != r.stream:  # the stream in which it was then tells that
+                continue
             if new.corrects and new.corrects.changes:
                 found.append(Revision(new, f"đã sửa: {'; '.join(new.corrects.changes)}", moves))
             elif old and (said := _differences(old.facts.words(), new.facts.words())):
@@ -159,8 +167,8 @@ class Versions:
         """Return the positions that a history of these events leaves out.
 
         These are events whose replacement is among them, the carried copies of an undone
-        correction, and the declarations that did and undid that. `by_unit`, a replacement must also
-        have all units of its event. Not `with_undone`, nothing is left of an undone correction.
+        correction, and the declarations that did and undid that. With `by_unit`, an event stays if
+        it was moved to another unit. Without `with_undone`, an undone correction is hidden whole.
         """
         if not any(r.corrects for r in self.events.values()):
             return set()
@@ -204,7 +212,9 @@ class Versions:
         """Return the correction that an act undoes, or puts in force again."""
         for chain in map(self._declared, act):
             if chain[2:] and chain[-2].corrects:
-                return Undoing(chain[-2], chain[-1], is_again=len(chain) % 2 == 0)
+                return Undoing(
+                    chain[-2], chain[-1], len(chain) % 2 == 0, self.replacement(chain[-2])
+                )
         return None
 
     def restated(self, r: AnyRecorded) -> Sequence[AnyRecorded]:
@@ -220,10 +230,6 @@ class Versions:
             unread = {position, *wanted} - self.events.keys() - self._elsewhere.keys()
             self._elsewhere.update((r.position, r) for r in self._source.chosen([*unread]))
         return self._elsewhere.get(position)
-
-    @cached_property
-    def _elsewhere(self) -> dict[int, AnyRecorded]:
-        return {}
 
     @cached_property
     def _copies(self) -> dict[tuple[int, object], AnyRecorded]:
@@ -254,8 +260,7 @@ class Versions:
 
     def _undoes_move(self, r: AnyRecorded) -> bool:
         undone = self.undoing([r])
-        new = self.replacement(undone.declaration) if undone else None
-        return bool(new and is_moved(self.fact(r), new))
+        return bool(undone and undone.replacement and is_moved(undone.fact, undone.replacement))
 
 
 def carried_from(recorded: AnyRecorded) -> int | None:
@@ -277,8 +282,8 @@ def is_moved(old: AnyRecorded, new: AnyRecorded) -> bool:
 
 
 def as_corrected(history: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
-    """Return a stream's history as `Versions.listed` does."""
-    return Versions(history).listed() if any(r.corrects for r in history) else history
+    """Return a stream's history as `FactVersions.listed` does."""
+    return FactVersions(history).listed() if any(r.corrects for r in history) else history
 
 
 def mistaken(history: Sequence[AnyRecorded]) -> set[int]:
@@ -353,4 +358,11 @@ def _compared(was: str, now: str) -> Iterator[tuple[str, str | None]]:
 
 def _differences(was: str, now: str) -> str:
     changed = ((old.strip(",;: "), new) for old, new in _compared(was, now) if new)
-    return "; ".join(f"{old} thành {new}" if old else f"thêm {new}" for old, new in changed)
+    return "; ".join(
+        f"«{old}» nay là «{new}»"
+        if "thành" in old
+        else f"{old} thành {new}"
+        if old
+        else f"thêm {new}"
+        for old, new in changed
+    )

@@ -17,7 +17,7 @@ from ledger.kernel.fields import BASIS, STATED, fields_with
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code, DocumentRef, Value, viet_day, viet_moment
 from ledger.ledger import AsOf, Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.rulebook.regulation import SHIPPED, regulation
 
 Moment = int | datetime | None
@@ -121,7 +121,7 @@ class EventView:
     revisions: tuple[RevisionView, ...] = ()
     """The corrections that changed this step, or took it from its unit; the oldest first."""
     replaced_by: int | None = None
-    """If a correction voided it: the event in its place."""
+    """If a correction voided it: the next version, which may be void in its turn."""
 
     @property
     def order(self) -> tuple[int, int]:
@@ -210,7 +210,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
     return fields
 
 
-def version_fields(recorded: AnyRecorded, versions: Versions) -> dict[str, Any]:
+def version_fields(recorded: AnyRecorded, versions: FactVersions) -> dict[str, Any]:
     """Return the same, with what corrections and declarations of error made of the event."""
     fields = view_fields(recorded, versions.voiders.get(recorded.position))
     if recorded.corrects or fields["voided_by"]:
@@ -227,14 +227,14 @@ def version_fields(recorded: AnyRecorded, versions: Versions) -> dict[str, Any]:
     return fields
 
 
-def version_view(recorded: AnyRecorded, versions: Versions) -> EventView:
+def version_view(recorded: AnyRecorded, versions: FactVersions) -> EventView:
     """Return the view of an event with those fields."""
     return EventView(**version_fields(recorded, versions))
 
 
 def views_at(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[EventView, ...]:
     """Return such views of any events, as they were known at a point in time."""
-    versions = Versions.around(ledger.journal, events, cut)
+    versions = FactVersions.around(ledger.journal, events, cut)
     return tuple(version_view(recorded, versions) for recorded in events)
 
 
@@ -295,4 +295,4 @@ def _documents_in(fields: Mapping[str, Any], names: Sequence[str]) -> tuple[Docu
 
 def voiders(history: Sequence[AnyRecorded]) -> Mapping[int, int]:
     """Return, for each event declared entered in error, the position of the valid declaration."""
-    return Versions(history).voiders
+    return FactVersions(history).voiders

@@ -27,7 +27,7 @@ _SHIPPED = "|".join(SHIPPED)
 _REWORDED = re.compile(
     rf"(?:[Qq]uy định |(?<=tham khảo ))(?P<regulation>{_SHIPPED})\b"
     r"|(?<=chép từ )(?P<copied>criteria(?:/[\w.-]+){3})"
-    r"|(?<=nhắc nhở )(?P<batch>20\d\d-\d\d(?:-\d+)?)(?:, năm \w+)?"
+    r"|(?<=nhắc nhở )(?P<batch>20\d\d-\d\d(?:-\d+)?)(?:, năm \d{4}(?![\w-]))?"
     r"|(?<=ách hiểu )(?P<reading>R-\d\d)"
     rf"|(?P<total>(?:(?:[Đđ]iểm )?[Tt]iêu chí )?{TOTAL_LINE})"
     r"|(?<=rà soát phiếu) \(lần gửi 1\)"  # the first points may be the cluster's, and never sent

@@ -108,3 +108,12 @@ def test_a_flag_is_closed_with_a_reason_until_the_verdict_moves_further(office, 
     assert open_flags(year.ledger) == flags
     year.mend("grant", day=25)  # carries the flags and their closing
     assert open_flags(year.ledger) == flags
+
+
+def test_a_review_does_not_cover_a_verdict_that_was_before_it(office):
+    year = TypedYear(office).verified().granted()
+    year.mend("cut", points="70")
+    year.mend("cut", points="20")
+    office.put("award.close-review", COUNCIL, reason="vẫn đủ điểm", **AWARD)
+    year.mend("cut", points="70")
+    assert open_flags(year.ledger) == 1

@@ -103,7 +103,7 @@ def test_what_is_ordered_gone_is_nowhere_and_everything_else_stands(told):
     assert (whole.erased, whole.erased_by, whole.reason) == (True, receipt.position, None)
     assert event(ledger, receipt.position).event.says == (
         f"Xóa theo luật phần nội dung và người liên quan của sự kiện số {position}: theo {LAW}, "
-        "theo QĐ 12/QĐ-UBND; Thanh tra viên TTT (q-09) phê duyệt"
+        "theo QĐ 12/QĐ-UBND; theo lời người ghi, Thanh tra viên TTT (q-09) đã phê duyệt"
     )
     *_, last = history(ledger, "2024", A).entries
     assert last.position == receipt.position

@@ -13,6 +13,7 @@ from ledger.audit.signals.query import signals
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
+from ledger.exports.documents.parts import Notes
 from ledger.projections.eligibility import case, known_now
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.outcome_changes import outcome_changes
@@ -23,6 +24,7 @@ from ledger.questions.inspecting.event_list import Wanted, whole_list
 from ledger.questions.inspecting.history import history
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.explanation import explanation, way_as_it_was
+from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
 from ledger.questions.working_year.calendar import findings_of_season
@@ -46,6 +48,9 @@ awards = [
 ]
 """
 OF_RECORDING = {"as_of", "recorded_at", "version", "corrects", "proof", "correlation", "sha256"}
+OF_RECORDING |= {"revisions"}
+OF_FIGURES = {"findings", "awards", "year", "summary", f"card {A}", f"card {B}"}
+TOLD = re.compile(r"[\d,]+ điểm \(sau khi sửa sai: ([^()]*)\)")
 
 
 def read(year, places):
@@ -58,12 +63,13 @@ def read(year, places):
             items = [*map(plain, value)]
             return sorted(items) if all(isinstance(one, int) for one in items) else items
         if isinstance(value, str):
-            value = re.sub(r"\b[0-9a-f]{12,}", "", value)
+            value = TOLD.sub(r"\1", re.sub(r"\b[0-9a-f]{12,}", "", value))
             return re.sub(r"(?<=số )\d+", lambda number: str(plain(int(number[0]))), value)
         return places.get(value, value)
 
     of = year.ledger, year.season
     drawing = Drawing(*of, lambda _: OfficeSettings())
+    summary = drawing.paper(WantedPaper(PaperKind.SUMMARY, "C1"))
     answers = {
         "findings": findings_of_season(*of),
         "awards": award_register(*of),
@@ -73,10 +79,11 @@ def read(year, places):
         "without": what_if(
             of[0], Scenario(season=of[1], without=[year.entries["cut"][-1].position])
         ),
-        "summary": repr(drawing.paper(WantedPaper(PaperKind.SUMMARY, "C1")).parts),
+        "summary": repr([part for part in summary.parts if not isinstance(part, Notes)]),
         "dispute": "dispute" in year.entries and dispute(*of, "YK"),
     }
     for unit in (A, B):
+        answers[f"card {unit}"] = scorecard(*of, unit)
         answers[f"history {unit}"] = history(*of, unit)
         answers[f"explanation {unit}"] = explanation(*of, unit)
         answers[f"way {unit}"] = way_as_it_was(of[0].journal.history(f"scorecard/{of[1]}/{unit}"))
@@ -107,7 +114,8 @@ def test_queries_answer_as_in_a_twin_that_was_typed_rightly(
     with standing(postgres, template) as other:
         twin = read(played(other, **{name: right}), places)
     for query, answer in read(year, places).items():
-        assert answer == twin[query], query
+        if "unit" not in right or query in OF_FIGURES:  # a moved entry stays in its old history
+            assert answer == twin[query], query
     assert not decided or hearing_file(year.ledger, year.season, "YK").reproduced
     stand.check()
 

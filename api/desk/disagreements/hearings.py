@@ -33,7 +33,8 @@ from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import Code, points
 from ledger.ledger import Ledger
 from ledger.office.desk.form_fields import Filled, FormField
-from ledger.questions.answer import EventView, event_view, voiders
+from ledger.projections.versions import FactVersions
+from ledger.questions.answer import EventView, event_view
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
 from ledger.questions.disagreements.roll_call import member_names
 from ledger.questions.inspecting.attribution import objections_at
@@ -147,11 +148,11 @@ def hearing_page(
 
 def _voided(ledger: Ledger, stream: str, cut: Cut, contested: Container[int]) -> list[EventView]:
     """Return a disagreement's void escalations, and other steps whose voiding is contested."""
-    history = ledger.journal.histories([stream], cut)[stream]
-    void = voiders(history)
+    versions = FactVersions(ledger.journal.histories([stream], cut)[stream])
+    void = versions.voiders
     return [
         event_view(r, void[r.position])
-        for r in history
+        for r in versions.listed()
         if r.position in void and r.facts.nature != "DERIVED" and r.topic != EnteredInError.topic
         if isinstance(r.facts, DisagreementEscalated) or void[r.position] in contested
     ]

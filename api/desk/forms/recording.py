@@ -62,7 +62,7 @@ from ledger.office.desk.forms import Form, with_values
 from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.paper_lines import details_read, lines_read
 from ledger.office.desk.papers import departures, outdated_among
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.awarding.loose_ends import left_open
 from ledger.questions.disagreements.vote_warnings import absent_voters, off_the_session
@@ -435,7 +435,7 @@ def described(
     """
     meant, head = declared_errors(ledger, events), ledger.journal.head()[0]
     coming = [f"sự kiện số {n}" for n in range(max([0, *(e.position for e in events)]), head, -1)]
-    found, versions = [], Versions(events, ledger.journal)
+    found, versions = [], FactVersions(events, ledger.journal)
     for event in events:
         view, unit = replace(event_view(event), says=versions.says(event)), unit_of(event)
         says = sentence_about(view, names)

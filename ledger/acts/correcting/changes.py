@@ -12,12 +12,15 @@ from typing import Any
 from pydantic import BaseModel
 
 from ledger.acts.correcting.replaying import differing
+from ledger.aggregates.award.wording import EventOnAwards
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, viet_stream
 from ledger.kernel.fields import EVENT, STREAM, fields_with, words_of
 from ledger.kernel.values import DocumentRef, viet, viet_day
 
-_FOLLOWING = frozenset({"before", "figure", "total", "computed", "conflict", "wording", "short_of"})
+_FOLLOWING = frozenset(
+    {"before", "figure", "total", "computed", "conflict", "wording", "short_of", "proposed"}
+)
 """Fields that change with what was typed."""
 
 
@@ -54,6 +57,10 @@ def _of_field(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[str]:
     elif any(isinstance(one, BaseModel) for one in rows[0]):
         for old, new in rows:
             yield from _of_rows(old, new, label)
+    elif name == "level" and isinstance(right, EventOnAwards) and was and now:
+        yield f"{right.said.award(was)} thành {right.said.award(now)}"
+    elif isinstance(now, bool):
+        yield f"«{label}»: {_said(was, model, name)} thành {_said(now, model, name)}"
     else:
         both = " thành ".join(_said(one, model, name) for one in (was, now))
         yield both if name in {"after", "points"} else f"{label} {both}"

@@ -84,7 +84,7 @@ class Decision:
     flags: tuple[int, ...] = ()
     """The events because of which it is still to be reviewed."""
     moved: tuple[AwardReviewFlagged, ...] = ()
-    """The flags since the verdict last was that of the grant."""
+    """The flags since the verdict last was that of the grant; a review leaves only its own."""
     reviewed: Verdict | None = None
     """The verdict with which a review last kept the award."""
 
@@ -103,7 +103,8 @@ class Decision:
 
     def closed(self) -> Self:
         """Return it after a review that keeps the award."""
-        return replace(self, flags=(), reviewed=self.moved[-1].after if self.moved else None)
+        last = self.moved[-1:]
+        return replace(self, flags=(), moved=last, reviewed=last[0].after if last else None)
 
     @property
     def stands(self) -> bool:

@@ -190,10 +190,14 @@ class _Account:
             yield f"BỊ GHI ĐÈ {by(self.at[link['event']])}"
         if changes := _correction(e).get("changes"):
             yield f"SỬA SAI {by(e)}: {'; '.join(changes)}"
-        first, total = self.at.get(next(iter(_replaced(e)), 0)), e.facts.get("total")
+        own = (self.at[p] for p in _replaced(e) if p in self.at and self.at[p].stream == e.stream)
+        first, total = next(own, None), e.facts.get("total")
         is_running = e.facts.keys() & {"criterion", "lines"}
         if first and not is_running and (told := first.facts.get("total")) not in {None, total}:
-            yield f"TÍNH LẠI khi sửa sai {by(e)}: tổng ghi lần đầu là {told.replace('.', ',')}"
+            yield (
+                f"TỔNG KHI ĐÓ là {told.replace('.', ',')} (sự kiện số {first.position}); "
+                f"tổng trong mục này được tính lại khi sửa sai {by(e)}"
+            )
         for link in self.links(e):
             ends = {link.get("rested"): "sau", link.get("earlier"): "lên"}
             over = "".join(

@@ -21,7 +21,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -143,7 +143,7 @@ def override_views(
     named = [r for link in links for r in (link.event, link.earlier, link.rested) if r]
     named += [r for one in listed for r in one.objections]
     histories = read.histories(sorted({r.stream for r in named}), whole=True, undated=True).values()
-    versions = Versions((r for history in histories for r in history), read)
+    versions = FactVersions((r for history in histories for r in history), read)
 
     def view(r: AnyRecorded) -> EventView:
         return version_view(versions.events.get(r.position, r), versions)
@@ -190,7 +190,10 @@ def bodies_concerned(override: Override) -> set[str]:
 def overrides_of_body(
     read: Reckoning, seasons: Iterable[str], body: str, roles: Collection[Role]
 ) -> list[Override]:
-    """Return each act once that concerns a body, the latest first; mere typing comes last."""
+    """Return each act once that concerns a body, the latest first; mere typing comes last.
+
+    Of an undone correction, only the undoing is returned.
+    """
     in_cluster = {*roles} <= {Role.MEMBER, Role.HEAD, Role.DEPUTY}
     acts = {
         one.event.act: one
@@ -198,8 +201,10 @@ def overrides_of_body(
         for one in changes_in(read, season, [Unit.stream_id(body)] if in_cluster else None)
         if body in bodies_concerned(one) and one.kinds != ("CONTESTED",)
     }
+    undoings = sorted((o.event.position, o.undoes) for o in acts.values() if o.undoes)
+    is_valid = {undone.declaration.act: undone.is_again for _, undone in undoings}
     return sorted(
-        acts.values(),
+        (one for act, one in acts.items() if is_valid.get(act, True)),
         key=lambda one: (
             one.is_clerical and body not in one.losing | one.gaining,
             -one.event.position,

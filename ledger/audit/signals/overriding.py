@@ -35,6 +35,7 @@ from ledger.audit.signals.view import SignalKind, SignalView, Stake
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrected, standing
+from ledger.kernel.fields import STATED, fields_with, words_of
 from ledger.kernel.values import fold_marks, viet_day
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
@@ -267,20 +268,41 @@ def _reworded(read: Reckoning, override: Override) -> Iterator[OverrideEffect]:
     """Yield the words that were changed or taken back after others had them before them."""
     for link in override.links:
         kind, event, earlier, rested = link
-        if earlier and kind == "OTHERS" and Objections.owns(earlier.stream):
-            yield OverrideEffect("STATEMENT", None, "lý do phản đối của nơi khác")
-        is_void = earlier and type(event.facts) is EnteredInError and is_statement(earlier)
-        if not (earlier and earlier.commitment and rested and (is_void or replaces(link))):
+        if earlier is None:
             continue
-        until = max(event.position, *(span.mended[1] for span in override.spans))
-        histories = read.histories([*{earlier.stream, event.stream}], whole=True, undated=True)
-        words = reason_of(histories[earlier.stream][earlier.version - 1].facts)
-        left = (
-            r for h in histories.values() for r in standing([r for r in h if r.position <= until])
-        )
-        if not any(r.topic == earlier.topic and reason_of(r.facts) == words for r in left):
-            says = f"lời trong việc «{earlier.facts.called_in_short}», khi nơi khác đã có lời đó"
-            yield OverrideEffect("STATEMENT", next(iter(units_of(earlier)), None), says)
+        unit = next(iter(units_of(earlier)), None)
+        says = f"lời trong việc «{earlier.facts.called_in_short}», khi nơi khác đã có lời đó"
+        if kind == "OTHERS" and Objections.owns(earlier.stream):
+            yield OverrideEffect("STATEMENT", None, "lý do phản đối của nơi khác")
+        elif ErasureRegister.owns(event.stream) and is_statement(earlier):
+            yield OverrideEffect("STATEMENT", unit, says)
+        elif rested and _takes_words(link):
+            until = max([event.position, *(span.mended[1] for span in override.spans)])
+            if not _is_said_again(read, earlier, until):
+                yield OverrideEffect("STATEMENT", unit, says)
+
+
+def _takes_words(link: OverrideLink) -> bool:
+    """Tell, without reading erasable texts, whether a link voids a statement or rewords a text."""
+    _, event, earlier, _ = link
+    if not (earlier and earlier.commitment):
+        return False
+    if not (event.corrects and replaces(link)):
+        return type(event.facts) is EnteredInError and is_statement(earlier)
+    model = type(earlier.facts)
+    stated = (words_of(model.model_fields[name]) for name in fields_with(model, STATED))
+    labels = {(words.label if words else "nội dung").lower() for words in stated}
+    return any(change.lower() in labels for change in event.corrects.changes)
+
+
+def _is_said_again(read: Reckoning, said: AnyRecorded, until: int) -> bool:
+    """Tell whether an event's words stood again by a position; erased words are not known to."""
+    [history] = read.histories([said.stream], whole=True, undated=True).values()
+    words, line = reason_of(history[said.version - 1].facts), vars(said.facts).get("criterion")
+    return words is not None and any(
+        (r.topic, reason_of(r.facts), vars(r.facts).get("criterion")) == (said.topic, words, line)
+        for r in standing([r for r in history if r.position <= until])
+    )
 
 
 def _moved(was: AwardOutcome, now: AwardOutcome) -> set[tuple[str, str]]:

@@ -25,7 +25,7 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.cluster_result import ClusterResult, cluster_result
 from ledger.projections.rosters import rosters
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
 from ledger.questions.inspecting.corrected import reasoned_acts
 from ledger.questions.inspecting.overrides import clerical_acts
@@ -95,8 +95,8 @@ class ClusterRecord:
         return self._versions.present(event).position
 
     @cached_property
-    def _versions(self) -> Versions:
-        return Versions(r for history in self.histories.values() for r in history)
+    def _versions(self) -> FactVersions:
+        return FactVersions(r for history in self.histories.values() for r in history)
 
 
 @dataclass(frozen=True)

@@ -9,8 +9,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from typing import NamedTuple
 
+from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.signals.query import signals
 from ledger.exports.workbooks.book import Cell, Drawn
 from ledger.exports.workbooks.criteria_table import CriteriaTable
@@ -20,6 +20,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.values import viet, viet_day, viet_moment
 from ledger.ledger import Ledger
 from ledger.projections.card_score import LAYER_FIELDS
+from ledger.projections.history import units_of
 from ledger.questions.answer import CutView, Moment, ObjectionView
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister, award_register
 from ledger.questions.awarding.eligibility import eligibilities_at, verdict_words
@@ -111,10 +112,11 @@ def _results(
     }
     corrected = defaultdict(list)
     for step, note in corrected_figures(ledger, season, Cut(at, valid_on), found.names):
-        if Scorecard.owns(step.stream):
-            corrected[Scorecard.part(step.stream, "unit")].append(note)
+        for unit in units_of(step):
+            corrected[unit, Award.owns(step.stream)].append(note)
+    found = found._replace(corrected=corrected)
     sheets: list[Drawn] = [
-        found._replace(corrected=corrected).standings(verdicts, found.rules),
+        found.standings(verdicts, found.rules),
         *found.tables(),
         found.changes(ledger, objections_at(ledger, Cut(at, valid_on))),
         found.awards(register),
@@ -152,8 +154,8 @@ class _Found(NamedTuple):
     rules: Regulation
     whole: bool
     """All clusters of the season: then every table says which cluster a row is about."""
-    corrected: Mapping[str, Sequence[str]] = {}
-    """By unit, the notes on its corrected figures."""
+    corrected: Mapping[tuple[str, bool], Sequence[str]] = {}
+    """The notes on corrected figures, by unit and by whether they are about its awards."""
 
     def _sheet(
         self,
@@ -196,7 +198,7 @@ class _Found(NamedTuple):
         figures = [LAYER_FIELDS[layer] for layer in self._layers()]
         for of in self.ranked:
             for row in of.rows:
-                notes = _capital(_note(row)), *self.corrected.get(row.unit, ())
+                notes = _capital(_note(row)), *self.corrected.get((row.unit, False), ())
                 yield (
                     of.name, row.rank, self.names.get(row.unit, row.unit), row.unit,
                     *(getattr(row, figure) for figure in figures), row.figure,
@@ -275,6 +277,7 @@ class _Found(NamedTuple):
                 "; ".join([
                     *([f"Khi xét, {one.corrected.says}"] if one.corrected else []),
                     *(self.names.within(c.says, one.decided_on) for c in one.faults),
+                    *self.corrected.get((one.unit, True), ()),
                 ]),
             )
             for one in found

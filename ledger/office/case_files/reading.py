@@ -24,7 +24,7 @@ from ledger.office.case_files.contents import (
     SignalClosing,
 )
 from ledger.office.case_files.pinning import STORED_SIGNAL, figure_at, signals_at
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, cut_view, views_at
 from ledger.questions.inspecting.inquiries import inquiries
 from ledger.questions.organising.directory import names_now
@@ -147,7 +147,7 @@ def concluded_signals(
 
 def _followed(ledger: Ledger, then: Collection[int], now: Collection[int]) -> tuple[int, ...]:
     """Return a signal's earlier positions, those of carried events as they are numbered now."""
-    versions = Versions(ledger.journal.chosen([*then, *now]), ledger.journal)
+    versions = FactVersions(ledger.journal.chosen([*then, *now]), ledger.journal)
     typed = {at: versions.typed(r) for at, r in versions.events.items()}
     copies = {entry.position: at for at, entry in typed.items() if at in now}
     return tuple(

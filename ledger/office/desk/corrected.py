@@ -6,7 +6,7 @@ from typing import NamedTuple
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import viet_moment
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions, carried_from
 from ledger.questions.answer import EventView, reason_of
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.plain_words import for_officials
@@ -19,7 +19,7 @@ def corrections_said(ledger: Ledger, event: EventView) -> list[str]:
     journal, names, said = ledger.journal, names_over_time(ledger, None, None), []
     recorded = journal.at(event.position)
     declared = [journal.at(event.voided_by)] if event.replaced_by and event.voided_by else []
-    for copy, what, _ in Versions([recorded, *declared], journal).revisions(recorded):
+    for copy, what, _ in FactVersions([recorded, *declared], journal).revisions(recorded):
         body, first = (copy.corrects or copy).by.body, journal.at(copy.act_from or copy.position)
         why = reason_of(first.facts) if isinstance(first.facts, EnteredInError) else None
         who = f"{names.get(body, body)}, {viet_moment(copy.recorded_at)}"
@@ -38,7 +38,7 @@ def replacement(ledger: Ledger, declared: int | None) -> AnyRecorded | None:
     declaration = ledger.journal.at(declared) if declared else None
     if declaration is None or declaration.corrects is None:
         return None
-    return Versions((), ledger.journal).replacement(declaration)
+    return FactVersions((), ledger.journal).replacement(declaration)
 
 
 class NetEffect(NamedTuple):
@@ -56,7 +56,7 @@ def net_effect(ledger: Ledger, events: Sequence[AnyRecorded]) -> NetEffect:
     net = NetEffect([], [], [])
     for r in events:
         if not isinstance(r.facts, EnteredInError):
-            (net.carried if r.corrects and not r.corrects.changes else net.changed).append(r)
+            (net.carried if carried_from(r) else net.changed).append(r)
         elif not r.corrects:
             net.dropped.append(ledger.journal.at(r.facts.position))
     return net

@@ -16,7 +16,7 @@ from ledger.kernel.values import VIETNAM, counted, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import letters
 from ledger.office.desk.letters import NewLetter, Round
-from ledger.questions.inspecting.overrides import overrides_in
+from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.organising.directory import NamesView, names_in_season, names_now, people
 from ledger.questions.organising.present_roles import PresentRole, at_work, seasons_of
 from ledger.questions.scoring.changed_figures import ChangedCard, ChangedFigure, changed_cards
@@ -155,8 +155,9 @@ def _overridden(ledger: Ledger, address: str, since: int, upto: int) -> dict[str
     read, names = ledger.reckoning(Cut(upto)), names_now(ledger)
     seasons = read.states(Season) if since < upto else ()
     lines: dict[str, dict[object, str]] = defaultdict(dict)
-    for one in (one for season in seasons for one in overrides_in(read, season)):
-        for body in bodies_concerned(one) if one.event.position > since else ():
+    for one in (one for season in seasons for one in changes_in(read, season)):
+        is_news = one.event.position > since and not (one.is_plain and one.is_clerical)
+        for body in bodies_concerned(one) if is_news else ():
             says = override_said(one).replace(" của nơi khác", "")
             lines[body][one.event.act] = f"{names.get(one.by.body, one.by.body)} {says}"
     return {

@@ -6,7 +6,7 @@ from datetime import date
 from ledger.aggregates.award import Award
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import Answer, EventView, Moment, event_view
 from ledger.questions.awarding.award_register import AwardProgress, award_register
 from ledger.questions.inspecting.event_list import ListedEvent, Sorting, Wanted, whole_list
@@ -49,7 +49,7 @@ def changed_awards(
             as_of=position,
             valid_on=valid_on,
         )
-        known = Versions(
+        known = FactVersions(
             ledger.journal.chosen([e.position for e in changed.events]), ledger.journal
         )
         typed = {at: known.typed(r).position for at, r in known.events.items()}

@@ -6,7 +6,7 @@ from ledger.aggregates.complaint import Complaint, Matter
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -62,7 +62,7 @@ def complaint(
     """
     stream = Complaint.stream_id(season, code)
     histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
-    versions = Versions(histories[stream], ledger.journal)
+    versions = FactVersions(histories[stream], ledger.journal)
     history = versions.listed()
     state = Complaint.folded(stream, history)
     if state.matter is None:

@@ -22,7 +22,7 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import AsOf, Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -122,11 +122,11 @@ def dispute(
         claimed=state.claimed,
         stage=state.stage.value,
         stage_name=state.stage.viet,
-        rounds=_rounds(ledger, stream, Versions(history, ledger.journal)),
+        rounds=_rounds(ledger, stream, FactVersions(history, ledger.journal)),
     )
 
 
-def _rounds(ledger: Ledger, stream: str, versions: Versions) -> tuple[RoundView, ...]:
+def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundView, ...]:
     history, gone = versions.listed(), versions.voiders.keys()
     begins = [
         n

@@ -8,7 +8,7 @@ from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import VIETNAM, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
-from ledger.projections.versions import Versions, carried_from
+from ledger.projections.versions import FactVersions, carried_from
 from ledger.questions.organising.directory import NamesView
 from ledger.questions.plain_words import for_officials, without_meeting
 
@@ -38,7 +38,7 @@ def corrected_figures(
     A step that only followed a correction has a note if somebody was told its figure.
     """
     for history in mended_streams(ledger, season, cut).values():
-        versions = Versions(history, ledger.journal)
+        versions = FactVersions(history, ledger.journal)
         for step in versions.listed():
             is_void = step.position in versions.voiders and not versions.replacement(step)
             if is_void or type(step.facts) is EnteredInError:

@@ -11,7 +11,7 @@ from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.projections.papers import papers_of
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -78,7 +78,7 @@ def document(ledger: Ledger, code: str, *, as_of: Moment = None) -> DocumentView
         for e in events
         for paper in [papers_of(e.facts, e.source)[code].document]
     }
-    versions = Versions.around(ledger.journal, events, cut)
+    versions = FactVersions.around(ledger.journal, events, cut)
     hidden = versions.hidden()
     shown = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order)
     return DocumentView(

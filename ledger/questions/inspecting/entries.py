@@ -7,7 +7,7 @@ from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions, carried_from
+from ledger.projections.versions import FactVersions, carried_from
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.inspecting.corrected import copies_from
 from ledger.questions.supposing.foreseen import unit_of
@@ -45,7 +45,7 @@ def entered_for(ledger: Ledger, body: str) -> list[EnteredAct]:
     if not found:
         return []
     events, objected = ledger.journal.chosen(found), ledger.state(Objections, body).entries
-    versions = Versions.around(ledger.journal, events, Cut(LAST_POSITION))
+    versions = FactVersions.around(ledger.journal, events, Cut(LAST_POSITION))
     void, typed = versions.voiders, {r.position: versions.typed(r) for r in events}
     contested_acts = {r.act for r in typed.values() if r.position in objected}
     acts: dict[object, list[AnyRecorded]] = {}
@@ -62,7 +62,7 @@ def entered_for(ledger: Ledger, body: str) -> list[EnteredAct]:
 
 def first_of_entry(journal: Journal, recorded: AnyRecorded) -> int:
     """Return the position by which an objection names an event's entry; a correction is one too."""
-    act = journal.with_its_act(Versions((), journal).typed(recorded))
+    act = journal.with_its_act(FactVersions((), journal).typed(recorded))
     return next(
         r.position for r in act if r.entered_for == recorded.entered_for and not carried_from(r)
     )

@@ -15,7 +15,7 @@ from ledger.kernel.fields import EVENT, STREAM, fields_with
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import Moment
 from ledger.questions.disagreements.disputed import disagreements_about, figure_of
 from ledger.questions.supposing.causes import Key, gives, needs
@@ -204,6 +204,6 @@ def _streams_named(facts: Event) -> list[str]:
 
 
 def _related(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[Related, ...]:
-    says = Versions(events, ledger.journal).says
+    says = FactVersions(events, ledger.journal).says
     kept = filter(cut.keeps, events)
     return tuple(Related(position=r.position, stream=r.stream, says=says(r)) for r in kept)

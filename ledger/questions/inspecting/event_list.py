@@ -24,7 +24,7 @@ from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import VIETNAM, Code, Points, Value, fold_marks
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -204,7 +204,7 @@ def event_list(
     mended = mended_streams(ledger, season, cut)
     known: dict[str, Sequence[object]] = {
         "among": _unexplained(ledger, season, cut) if wanted.unexplained else [],
-        "hidden": [at for one in mended.values() for at in Versions(one).hidden(by_unit=True)],
+        "hidden": [at for one in mended.values() for at in FactVersions(one).hidden(by_unit=True)],
         "since_notice": _since_notice(ledger, mended, cut) if wanted.after_notice else [],
         "mended": [*mended],
     }
@@ -389,7 +389,7 @@ def _listed(
 ) -> tuple[ListedEvent, ...]:
     """Return the events at these positions, in this order."""
     found = {r.position: r for r in ledger.journal.chosen(positions)}
-    versions = Versions.around(ledger.journal, found.values(), cut)
+    versions = FactVersions.around(ledger.journal, found.values(), cut)
     names = _criterion_names(ledger, found.values())
     right = {at: corrected_step(ledger, r, mended.get) for at, r in found.items()} if mended else {}
     views = tuple(_view(found[at], versions, names, right.get(at)) for at in positions)
@@ -402,7 +402,7 @@ def _listed(
 
 def _view(
     recorded: AnyRecorded,
-    versions: Versions,
+    versions: FactVersions,
     names: Mapping[tuple[str, str], str],
     corrected: CorrectedTotal | None,
 ) -> ListedEvent:

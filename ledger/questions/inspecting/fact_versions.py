@@ -5,7 +5,7 @@ from typing import Literal, NamedTuple
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions, carried_from
+from ledger.projections.versions import FactVersions, carried_from
 
 VersionKind = Literal["NEW", "CORRECTED", "COPY", "REPLACED", "VOIDED", "RESTORED"]
 
@@ -32,8 +32,10 @@ def version_of(ledger: Ledger, event: AnyRecorded) -> FactVersion:
         return FactVersion("COPY" if carried_from(event) else "CORRECTED", event, first, 1)
     journal = ledger.journal
     *earlier, _ = declared = journal.errors([event.stream], Cut(event.position))
-    meant = Versions(declared, journal).fact(event)
-    was_void, is_void = (meant.position in Versions(some).voiders for some in (earlier, declared))
+    meant = FactVersions(declared, journal).fact(event)
+    was_void, is_void = (
+        meant.position in FactVersions(some).voiders for some in (earlier, declared)
+    )
     kind: VersionKind = "REPLACED" if event.corrects else "VOIDED" if is_void else "RESTORED"
     text_free = meant.facts.model_copy(update=dict.fromkeys(meant.facts.erasable))
     meant = meant.model_copy(update={"facts": text_free})

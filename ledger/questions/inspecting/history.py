@@ -12,7 +12,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -118,7 +118,7 @@ def history_entries(
     known = {r.position: r for r in read}
     known |= {r.position: r for r in ledger.journal.chosen([*figures.keys() - known.keys()])}
     kept = (known[p] for p in figures if p in known and cut.keeps(known[p]))
-    versions = Versions(kept, ledger.journal)
+    versions = FactVersions(kept, ledger.journal)
     events = versions.listed()
     names = names_of(ledger, events, to)
     stream, entries = Scorecard.stream_id(season, unit), []
@@ -210,7 +210,7 @@ def event(
     return EventWhole(
         as_of=cut_view(at),
         valid_on=valid_on,
-        event=version_view(recorded, Versions(stream, ledger.journal)),
+        event=version_view(recorded, FactVersions(stream, ledger.journal)),
         papers=_fates(ledger, recorded, cut),
         facts=recorded.facts.model_dump(mode="json", exclude_none=True),
         commitment=recorded.commitment,

@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
-from itertools import groupby
+from itertools import chain, groupby
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
@@ -30,8 +30,8 @@ from ledger.kernel.fields import STATED, fields_with, values_in
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.projections.versions import (
+    FactVersions,
     Undoing,
-    Versions,
     carried_from,
     is_moved,
     is_soon,
@@ -119,6 +119,8 @@ class Override:
 
     @property
     def _replaced(self) -> list[tuple[AnyRecorded, AnyRecorded]]:
+        if (undone := self.undoes) and (right := undone.replacement):
+            return [(undone.fact, right) if undone.is_again else (right, undone.fact)]
         return [(n.earlier, n.event) for n in self.links if n.earlier and replaces(n)]
 
     @property
@@ -146,7 +148,8 @@ class Override:
     @property
     def units(self) -> tuple[str, ...]:
         """The units that it is about."""
-        events = (r for link in self.links for r in (link.event, link.earlier) if r)
+        events = [r for link in self.links for r in (link.event, link.earlier) if r]
+        events += chain.from_iterable(self._replaced)
         return tuple(dict.fromkeys(unit for r in events for unit in units_of(r)))
 
     @property
@@ -272,7 +275,7 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
     if not (opened := [r for r in year if type(r.facts) is SeasonOpened]):
         return []
     histories = read.histories(streams_of(read, season, cluster)).values()
-    versions = Versions((r for history in histories for r in history), read)
+    versions = FactVersions((r for history in histories for r in history), read)
     past = _Settled(versions, opened, lambda r: _latest_season(read, r) == season)
     entries = {r.facts.entry for some in _objections(read).values() for r in some}
     found: list[Override] = []
@@ -340,7 +343,7 @@ class _Settled:
 
     def __init__(
         self,
-        versions: Versions,
+        versions: FactVersions,
         opened: Sequence[AnyRecorded],
         is_latest: Callable[[AnyRecorded], bool],
     ) -> None:
@@ -360,7 +363,7 @@ class _Settled:
             is_declaration = type(r.facts) is EnteredInError
             if r.corrects or is_declaration:
                 self.mending.append(r)
-            if is_declaration and not r.corrects and (void := self.versions.meant(r)):
+            if is_declaration and not r.corrects and (void := self.at.get(r.facts.position)):
                 self.dropped[void.topic] += [r] if void.by.body == r.by.body else []
             if carried_from(r):
                 continue
@@ -393,6 +396,8 @@ class _Settled:
             earlier = self.versions.meant(r)
             if r.facts.nature == "DERIVED" or (earlier and not _is_open_to_change(earlier)):
                 continue
+            if earlier and not r.corrects and self.versions.fact(earlier).position not in self.at:
+                continue  # it is dated after the day asked for
             is_change = bool(earlier or r.corrects)
             is_listed = is_change and (season_of(r.stream) or self.is_latest(r))
             link = self._link(r, earlier)
@@ -410,10 +415,8 @@ class _Settled:
 
     def mends_slip(self, link: OverrideLink) -> bool:
         """Tell whether a body soon changed what it had typed itself, before anything went by it."""
-        if (earlier := link.earlier) is None:
-            return link.kind == "OWN" and is_soon(
-                link.event, link.event
-            )  # it adds what was skipped
+        if (earlier := link.earlier) is None:  # it adds what was skipped
+            return link.kind == "OWN" and is_soon(link.event, link.event)
         if earlier.facts.nature == "DERIVED":
             return False
         since = earlier.stands_at if carried_from(earlier) else earlier.position

@@ -16,7 +16,7 @@ from ledger.kernel.values import fold_marks, position_written
 from ledger.ledger import Ledger
 from ledger.projections.papers import papers_of
 from ledger.projections.search import NAMED, shortened, words_of
-from ledger.projections.versions import Versions, mistaken
+from ledger.projections.versions import FactVersions, mistaken
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.persons import NOBODY, Seer
@@ -243,7 +243,7 @@ def _event(ledger: Ledger, asked: str, upto: int) -> Hit | None:
     if position is None or not 0 < position <= upto:
         return None
     try:
-        says = Versions((), ledger.journal).says(ledger.journal.at(position))
+        says = FactVersions((), ledger.journal).says(ledger.journal.at(position))
     except Unknown:
         return None
     return Hit(kind="event", code=str(position), says=says, at=position)

@@ -7,7 +7,7 @@ from ledger.journal.names import events_naming
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import code
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -44,7 +44,7 @@ def person(ledger: Ledger, who: str, *, as_of: Moment = None, to: Seer = NOBODY)
         raise Unknown(f"sổ cái không có người mang mã {who}")
     events = ledger.journal.chosen(naming)
     names = names_of(ledger, events, to).values()
-    versions = Versions.around(ledger.journal, events, cut)
+    versions = FactVersions.around(ledger.journal, events, cut)
     hidden = versions.hidden()
     events = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order)
     return PersonView(

@@ -9,7 +9,7 @@ from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import movements
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, Moment, version_view
 from ledger.questions.scoring.scorecard import ScorecardView, cards, scorecard_view
 from ledger.rulebook.scale import Rescaling, Summing
@@ -49,14 +49,14 @@ def card_results(
         unit: CardResult(
             scorecard_view(of, season, unit, valid_on),
             of.rescaling,
-            _changes(Versions(of.history, ledger.journal), Scorecard.stream_id(season, unit)),
+            _changes(FactVersions(of.history, ledger.journal), Scorecard.stream_id(season, unit)),
             of.summing,
         )
         for unit, of in found.items()
     }
 
 
-def _changes(versions: Versions, stream: str) -> tuple[PointsChange, ...]:
+def _changes(versions: FactVersions, stream: str) -> tuple[PointsChange, ...]:
     """Return the changes that count: a self-score that is sent again begins the card anew."""
     found: list[PointsChange] = []
     for recorded, moves in movements(stream, [*versions.events.values()]):

@@ -33,7 +33,7 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing, v
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points
 from ledger.ledger import Ledger
-from ledger.projections.versions import Versions, as_corrected
+from ledger.projections.versions import FactVersions, as_corrected
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -171,10 +171,10 @@ def explained(
     were read already. Unknown: the card has no such criterion.
     """
     plain = with_scale(ledger, scorecard_view(of, season, unit, valid_on))
-    versions = Versions(of.history, ledger.journal)
+    versions = FactVersions(of.history, ledger.journal)
     of, by = of._replace(history=(*versions.listed(),)), versions.voiders
     causes = _causes(ledger, of, around or {})
-    handed = _evidence(Versions(of.evidence, ledger.journal))
+    handed = _evidence(FactVersions(of.evidence, ledger.journal))
     papers, notes = _named_by_unit(of.history)
     steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
     other: list[EventView] = []
@@ -269,7 +269,7 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
     A declaration of error is a step too: to the total without the event, or with it again. It names
     the criterion if the event set only one. A void self-score's total stays until the next is sent.
     """
-    history = Versions(history).listed(with_undone=False)
+    history = FactVersions(history).listed(with_undone=False)
     recorded = {r.position: r for r in history}
 
     def known(events: Sequence[AnyRecorded]) -> list[TotalStep]:
@@ -312,7 +312,7 @@ def _step(
     )  # fmt: skip
 
 
-def _evidence(versions: Versions) -> dict[str, list[EventView]]:
+def _evidence(versions: FactVersions) -> dict[str, list[EventView]]:
     """Return by criterion what other offices handed over on the unit; it moves no figure."""
     found: dict[str, list[EventView]] = {}
     for recorded in versions.listed():

@@ -10,7 +10,7 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.card_score import scores_of
-from ledger.projections.versions import Versions, is_soon, went_by_paper
+from ledger.projections.versions import FactVersions, is_soon, went_by_paper
 
 
 class ToldTotal(NamedTuple):
@@ -29,20 +29,20 @@ def outdated_notice(read: Reckoning, season: str, unit: str) -> ToldTotal | None
     told = [r for r in standing(card) if type(r.facts) in {ResultNotified, ScoresAgreed}]
     if not told:
         return None
-    total = (Versions(card).first_told(told[-1]) or told[-1]).facts.total
+    total = (FactVersions(card).first_told(told[-1]) or told[-1]).facts.total
     now = next((score.figure for score in scores_of([(stream, card)]).values()), None)
     return None if total in {None, now} else ToldTotal(told[-1], total, now)
 
 
 def changed_after_notice(card: Sequence[AnyRecorded], dated: Sequence[AnyRecorded]) -> list[int]:
-    """Return the steps that changed points after a card's first notice, or were corrected to.
+    """Return the steps that changed points after a card's first notice, by correction too.
 
     `dated` are those of its events that had taken effect by the day asked for.
     """
     notice = next((r.stands_at for r in standing(card) if type(r.facts) is ResultNotified), None)
     if notice is None:
         return []
-    versions = Versions(dated)
+    versions = FactVersions(dated)
 
     def is_late(r: AnyRecorded) -> bool:
         if r.stands_at > notice:
@@ -53,11 +53,11 @@ def changed_after_notice(card: Sequence[AnyRecorded], dated: Sequence[AnyRecorde
 
 
 def corrected_after(notice: AnyRecorded, card: Sequence[AnyRecorded]) -> list[AnyRecorded]:
-    """Return the corrections by which a notice has another total than it first had.
+    """Return the corrections that changed the total of a notice.
 
     Left out is a slip in copying, mended in time, if the notice was given on paper before it.
     """
-    versions = Versions(card)
+    versions = FactVersions(card)
     if versions.first_told(notice) is None:
         return []
     copies = pairwise(versions.of(notice))
@@ -71,7 +71,7 @@ def corrected_after(notice: AnyRecorded, card: Sequence[AnyRecorded]) -> list[An
     return sorted(found, key=lambda r: r.position)
 
 
-def _corrections(step: AnyRecorded, versions: Versions) -> list[AnyRecorded]:
+def _corrections(step: AnyRecorded, versions: FactVersions) -> list[AnyRecorded]:
     """Return the versions that gave a step's lines other points on its card, or took them away."""
 
     def points(r: AnyRecorded | None) -> dict[str, Decimal]:

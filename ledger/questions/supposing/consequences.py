@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.conduct import ConductAttributed
 from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied
-from ledger.kernel.events import AnyRecorded, voided
+from ledger.kernel.events import AnyRecorded, EnteredInError, voided
 from ledger.questions.inspecting.entry import positions_named
 from ledger.questions.supposing.causes import Key, gives, leanings, needs, rested_on
 
@@ -42,7 +42,8 @@ def consequences(
     `events` are in the journal's order, from the first one left out on. What was entered in error
     does not count anyway: it gives nothing and is not told.
     """
-    void = voided(events, gone) - set(gone)
+    replacing = {r.position for r in events if r.corrects and type(r.facts) is EnteredInError}
+    void = (voided(events, gone) | replacing) - set(gone)
     counted = sorted((r for r in events if r.position not in void), key=lambda r: r.order)
     found = _read(counted, gone, withdrawn, {})
     spared = _attributed_again(counted, gone, found.left)

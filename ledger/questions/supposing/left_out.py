@@ -13,7 +13,7 @@ from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Position, Value
-from ledger.projections.versions import Versions, as_corrected
+from ledger.projections.versions import FactVersions, as_corrected
 from ledger.questions.scoring.reprimand_deductions import deductions
 from ledger.questions.supposing.consequences import WITHDRAWN, ExclusionCause, Paper, consequences
 from ledger.questions.supposing.resting import resting
@@ -92,7 +92,7 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
 
 def _present(journal: Journal, recorded: AnyRecorded, cut: Cut) -> AnyRecorded:
     """Return an event, or the one that corrections have put in its place, in whichever stream."""
-    later = Versions.around(journal, [recorded], cut).replacement(recorded)
+    later = FactVersions.around(journal, [recorded], cut).replacement(recorded)
     return _present(journal, later, cut) if later else recorded
 
 

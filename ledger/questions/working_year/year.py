@@ -8,7 +8,6 @@ recorded, and the events that resulted from it.
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import Dispute
@@ -27,7 +26,7 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.rosters import places
-from ledger.projections.versions import as_corrected
+from ledger.projections.versions import FactVersions, as_corrected
 from ledger.questions.answer import (
     Answer,
     EventView,
@@ -35,6 +34,7 @@ from ledger.questions.answer import (
     cut_view,
     event_view,
     unknown_season,
+    version_view,
     view_fields,
     voiders,
 )
@@ -201,16 +201,9 @@ def _lists(
     return {name: tuple(entries) for name, entries in found.items()}
 
 
-class _Outcome(NamedTuple):
-    """An event that names a meeting it came out of, and the declaration that voids it."""
-
-    recorded: AnyRecorded
-    voided_by: int | None
-
-
 def _outcomes(
     ledger: Ledger, season: str, cluster: str, members: Iterable[str], cut: Cut
-) -> dict[str, list[_Outcome]]:
+) -> dict[str, list[EventView]]:
     """Return the events that resulted from each meeting, by the meeting's stream."""
     streams = [
         Cluster.stream_id(cluster),
@@ -218,13 +211,12 @@ def _outcomes(
         *(f"{kind}/{season}/{unit}" for unit in members for kind in ("scorecard", "award")),
         *ledger.journal.streams(Dispute.stream_prefix(season), cut),
     ]
-    found: dict[str, list[_Outcome]] = {}
-    for history in _histories(ledger, streams, cut).values():
-        by = voiders(history)
-        for recorded in history:
+    found: dict[str, list[EventView]] = {}
+    for history in ledger.journal.histories(streams, cut, whole=True).values():
+        versions = FactVersions(history, ledger.journal)
+        for recorded in versions.listed():
             if at := recorded.facts.__dict__.get("meeting"):
-                outcome = _Outcome(recorded, by.get(recorded.position))
-                found.setdefault(at, []).append(outcome)
+                found.setdefault(at, []).append(version_view(recorded, versions))
     return found
 
 
@@ -232,7 +224,7 @@ def meetings_in(
     read: Reckoning,
     season: str,
     cluster: str,
-    outcomes: Mapping[str, list[_Outcome]],
+    outcomes: Mapping[str, list[EventView]],
     rules: Regulation,
 ) -> tuple[MeetingView, ...]:
     """Return the cluster's meetings, in the order in which they were first mentioned."""
@@ -261,7 +253,7 @@ def _meeting(
     meeting: Meeting,
     kind: MeetingKind,
     history: Sequence[AnyRecorded],
-    came_of: Iterable[_Outcome],
+    came_of: Iterable[EventView],
     rules: Regulation,
 ) -> MeetingView:
     by = voiders(history)
@@ -292,10 +284,7 @@ def _meeting(
         treated=meeting.treated,
         untreated=untreated(kind.value, meeting.treated, rules) if held else (),
         events=tuple(event_view(r, by.get(r.position)) for r in history),
-        outcomes=tuple(
-            event_view(o.recorded, o.voided_by)
-            for o in sorted(came_of, key=lambda o: o.recorded.order)
-        ),
+        outcomes=tuple(sorted(came_of, key=lambda one: one.order)),
     )
 
 

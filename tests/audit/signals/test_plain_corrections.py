@@ -4,9 +4,10 @@ from datetime import date, timedelta
 
 import pytest
 
-from ledger.audit.signals.override_list import OverrideFilter, overrides
+from ledger.audit.signals.override_list import OverrideFilter, overrides, overrides_of_body
 from ledger.audit.signals.overriding import effects_of, is_harmless, is_strong
 from ledger.journal.journal import Cut
+from ledger.kernel.actors import Role
 from ledger.projections.versions import GRACE
 from ledger.questions.inspecting.history import history
 from ledger.questions.inspecting.overrides import changes_in
@@ -150,3 +151,40 @@ def test_a_vote_shows_the_count_that_was_first_recorded(office):
     says = history(office.stand.ledger, "2024", A).entries[-1].says
     assert "3 phiếu đồng ý (sau khi sửa sai: 6 phiếu đồng ý)" in says
     assert "KHÔNG ĐẠT (sau khi sửa sai: ĐẠT)" in says
+
+
+def test_an_erasure_neither_hides_a_reworded_statement_nor_is_harmless(office):
+    office.reviewing(A)
+    given = {"criterion": "I.1", **office.of(A)}
+    said = office.put("scorecard.explain", member(A), explanation="Đã nộp đủ.", **given)
+    answer = {"explanation": said.position, "accepted": True, "reason": "đã xem"}
+    office.put("scorecard.answer-explanation", HEAD, **answer, **office.of(A))
+    office.put("scorecard.explain", member(A), explanation="Chưa nộp.", **given, **instead_of(said))  # fmt: skip
+    [reworded] = found(office)
+    order = {"council": "HD", "law": "Điều 16", "document": PAPER, "approver": COUNCIL}
+    office.put("erasure.order", STANDING, positions=[said.position, reworded.position], **order)  # fmt: skip
+    assert [(one.strong, {e.kind for e in one.effects}) for one in found(office)] == [
+        (True, {"STATEMENT"})
+    ] * 2
+
+
+def test_undoing_a_move_tells_both_units_and_ends_the_news_of_the_move(office):
+    year = TypedYear(office).reviewed()
+    void(office, year.mend("cut", unit=B).events[0].position, STANDING)
+    read = year.ledger.reckoning()
+    for unit in (A, B):
+        [undoing] = overrides_of_body(read, ["2024"], unit, [Role.MEMBER])
+        assert (undoing.gaining, undoing.losing) == ({A}, {B})
+
+
+def test_a_voided_entry_that_is_dated_after_the_day_asked_for_is_left_out(office):
+    year = TypedYear(office)
+    year.entered("", "scorecard.submit", A, day=1, unit=A, lines=lines())
+    year.entered("", "scorecard.open-review", day=1, unit=A)
+    cut = {"points": "378", **CUT, **office.of(A)}
+    wrong = office.put("scorecard.adjust", HEAD, date(2024, 12, 10), **cut)
+    void(office, wrong.position, HEAD)
+    office.put("scorecard.adjust", HEAD, date(2024, 12, 2), **cut)
+    then = overrides(office.stand.ledger, OverrideFilter(), valid_on=date(2024, 12, 5))
+    assert (then.overrides, then.corrections) == ((), 0)
+    assert len(found(office, corrections=True)) == 1

@@ -20,7 +20,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.reporting.feed_definitions import surroundings as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
     POSITION,
@@ -104,7 +104,7 @@ def _add_changes(
         changes += _changes(stream, history)
     moves = {(recorded.position, move.criterion): move for recorded, move in changes}
     events = {recorded.position: recorded for recorded, _ in changes}
-    versions = Versions(r for history in histories.values() for r in history)
+    versions = FactVersions(r for history in histories.values() for r in history)
     of_events = {at: _columns(ledger, r, versions.typed(r)) for at, r in events.items()}
     for row in rows:
         move = moves.get((row["event"], row["criterion"]))

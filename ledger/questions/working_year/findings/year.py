@@ -50,7 +50,7 @@ from ledger.aggregates.year import DocumentAdopted
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import VIETNAM, viet, viet_day
-from ledger.projections.versions import Versions
+from ledger.projections.versions import FactVersions
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.in_force import out_of_date_in
 from ledger.questions.scoring.notified import corrected_after
@@ -227,7 +227,7 @@ def corrected_notices(of: Dossier) -> Iterator[Finding]:
         for notice in reversed(notices) if card else ():
             if not (changes := corrected_after(notice, card)):
                 continue
-            told = (Versions(card).first_told(notice) or notice).facts.total
+            told = (FactVersions(card).first_told(notice) or notice).facts.total
             anew: list[AnyRecorded] = [*notices, *of.of(ScoresAgreed, stream)]
             yield Finding(
                 code="MOVED_AFTER_NOTICE", clause=of.notice_clause, rule="R-13", unit=unit.unit,
