@@ -184,8 +184,11 @@ class FactVersions:
             elif new.position in self.voiders and (carried_from(new) or not with_undone):
                 hidden.add(new.position)
         for _, (*act,) in groupby(declared, attrgetter("act")):
-            along = (r for r in act if not with_undone or self._goes_along(r, act))
-            hidden.update(r.position for r in along if r.facts.position in hidden)
+            for r in (r for r in act if not with_undone or self._goes_along(r, act)):
+                copy = self.fact(r)  # one that stands again needs no word on its voiding
+                is_idle = carried_from(copy) and self.voiders.get(copy.position) != r.position
+                if r.facts.position in hidden or (is_idle and self.undoing(act) and not r.corrects):
+                    hidden.add(r.position)
         return hidden
 
     def listed(self, *, with_undone: bool = True) -> list[AnyRecorded]:
