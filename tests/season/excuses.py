@@ -25,6 +25,7 @@ class Excuse(Enum):
     NO_LATE_UNIT = "9: the acts of the late unit are refused"
     FAULTY_FILES = "9: only its files are refused, which restate season and cluster"
     UNDONE = "10: a figure that only followed a correction goes when that is undone"
+    KEPT = "11: typed again after later facts, the entry loses a finding that its correction keeps"
 
     def covers(self, case: object) -> bool:
         """Return whether the case is true, and count it if so."""

@@ -119,7 +119,9 @@ def _is_watched(ledger, wrong, events, counted):
         counted["corrections compared with typing again"] += 1
         if raised := _strong(_signals(ledger), undone):
             typed = {r.position for r in correction if r.corrects and r.corrects.changes}
-            assert _strong(corrected, before, typed), f"{what}is not strong; typed again: {raised}"
+            assert _strong(corrected, before, typed) or Excuse.KEPT.covers(
+                _open_findings(ledger, correction[-1].position) - _open_findings(ledger)
+            ), f"{what}is not strong; typed again: {raised}"
     elif voiding:
         _declared(ledger, voiding[0].position, wrong.by)
     return True
