@@ -22,6 +22,7 @@ import ledger.acts  # noqa: F401 — makes every act and every topic known
 from bench import (
     checkouts,
     deciding,
+    hearings,
     integrating,
     memory,
     office,
@@ -136,7 +137,7 @@ PARTS = (
         lambda on, plan, rng, _: proofs.figures(on, plan.rounds, plan.proofs, rng),
     ),
     Part(
-        (*signals.NAMES, *views.NAMES),
+        (*signals.NAMES, *views.NAMES, *hearings.NAMES),
         lambda on, plan, _rng, wanted: _of_invented(on, plan, wanted),
         on_history=False,
     ),
@@ -250,6 +251,8 @@ def _of_invented(on: Ground, plan: Plan, wanted: Container[str]) -> Iterator[Fig
         if any(name in wanted for name in signals.NAMES):
             yield from signals.figures(ledgers, plan.rounds)
         yield from views.figures(ledgers, plan.rounds, plan.other, wanted)
+        if any(name in wanted for name in hearings.NAMES):
+            yield from hearings.figures(ledgers, plan.rounds)
 
 
 def _limit(name: str, says: str, per_second: float) -> Figure:

@@ -64,13 +64,13 @@ def figures(
         SMALL: (f"{units} đơn vị, so với bản kia", 1.0),
     }
     with ExitStack() as stack:
-        workers = {"": stack.enter_context(_worker(ledgers.small))} if kinds else {}
+        workers = {"": stack.enter_context(worker(ledgers.small))} if kinds else {}
         if LARGE in kinds:
-            workers[LARGE] = stack.enter_context(_worker(ledgers.large))
+            workers[LARGE] = stack.enter_context(worker(ledgers.large))
         if TENTH in kinds:
-            workers[TENTH] = stack.enter_context(_worker(ledgers.old))
+            workers[TENTH] = stack.enter_context(worker(ledgers.old))
         if SMALL in kinds and other:
-            workers[SMALL] = stack.enter_context(_worker(ledgers.small, other))
+            workers[SMALL] = stack.enter_context(worker(ledgers.small, other))
         for page, (title, path) in PAGES.items():
             names = {kind: name for kind in compared if (name := f"{kind}-{page}") in wanted}
             having = {k: one for k, one in workers.items() if k != SMALL or path not in _NEW}
@@ -98,7 +98,9 @@ def figures(
 def _times(workers: Mapping[str, _Worker], path: str, rounds: int) -> dict[str, Seconds]:
     """Return each worker's times. A first round compiles the templates and does not count."""
     sides = [workers, dict(reversed([*workers.items()]))]
-    _, *seen = [[_views(sides[(r + n) % 2], path) for n in range(_EACH)] for r in range(rounds + 1)]
+    _, *seen = [
+        [first_views(sides[(r + n) % 2], path) for n in range(_EACH)] for r in range(rounds + 1)
+    ]
     return {name: [[views[name].seconds for views in some] for some in seen] for name in workers}
 
 
@@ -107,9 +109,9 @@ def _memory(of: InventedLedger, units: int, other: Path | None) -> Figure:
     says = f"bộ nhớ một tiến trình (RSS) sau mọi trang, {units} đơn vị"
     checkouts = {"ours": None, "theirs": other} if other else {"ours": None}
     with ExitStack() as stack:
-        workers = {name: stack.enter_context(_worker(of, at)) for name, at in checkouts.items()}
+        workers = {name: stack.enter_context(worker(of, at)) for name, at in checkouts.items()}
         paths = [path for _, path in PAGES.values() if not other or path not in _NEW]
-        passes = [[_views(workers, path) for path in paths][-1] for _ in range(_EACH)]
+        passes = [[first_views(workers, path) for path in paths][-1] for _ in range(_EACH)]
     ours = [views["ours"].megabytes for views in passes]
     if other is None:
         return Figure(name=MEMORY, says=says, rounds=ours, overall=ours[-1], unit="MB")
@@ -124,18 +126,18 @@ def _memory(of: InventedLedger, units: int, other: Path | None) -> Figure:
     )
 
 
-def _views(workers: Mapping[str, _Worker], path: str) -> dict[str, _View]:
+def first_views(workers: Mapping[str, _Worker], path: str, unit: str = "") -> dict[str, _View]:
     """Change one figure in each ledger; then let one worker after the other open a page."""
-    unit = next(_MOVED)
-    for ledger in {worker.of.ledger for worker in workers.values()}:
+    unit = unit or next(_MOVED)
+    for ledger in {one.of.ledger for one in workers.values()}:
         line = next(x for x in scorecard(ledger, SEASON, unit).lines if x.criterion == _CRITERION)
         seen = line.council or line.agreed or Decimal(0)
         determine(ledger, unit, _CRITERION, seen - Decimal("0.01"), seen)
-    return {name: worker.view(path.format(unit)) for name, worker in workers.items()}
+    return {name: one.view(path.format(unit)) for name, one in workers.items()}
 
 
 @contextmanager
-def _worker(of: InventedLedger, checkout: Path | None = None) -> Iterator[_Worker]:
+def worker(of: InventedLedger, checkout: Path | None = None) -> Iterator[_Worker]:
     """Yield a worker that runs this checkout's code, or that of another with its own `.venv`."""
     python = checkout.absolute() / ".venv/bin/python" if checkout else sys.executable
     program = Path(__file__).with_name("viewer.py").read_text("utf-8")

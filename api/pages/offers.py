@@ -23,7 +23,7 @@ from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.office.desk.open_matters import MATTERS, cluster_takes, done_by, takes
+from ledger.office.desk.open_matters import MATTERS, cluster_takes, is_for, takes
 from ledger.questions.organising.directory import roles_of, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
 from ledger.questions.working_year.turns import Turn, turns
@@ -145,7 +145,7 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
                 continue
             may, of_act = rights_in(where, action.name), replace(where, act=action.name)
             is_allowed = held(may, by, today, of_act, binding, standing, serves)
-            if is_allowed and role.body not in done_by(ledger, action.name, query):
+            if is_allowed and is_for(ledger, action.name, query, role.body):
                 # A question to the head is answered as head, also after the term.
                 worn = _as_head(role, scope) if is_answer and as_head else role
                 found.append(_offer(worn, action, query, scope))

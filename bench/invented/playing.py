@@ -230,6 +230,14 @@ def determine(ledger: Ledger, unit: str, criterion: str, points: Decimal, seen: 
     )  # fmt: skip
 
 
+def claim(ledger: Ledger, cluster: str, code: str, unit: str, line: str, points: Decimal) -> None:
+    """Record that a unit asks for other points on a line."""
+    _put(
+        ledger, f"{SEASON}-12-20", _acting(unit), "dispute.raise", SEASON, cluster, code=code,
+        kind="SCORE", unit=unit, criterion=line, claimed=points, reason=_REASON,
+    )  # fmt: skip
+
+
 def _put(ledger: Ledger, day: str, by: Actor, act: str, /, *path: str, **body: object) -> None:
     action = ACTIONS[act]
     request = action.body.model_validate({"on": day, **body})

@@ -47,6 +47,8 @@ class Offering(NamedTuple):
     """In place of `when`, if the answer depends on the regulation too."""
     done_by: Callable[[Any], Collection[str]] | None = None
     """The bodies that have done it on that matter, if each may do so only once."""
+    only_by: Callable[[Any], str | None] | None = None
+    """The one body that may do it on that matter; None if any may."""
     levels: Callable[[Award, Level], object] | None = None
     """For which of a unit's awards it is possible."""
     takes_back: bool = False

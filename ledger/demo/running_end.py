@@ -6,12 +6,13 @@ from decimal import Decimal
 from ledger.acts.organising.names import NamedMember
 from ledger.acts.scoring.agreement import Agreed
 from ledger.aggregates.award import StandardFound
+from ledger.aggregates.guidance import Quota
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.meeting.terms import member_code
 from ledger.aggregates.scorecard import Scorecard
 from ledger.demo.cards import addressees, card_of, hold, on_cards
 from ledger.demo.figures import self_scored
-from ledger.demo.persons import CLERK, INSPECTORATE, SECRETARY, lead, member
+from ledger.demo.persons import CLERK, DISTRICT, INSPECTORATE, SECRETARY, lead, member
 from ledger.demo.places import RUNNING
 from ledger.demo.reviews import completed, opened, scored_by
 from ledger.demo.running import AHEAD, DISPUTING, OFFICES, of_today, only
@@ -196,6 +197,16 @@ def unsettled(t: DemoSeeder) -> None:
         meeting=hold(t, DISPUTING, MeetingKind.PREPARATORY),
         cards=[Agreed(unit=unit, unsettled=(LOWERED[unit][0],)) for unit in DISPUTES],
     )
+
+
+@ago(1)
+def one_flag(t: DemoSeeder) -> None:
+    """Give the disputing cluster a single flag, which then hangs on the council's decisions."""
+    t.put(
+        "guidance.issue", RUNNING, DISTRICT.actor(),
+        quotas=[Quota(cluster=DISPUTING.code, level=FLAG, number=1)],
+        document=of_today(t, "Hướng dẫn mẫu số 215/HD-UBND"),
+    )  # fmt: skip
 
 
 @ago(1)

@@ -10,6 +10,7 @@ from ledger.aggregates.dispute import (
     DisagreementEscalated,
     DisagreementRaised,
     DisagreementReopened,
+    DisagreementSentBack,
     DisagreementSettled,
     Dispute,
 )
@@ -76,6 +77,8 @@ class DisputeDraft(StateDraft[Dispute]):
             self.days[1:] = [None] * (len(_DAYS) - 1)
         if (index := _DAYS.get(type(recorded.facts))) is not None:
             self.days[index] = recorded.on
+        if isinstance(recorded.facts, DisagreementSentBack):
+            self.days[_DAYS[DisagreementEscalated]] = None
         if isinstance(recorded.facts, DisagreementSettled):
             self.settled_by = recorded.by.body
         row = (

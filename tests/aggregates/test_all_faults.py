@@ -192,6 +192,11 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
         dispute.dispute(*dispute.TO_COUNCIL), lambda d: d.record_ballot(votes=TWO_VOTES),
         "votes/1 A.I.3; votes/3 A.I.3",
     )],
+    "Dispute.send_back": [(
+        dispute.dispute(*dispute.TO_COUNCIL),
+        lambda d: d.send_back(question=None, due=None, on=date(2024, 12, 23)),
+        [("question",), ("due",)],
+    )],
     "Dispute.decide": [(
         dispute.dispute(*dispute.TO_COUNCIL), lambda d: d.decide(
             [dispute.EFFECT, dispute.EFFECT], document=None, reasons=None, outcome="STANDS",
@@ -574,6 +579,7 @@ ALONE = {
         Conduct.conclude_inspection Conduct.end_prosecution Council.end_standing_body
         CriteriaSet.carried CriteriaSet.report Body.end_binding Dispute.escalate Dispute.freeze
         Dispute.notify_decision Dispute.reopen Dispute.reserve Dispute.settle Dispute.state_position
+        Dispute.withdraw
         Matters.conclude Meeting.concur Meeting.treat Meeting.withhold PartyOrganisation.end_coverage
         PartyOrganisation.register Procedure.find_file_incomplete Scorecard.answer_explanation
         Scorecard.complete_review Scorecard.confirm_changes Scorecard.notify Scorecard.open_review

@@ -231,7 +231,7 @@ def later_conduct(s: Any) -> Put | None:  # noqa: C901, PLR0912 — one case per
 # Disagreements
 
 
-def dispute(s: Any) -> Put:  # noqa: C901, PLR0912 — one case per step
+def dispute(s: Any) -> Put:  # noqa: C901, PLR0912, PLR0915 — one case per step
     open_ones = list(dict.fromkeys(f["stream"].split("/")[2] for f in of(s.known, "raised")))
     if not open_ones or s.rng.random() < 0.18:
         unit = s.unit()
@@ -255,11 +255,20 @@ def dispute(s: Any) -> Put:  # noqa: C901, PLR0912 — one case per step
         "RAISED": ["escalate"] * 5 + ["settle", "state-position", "reserve"],
         "ESCALATED": ["decide"] * 6 + ["state-position", "reserve"] + ["record-ballot"] * 4,
         "SETTLED": ["reopen"], "DECIDED": ["notify", "notify", "reopen", "record-ballot"],
-        "NOTIFIED": ["reopen"],
+        "NOTIFIED": ["reopen"], "WITHDRAWN": ["reopen"],
     }.get(d.stage, ["reserve"])  # fmt: skip
     what = s.rng.choice(steps) if s.rng.random() > 0.08 else s.one("decide", "settle", "notify")
     by, body = s.chair(cluster), {"reason": "chưa thống nhất"}
-    if what == "decide":
+    if what == "reserve" and len(s.history) % 2:  # no draw, so that a seed keeps its other acts
+        if d.stage == "ESCALATED" and len(s.history) % 3:
+            what, by = "send-back", actor("HD")
+            body = {
+                "question": "số liệu nào đúng",
+                "due": s.day + timedelta(len(s.history) % 5 - 1),
+            }
+        else:
+            what, by = "withdraw", member(d.matter[0] if len(s.history) % 5 else unit)
+    elif what == "decide":
         by = actor("HD")
         body = {"document": s.paper(), "reasons": "sau khi xem hồ sơ"}
         if d.matter[1] == "SCORE" and s.rng.random() < 0.85:

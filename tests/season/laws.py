@@ -85,6 +85,7 @@ from tests.season.oracle_facts import SEASON
 from tests.season.outcomes import moved, outcome_without, outcomes_of
 from tests.season.playing import told
 from tests.season.readers import Addresses
+from tests.season.turns import somebody_has_the_turn
 
 Probe = Callable[[Any], None]
 Law = Callable[..., Iterator[Probe]]
@@ -601,6 +602,14 @@ def names_both(entry: Entry, events: Sequence[AnyRecorded]) -> None:
 
 
 # 7. No outcome moves unseen
+
+
+@law
+def every_matter_moves_on(
+    walk: Any, near: Sequence[AnyRecorded], *, whole: bool
+) -> Iterator[Probe]:
+    if whole or walk.is_over or any(r.stream.startswith(("dispute/", "complaint/")) for r in near):
+        yield from (partial(somebody_has_the_turn, s) for s in dict(clusters_of(walk.ledger)))
 
 
 @law

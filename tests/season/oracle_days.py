@@ -25,9 +25,10 @@ FIRST: dict[str, tuple[str, ...]] = {
     "determined": ("self-scored", "agreed"),
     "card closed": ("self-scored",),
     **dict.fromkeys(("position stated", "opinion reserved", "settled", "escalated"), ("raised",)),
-    "decided": ("raised", "escalated"),
+    "withdrawn": ("raised",),
+    **dict.fromkeys(("decided", "sent back"), ("raised", "escalated")),
     "decision notified": ("decided",),
-    "reopened": ("settled", "decided"),
+    "reopened": ("settled", "withdrawn", "decided"),
     **dict.fromkeys(
         ("complaint accepted", "complaint refused", "complexity declared", "dialogue held",
          "complaint withdrawn"),

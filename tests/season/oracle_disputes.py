@@ -11,13 +11,13 @@ from tests.season.oracle_figures import card_of, in_range, point
 from tests.season.oracle_rights import stead
 
 A_I_3 = "A.I.3"
-CLOSED = {"SETTLED", "DECIDED", "NOTIFIED"}
+CLOSED = {"SETTLED", "WITHDRAWN", "DECIDED", "NOTIFIED"}
 
 
-def dispute_of(known: list[Fact], code: str) -> Any:
+def dispute_of(known: list[Fact], code: str) -> Any:  # noqa: C901 — one case per event
     """Return a disagreement as it stands in its present round."""
     d = SimpleNamespace(
-        stage="EMPTY", matter=None, claimed=None, reserved=set(), voted=None, arose=None
+        stage="EMPTY", matter=None, claimed=None, reserved=set(), voted=None, arose=None, by=None
     )
     for f in known:
         if f["stream"] != f"dispute/{SEASON}/{code}":
@@ -28,16 +28,25 @@ def dispute_of(known: list[Fact], code: str) -> Any:
             d.reserved.add(f["by"][1])
         elif what == "reopened":
             d.stage, d.reserved, d.voted = "RAISED", set(), None
+        elif what == "sent back":
+            d.stage, d.voted = ("RAISED", None) if d.stage == "ESCALATED" else (d.stage, d.voted)
         elif what == "ballot recorded":
             d.voted = f
         elif what == "decision notified" and d.stage not in {"DECIDED", "NOTIFIED"}:
             continue  # what was made known was declared never decided
-        elif what in {"raised", "settled", "escalated", "decided", "decision notified"}:
+        elif what in {
+            "raised",
+            "settled",
+            "withdrawn",
+            "escalated",
+            "decided",
+            "decision notified",
+        }:
             d.stage = "NOTIFIED" if what == "decision notified" else what.upper()
         if what == "raised":
             d.claimed = f["claimed"]
         if what in {"raised", "reopened"}:
-            d.arose = f["on"]
+            d.arose, d.by = f["on"], f.get("member") or f["raised_by"]
     return d
 
 
@@ -87,10 +96,10 @@ def raise_it(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[
     return [fact(code, "raised", matter, claimed=claims)]
 
 
-def simple(what: str, needed: str, *, open_only: bool, before_council: bool) -> Any:
+def simple(what: str, needed: str, *, open_only: bool, before_council: bool) -> Any:  # noqa: C901
     """Return the rule of a step: which field it must tell, and while what it may be taken."""
 
-    def rule(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
+    def rule(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:  # noqa: C901
         code = act.path["dispute"]
         d = dispute_of(known, code)
         at_meeting(known, act, scope, no)
@@ -106,7 +115,13 @@ def simple(what: str, needed: str, *, open_only: bool, before_council: bool) -> 
             no(422, A_I_3)
         if what == "decision notified" and d.stage not in {"DECIDED", "NOTIFIED"}:
             no(422, A_I_3)
+        if what == "withdrawn" and d.stage not in CLOSED and act.by[1] != d.by:
+            no(403, A_I_3)
+        if what == "sent back" and (d.stage != "ESCALATED" or act.body["due"] < act.on):
+            no(422, A_I_3)
         made = [fact(code, what, d.matter)]
+        if what == "reopened" and act.by[2] == "MEMBER":
+            made[0]["member"] = act.by[1]
         if what == "escalated":  # what the council decides on is frozen in the same breath
             made.append(fact(code, "hearing file frozen", d.matter))
         return made
@@ -217,8 +232,9 @@ def against_the_vote(known: list[Fact], cluster: str) -> set[int]:
         if raised["raised_by"] not in roster(known, cluster, day_of_season(raised["on"])):
             continue
         last: dict[str, Fact] = {}
-        for f in of(known, "ballot recorded", "decided", "reopened", stream=raised["stream"]):
-            last = {} if f["what"] == "reopened" else {**last, f["what"]: f}
+        anew = "reopened", "sent back"
+        for f in of(known, "ballot recorded", "decided", *anew, stream=raised["stream"]):
+            last = {} if f["what"] in anew else {**last, f["what"]: f}
             if len(last) == 2 and departs(last["decided"], last["ballot recorded"]):
                 found.add(f["at"])
     return found
@@ -232,6 +248,8 @@ RULES = {
     "dispute.reserve": simple("opinion reserved", "", open_only=False, before_council=False),
     "dispute.settle": simple("settled", "outcome", open_only=True, before_council=True),
     "dispute.escalate": simple("escalated", "reason", open_only=True, before_council=True),
+    "dispute.withdraw": simple("withdrawn", "", open_only=True, before_council=False),
+    "dispute.send-back": simple("sent back", "question", open_only=True, before_council=False),
     "dispute.record-ballot": vote,
     "dispute.decide": decide,
     "dispute.notify": simple(

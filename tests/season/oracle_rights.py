@@ -64,6 +64,10 @@ GRANTING = [
 ]  # fmt: skip
 REGISTRY = [("STANDING_BODY", "council")]
 
+RECORDERS = (
+    "OFFICE", "FINANCE", "INSPECTORATE", "PARTY_ORG_COMMITTEE", "PARTY_INSPECTION",
+    "PARTY_COMMITTEE", "DISTRICT", "SCORER",
+)  # fmt: skip
 WHO: dict[str, list[Any]] = {
     "body.register": REGISTRY,
     "unit.register": REGISTRY,
@@ -141,7 +145,9 @@ WHO: dict[str, list[Any]] = {
     "party-rating.certify-coverage": RATERS,
     "party-rating.cancel": RATERS,
     "dispute.raise": [MEMBER],
-    "dispute.state-position": [MEMBER, *CHAIR, *ABOVE],
+    "dispute.state-position": [MEMBER, *CHAIR, *ABOVE, *((role, "ledger") for role in RECORDERS)],
+    "dispute.withdraw": [MEMBER],
+    "dispute.send-back": [("COUNCIL", "council")],
     "dispute.reserve": [MEMBER],
     "dispute.settle": CHAIR,
     "dispute.escalate": [*CHAIR, ("STANDING_BODY", "council")],

@@ -27,11 +27,14 @@ from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled
+from ledger.projections.rosters import rosters
 from ledger.questions.disagreements.dispute_list import StateAsked, TurnAsked, disputes
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.disagreements.roll_call import last_roll_call, roll_calls
+from ledger.questions.disagreements.stake import agenda_order
+from ledger.questions.disagreements.stake_words import question_of
 from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.directory import names_in_season, standing_bodies
+from ledger.questions.organising.directory import names_in_season, names_now, standing_bodies
 from ledger.questions.organising.persons import Seer, seer
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.working_year.turns import council_ballots
@@ -59,6 +62,7 @@ class _Roll(NamedTuple):
     filled: Filled
     rows: list[RollRow]
     faults: list[tuple[str, str]]
+    units: dict[str, str]
 
 
 @router.get("/seasons/{season}/disputes")
@@ -101,6 +105,11 @@ def _session(
     hats = _hats(ledger, person, season, council, worn) if now else []
     clerk = next((hat for hat in hats if hat.actor.role is Role.STANDING_BODY), None)
     to = seer(ledger, person, ledger.today())
+    sheets = {
+        row.dispute: hearing_sheet(ledger, season, row.dispute, as_of=as_of, valid_on=valid_on)
+        for row in answer.disputes
+        if row.turn and row.turn.role == Role.COUNCIL
+    }
     return render(
         request,
         "disputes.html",
@@ -114,10 +123,9 @@ def _session(
         waiting=sum(row.is_unresolved for row in every.disputes),
         total=len(every.disputes),
         sheets={
-            row.dispute: hearing_sheet(ledger, season, row.dispute, as_of=as_of, valid_on=valid_on)
-            for row in answer.disputes
-            if row.turn and row.turn.role == Role.COUNCIL
+            code: sheets[code] for code in agenda_order({c: s.stake for c, s in sheets.items()})
         },
+        question=question_of,
         ballots=council_ballots(ledger, season) if now and not any(asked) else (),
         levels=[*rules_at_hand(ledger, season).rank],
         sessions=roll_calls(ledger, season, to, Cut(answer.as_of.position, valid_on)),
@@ -155,4 +163,6 @@ def _roll(request: Request, ledger: Ledger, hat: Hat, season: str, council: str,
     form = shared.opened_by(ledger, hat.actor, id_) if (id_ := filled.value("_form")) else None
     code = form.place.get("meeting") if form else None  # votes that stay still cite it
     code = code or Choices(ledger, hat.actor, ACTIONS[HOLD], {"season": season}).new_code("meeting")
-    return _Roll(hat, code, filled, rows, roll_faults(filled, rows))
+    names, clusters = names_now(ledger), rosters(ledger.reckoning(), season, None).values()
+    units = {unit: names.get(unit, unit) for members in clusters for unit, _ in members}
+    return _Roll(hat, code, filled, rows, roll_faults(filled, rows), units)

@@ -1,32 +1,16 @@
-"""What the room sees of a hearing sheet: the two sides, the motion between them, and warnings."""
+"""What the room sees of a hearing sheet: the motion, and warnings before the vote."""
 
-from collections.abc import Container, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.kernel.actors import Role
 from ledger.kernel.values import viet, viet_day
-from ledger.questions.disagreements.dispute_options import FigureOption, Shift
+from ledger.questions.disagreements.dispute_options import FigureOption
 from ledger.questions.disagreements.hearing_sheet import (
     HearingSheet,
     SessionView,
-    SideView,
-    Statement,
 )
-
-_NAMED = 3
-
-
-class Stand(NamedTuple):
-    """A side with its figure, its last words, and what would follow from that figure."""
-
-    side: SideView
-    points: Decimal | None
-    position: int | None
-    """The event that set the figure, or asks for it."""
-    said: Statement | None
-    option: FigureOption | None
 
 
 class Caution(NamedTuple):
@@ -39,37 +23,6 @@ class Caution(NamedTuple):
 def option_of(sheet: HearingSheet, points: Decimal | None) -> FigureOption | None:
     """Return what follows from a figure, if it was supposed."""
     return next((one for one in sheet.consequences.options if one.points == points), None)
-
-
-def foremost(option: FigureOption, unit: str) -> list[Shift]:
-    """Return the shifts that the room sees by name, the disputing unit's first.
-
-    Others that only change rank are left out if the list would be longer than three.
-    """
-    shifts = sorted(option.shifts, key=lambda shift: shift.unit != unit)
-    return [s for s in shifts if len(shifts) <= _NAMED or s.unit == unit or s.gains or s.loses]
-
-
-def stands(sheet: HearingSheet, contested: Container[int] = ()) -> tuple[Stand | None, Stand]:
-    """Return the side that is disagreed with, if there is one, and the side that disagrees.
-
-    Among several others it is the last to have set the disputed figure, else the cluster's head.
-    Words in a `contested` event are quoted only if the side has no others.
-    """
-    matter = sheet.matter
-
-    def set_at(side: SideView, points: Decimal | None) -> int:
-        its = (s for s in side.statements if points is not None and s.points == points)
-        return max((one.event.position for one in its), default=0)
-
-    def stand(side: SideView, points: Decimal | None) -> Stand:
-        spoken = (one for one in reversed(side.statements) if one.says)
-        said = min(spoken, key=lambda one: one.event.position in contested, default=None)
-        return Stand(side, points, set_at(side, points) or None, said, option_of(sheet, points))
-
-    first, *others = sheet.sides
-    other = max(others, key=lambda s: (set_at(s, matter.figure), s.role == Role.HEAD), default=None)
-    return stand(other, matter.figure) if other else None, stand(first, matter.claimed)
 
 
 def motion_of(sheet: HearingSheet, tried: Decimal | None) -> Decimal | None:
@@ -115,5 +68,5 @@ def _of_session(sheet: HearingSheet, session: SessionView | None) -> Iterator[Ca
     if session is None:
         yield Caution("Chưa ghi phiên họp", "Sổ chưa biết ai biểu quyết.")
         return
-    if {sheet.matter.raised_by, sheet.matter.unit} & {*session.members}:
-        yield Caution("Có thành viên trong cuộc", "Phiếu đó được nêu là xung đột lợi ích.")
+    if sheet.interested & {*session.members, *(one.unit for one in session.workplaces)}:
+        yield Caution("Có thành viên trong cuộc", "Người đó có thể không biểu quyết.")

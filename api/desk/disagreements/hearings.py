@@ -4,8 +4,7 @@ The forms on the sheet are those of the acts, sent to the same address as their 
 stored, checked and recorded in the same way.
 """
 
-from collections.abc import Container
-from dataclasses import replace
+from collections.abc import Container, Iterator
 from decimal import Decimal
 from functools import cache, partial
 from typing import Annotated
@@ -15,15 +14,17 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, By, page_router
-from api.desk.disagreements.hearing_stands import cautions, foremost, motion_of, option_of, stands
-from api.desk.disagreements.onward import BALLOT, DECISION, next_matter
+from api.desk.disagreements.hearing_stands import cautions, motion_of, option_of
+from api.desk.disagreements.onward import BALLOT, DECISION, SEND_BACK, next_matter
+from api.desk.disagreements.stake_chart import stake_chart
 from api.desk.forms.fields import drawn, with_file_needed
 from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopened
 from api.desk.hats import Hat
 from api.pages.rendering import CutAsked, Page, called, render
+from api.pages.short_names import short_names
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import DisagreementEscalated, Dispute, DisputeStage
-from ledger.aggregates.dispute.terms import Opinion
+from ledger.aggregates.dispute.terms import OUTCOMES, Opinion
 from ledger.aggregates.meeting import Meeting
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor, Role
@@ -35,12 +36,20 @@ from ledger.ledger import Ledger
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, event_view
+from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
 from ledger.questions.disagreements.roll_call import member_names
+from ledger.questions.disagreements.stake_words import answer_of, at_figure, question_of
 from ledger.questions.inspecting.attribution import objections_at
-from ledger.questions.organising.directory import names_in_season, standing_bodies
+from ledger.questions.organising.directory import (
+    NamesView,
+    names_in_season,
+    names_now,
+    standing_bodies,
+)
 from ledger.questions.organising.persons import seer
 from ledger.questions.organising.present_roles import at_work
+from ledger.questions.working_year.calendar import OwedBy
 
 router = page_router()
 
@@ -50,6 +59,7 @@ _STEPS = {
 }
 """What the head of the cluster can do next, by stage; the council does its part on the sheet."""
 
+_Links = list[tuple[str, str]]
 _AGAIN = "/seasons/{season}/disputes/{dispute}/hearing"
 PAGES.update({BALLOT: f"{_AGAIN}#ballot", DECISION: f"{_AGAIN}#decide"})
 WITH_FIELDS.update((BALLOT, DECISION))
@@ -81,7 +91,6 @@ def hearing_page(
     }
     vote, decision = (reopened(ledger, hats[act], act, request) for act in (BALLOT, DECISION))
     motion = motion_of(answer, figure)
-    after = answer.consequences
     names = names_in_season(ledger, season, **cut._asdict())
     meeting = vote.value("meeting") or meeting
     sitting = next((one for one in answer.sessions if one.code == meeting), answer.session)
@@ -90,6 +99,8 @@ def hearing_page(
     voter, voted = hats[BALLOT], answer.ballot if answer.matter.voted else None
     until = Cut(answer.as_of.position, answer.valid_on)
     contested = {at for one in objections_at(ledger, until) for at in one.events}
+    in_cluster = [one.unit for one in answer.peers] or answer.stake.units
+    steps, for_others = _steps(ledger, caller.person, answer) if now else ([], [])
     return render(
         request,
         "desk/hearing.html",
@@ -103,13 +114,16 @@ def hearing_page(
         members=member_names(ledger, season, to),
         voters=cache(partial(member_names, ledger, season, to, Cut(answer.as_of.position))),
         opinions=names_of(Opinion),
-        stands=stands(answer, contested),
+        short=NamesView({**names, **short_names(in_cluster, names)}, {}),
+        question=question_of(answer),
+        stake_answer=answer_of(answer),
+        chart=stake_chart(answer),
+        at_figure=partial(at_figure, answer.stake),
+        outcomes=OUTCOMES,
         voided=_voided(ledger, Dispute.stream_id(season, dispute), until, contested),
         motion=motion,
-        option=option_of(answer, motion),
-        alike=after.same_award and len({o.rank for o in after.options if not o.refused}) == 1,
+        option_of=partial(option_of, answer),
         cautions=list(cautions(answer, motion, cut.valid_on or ledger.today(), sitting, names)),
-        foremost=foremost,
         sitting=sitting,
         is_sitting=is_sitting,
         sitting_present=ledger.state(Meeting, season, sitting.code).present if sitting else (),
@@ -123,9 +137,8 @@ def hearing_page(
         and next_matter(ledger, voter, season, dispute, voted.meeting, names),
         tried=tried,
         fault=fault,
-        steps=[*_steps(ledger, caller.person, answer), *_unreported(hats[DECISION], answer)]
-        if now
-        else (),
+        steps=[*steps, *_unreported(hats[DECISION], answer)],
+        for_others=for_others,
         voting=hats[BALLOT],
         deciding=hats[DECISION],
         typed={BALLOT: vote, DECISION: decision},
@@ -134,7 +147,6 @@ def hearing_page(
             for act, filled in ((BALLOT, vote), (DECISION, decision))
             for field in (drawn(ACTIONS[act].body, filled) if filled.faults else ())
         },
-        motion_fields=_motion(vote),
         ballot_fields=tuple(
             f.within("ballot") for f in _fields(BALLOT, vote, "document", "dissent")
         ),
@@ -158,22 +170,41 @@ def _voided(ledger: Ledger, stream: str, cut: Cut, contested: Container[int]) ->
     ]
 
 
-def _steps(ledger: Ledger, person: str, answer: HearingSheet) -> list[tuple[str, str]]:
-    """Return the next acts of a head whose turn it is, or of the clerk who enters them."""
-    turn, held = answer.matter.turn, at_work(ledger, person, ledger.today()).roles
-    if turn is None or turn.code is None:
-        return []
-    acts = _STEPS.get(DisputeStage(answer.matter.stage), ())
-    place = {"season": answer.season, "dispute": answer.dispute}
-    if (turn.role, turn.code) in {(r.role.value, r.body) for r in held}:
-        hat = Hat(Actor(person=person, body=turn.code, role=Role(turn.role)))
-        return [(ACTIONS[act].says, hat.form_of(act, **place)) for act in acts]
-    clerk = _hat(ledger, person, "dispute.notify", answer.council) if turn.role == "HEAD" else None
-    return [
-        (f"Ghi thay: {ACTIONS[act].says}", clerk.form_of(act, **place, on_behalf_of=turn.code))
-        for act in acts
-        if clerk
-    ]
+def _steps(ledger: Ledger, person: str, answer: HearingSheet) -> tuple[_Links, _Links]:
+    """Return the reader's next acts, and the further ones that a clerk can enter from papers."""
+    held = at_work(ledger, person, ledger.today(), answer.season).roles
+    actors = [Actor(person=person, body=role.body, role=role.role) for role in held]
+    clerk, own, further = _hat(ledger, person, "dispute.notify", answer.council), _Links(), _Links()
+    state, names = ledger.state(Dispute, answer.season, answer.dispute), names_now(ledger)
+    for owed, act in _possible(answer.matter, state, answer.council):
+        says, place = ACTIONS[act].says, {"season": answer.season, "dispute": answer.dispute}
+        if by := next(filter(owed.is_owed_by, actors), None):
+            is_usual = act != SEND_BACK or (state.ballot and state.ballot.sends_back)
+            (own if is_usual else further).append((says, Hat(by).form_of(act, **place)))
+        elif clerk and owed.code and clerk.enters(act):
+            is_turn = owed == answer.matter.turn and act in _STEPS.get(state.stage, ())
+            whose = "Ghi thay" if is_turn else names.get(owed.code, owed.code)
+            stead = f"{owed.code}:{owed.role}" if owed.role == Role.MEMBER else owed.code
+            link = f"{whose}: {says}", clerk.form_of(act, **place, on_behalf_of=stead)
+            (own if is_turn else further).append(link)
+    return [*dict(own).items()], further
+
+
+def _possible(row: DisputeRow, state: Dispute, council: str) -> Iterator[tuple[OwedBy, str]]:
+    """Yield who can move a disagreement on, and by which act; the vote and decision have forms."""
+    if row.turn and not state.is_with_council:
+        yield from ((row.turn, act) for act in _STEPS.get(state.stage, ()))
+    if row.referred_to:
+        yield row.referred_to, "dispute.state-position"
+    if state.is_with_council:
+        yield OwedBy(role=Role.COUNCIL, role_name=Role.COUNCIL.viet, code=council), SEND_BACK
+    for party in row.parties:
+        if not state.is_closed:
+            yield party, "dispute.state-position"
+        if not state.is_closed and (party.role, party.code) == (Role.MEMBER, state.brought_by):
+            yield party, "dispute.withdraw"
+        if row.unapplied is not None and party.role != Role.MEMBER:
+            yield party, "dispute.reopen"
 
 
 def _unreported(hat: Hat | None, answer: HearingSheet) -> list[tuple[str, str]]:
@@ -208,13 +239,6 @@ def _hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
     ]
     own = next((hat for hat in hats if hat.may(act)), None)
     return own or next((hat for hat in hats if hat.enters(act)), None)
-
-
-def _motion(vote: Filled) -> tuple[FormField, ...]:
-    """Return the field for what is voted on where no points are in dispute."""
-    (motion,) = _fields(BALLOT, vote, "motion")
-    outcome = next(part for part in motion.parts if part.name == "motion.outcome")
-    return (replace(outcome, label=motion.label, hint=motion.hint),)
 
 
 def _as_voted(answer: HearingSheet) -> Filled:

@@ -15,11 +15,13 @@ from ledger.aggregates.scorecard.stages import CardStage
 from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import takes
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.disagreements.stake import agenda_order, stake_of
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.working_year.turns import council_ballots
 
 BALLOT, DECISION = "dispute.record-ballot", "dispute.decide"
-IN_SESSION = frozenset({BALLOT, DECISION, AWARD_BALLOT})
+SEND_BACK = "dispute.send-back"
+IN_SESSION = frozenset({BALLOT, DECISION, SEND_BACK, AWARD_BALLOT})
 """The acts that are recorded while the council watches."""
 
 
@@ -43,6 +45,9 @@ def after_act(
     if state and state.is_with_council and ballot:
         if not ballot.ballot.carried:
             steps.append(("Biểu quyết phương án khác", _sheet(season, heard, meeting)))
+        elif ballot.sends_back:
+            form = hat.form_of(SEND_BACK, season=season, dispute=heard, meeting=meeting)
+            steps.append(("Ghi điều cần làm rõ và hạn", form))
         elif hat.may(DECISION) or hat.enters(DECISION):
             steps.append(("Ghi quyết định về ý kiến này", f"{_sheet(season, heard)}#decide"))
     if act == DECISION and not ballot and hat.enters(DECISION):  # typed from the minutes
@@ -71,7 +76,11 @@ def next_matter(
     ledger: Ledger, hat: Hat, season: str, heard: str, meeting: str | None, names: Mapping[str, str]
 ) -> tuple[str, str]:
     """Return the next disagreement to vote on, else a ballot on an award, else the agenda."""
-    rows = disputes(ledger, season, turn="COUNCIL").disputes
+    waiting, read = disputes(ledger, season, turn="COUNCIL").disputes, ledger.reckoning()
+    order = agenda_order(
+        {r.dispute: stake_of(read, read.state(Dispute, season, r.dispute)) for r in waiting}
+    )
+    rows = sorted(waiting, key=lambda row: order.index(row.dispute))
     at = next((n for n, row in enumerate(rows) if row.dispute == heard), 0)
     for row in (*rows[at:], *rows[:at]):
         if row.dispute != heard and not row.voted:

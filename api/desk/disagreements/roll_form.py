@@ -29,6 +29,7 @@ class RollRow(NamedTuple):
     attendance: str = "PRESENT"
     carried: bool = False
     has_title: bool = True
+    unit: str = ""
 
 
 def roll_rows(ledger: Ledger, council: str, last: RollCall | None, filled: Filled) -> list[RollRow]:
@@ -37,8 +38,9 @@ def roll_rows(ledger: Ledger, council: str, last: RollCall | None, filled: Fille
     rows = list(typed_rows(filled))
     if not rows:
         rows = [
-            RollRow(n, code, title=seat.title, attendance="PRESENT" if seat.attendance else "NONE")
+            RollRow(n, code, title=seat.title, attendance=came, unit=seat.unit or "")
             for n, (code, seat) in enumerate(sat.items())
+            for came in ["PRESENT" if seat.attendance else "NONE"]
         ]
         rows += [RollRow(len(sat) + n, "") for n in range(1 if sat else _FIRST_ROWS)]
     free = _free_codes(ledger, council, {*sat, *(row.member for row in rows)})
@@ -70,11 +72,11 @@ def with_free_members(ledger: Ledger, council: str, typed: Typed) -> Typed:
 def typed_rows(filled: Filled) -> Iterator[RollRow]:
     """Yield the rows that the page sent, empty ones too; none for a form from elsewhere."""
     for n in filled.rows(ROWS) if filled.below(f"{ROWS}.") else ():
-        member, name, title, attendance, carried = (
+        member, name, title, attendance, carried, unit = (
             filled.value(f"{ROWS}.{n}.{part}").strip()
-            for part in ("member", "name", "title", "attendance", "carried")
+            for part in ("member", "name", "title", "attendance", "carried", "unit")
         )
-        yield RollRow(n, member, name, title, attendance or "PRESENT", bool(carried))
+        yield RollRow(n, member, name, title, attendance or "PRESENT", bool(carried), unit=unit)
 
 
 def with_attendance(typed: Typed) -> Typed:
@@ -86,6 +88,9 @@ def with_attendance(typed: Typed) -> Typed:
             continue
         if is_member:
             fields.append(("members", row.member))
+        if is_member and row.unit:
+            at = f"workplaces.{row.number}"
+            fields += [(f"{at}.member", row.member), (f"{at}.unit", row.unit)]
         if listed := {"PRESENT": "present", "IN_WRITING": "absent_in_writing"}.get(row.attendance):
             fields.append((listed, row.member))
         stays = is_member or row.member == filled.value("secretary")

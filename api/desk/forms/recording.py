@@ -15,7 +15,8 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.desk.correcting.wrong_entry import is_correction, left_as_typed
-from api.desk.disagreements.onward import IN_SESSION, after_act
+from api.desk.disagreements.ending_form import with_motion
+from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
 from api.desk.forms.beside_tables import letter_in
 from api.desk.forms.cited_again import with_details
@@ -65,7 +66,11 @@ from ledger.office.desk.papers import departures, outdated_among
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.awarding.loose_ends import left_open
-from ledger.questions.disagreements.vote_warnings import absent_voters, off_the_session
+from ledger.questions.disagreements.vote_warnings import (
+    absent_voters,
+    interested_voters,
+    off_the_session,
+)
 from ledger.questions.organising.directory import names_now, names_over_time, season_in_words
 from ledger.questions.organising.namesakes import namesakes_made
 from ledger.questions.organising.regulation_change import regulation_change
@@ -149,7 +154,9 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
     sheet = None if corrects else SHEETS.get(act)
     typed = with_rows(sent.typed, sent.own.get("_do", ""))
     typed = sheet.cleaned(typed) if sheet else typed
-    typed = with_attendance(typed) if act == HOLD else typed
+    typed = (
+        with_attendance(typed) if act == HOLD else with_motion(typed) if act == BALLOT else typed
+    )
     opened = _number(sent.own.get("_opened", ""))
     if any(name.endswith(".file") and value for name, value in typed):
         begun = forms.form(
@@ -245,6 +252,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
             *signed.notices,
             *_flaws(own),
             *absent_voters(ledger, own),
+            *interested_voters(ledger, own),
             *off_the_session(ledger, own),
             *left_open(ledger, events, names),
         ],

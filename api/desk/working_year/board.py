@@ -52,7 +52,11 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
     presented = shared.presented(ledger, begun)
     ready = [f for f in begun if f.id in presented and presented[f.id].person != hat.actor.person]
     waiting = open_turns(ledger, season, hat.actor) if cut == (None, None) else ()
-    tasks = of_turns(((t, address_of(t, season, f"/desk/{hat.written}")) for t in waiting), season)
+    tasks = of_turns(
+        ((t, address_of(t, season, f"/desk/{hat.written}")) for t in waiting),
+        season,
+        ledger.today(),
+    )
     tasks += of_duties(ledger, hat, season, answer.own)
     if hat.actor.role in {Role.MEMBER, Role.HEAD} and cut == (None, None):
         tasks += of_inquiries(ledger, hat.actor.person, hat.actor.body)

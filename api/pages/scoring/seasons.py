@@ -20,6 +20,7 @@ from api.pages.awarding.pipeline import Pipeline, pipeline_of
 from api.pages.rendering import CutAsked, Page, PageCut, address, render
 from api.pages.scoring import season_summary as summary
 from api.pages.scoring.dots import MANY, DotChart, dot_chart
+from api.pages.scoring.units import raising
 from api.pages.starting.places import next_season_link
 from api.pages.watching import watched
 from ledger.journal.journal import Cut
@@ -184,6 +185,7 @@ def standings_page(
         usual=max(stages.items(), key=lambda stage: stage[1], default=(None, 0)),
         awards=awards,
         graded=bool(rules.grades),
+        disagreeing=cut == (None, None) and raising(request, ledger, season, "RANKING", units),
         verdicts={(e.unit, v.requested): v for e in verdicts for v in e.verdicts},
         lowered={e.unit: e.lowered for e in verdicts},
         ties={rank for rank, n in Counter(row.rank for row in answer.rows).items() if n > 1},

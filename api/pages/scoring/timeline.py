@@ -47,6 +47,8 @@ _MILESTONES = {
     "reprimand.batch-forwarded": Milestone("warning", "Phê bình"),
     "reprimand.document-withdrawn": Milestone("paper", "Thu hồi phê bình"),
     "dispute.disagreement-settled": Milestone("speech", "Thống nhất"),
+    "dispute.disagreement-withdrawn": Milestone("speech", "Rút ý kiến"),
+    "dispute.disagreement-sent-back": Milestone("speech", "Trả lại để làm rõ"),
     "dispute.opinion-reserved": Milestone("speech", "Bảo lưu"),
     "scorecard.self-score-missing": Milestone("missing", "Không tự chấm"),
     "scorecard.returned": Milestone("missing", "Trả lại phiếu"),

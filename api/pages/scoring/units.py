@@ -188,6 +188,7 @@ def eligibility_page(
         answer=answer,
         names=names,
         top=highest(ledger, answer),
+        disagreeing=cut == (None, None) and raising(request, ledger, season, "ELIGIBILITY", [unit]),
         lost=dict(ties_to_tell(ledger, answer, answer.as_of.position)),
     )
 
@@ -231,6 +232,19 @@ def _own_desk(
         return None
     card = Scorecard.folded(Scorecard.stream_id(season, unit), whole.history)
     return OwnDesk(role, card, [one.row for one in course.disagreements])
+
+
+def raising(
+    request: Request, ledger: Ledger, season: str, kind: str, units: Sequence[str]
+) -> str | None:
+    """Return the form on which the reader's unit disagrees, if it is among some units."""
+    caller = getattr(request.state, "caller", None)
+    roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
+    for role in roles:
+        if role.role is Role.MEMBER and role.cluster and role.body in units:
+            given = {"season": season, "cluster": role.cluster, "unit": role.body, "kind": kind}
+            return f"{address(desk(role))}/acts/dispute.raise?{urlencode(given)}"
+    return None
 
 
 def _objecting(request: Request, ledger: Ledger, card: Explanation) -> str | None:

@@ -119,7 +119,7 @@ def _tasks(ledger: Ledger, place: RoleOverview, hat: Hat) -> list[Task]:
     season, cluster = place.season, place.role.cluster
     if season is None:
         return []
-    tasks = of_objections(ledger, hat.actor, season) + of_turns(place.turns, season)
+    tasks = of_objections(ledger, hat.actor, season) + of_turns(place.turns, season, ledger.today())
     if not cluster and place.role.role is not Role.ADMIN:
         tasks += of_duties(ledger, hat, season, board(ledger, season, hat.actor).own)
     return tasks + [

@@ -113,12 +113,13 @@ def agenda(
     return Agenda(live[:shown], live[shown:], now[len(live) :], presented, left)
 
 
-def of_turns(turns: Iterable[tuple[Turn, str]], season: str) -> list[Task]:
-    """Return the tasks that have no day."""
+def of_turns(turns: Iterable[tuple[Turn, str]], season: str, today: date) -> list[Task]:
+    """Return the tasks that no calendar has; a disagreement or complaint outlasts its season."""
     drafts = f"/seasons/{season}/papers/dispute-decision"
     return [
         Task(
-            t.says, path, season, t.cluster, t.units, t.act,
+            t.says, path, season, t.cluster, t.units, t.act, t.due, days_late(t.due, today),
+            lasting=bool(t.dispute or "complaint" in t.asked),
             draft=address(f"{drafts}/{t.dispute}") + "?format=docx" if t.voted else None,
         )
         for t, path in turns

@@ -10,6 +10,7 @@ from urllib.parse import urlencode
 
 from starlette.requests import Request
 
+from ledger.aggregates.dispute import Dispute
 from ledger.audit.signals.query import signals
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import viet
@@ -17,6 +18,7 @@ from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
 from ledger.questions.disagreements.roll_call import roll_calls
+from ledger.questions.disagreements.stake import stake_of
 from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.organising.directory import directory, names_now
 from ledger.questions.organising.persons import NOBODY
@@ -88,10 +90,12 @@ def _first_signal(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
 
 
 def _waiting_matter(ledger: Ledger, by: Actor, role: PresentRole) -> Cast | None:
-    """Return the disagreement that has waited longest for the council's vote, or else another."""
+    """Return a disagreement that waits for the vote, first one on which an award hangs."""
     for season in role.seasons:
         rows = [row for row in disputes(ledger, season).disputes if row.claimed is not None]
-        rows.sort(key=lambda row: (not (row.turn and row.turn.role == Role.COUNCIL), row.voted))
+        read, waiting = ledger.reckoning(), {r.dispute for r in rows if r.stage == "ESCALATED"}
+        hang = {c for c in waiting if stake_of(read, read.state(Dispute, season, c)).awards}
+        rows.sort(key=lambda row: (row.dispute not in waiting, row.voted, row.dispute not in hang))
         if rows:
             held = [one.meeting for one in roll_calls(ledger, season, NOBODY)]
             at = f"?{urlencode({'meeting': held[-1]})}" if held else ""
@@ -154,7 +158,7 @@ TOURS: Mapping[str, Tour] = {
         ),
         TourStep(
             "Nghe hai bên, biểu quyết",
-            "Nhập mức điểm, ghi phiếu từng người rồi bấm kiểm tra.",
+            "Xem Cờ về đơn vị nào ở mỗi mức điểm. Chọn phương án, ghi phiếu rồi bấm kiểm tra.",
             "/seasons/{season}/disputes/{dispute}/hearing{at}", "hearing.html",
         ),
         _CHECK,

@@ -9,6 +9,7 @@ from typing import Annotated, Any
 from pydantic import BeforeValidator, create_model
 
 from ledger.acts.act import Desk, act
+from ledger.acts.combined import Combined
 from ledger.acts.faults import at_places
 from ledger.acts.lookups import (
     after_what,
@@ -19,7 +20,21 @@ from ledger.acts.lookups import (
 )
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason, Seen
 from ledger.acts.offering import AT_ANY_MEETING, IN_SESSION, Offering
-from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, MEMBER, STANDING_BODY
+from ledger.acts.rights import (
+    COUNCIL,
+    DELEGATED,
+    DISTRICT,
+    FINANCE,
+    HEAD,
+    INSPECTORATE,
+    MEMBER,
+    OFFICE,
+    PARTY_COMMITTEE,
+    PARTY_INSPECTION,
+    PARTY_ORG_COMMITTEE,
+    SCORER,
+    STANDING_BODY,
+)
 from ledger.acts.scoring.scorecards import CARD
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import (
@@ -37,11 +52,16 @@ from ledger.aggregates.dispute import (
     Motion,
 )
 from ledger.aggregates.dispute.terms import (
+    OUTSIDE_FACTS,
     ClaimedPoints,
+    Clarification,
     CouncilOutcome,
     DisputedAt,
     DisputeKind,
     Dissent,
+    ProposedPoints,
+    ReportBy,
+    SettledPoints,
     Settlement,
     Statement,
 )
@@ -50,7 +70,6 @@ from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
 from ledger.kernel.actors import Role
-from ledger.kernel.events import Event
 from ledger.kernel.fields import Called, blank_counts
 from ledger.kernel.refusals import Moved, Refused
 from ledger.kernel.terms import (
@@ -65,17 +84,25 @@ from ledger.kernel.terms import (
     ReasonText,
     SeasonCode,
     UnitCode,
+    WithDeputy,
 )
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Value, viet, viet_day
+from ledger.projections.history import units_of
 from ledger.questions.disagreements.dispute_list import arose_on
-from ledger.questions.disagreements.hearing import prepared, procedure_heard
+from ledger.questions.disagreements.disputed import outside_fact
+from ledger.questions.disagreements.hearing import papers, prepared, procedure_heard
 from ledger.questions.working_year.dossier import Upto
 from ledger.rulebook.steps import asks_for_report
 
 DISPUTE = Dispute.stream_template
 OF_DISPUTE = "seasons/{season}/disputes/{dispute}"
 COLLECTIVE = clause_about("dispute.council")
+_RECORDERS = (
+    OFFICE, FINANCE, INSPECTORATE, PARTY_ORG_COMMITTEE, PARTY_INSPECTION, PARTY_COMMITTEE, DISTRICT,
+    SCORER,
+)  # fmt: skip
+"""The other bodies whose scores, ratings and documents can be disputed."""
 
 
 def _with_noughts(given: object) -> object:
@@ -140,9 +167,11 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     sent = [r for r in card.past if of_figure and isinstance(r.facts, SelfScoreSubmitted)][:1]
     if disputed is not None:
         spoken_of = desk.ledger.journal.at(disputed, "disputed")
+        is_outside = spoken_of.topic.startswith(OUTSIDE_FACTS) and unit in units_of(spoken_of)
         if desk.faults.check(
-            spoken_of.stream == card.stream,
-            f"sự kiện số {disputed} không thuộc phiếu của đơn vị",
+            spoken_of.stream == card.stream or is_outside,
+            f"sự kiện số {disputed} không thuộc phiếu của đơn vị, cũng không phải là xếp loại, "
+            "phê bình hay kỷ luật đối với đơn vị",
             under=COLLECTIVE,
             field="disputed",
         ):
@@ -204,8 +233,9 @@ def _must_be_scored(
     says="Trình bày quan điểm về ý kiến khác nhau",
     records="dispute.position-stated",
     about="dispute.council",
-    may=(MEMBER, HEAD, DELEGATED, STANDING_BODY, COUNCIL),
+    may=(MEMBER, HEAD, DELEGATED, STANDING_BODY, COUNCIL, *_RECORDERS),
     stream=DISPUTE,
+    offer=Offering(when=lambda d: d.awaits or not d.is_closed, only_by=lambda d: d.awaits),
 )
 def state_position(
     desk: Desk,
@@ -214,10 +244,38 @@ def state_position(
     *,
     statement: Annotated[Statement | None, Needed("phải ghi quan điểm")] = None,
     documents: Documents = (),
+    points: ProposedPoints | None = None,
 ) -> Receipt:
-    """State the position of the author's unit or body."""
+    """State the position of the author's unit or body; after the decision, answer its referral."""
+    if points is not None:
+        _figure_replaced(desk, season, desk.ledger.state(Dispute, season, dispute), points)
+    by = desk.mandate.by.body
     return desk.on(Dispute, season, dispute).decide(
-        lambda d: d.state_position(desk.mandate.by.body, statement=statement, documents=documents)
+        lambda d: d.state_position(by, statement=statement, documents=documents, points=points)
+    )
+
+
+@act(
+    "dispute.withdraw",
+    OF_DISPUTE + "/withdrawals",
+    says="Rút ý kiến khác nhau",
+    records="dispute.disagreement-withdrawn",
+    about="dispute.council",
+    may=(MEMBER,),
+    stream=DISPUTE,
+    offer=Offering(only_by=lambda dispute: dispute.brought_by),
+)
+def withdraw(
+    desk: Desk,
+    season: SeasonCode,
+    dispute: Code,
+    *,
+    reason: ReasonText | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Withdraw the disagreement that the author's unit raised or reopened."""
+    return desk.on(Dispute, season, dispute).decide(
+        lambda d: d.withdraw(desk.mandate.by.body, reason=reason, document=document)
     )
 
 
@@ -245,23 +303,19 @@ def reserve(
 ) -> Receipt:
     """Keep the opinion of the author's unit on record."""
     at = meeting_named(desk, season, meeting)
-    return _at_meeting(
-        desk,
-        DISPUTE.format(season=season, dispute=dispute),
-        at,
-        lambda d: d.reserve(desk.mandate.by.body, reason=reason, meeting=at.stream if at else None),
+    known = desk.ledger.state(Dispute, season, dispute)
+    receipt = desk.on(Dispute, season, dispute).decide(
+        lambda d: d.reserve(desk.mandate.by.body, reason=reason, meeting=at.stream if at else None)
     )
+    return _at_meeting(desk, known, at, receipt)
 
 
-def _at_meeting(
-    desk: Desk, stream: str, at: Meeting | None, decision: Callable[[Dispute], Event]
-) -> Receipt:
-    """Record what a cluster did at a meeting, with a warning if that lies before the disagreement.
+def _at_meeting(desk: Desk, dispute: Dispute, at: Meeting | None, receipt: Receipt) -> Receipt:
+    """Return a receipt, with a warning if its meeting lies before the disagreement.
 
     This is not refused: one that was raised there may have been entered later without naming it.
     """
-    arose = arose_on(desk.ledger, desk.state(Dispute, stream)) if at else date.min
-    receipt = desk.decide(Dispute, stream, decision)
+    arose = arose_on(desk.ledger, dispute) if at else date.min
     if at is None or at.held_on is None or at.held_on >= arose:
         return receipt
     says = (
@@ -287,16 +341,38 @@ def settle(
     dispute: Code,
     *,
     outcome: Annotated[Settlement | None, Needed("phải nêu kết quả thống nhất")] = None,
+    points: Annotated[SettledPoints | None, NeededWhen("khi thống nhất một mức điểm")] = None,
+    documents: Annotated[Documents, NeededWhen("khi đổi điểm ngoài họp trừ bị")] = (),
     meeting: MeetingCode | None = None,
+    with_deputy: WithDeputy = False,
 ) -> Receipt:
-    """Record that the cluster settled the disagreement itself."""
-    at = meeting_named(desk, season, meeting)
-    return _at_meeting(
-        desk,
-        DISPUTE.format(season=season, dispute=dispute),
-        at,
-        lambda d: d.settle(outcome=outcome, meeting=at.stream if at else None),
-    )
+    """Record that the cluster settled the disagreement itself.
+
+    Other `points` than the card has are set by an adjustment in the same transaction, under its
+    rights and locks. Without `documents`, that cites those which the sides presented.
+    """
+    at, whole = meeting_named(desk, season, meeting), Combined(desk)
+    known = desk.ledger.state(Dispute, season, dispute)
+    matter, figure = known.matter, _figure_replaced(desk, season, known, points)
+    if matter and known.is_with_cluster and points not in {None, figure} and not desk.faults:
+        shown = [paper for r in known.past for paper in papers(r.facts, None)]
+        whole.put(
+            "scorecard.adjust", (), unit=matter.unit, criterion=matter.criterion, points=points,
+            seen=figure, reason=outcome or "-", documents=documents or [*dict.fromkeys(shown)],
+            meeting=meeting if at and at.kind is MeetingKind.PREPARATORY else None,
+            with_deputy=with_deputy,
+        )  # fmt: skip
+    decision = partial(
+        Dispute.settle, outcome=outcome, meeting=at.stream if at else None, points=points,
+        documents=documents,
+    )  # fmt: skip
+    with whole.part() as part:
+        part.decide(Dispute, known.stream, decision)
+    receipt = _at_meeting(desk, known, at, whole.record())
+    if points is not None or figure is None or known.claimed in {None, figure}:
+        return receipt
+    says = f"không ghi mức điểm đã thống nhất, nên phiếu vẫn giữ {viet(figure)} điểm"
+    return receipt._replace(notices=(*receipt.notices, says))
 
 
 @act(
@@ -391,6 +467,8 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     session = (
         CouncilSession(held.stream, held.members, held.quorate, held.quorum_of) if held else None
     )
+    units = {one.member: one.unit for one in held.workplaces} if held else {}
+    votes = tuple(v.model_copy(update={"unit": v.unit or units.get(v.member)}) for v in votes)
     figure = _moved_from(desk, season, known, motion) if motion else None
     receipt = desk.decide(
         Dispute,
@@ -431,24 +509,31 @@ def _session(desk: Desk, season: str, code: str | None, dispute: Dispute) -> Mee
 def _moved_from(desk: Desk, season: str, dispute: Dispute, motion: Motion) -> Decimal | None:
     """Return the points that a motion would replace. Refused: no decision could adopt it."""
     desk.faults.check(
-        (motion.points is None) != (motion.outcome is None),
-        "phương án biểu quyết là một mức điểm, hoặc một hướng giải quyết, một trong hai",
+        [motion.points, motion.outcome, motion.back].count(None) == len(Motion.model_fields) - 1,
+        "phương án biểu quyết là một mức điểm, một hướng giải quyết, hoặc trả lại; hãy chọn một",
         under=COLLECTIVE,
         field="motion",
     )
-    if motion.points is None or dispute.matter is None:
+    if motion.points is None:
+        return None
+    return _figure_replaced(desk, season, dispute, motion.points, "motion")
+
+
+def _figure_replaced(
+    desk: Desk, season: str, dispute: Dispute, points: Decimal | None, *path: str
+) -> Decimal | None:
+    """Return the disputed line's present points. Refused: it cannot have the proposed ones."""
+    if dispute.matter is None:
         return None
     card = desk.state(Scorecard, CARD.format(season=season, unit=dispute.matter.unit))
     criterion = dispute.matter.criterion or ""
-    with desk.faults.at("motion"):
-        if criterion not in card.leaves:
-            raise Refused(
-                "ý kiến này không nói về điểm của một tiêu chí; hãy chọn hướng giải quyết",
-                under=COLLECTIVE,
-                field="points",
-            )
-        card.leaves[criterion].check(criterion, motion.points)
-    return card.figure(criterion, Layer.COUNCIL)
+    with desk.faults.at(*path):
+        if points is not None and criterion not in card.leaves:
+            says = "ý kiến này không nói về điểm của một tiêu chí; hãy để trống mức điểm"
+            raise Refused(says, under=COLLECTIVE, field="points")
+        if points is not None:
+            card.leaves[criterion].check(criterion, points)
+    return card.figure(criterion, Layer.COUNCIL) if criterion in card.leaves else None
 
 
 def _compared(receipt: Receipt, before: Dispute) -> Receipt:
@@ -460,6 +545,36 @@ def _compared(receipt: Receipt, before: Dispute) -> Receipt:
         return receipt
     says = f"quyết định khác với kết quả biểu quyết: {voted.motion_words()}"
     return receipt._replace(notices=(*receipt.notices, says))
+
+
+@act(
+    "dispute.send-back",
+    OF_DISPUTE + "/returns",
+    says="Trả lại ý kiến khác nhau để làm rõ",
+    records="dispute.disagreement-sent-back",
+    about="dispute.council",
+    may=(COUNCIL,),
+    stream=DISPUTE,
+    offer=Offering(when=lambda dispute: dispute.is_with_council, meetings=IN_SESSION),
+)
+def send_back(
+    desk: Desk,
+    season: SeasonCode,
+    dispute: Code,
+    *,
+    question: Annotated[Clarification | None, Needed("phải nêu điều cần làm rõ")] = None,
+    due: Annotated[ReportBy | None, Needed("phải nêu hạn báo cáo lại")] = None,
+    meeting: MeetingCode | None = None,
+    document: Document | None = None,
+) -> Receipt:
+    """Send the disagreement back to the cluster, which settles it or reports it again."""
+    held = _session(desk, season, meeting, desk.ledger.state(Dispute, season, dispute))
+    at = held.stream if held else None
+    return desk.on(Dispute, season, dispute).decide(
+        lambda d: d.send_back(
+            question=question, due=due, on=desk.mandate.on, meeting=at, document=document
+        )
+    )
 
 
 class Decided(Value):
@@ -526,6 +641,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         Effect(unit=e.unit, criterion=e.criterion, before=e.seen, after=e.points) for e in effects
     ]
     units = tuple(dict.fromkeys(e.unit for e in effects if e.unit in ours))
+    fact = outside_fact(known, desk.ledger.journal.below)
     decided = Act(
         Dispute,
         stream,
@@ -539,6 +655,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
             meeting=held.stream if held else None,
             voters_from=voters_from,
             needs_report=asks_for_report(desk.scope.rules),
+            fact_of=fact.entered_for or fact.by.body if fact else None,
         ),
     )
 
@@ -608,7 +725,7 @@ def reopen(
     reason: Reason = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Reopen a settled or decided disagreement; the old decision applies until the next one."""
+    """Reopen a disagreement that has ended; the old decision applies until the next one."""
     return desk.on(Dispute, season, dispute).decide(
         lambda d: d.reopen(reason=reason, document=document)
     )

@@ -6,7 +6,7 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, PRIVATE, Desk, act
-from ledger.acts.lookups import registered, rules
+from ledger.acts.lookups import registered, registered_units, rules
 from ledger.acts.needed import NeededWhen
 from ledger.acts.offering import Offering
 from ledger.acts.organising.names import NamedMember, naming
@@ -25,6 +25,7 @@ from ledger.aggregates.meeting.terms import (
     Present,
     Secretary,
     StandingBodyCame,
+    Workplaces,
 )
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
@@ -143,6 +144,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
     secretary: Annotated[Secretary | None, JUDGES_OTHERS] = None,
     persons: Annotated[Persons, JUDGES_OTHERS] = (),
     appointment: MembersAppointed | None = None,
+    workplaces: Annotated[Workplaces, MANY, JUDGES_OTHERS] = (),
 ) -> Receipt:
     """Record a meeting with its attendance, by the roster of the day it was held.
 
@@ -173,7 +175,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
     registered(desk, strangers, "present", under=quorum)
     share = share_needed(rules(desk), council=kind is MeetingKind.COUNCIL)
     attendance = Attendance(
-        members, present, chair, absent_in_writing, standing_body_present, secretary
+        members, present, chair, absent_in_writing, standing_body_present, secretary, workplaces
     )
     _check_persons(desk, kind, attendance, persons)
     names = naming(desk, desk.scope.council or "", persons)
@@ -200,11 +202,16 @@ def _check_persons(
     desk: Desk, kind: MeetingKind, attendance: Attendance, persons: Sequence[NamedMember]
 ) -> None:
     """Refuse names of those who have no part in a session, and a secretary whom nobody knows."""
-    members, secretary = attendance.members, attendance.secretary
+    members, secretary, places = attendance.members, attendance.secretary, attendance.workplaces
     if kind is not MeetingKind.COUNCIL:
         desk.faults.check(not persons, "chỉ ghi với phiên họp Hội đồng", field="persons")
         desk.faults.check(not secretary, "chỉ ghi với phiên họp Hội đồng", field="secretary")
+        desk.faults.check(not places, "chỉ ghi với phiên họp Hội đồng", field="workplaces")
         return
+    registered_units(desk, [one.unit for one in places], "workplaces")
+    for n, place in enumerate(places):
+        says = f"{place.member} không là thành viên"
+        desk.faults.check(place.member in members, says, path=("workplaces", n))
     for n, one in enumerate(persons):
         says = f"{one.member} không là thành viên, cũng không là thư ký"
         desk.faults.check(one.member in {*members, secretary}, says, path=("persons", n))

@@ -2,7 +2,9 @@
 
     DisagreementRaised -> PositionStated*, OpinionReserved*
       -> DisagreementSettled                                      the cluster agreed after all
+      -> DisagreementWithdrawn                                    the unit gave up
       -> DisagreementEscalated, HearingFileFrozen                 what the council decides on
+           -> BallotRecorded* -> DisagreementSentBack -> …        the cluster finds out more
            -> BallotRecorded* -> CouncilDecisionIssued -> CouncilDecisionNotified*
       -> DisagreementReopened -> …                                a new round of the same
       disagreement
@@ -18,6 +20,7 @@ Stream: `dispute/<season>/<code>`.
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from datetime import date
 from decimal import Decimal
 from enum import StrEnum
 from typing import Literal, Self
@@ -29,7 +32,9 @@ from ledger.aggregates.dispute.events import (
     DisagreementEscalated,
     DisagreementRaised,
     DisagreementReopened,
+    DisagreementSentBack,
     DisagreementSettled,
+    DisagreementWithdrawn,
     DisputeEvent,
     Effect,
     Matter,
@@ -50,9 +55,10 @@ from ledger.aggregates.dispute.hearing import (
     decision_flaws,
 )
 from ledger.aggregates.dispute.terms import Outcome
+from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.refusals import Faults, Refused, WrongStage
-from ledger.kernel.values import DocumentRef
+from ledger.kernel.refusals import Faults, NotAllowed, Refused, WrongStage
+from ledger.kernel.values import DocumentRef, viet_day
 
 
 class DisputeStage(StrEnum):
@@ -64,6 +70,7 @@ class DisputeStage(StrEnum):
     ESCALATED = "ESCALATED"
     DECIDED = "DECIDED"
     NOTIFIED = "NOTIFIED"
+    WITHDRAWN = "WITHDRAWN"
 
     @property
     def viet(self) -> str:
@@ -75,10 +82,13 @@ class DisputeStage(StrEnum):
             "ESCALATED": "đã báo cáo xin ý kiến Hội đồng",
             "DECIDED": "Hội đồng đã quyết định",
             "NOTIFIED": "đã thông báo quyết định",
+            "WITHDRAWN": "đơn vị đã rút ý kiến",
         }[self]
 
 
-CLOSED = frozenset({DisputeStage.SETTLED, DisputeStage.DECIDED, DisputeStage.NOTIFIED})
+CLOSED = frozenset(
+    {DisputeStage.SETTLED, DisputeStage.WITHDRAWN, DisputeStage.DECIDED, DisputeStage.NOTIFIED}
+)
 VOTED_ON = frozenset({DisputeStage.ESCALATED, DisputeStage.DECIDED, DisputeStage.NOTIFIED})
 
 
@@ -104,6 +114,10 @@ class Dispute(
     """The last ballot of the current round."""
     decision: CouncilDecisionIssued | None = None
     notified: tuple[str, ...] = ()
+    sent_back: DisagreementSentBack | None = None
+    """The council's question, until the cluster reports again."""
+    awaits: str | None = None
+    """The body to which the decision is referred, until it has stated its position."""
 
     @property
     def is_with_cluster(self) -> bool:
@@ -126,7 +140,7 @@ class Dispute(
 
     @property
     def is_closed(self) -> bool:
-        """Tell whether it was settled or decided."""
+        """Tell whether it was settled, withdrawn or decided."""
         return self.stage in CLOSED
 
     # Decisions of the members
@@ -174,14 +188,20 @@ class Dispute(
         )
 
     def state_position(
-        self, stated_by: str, *, statement: str | None, documents: Sequence[DocumentRef] = ()
+        self,
+        stated_by: str,
+        *,
+        statement: str | None,
+        documents: Sequence[DocumentRef] = (),
+        points: Decimal | None = None,
     ) -> PositionStated:
-        """State the position of a unit or body, before the decision."""
-        matter = self._open("trình bày quan điểm")
+        """State the position of a unit or body: before the decision, or in answer to it."""
+        matter = (stated_by == self.awaits and self.matter) or self._open("trình bày quan điểm")
         return PositionStated(
             matter=matter,
             stated_by=stated_by,
             documents=tuple(documents),
+            points=points,
             statement=_stated(statement, "quan điểm không được để trống", field="statement"),
         )
 
@@ -195,9 +215,32 @@ class Dispute(
             raise WrongStage(f"{unit} đã bảo lưu ý kiến", under=COLLECTIVE)
         return OpinionReserved(matter=self.matter, unit=unit, meeting=meeting, reason=reason)
 
+    def withdraw(
+        self, unit: str, *, reason: str | None = None, document: DocumentRef | None = None
+    ) -> DisagreementWithdrawn:
+        """Withdraw it, until the council decides. NotAllowed: another unit brought it."""
+        matter = self._open("rút ý kiến")
+        if unit != self.brought_by:
+            raise NotAllowed(f"chỉ {self.brought_by} rút được ý kiến này", under=COLLECTIVE)
+        return DisagreementWithdrawn(matter=matter, document=document, reason=reason)
+
+    @property
+    def brought_by(self) -> str | None:
+        """Return the unit that reopened the current round, or else the one that raised it."""
+        if self.round > 1 and self.arose and self.arose.author.role is Role.MEMBER:
+            return self.arose.author.body
+        return self.matter.raised_by if self.matter else None
+
     # Decisions of the cluster and its head
 
-    def settle(self, *, outcome: str | None, meeting: str | None = None) -> DisagreementSettled:
+    def settle(
+        self,
+        *,
+        outcome: str | None,
+        meeting: str | None = None,
+        points: Decimal | None = None,
+        documents: Sequence[DocumentRef] = (),
+    ) -> DisagreementSettled:
         """Record that the cluster settled it, before it was reported to the council."""
         matter = self._open("ghi nhận đã thống nhất")
         if not self.is_with_cluster:
@@ -207,6 +250,8 @@ class Dispute(
         return DisagreementSettled(
             matter=matter,
             meeting=meeting,
+            points=points,
+            documents=tuple(documents) or None,
             outcome=_stated(outcome, "phải nêu kết quả thống nhất", field="outcome"),
         )
 
@@ -268,6 +313,27 @@ class Dispute(
             figure=figure,
         )
 
+    def send_back(
+        self,
+        *,
+        question: str | None,
+        due: date | None,
+        on: date,
+        meeting: str | None = None,
+        document: DocumentRef | None = None,
+    ) -> DisagreementSentBack:
+        """Send it back to the cluster, with a question and a day that is not before `on`."""
+        if self.matter is None or not self.is_with_council:
+            raise WrongStage("Hội đồng chỉ trả lại ý kiến đang chờ mình", under=COLLECTIVE)
+        faults = Faults(COLLECTIVE)
+        faults.check(question, "phải nêu điều cần làm rõ", field="question")
+        says = f"phải nêu hạn báo cáo lại, từ ngày {viet_day(on)} trở đi"
+        faults.check(due and due >= on, says, field="due")
+        faults.refuse()
+        return DisagreementSentBack(
+            matter=self.matter, due=due or on, meeting=meeting, document=document, question=question
+        )
+
     @property
     def votable(self) -> bool:
         """Tell whether a ballot can be recorded: before the decision, or as the first after it."""
@@ -298,11 +364,13 @@ class Dispute(
         meeting: str | None = None,
         voters_from: Sequence[str] = (),
         needs_report: bool = True,
+        fact_of: str | None = None,
     ) -> CouncilDecisionIssued:
         """Decide the disagreement with the effect on each line; without effects, the figure stays.
 
         Without `outcome`, it is derived from the effects. `voters_from` are the units and bodies
-        whose members voted; it is shown if a party is among them.
+        whose members voted; it is shown if a party is among them. Unless the matter stands, it is
+        referred to `fact_of`, the body whose rating or document is disputed.
         """
         if self.matter is None or not self.is_decidable(needs_report=needs_report):
             which = "đã được báo cáo" if needs_report else "chưa thống nhất"
@@ -333,6 +401,7 @@ class Dispute(
             meeting=meeting,
             interested=interested,
             conflict="OWN_UNIT" if interested else None,
+            referred_to=None if outcome == "STANDS" else fact_of,
             reasons=reasons,
             dissent=dissent,
         )
@@ -352,7 +421,7 @@ class Dispute(
     def reopen(
         self, *, reason: str | None, document: DocumentRef | None = None
     ) -> DisagreementReopened:
-        """Open a settled or decided disagreement again, as a new round."""
+        """Open a settled, withdrawn or decided disagreement again, as a new round."""
         if self.matter is None or not self.is_closed:
             raise WrongStage(
                 "chỉ mở lại ý kiến đã thống nhất hoặc đã có quyết định", under=COLLECTIVE
@@ -418,7 +487,7 @@ class Dispute(
         matter = facts.matter if is_stated else self.matter
         return replace(state, matter=matter, positions=(*self.positions, recorded.position))
 
-    def _moved(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one case per event
+    def _moved(self, recorded: AnyRecorded) -> Self:  # noqa: C901, PLR0911 — one case per event
         at = recorded.position
         match recorded.facts:
             case DisagreementRaised() as e:
@@ -426,15 +495,24 @@ class Dispute(
             case OpinionReserved(unit=unit):
                 return replace(self, reserved=(*self.reserved, unit))
             case DisagreementSettled():
-                return replace(self, stage=DisputeStage.SETTLED, result=at)
+                return replace(self, stage=DisputeStage.SETTLED, result=at, sent_back=None)
+            case DisagreementWithdrawn():
+                return replace(self, stage=DisputeStage.WITHDRAWN, result=at, sent_back=None)
             case DisagreementEscalated(escalated_by_role=role):
-                return replace(self, stage=DisputeStage.ESCALATED, escalated_by_role=role)
+                return replace(
+                    self, stage=DisputeStage.ESCALATED, escalated_by_role=role, sent_back=None
+                )
+            case DisagreementSentBack() as e if self.is_with_council:
+                return replace(self, stage=DisputeStage.RAISED, sent_back=e, ballot=None)
+            case PositionStated(stated_by=self.awaits):
+                return replace(self, awaits=None)
             case CouncilBallotRecorded() as e:
                 return replace(self, ballot=e)
             case CouncilDecisionIssued() as e:
                 return replace(
-                    self, stage=DisputeStage.DECIDED, outcome=e.outcome, result=at, decision=e
-                )
+                    self, stage=DisputeStage.DECIDED, outcome=e.outcome, result=at, decision=e,
+                    sent_back=None, awaits=e.referred_to,
+                )  # fmt: skip
             case CouncilDecisionNotified() as e if self.stage in {
                 DisputeStage.DECIDED,
                 DisputeStage.NOTIFIED,
@@ -452,6 +530,7 @@ class Dispute(
                     ballot=None,
                     decision=None,
                     notified=(),
+                    awaits=None,
                 )
             case _:
                 return self

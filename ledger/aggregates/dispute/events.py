@@ -11,6 +11,7 @@ from pydantic import Field
 from ledger.aggregates.dispute.terms import (
     OUTCOMES,
     ClaimedPoints,
+    Clarification,
     CouncilOutcome,
     CurrentPoints,
     DisputedAt,
@@ -19,6 +20,9 @@ from ledger.aggregates.dispute.terms import (
     Escalator,
     InterestedUnits,
     InWriting,
+    ProposedPoints,
+    ReportBy,
+    SettledPoints,
     Settlement,
     Statement,
 )
@@ -38,7 +42,7 @@ from ledger.kernel.terms import (
     PointsBefore,
     UnitCode,
 )
-from ledger.kernel.values import Code, Value, viet
+from ledger.kernel.values import Code, Value, viet, viet_day
 from ledger.rulebook.ballots import counts_said
 
 
@@ -199,11 +203,13 @@ class PositionStated(
 
     stated_by: Annotated[Code, Called("Nơi trình bày"), CodeOf("unit", "body", "council")]
     documents: Documents = ()
+    points: ProposedPoints | None = None
     statement: Annotated[Statement | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return f"{self.stated_by} trình bày quan điểm về {self.matter.words()}"
+        points = "" if self.points is None else f": đề xuất {viet(self.points)} điểm"
+        return f"{self.stated_by} trình bày quan điểm về {self.matter.words()}{points}"
 
     def concerns(self) -> tuple[str, ...]:
         """Return the parties and the unit or body that stated its position."""
@@ -216,19 +222,43 @@ class DisagreementSettled(
     about="dispute.council",
     called="cụm, khối tự thống nhất",
 ):
-    """The cluster settled it itself; if figures changed, separate adjustments record this."""
+    """The cluster settled it itself; an adjustment in the same act sets the agreed `points`."""
 
     follows = (DisagreementRaised,)
     identity = ()
     rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(*follows))
 
     meeting: MeetingNamed | None = None
+    points: SettledPoints | None = None
+    documents: Annotated[Documents | None, Called("Văn bản")] = None
     outcome: Annotated[Settlement | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         where = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
-        return f"Thống nhất được trong cụm, khối{where}: {self.matter.words()}"
+        points = "" if self.points is None else f", tính {viet(self.points)} điểm"
+        return f"Thống nhất được trong cụm, khối{where}: {self.matter.words()}{points}"
+
+
+class DisagreementWithdrawn(
+    DisputeEvent,
+    topic="dispute.disagreement-withdrawn.v1",
+    about="dispute.council",
+    called="rút ý kiến khác nhau",
+):
+    """The unit that disagreed gave up; the result of an earlier round stays."""
+
+    follows = (DisagreementRaised,)
+    identity = ()
+    rests_on = (IN_ITS_ROUND, *steps(*follows))
+
+    document: Document | None = None
+    reason: StatedText = None
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        paper = f", theo {self.document.printed}" if self.document else ""
+        return f"Rút {self.matter.words()}{paper}"
 
 
 class OpinionReserved(
@@ -285,6 +315,28 @@ class DisagreementEscalated(
         return f"Thường trực Hội đồng ghi nhận việc xin ý kiến Hội đồng {matter}"
 
 
+class DisagreementSentBack(
+    DisputeEvent,
+    topic="dispute.disagreement-sent-back.v1",
+    about="dispute.council",
+    called="Hội đồng trả lại để làm rõ",
+):
+    """The council wants more facts by a day. The round goes on, and the figure stays meanwhile."""
+
+    follows = (DisagreementRaised, DisagreementEscalated)
+    identity = ()
+    rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(*follows))
+
+    due: ReportBy
+    meeting: MeetingNamed | None = None
+    document: Document | None = None
+    question: Annotated[Clarification | None, ERASABLE, STATED] = None
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        return f"Hội đồng trả lại để làm rõ {self.matter.words()}, hạn {viet_day(self.due)}"
+
+
 class CouncilDecisionIssued(
     DisputeEvent,
     topic="dispute.council-decision-issued.v1",
@@ -294,7 +346,8 @@ class CouncilDecisionIssued(
     """The council decided, by a document; `effects` has the lines that change, if any.
 
     `outcome`: the disputed matter STANDS, the claim was ACCEPTED, or the council decided OTHERWISE.
-    `interested` are the parties that had a member among those who voted.
+    `interested` are the parties that had a member among those who voted. `referred_to` is the body
+    that is to look again at its own fact, which the council cannot change.
     """
 
     follows = (DisagreementRaised, DisagreementEscalated)
@@ -315,6 +368,7 @@ class CouncilDecisionIssued(
     meeting: MeetingNamed | None = None
     interested: InterestedUnits = ()
     conflict: Conflicted = None
+    referred_to: Annotated[Code | None, Called("Nơi cần xem xét lại")] = None
     reasons: StatedText = None
     dissent: Annotated[Dissent | None, ERASABLE] = None
 
@@ -329,6 +383,7 @@ class CouncilDecisionIssued(
             f"Hội đồng quyết định theo {self.document.printed} đối với {self.matter.words()}: "
             f"{OUTCOMES[self.outcome]}{': ' + moves if moves else ''}{ballot}"
             f"{_conflict(self.conflict)}"
+            + (f"; đề nghị {self.referred_to} xem xét lại" if self.referred_to else "")
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -371,12 +426,12 @@ class DisagreementReopened(
     about="dispute.council",
     called="mở lại ý kiến khác nhau",
 ):
-    """A settled or decided disagreement was reopened; `decided` is the earlier result.
+    """An ended disagreement was reopened; `decided` is the earlier result.
 
     That result applies until the new round decides otherwise.
     """
 
-    follows = (DisagreementSettled, CouncilDecisionIssued)
+    follows = (DisagreementSettled, DisagreementWithdrawn, CouncilDecisionIssued)
     identity = ()
     rests_on = (IN_ITS_ROUND, *steps(*follows))
 

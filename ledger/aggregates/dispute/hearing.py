@@ -7,11 +7,11 @@ computed again from the journal up to the position before the report
 (`ledger.questions.disagreements.hearing`). The order of events is in `ledger.aggregates.dispute`.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from decimal import Decimal
 from typing import Annotated, Any, Literal, NamedTuple, get_args
 
-from pydantic import Field
+from pydantic import AfterValidator, Field
 
 from ledger.aggregates.dispute.events import (
     IN_ITS_ROUND,
@@ -205,7 +205,8 @@ class HearingFile(Value):
     """Everything that the council is asked to decide on, as known just before the report.
 
     Files that were frozen before findings were included have no `procedure`. Older files, and
-    those with nothing to attribute, have no `attributions`.
+    those with nothing to attribute, have no `attributions`. With `all_rounds`, `sides` and
+    `evidence` also have the earlier reports and results, and what reopened the matter.
     """
 
     round: Annotated[int, Called("Vòng"), Field(ge=1)]
@@ -223,6 +224,7 @@ class HearingFile(Value):
     attributions: Annotated[tuple[AttributionHeard, ...] | None, Called("Ghi thay, phản đối")] = (
         None
     )
+    all_rounds: Annotated[Literal[True] | None, Called("Gồm cả các lần xét trước")] = None
 
     @property
     def positions(self) -> set[int]:
@@ -293,7 +295,7 @@ MembersVotes = Annotated[
 
 
 class Motion(Value):
-    """What the council voted on (phương án): points for the disputed line, or an outcome."""
+    """What the council voted on (phương án): points, an outcome, or sending it back."""
 
     points: Annotated[
         Points | None, Called("Mức điểm", "Số điểm của tiêu chí được đưa ra biểu quyết.", "73.00")
@@ -301,9 +303,16 @@ class Motion(Value):
     outcome: Annotated[
         Outcome | None, Called("Hướng giải quyết", "Khi không biểu quyết về một mức điểm.")
     ] = None
+    back: Annotated[
+        bool | None,
+        Called("Trả lại để làm rõ", "Có, nếu Hội đồng chưa quyết định ngay."),
+        AfterValidator(lambda back: back or None),
+    ] = None
 
     def words(self) -> str:
         """Return the motion in plain Vietnamese."""
+        if self.back:
+            return "trả lại để làm rõ"
         points = [] if self.points is None else [f"tính {viet(self.points)} điểm"]
         return ", ".join([OUTCOMES[self.outcome], *points] if self.outcome else points)
 
@@ -361,6 +370,22 @@ class CouncilBallotRecorded(
         """Return the members who keep their opinion on record."""
         return tuple(v.member for v in self.votes if v.reserves)
 
+    @property
+    def aside(self) -> tuple[Vote, ...]:
+        """Return the members who stood aside; the majority needed is still that of all members."""
+        return tuple(v for v in self.votes if v.opinion == "ASIDE")
+
+    @property
+    def sends_back(self) -> bool:
+        """Tell whether it carried the motion to send the matter back."""
+        return bool(self.motion and self.motion.back and self.ballot.carried)
+
+    def hung_on(self, units: Collection[str]) -> tuple[str, ...]:
+        """Return those of some units without whose members' votes the motion had failed."""
+        theirs = [v.unit for v in self.votes if v.opinion == "FOR" and v.unit and v.unit in units]
+        needed = 2 * (self.ballot.votes_for - len(theirs)) <= self.ballot.members
+        return tuple(dict.fromkeys(theirs)) if self.ballot.carried and needed else ()
+
     def is_contradicted_by(self, decision: CouncilDecisionIssued) -> bool:
         """Tell whether a decision departs from a carried motion, or adopts one that failed."""
         if self.motion is None:
@@ -382,6 +407,7 @@ class CouncilBallotRecorded(
         """Return what happened in plain Vietnamese."""
         motion = f"; {self.motion_words()}" if self.motion else ""
         writing = f", {self.ballot.in_writing} bằng văn bản" if self.ballot.in_writing else ""
+        writing += f", {len(self.aside)} không biểu quyết" if self.aside else ""
         kept = f"; bảo lưu ý kiến: {', '.join(self.reserved_by)}" if self.reserved_by else ""
         noted = "; ".join(flaw_words(flaw, self) for flaw in self.flaws)
         flaws = f"; lưu ý: {noted}" if noted else ""
@@ -433,11 +459,12 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
     roster = session.members if session else voters
     count = ballot or _counted(votes, max(len(roster), len(voters)))
     check_ballot(count)
-    interested = tuple(u for u in matter.parties if u in {v.unit for v in votes})
+    cast = [v for v in votes if v.opinion != "ASIDE"]
+    interested = tuple(u for u in matter.parties if u in {v.unit for v in cast})
     found: list[tuple[BallotFlaw, bool]] = [
         ("NO_MEETING", session is None),
         ("NO_QUORUM", session is not None and not session.quorate),
-        ("NOT_ALL_MEMBERS", count.most_votes < count.members),
+        ("NOT_ALL_MEMBERS", count.most_votes + len(votes) - len(cast) < count.members),
         ("NOT_A_MEMBER", session is not None and not {*voters} <= {*session.members}),
         ("OWN_UNIT", bool(interested)),
     ]
@@ -503,7 +530,7 @@ def _counted(votes: Sequence[Vote], members: int) -> Ballot:
         votes_for=opinions.count("FOR"),
         votes_against=opinions.count("AGAINST"),
         abstained=opinions.count("ABSTAINED"),
-        in_writing=sum(v.in_writing for v in votes),
+        in_writing=sum(v.in_writing for v in votes if v.opinion != "ASIDE"),
     )
 
 

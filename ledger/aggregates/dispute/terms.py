@@ -6,7 +6,7 @@ from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called, CodeOf, Link, Topics
-from ledger.kernel.values import Code, Points, Position, Text
+from ledger.kernel.values import Code, EffectiveDay, Points, Position, Text
 
 Kind = Literal["SCORE", "CRITERION", "ELIGIBILITY", "RANKING"]
 name_codes(
@@ -27,16 +27,41 @@ OUTCOMES: dict[Outcome, str] = {
 name_codes(Outcome, OUTCOMES)
 Escalator = Literal["HEAD", "STANDING_BODY"]
 name_codes(Escalator, {"HEAD": "cụm, khối trưởng", "STANDING_BODY": "Thường trực Hội đồng TĐKT"})
-Opinion = Literal["FOR", "AGAINST", "ABSTAINED"]
-name_codes(Opinion, {"FOR": "đồng ý", "AGAINST": "không đồng ý", "ABSTAINED": "không có ý kiến"})
+Opinion = Literal["FOR", "AGAINST", "ABSTAINED", "ASIDE"]
+name_codes(
+    Opinion,
+    {
+        "FOR": "đồng ý",
+        "AGAINST": "không đồng ý",
+        "ABSTAINED": "không có ý kiến",
+        "ASIDE": "không biểu quyết",
+    },
+)
+OUTSIDE_FACTS = (
+    "party-rating.recorded", "party-rating.revised", "reprimand.batch-forwarded",
+    "conduct.discipline-recorded", "conduct.shortcoming-found", "conduct.inspection-opened",
+    "conduct.inspection-concluded", "conduct.prosecution-recorded",
+)  # fmt: skip
+"""Begin the topics of other bodies' facts that a unit can dispute, and the council not change."""
 
 DisputeKind = Annotated[Kind, Called("Loại", "Ý kiến khác nhau về việc gì.")]
 CurrentPoints = Annotated[Points, Called("Số điểm")]
 ClaimedPoints = Annotated[Points, Called("Đề nghị", "Số điểm mà đơn vị đề nghị.", "18.50")]
+ProposedPoints = Annotated[Points, Called("Mức điểm đề xuất", "Nếu có đề xuất một mức.", "18.00")]
+SettledPoints = Annotated[
+    Points, Called("Điểm đã thống nhất", "Phiếu của đơn vị đổi ngay theo mức này.", "18.25")
+]
+Clarification = Annotated[
+    Text,
+    Called("Điều cần làm rõ", "Hội đồng cần biết thêm điều gì.", "Số trẻ tạm trú là bao nhiêu?"),
+]
+ReportBy = Annotated[
+    EffectiveDay, Called("Hạn báo cáo lại", "Quá ngày này vẫn báo cáo được.", "2024-12-28")
+]
 DisputedAt = Annotated[
     Position,
-    Called("Lần chấm điểm có ý kiến", "Số của sự kiện đã cho số điểm đang có ý kiến.", 287),
-    Topics("scorecard."),
+    Called("Việc có ý kiến", "Số của sự kiện đã cho điểm, xếp loại hoặc phê bình đó.", 287),
+    Topics("scorecard.", *OUTSIDE_FACTS),
     Link("ý kiến khác nhau về sự kiện số {}"),
 ]
 Statement = Annotated[

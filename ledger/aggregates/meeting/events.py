@@ -29,6 +29,7 @@ from ledger.aggregates.meeting.terms import (
     RightParts,
     Secretary,
     StandingBodyCame,
+    Workplaces,
 )
 from ledger.kernel.dependence import needs
 from ledger.kernel.events import Event, StatedText
@@ -121,6 +122,7 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
     minutes: Minutes | None = None
     secretary: Secretary | None = None
     appointment: MembersAppointed | None = None
+    workplaces: Workplaces | None = None
 
     def asked(self) -> dict[str, Any]:
         """Return what its act was given; only the council's members are typed."""

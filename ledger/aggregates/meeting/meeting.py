@@ -27,7 +27,7 @@ from ledger.aggregates.meeting.events import (
     MeetingProposed,
     UnitDelegates,
 )
-from ledger.aggregates.meeting.terms import MeetingKind, Objection
+from ledger.aggregates.meeting.terms import MeetingKind, Objection, Workplace
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.topics import clause_about
@@ -61,6 +61,7 @@ class Attendance(NamedTuple):
     absent_in_writing: Sequence[str] = ()
     standing_body: bool = False
     secretary: str | None = None
+    workplaces: Sequence[Workplace] = ()
 
 
 class Delegates(NamedTuple):
@@ -89,6 +90,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     treated: tuple[AgendaItem, ...] = ()
     quorum_of: tuple[int, int] | None = None
     absent_in_writing: tuple[str, ...] = ()
+    workplaces: tuple[Workplace, ...] = ()
 
     def propose(
         self,
@@ -197,7 +199,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         with faults.at():
             _one_place_each(attendance)
         faults.refuse()
-        members, came, chair, in_writing, standing_body, secretary = attendance
+        members, came, chair, in_writing, standing_body, secretary, workplaces = attendance
         present = tuple(m for m in members if m in came)
         part, whole = quorum_of
         return MeetingHeld(
@@ -218,6 +220,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             minutes=minutes,
             secretary=secretary,
             appointment=appointment,
+            workplaces=tuple(workplaces) or None,
         )
 
     def detail(
@@ -368,6 +371,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
                     quorate=e.quorate,
                     quorum_of=e.quorum_of,
                     absent_in_writing=e.absent_in_writing,
+                    workplaces=e.workplaces or (),
                 )
             case _:
                 return self
@@ -375,7 +379,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
 
 def _one_place_each(attendance: Attendance) -> None:
     """Refuse an attendance without members, or with someone twice, or both present and absent."""
-    members, came, chair, in_writing, _, secretary = attendance
+    members, came, chair, in_writing, _, secretary, _ = attendance
     if not members:
         raise Refused("danh sách thành viên ngày họp để trống", under=COLLECTIVE, field="members")
     faults = Faults()

@@ -8,8 +8,9 @@ from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.terms import UnitCode
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, DocumentRef, EffectiveDay, PastDay
+from ledger.kernel.values import Code, DocumentRef, EffectiveDay, PastDay, Value
 from ledger.rulebook.sessions import AgendaItem, Part
 
 
@@ -96,6 +97,19 @@ Secretary = Annotated[
     Code,
     Called("Thư ký", "Chỉ ghi với phiên họp Hội đồng: mã của người ghi biên bản.", "TVHD-02"),
     CodeOf("member"),
+]
+
+
+class Workplace(Value):
+    """The unit at which a member of the council works."""
+
+    member: Annotated[Code, Called("Thành viên", "Mã của thành viên.", "TVHD-07"), CodeOf("member")]
+    unit: UnitCode
+
+
+Workplaces = Annotated[
+    tuple[Workplace, ...],
+    Called("Đơn vị công tác", "Chỉ ghi với thành viên Hội đồng thuộc một đơn vị thi đua."),
 ]
 Members = Annotated[
     tuple[Code, ...],

@@ -14,6 +14,7 @@ from ledger.audit.signals.backdated import backdated
 from ledger.audit.signals.contradicted import contradicted
 from ledger.audit.signals.copied import copied
 from ledger.audit.signals.crossed import crossed
+from ledger.audit.signals.interested_vote import interested_vote
 from ledger.audit.signals.lenient import lenient
 from ledger.audit.signals.own_cluster import own_cluster
 from ledger.audit.signals.own_unit import own_unit
@@ -74,6 +75,7 @@ def _of_cluster(
     return (
         *crossed(record, prices, related.clusters.values()),
         *uneven(record, prices),
+        *interested_vote(read, record),
         *(signal for find in FINDERS for signal in find(record)),
     )
 

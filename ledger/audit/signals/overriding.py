@@ -21,6 +21,7 @@ from ledger.aggregates.dispute import (
     DisagreementRaised,
     DisagreementReopened,
     DisagreementSettled,
+    DisagreementWithdrawn,
 )
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.inquiry import InquiryPut
@@ -109,6 +110,9 @@ def effects_of(read: Reckoning, override: Override, on: date) -> list[OverrideEf
         e for s in override.spans for ask in asked for e in ask(read, override.season, s, on)
     )
     effects = dict.fromkeys((*_renamed(read, override), *changed, *_reworded(read, override)))
+    act = read.with_its_act(override.event) if any(e.kind == "MATTER" for e in effects) else ()
+    if any(type(r.facts) is DisagreementSettled and not r.corrects for r in act):
+        effects = {e: None for e in effects if e.kind != "MATTER"}  # it ends in the open
     return sorted(effects, key=lambda effect: [*EFFECT_KINDS].index(effect.kind))
 
 
@@ -289,7 +293,7 @@ def _takes_words(link: OverrideLink) -> bool:
         return False
     if not (event.corrects and replaces(link)):
         return type(event.facts) is EnteredInError and is_statement(earlier)
-    model = type(earlier.facts)
+    model: type[Event] = type(earlier.facts)
     stated = (words_of(model.model_fields[name]) for name in fields_with(model, STATED))
     labels = {(words.label if words else "nội dung").lower() for words in stated}
     return any(change.lower() in labels for change in event.corrects.changes)
@@ -338,7 +342,8 @@ def _seen(read: Reckoning, season: str, cluster: str, on: date, position: int) -
 
 def _pending(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEffect]]:
     """Yield a stream's matters for the council or an inspector, and its ballots' results."""
-    settled = max((r.stands_at for r in events if type(r.facts) is DisagreementSettled), default=0)
+    ends = (r for r in events if type(r.facts) in {DisagreementSettled, DisagreementWithdrawn})
+    settled = max((r.stands_at for r in ends), default=0)
     ballots = {r.subject: r for r in events if type(r.facts) in _BALLOTS}
     for subject, r in ballots.items():
         unit, says = next(iter(units_of(r)), None), r.facts.words()

@@ -485,7 +485,7 @@ class Drawing:
         )
 
 
-_SETTLED = frozenset({DisputeStage.SETTLED.value})
+_SETTLED = frozenset({DisputeStage.SETTLED.value, DisputeStage.WITHDRAWN.value})
 
 
 class _Moment(TypedDict):

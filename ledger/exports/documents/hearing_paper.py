@@ -18,6 +18,7 @@ from ledger.kernel.values import viet, viet_day
 from ledger.questions.answer import EventView
 from ledger.questions.disagreements.dispute import HearingFileView
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
+from ledger.questions.disagreements.stake_words import answer_of, question_of
 
 
 def hearing_paper(
@@ -31,12 +32,14 @@ def hearing_paper(
     awards: dict[str, str] = {award.code: award.name for award in known.rules.awards}
     parts: list[Part] = [
         Heading("Nội dung"),
-        Notes((matter(sheet, known),)),
+        Notes((matter(sheet, known), *_fact(sheet, known))),
+        *_stake(sheet, known),
+        *_earlier(sheet, known),
         Heading("Quan điểm của các bên"),
         sides(sheet, known, size=11),
-        Heading("Điểm đi qua các bước"),
-        _steps(sheet, known),
     ]
+    if (steps := _steps(sheet, known)).rows:
+        parts += [Heading("Điểm đi qua các bước"), steps]
     if voted := sheet.ballot:
         result = f"; {voted.result}" if voted.result else ""
         count = f"Ngày {viet_day(voted.on)}: {voted.ballot.words()}{result}."
@@ -85,7 +88,7 @@ def hearing_paper(
     ballot = BlankBallot(
         "Ý kiến của thành viên Hội đồng",
         "(đánh dấu một ô; thành viên vắng mặt gửi phiếu bằng văn bản)",
-        (*choices, *other, "Không có ý kiến"),
+        (*choices, *other, "Trả lại để làm rõ", "Không có ý kiến"),
     )
     frozen = Notes((f"Mã kiểm của hồ sơ đã chốt: {file.sha256}",)) if file.sha256 else None
     return letter.paper(
@@ -94,6 +97,43 @@ def hearing_paper(
         under=(f"Số {sheet.dispute}, {letter.year}",),
         parts=(*parts, *([] if sheet.decision else [ballot]), *([frozen] if frozen else [])),
     )
+
+
+def _fact(sheet: HearingSheet, known: ClusterNames) -> list[str]:
+    """Return the disputed rating or document, and what keeps the unit from the highest award."""
+    hindering = () if sheet.consequences.options else sheet.consequences.hindrances
+    said = [sheet.fact.says] if sheet.fact else []
+    for found in hindering:
+        clause = known.rules.cite(found.clause) if found.clause else None
+        said.append(f"{found.says} ({clause})" if clause else found.says)
+    return [sentence(known.within(says)) for says in said]
+
+
+def _stake(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
+    """Return who gets which award at each figure, and the other claims that this depends on."""
+    stake, question = sheet.stake, question_of(sheet)
+    said = [answer_of(sheet)]
+    for supposed in stake.distinct if question else ():
+        bands = (f"- {band.label.capitalize()}: {band.says}." for band in supposed.bands)
+        said += [supposed.says and f"{supposed.says}:", *bands]
+    claims = (
+        f"{one.unit or one.raised_by} ({'không nêu điểm' if one.best is None else one.criterion})"
+        for one in stake.claims
+    )
+    said += [f"Ý kiến khác đang chờ: {'; '.join(claims)}."] if stake.claims else []
+    notes = Notes(tuple(known.within(says) for says in said if says))
+    return [Heading(known.within(question or "Kết quả xét")), notes] if any(said) else []
+
+
+def _earlier(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
+    """Return how it was reported, ended and reopened or sent back before."""
+    said = tuple(
+        f"Ngày {viet_day(e.on)}: {shortened(e.says, sheet, known)}{known.attributed(e)}"
+        + (f" {sentence(e.reason)}" if e.reason else "")
+        + "".join(f" Kèm: {d.printed}." for d in e.documents if d.printed not in e.says)
+        for e in sheet.earlier
+    )
+    return [Heading("Các lần xét trước"), Notes(said)] if said else []
 
 
 def _decided(sheet: HearingSheet, decision: EventView) -> str:

@@ -7,7 +7,6 @@ from functools import cached_property, partial
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.season import Season
 from ledger.exports.season_reports.losses import losses
 from ledger.exports.season_reports.rows import (
@@ -21,8 +20,6 @@ from ledger.exports.season_reports.rows import (
 from ledger.exports.season_reports.years import compared, means, ranked_units
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.projections.disputes import DISPUTE, DisputeDraft
-from ledger.projections.projection import in_memory
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.awarding.award_register import award_register
@@ -33,6 +30,7 @@ from ledger.questions.scoring.self_scoring import season_before
 
 ENDINGS = {
     "SETTLED": "Cụm, khối tự thống nhất",
+    "WITHDRAWN": "Đơn vị rút ý kiến",
     "ACCEPTED": "Hội đồng chấp nhận",
     "STANDS": "Hội đồng giữ nguyên",
     "OTHERWISE": "Hội đồng quyết định khác",
@@ -136,16 +134,11 @@ class ReportBasis:
         """Return the disagreements in the order in which they were raised."""
         ledger, cut = self._ledger, self._cut
         answer = disputes(ledger, self.season, as_of=cut.position, valid_on=self.valid_on)
-        settled = {
-            code: DISPUTE.by_name(row)["settled_on"]
-            for stream, history in self._read.below(Dispute.stream_prefix(self.season)).items()
-            for (_, code), row in in_memory(DisputeDraft, stream, history)[DISPUTE.name].items()
-        }
         rows = []
         for row in answer.disputes:
             ending, ended_on = row.outcome or "OPEN", row.decided_on
-            if row.stage == "SETTLED":
-                ending, ended_on = "SETTLED", settled[row.dispute]
+            if row.settled_on:
+                ending, ended_on = row.stage, row.settled_on
             rows.append(
                 DisagreementCourse(
                     code=row.dispute,

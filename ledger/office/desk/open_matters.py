@@ -3,7 +3,7 @@
 The decisions themselves refuse the rest. This only spares people a form that cannot be recorded.
 """
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 
 from ledger.acts.act import ACTIONS
@@ -57,11 +57,14 @@ def takes(ledger: Ledger, act: str, place: Mapping[str, str], *, usual: bool = T
     return _standing(ledger, act, place, usual=usual)[0]
 
 
-def done_by(ledger: Ledger, act: str, place: Mapping[str, str]) -> Collection[str]:
-    """Return the bodies that cannot put an act on the matter at a place again."""
-    if not (bodies := ACTIONS[act].offer.done_by):
-        return ()
-    return bodies(_matter(ledger, ACTIONS[act].parameters[-1], place))
+def is_for(ledger: Ledger, act: str, place: Mapping[str, str], body: str) -> bool:
+    """Tell whether a body may put an act on the matter at a place, as far as the matter says."""
+    offer = ACTIONS[act].offer
+    if not (offer.done_by or offer.only_by):
+        return True
+    matter = _matter(ledger, ACTIONS[act].parameters[-1], place)
+    is_done = offer.done_by and body in offer.done_by(matter)
+    return not is_done and (offer.only_by and offer.only_by(matter)) in {None, body}
 
 
 def is_overtaken(ledger: Ledger, form: Form) -> bool:

@@ -37,6 +37,7 @@ from ledger.questions.awarding.place_views import (
     places_of_units,
     why_outside,
 )
+from ledger.questions.disagreements.disputed import Referral, referrals
 from ledger.questions.scoring.reprimands import double_effects
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import (
@@ -195,6 +196,8 @@ class Eligibility(Answer):
     grade: GradeOfUnit | None = None
     grade_findings: tuple[EligibilityFindingView, ...] = ()
     confirmations: tuple[ConfirmationView, ...] = ()
+    referred: tuple[Referral, ...] = ()
+    """The council's decisions that a body has yet to answer; meanwhile its fact counts."""
 
 
 def eligibility(
@@ -281,6 +284,10 @@ class _Around:
         return self._read
 
     @cached_property
+    def referrals(self) -> Mapping[str, tuple[Referral, ...]]:
+        return referrals(self.read(), self._season)
+
+    @cached_property
     def successors(self) -> Mapping[str, Regulation]:
         stream = Season.stream_id(self._season)
         histories = self._ledger.journal.below(REGULATIONS, stream, until=self.cut)
@@ -333,6 +340,7 @@ def _judged(
         grade=grade,
         grade_findings=grade_findings or (),
         confirmations=confirmations,
+        referred=around.referrals.get(unit, ()),
     )
 
 

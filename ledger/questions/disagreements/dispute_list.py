@@ -8,31 +8,34 @@ conference, which nominates by the figures.
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
+from decimal import Decimal
+from functools import partial
 from typing import Literal, NamedTuple
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import (
     CouncilDecisionIssued,
-    DisagreementEscalated,
     DisagreementRaised,
-    DisagreementReopened,
-    DisagreementSettled,
+    DisagreementWithdrawn,
     Dispute,
     DisputeStage,
 )
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.aggregates.meeting import Meeting, MeetingKind
-from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard import Layer, ReprimandApplied, Scorecard
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.values import Points
+from ledger.kernel.values import Points, viet
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, event_view, unknown_season
+from ledger.questions.disagreements.disputed import disputed_event, is_referred, outside_fact
+from ledger.questions.disagreements.hearing import COURSE
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.working_year.calendar import OwedBy
 from ledger.questions.working_year.dossier import meeting_days
@@ -89,8 +92,20 @@ class DisputeRow:
     voted: bool = False
     settled_at: int | None = None
     settlement: str | None = None
-    """Who recorded that it was settled, and whether that was the unit that had disagreed."""
+    """That it was withdrawn; or who recorded it as settled, and whether the unit itself did."""
+    settled_on: date | None = None
     position: int
+    parties: tuple[OwedBy, ...] = ()
+    """Who raised it, whose fact it is, and who recorded that fact."""
+    unheard: tuple[OwedBy, ...] = ()
+    """The parties that have not spoken in this round; nothing waits for them."""
+    fact: int | None = None
+    """The disputed rating or document of another body."""
+    referred_to: OwedBy | None = None
+    """The body that has yet to answer the council's decision, or to change its fact."""
+    sent_back: bool = False
+    unapplied: Points | None = None
+    """The points that were agreed, while the card does not have them."""
 
     @property
     def is_unresolved(self) -> bool:
@@ -189,7 +204,7 @@ class _Clusters:
     """The clusters of a season, asked for the place of a disagreement and for its deadlines."""
 
     def __init__(self, read: Reckoning, season: Season, on: date) -> None:
-        self._read, self._season, self._on = read, season, on
+        self.read, self._season, self._on = read, season, on
         self.rules = read.regulations.of(season, season.within(on))
         self.has_heads = self.rules.scoring.review
         every = read.states(Cluster).values()
@@ -204,7 +219,7 @@ class _Clusters:
         """Return who acts for a cluster, or the council, on the day that is asked about."""
         code: str | None = self._season.council
         if role is Role.STANDING_BODY:
-            council = self._read.state(Council, self._season.council)
+            council = self.read.state(Council, self._season.council)
             code = None if self.has_heads else council.standing_body(self._on)
         elif role is Role.HEAD:
             day, season = self._season.within(self._on), self._season.code(1)
@@ -223,7 +238,7 @@ class _Clusters:
         """Return for what a disagreement of a cluster has to be ready, and by when."""
         if cluster is None or stage not in {DisputeStage.RAISED, DisputeStage.ESCALATED}:
             return None
-        of = meeting_days(self._read, self._season.code(1), cluster, self._on)
+        of = meeting_days(self.read, self._season.code(1), cluster, self._on)
         day, met = of.day_of("YEAREND", of.conference), of.sitting(MeetingKind.PREPARATORY)
         before = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
         if (
@@ -250,15 +265,26 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
     if role is Role.HEAD and not clusters.has_heads:
         role = Role.STANDING_BODY
     deadline = clusters.deadline(cluster, state.stage) if role else None
+    if state.sent_back:
+        step, deadline = (
+            "làm rõ và báo cáo lại",
+            _Deadline(state.sent_back.due, "hạn Hội đồng giao"),
+        )
     decision = next(
         (r for r in reversed(events) if isinstance(r.facts, CouncilDecisionIssued)), None
     )
     decided = decision if state.decision is not None else None
     claims = state.claimed is not None and state.figure is not None
     voted = state.is_with_council and state.ballot is not None and state.ballot.ballot.carried
-    settlements = (r for r in reversed(events) if isinstance(r.facts, DisagreementSettled))
-    settled = next(settlements) if state.stage is DisputeStage.SETTLED else None
-    head = clusters.title(Role.HEAD, cluster)
+    if voted and state.ballot and state.ballot.sends_back:
+        voted, step = False, "ghi việc trả lại để làm rõ"
+    ends = (r for r in events if r.position == state.result)
+    settled = next(ends) if state.is_closed and not state.is_decided else None
+    head, read = clusters.title(Role.HEAD, cluster), clusters.read
+    fact = outside_fact(state, read.below)
+    parties = _parties(clusters, cluster, state, fact)
+    since = state.arose.order if state.arose else raised.order
+    heard = {r.entered_for or r.by.body for r in events if r.order >= since}
     return DisputeRow(
         dispute=state.code(2),
         says=matter.words(),
@@ -287,23 +313,68 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
         voted=voted,
         settled_at=settled.position if settled else None,
         settlement=_settlement(settled, head) if settled else None,
+        settled_on=settled.on if settled else None,
         position=state.positions[-1],
+        parties=parties,
+        unheard=tuple(one for one in parties if one.code not in heard and not state.is_closed),
+        fact=fact.position if fact else None,
+        referred_to=_body_of(fact) if fact and is_referred(read, state, fact) else None,
+        sent_back=state.sent_back is not None,
+        unapplied=_unapplied(read, state, settled) if settled else None,
     )
+
+
+def _parties(
+    clusters: _Clusters, cluster: str | None, state: Dispute, fact: AnyRecorded | None
+) -> tuple[OwedBy, ...]:
+    """Return the units, then who recorded the disputed fact; where nobody did, the head."""
+    raised, read = state.past[0], clusters.read
+    matter, facts = raised.facts.matter, [fact] if fact else []
+    if matter.unit and matter.criterion:
+        [card] = read.histories([Scorecard.stream_id(state.code(1), matter.unit)]).values()
+        at = disputed_event(raised, card)
+        facts += (r for r in card if r.position == at and r.author.role is not Role.MEMBER)
+    for batch in [r.facts.reprimand for r in facts if type(r.facts) is ReprimandApplied]:
+        facts += standing(read.histories([batch])[batch])[:1]
+    leads = clusters.owes(Role.HEAD if clusters.has_heads else Role.STANDING_BODY, cluster)
+    member = partial(OwedBy, role=Role.MEMBER.value, role_name=Role.MEMBER.viet)
+    recorders = [leads if r.author.role in {Role.HEAD, Role.DEPUTY} else _body_of(r) for r in facts]
+    return tuple(
+        dict.fromkeys((*(member(code=u) for u in matter.parties), *(recorders or [leads])))
+    )
+
+
+def _body_of(fact: AnyRecorded) -> OwedBy:
+    role = fact.author.role
+    return OwedBy(role=role.value, role_name=role.viet, code=fact.entered_for or fact.by.body)
+
+
+def _unapplied(read: Reckoning, state: Dispute, settled: AnyRecorded) -> Decimal | None:
+    """Return the agreed points, unless the line has them or was set anew after the agreement."""
+    points, matter = getattr(settled.facts, "points", None), settled.facts.matter
+    if points is None:
+        return None
+    card = read.state(Scorecard, state.code(1), matter.unit)
+    later = (line for r in card.past if r.order > settled.order for line in lines_set(r.facts))
+    has_them = card.figures(Layer.COUNCIL).get(matter.criterion) == points
+    return None if has_them or any(n.criterion == matter.criterion for n in later) else points
 
 
 def _settlement(settled: AnyRecorded, head: str) -> str:
     event = event_view(settled)
+    if type(settled.facts) is DisagreementWithdrawn:
+        return f"Đơn vị{attribution(event, head)._replace(corrected='')} đã rút ý kiến"
     who = head if settled.author.role is Role.HEAD else event.author.role_name
     typed = attribution(event, head)._replace(corrected="")
     is_own = settled.by.body == settled.facts.matter.raised_by and not settled.entered_for
     agreed = "chính đơn vị nêu ý kiến đã ghi" if is_own else "không phải đơn vị tự xác nhận"
-    return f"{who}{typed} ghi là đã thống nhất; {agreed}"
+    points = "" if settled.facts.points is None else f" {viet(settled.facts.points)} điểm"
+    return f"{who}{typed} ghi là đã thống nhất{points}; {agreed}"
 
 
 def _began(events: Sequence[AnyRecorded]) -> AnyRecorded:
     """Return the event by which the present stage began."""
-    steps = (DisagreementRaised, DisagreementReopened, DisagreementEscalated, CouncilDecisionIssued)
-    return next(r for r in reversed(events) if isinstance(r.facts, steps))
+    return next(r for r in reversed(events) if isinstance(r.facts, (DisagreementRaised, *COURSE)))
 
 
 def _decided(decision: AnyRecorded) -> Iterator[Points]:

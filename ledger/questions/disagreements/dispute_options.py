@@ -10,14 +10,15 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from ledger.aggregates.dispute import Dispute
-from ledger.journal.journal import Cut
-from ledger.kernel.refusals import LedgerError
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.values import Points, Value
-from ledger.ledger import Ledger
-from ledger.questions.awarding.eligibility import EligibilityFindingView
-from ledger.questions.supposing.scenario import Scenario, SetLine
-from ledger.questions.supposing.what_if import Supposition, UnitOutcome, UnitSupposed, what_if
-from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES
+from ledger.questions.awarding.eligibility import EligibilityFindingView, verdict_views
+from ledger.questions.awarding.place_views import grades_of_units, places_of_units
+from ledger.questions.disagreements.stake import figures_spoken_of, pending_claims
+from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
+from ledger.questions.supposing.scenario import SetLine
+from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, assess_each
+from ledger.rulebook.placing import Placing, depends_on_cluster
 
 _HINDERS = frozenset({"EXCLUDES", "UNMET", "DEFERS", "PENDING", "LOWERS"})
 """Effects of findings that keep a unit from an award."""
@@ -74,135 +75,98 @@ class DisputeOptions(Value):
 
 
 def dispute_options(
-    ledger: Ledger,
-    dispute: Dispute,
-    standing: Decimal | None,
-    tried: Decimal | None,
-    cut: Cut,
-    *,
-    beside: Sequence[Dispute] = (),
+    read: Reckoning, dispute: Dispute, cluster: SupposedCluster, tried: Decimal | None = None
 ) -> DisputeOptions:
-    """Return what follows from the figures spoken of, as known at a cut. Nothing is recorded.
-
-    `standing` is the line's present figure, `tried` one more to suppose. `beside` are the
-    disagreements of the same cluster.
-    """
+    """Return what follows from the figures spoken of; `tried` is one more. Nothing is recorded."""
     matter = dispute.matter
-    if matter is None or matter.unit is None or matter.criterion is None or standing is None:
+    if matter is None or (unit := matter.unit) not in cluster.result.placing.grounds or not unit:
         return DisputeOptions()
-    motion = dispute.ballot.motion if dispute.ballot else None
+    criterion, now = matter.criterion or "", _Case(cluster, unit, {})
+    if (standing := cluster.figure(unit, criterion)) is None:
+        hindering = _hindrances([now]) if matter.kind == "ELIGIBILITY" else ()
+        return DisputeOptions(award=now.award, says=now.says, hindrances=hindering)
     reasons: dict[Decimal, list[str]] = {}
-    for figure, why in (
-        (standing, "mức đang có giá trị"),
-        (dispute.figure, "mức khi nêu ý kiến"),
-        (dispute.claimed, "mức đơn vị đề nghị"),
-        (motion.points if motion else None, "mức đã đưa ra biểu quyết"),
-        (tried, "mức thử thêm"),
-    ):
+    for figure, why in (*figures_spoken_of(dispute, standing), (tried, "mức thử thêm")):
         if figure is not None:
             reasons.setdefault(figure, []).append(why)
-
-    def suppose(*lines: SetLine) -> Supposition:
-        scenario = Scenario(
-            season=dispute.code(1), decisions=lines, as_of=cut.position, valid_on=cut.valid_on
-        )
-        return what_if(ledger, scenario)
-
-    own = (matter.unit, matter.criterion)
-    counted = tuple(line for line in _voted(beside) if (line.unit, line.criterion) != own)
-    voted = None
-    try:
-        voted = suppose(*counted) if counted else None
-    except LedgerError:  # they cannot be decided yet
-        counted = ()
-    options: list[FigureOption] = []
-    cases: list[UnitSupposed] = []
+    counted = {
+        (one.unit, one.criterion): one.best
+        for one in (pending_claims(read, dispute, cluster) if dispute.is_with_council else ())
+        if one.voted and one.unit and one.criterion and one.best is not None
+        if one.best != one.figure and (one.unit, one.criterion) != (unit, criterion)
+    }
+    options, cases, before = [], [], cluster.placing(counted)
     for points, whys in sorted(reasons.items()):
-        line = SetLine(kind="SET_LINE", unit=matter.unit, criterion=matter.criterion, points=points)
-        try:
-            supposed = suppose(*counted, line)
-        except LedgerError as answer:
-            options.append(FigureOption(points=points, why=tuple(whys), refused=answer.says))
+        if refused := cluster.refusal(unit, criterion, points):
+            options.append(FigureOption(points=points, why=tuple(whys), refused=refused))
             continue
-        case = next(u for u in supposed.units if u.unit == matter.unit)
-        cases.append(case)
-        places = (row for c in supposed.clusters for row in c.after if row.unit == matter.unit)
-        award, says = _reached(case.after)
+        cases.append(case := _Case(cluster, unit, {**counted, (unit, criterion): points}))
+        shifts = sorted(_shifts(before, case.placing), key=lambda s: (s.rank or 0, s.unit))
         options.append(
             FigureOption(
-                points=points,
-                why=tuple(whys),
-                total=case.after.figure,
-                rank=next((row.rank for row in places), None),
-                award=award,
-                says=says,
-                shifts=tuple(sorted(_shifts(supposed, voted), key=lambda s: (s.rank or 0, s.unit))),
+                points=points, why=tuple(whys), total=case.member.score.figure, says=case.says,
+                rank=case.placing.ranks.get(unit), award=case.award, shifts=tuple(shifts),
             )
-        )
-    if not cases:
-        return DisputeOptions(options=tuple(options))
-    award, says = _reached(cases[0].before)
+        )  # fmt: skip
     return DisputeOptions(
         options=tuple(options),
-        award=award,
-        says=says,
-        hindrances=_hindrances(cases),
-        counted=counted,
+        award=now.award,
+        says=now.says,
+        hindrances=_hindrances(cases or [now]),
+        counted=tuple(
+            SetLine(kind="SET_LINE", unit=of, criterion=line, points=points)
+            for (of, line), points in counted.items()
+        ),
     )
 
 
-def _voted(disputes: Sequence[Dispute]) -> Iterator[SetLine]:
-    """Yield the new points that the council has voted for, and has yet to decide."""
-    for one in disputes:
-        matter, ballot = one.matter, one.ballot
-        if not (one.is_with_council and matter and ballot and ballot.ballot.carried):
-            continue
-        points = ballot.motion.points if ballot.motion else None
-        if matter.unit and matter.criterion and points is not None and points != one.figure:
-            yield SetLine(
-                kind="SET_LINE", unit=matter.unit, criterion=matter.criterion, points=points
-            )
+class _Case:
+    """A unit with some lines supposed: the `award` in its reach, and what its verdict `says`."""
+
+    def __init__(self, cluster: SupposedCluster, unit: str, lines: Lines) -> None:
+        rules, self.member = cluster.rules, cluster.member(unit, lines)
+        self.placing = placing = cluster.placing(lines)
+        judged = assess_each(self.member.facts, rules, rules.requestable[:1])
+        verdicts = verdict_views(
+            judged, rules, placing if depends_on_cluster(rules) else None, unit
+        )
+        self.findings = [f for one in verdicts for f in one.findings if f.effect in _HINDERS]
+        self.award: str | None = next(iter(_awards(placing, unit)), None)
+        if place := places_of_units(placing, rules, [unit]).get(unit):
+            self.says = place.says
+        elif not verdicts:
+            grade = grades_of_units(placing, rules).get(unit)
+            self.says = f"xếp loại: {grade.says}" if grade else ""
+        else:
+            [highest] = verdicts
+            self.says = (ANY_HEADLINES if highest.says else HEADLINES)[highest.headline]
+            if highest.award is None or not cluster.result.quotas:
+                self.award = highest.award
+            elif self.award is None:
+                is_tied = any(unit in one.contending for one in placing.awards.values())
+                self.says = "bằng điểm ở suất cuối" if is_tied else "ngoài số suất được xét"
 
 
-def _shifts(supposed: Supposition, voted: Supposition | None) -> Iterator[Shift]:
-    """Yield the units whose rank or awards differ from what they are now, or after other votes."""
-    was = {row.unit: row.rank for cluster in supposed.clusters for row in cluster.before}
-    was |= {row.unit: row.rank for c in (voted.clusters if voted else ()) for row in c.after}
-    would = {row.unit: row.rank for cluster in supposed.clusters for row in cluster.after}
-    after_votes = {one.unit: one.after for one in (voted.units if voted else ())}
-    for one in supposed.units:
-        before, after = _awards(after_votes.get(one.unit, one.before)), _awards(one.after)
-        if before != after or was.get(one.unit) != would.get(one.unit):
+def _shifts(was: Placing, would: Placing) -> Iterator[Shift]:
+    """Yield the units whose rank or awards differ between two placings."""
+    for unit in was.grounds:
+        before, after = _awards(was, unit), _awards(would, unit)
+        if before != after or was.ranks.get(unit) != would.ranks.get(unit):
             yield Shift(
-                unit=one.unit,
-                rank_before=was.get(one.unit),
-                rank=would.get(one.unit),
+                unit=unit,
+                rank_before=was.ranks.get(unit),
+                rank=would.ranks.get(unit),
                 gains=tuple(award for award in after if award not in before),
                 loses=tuple(award for award in before if award not in after),
             )
 
 
-def _awards(outcome: UnitOutcome) -> tuple[str, ...]:
-    """Return the highest award within reach, and the titles beside it."""
-    if outcome.place:
-        return outcome.place.awards
-    return tuple(verdict.award for verdict in outcome.verdicts[:1] if verdict.award)
+def _awards(placing: Placing, unit: str) -> tuple[str, ...]:
+    """Return the award that its points and place give a unit, and the titles beside it."""
+    return tuple(code for code, places in placing.awards.items() if unit in places.inside)
 
 
-def _reached(outcome: UnitOutcome) -> tuple[str | None, str]:
-    """Return the award within reach, and what the verdict on the highest one says."""
-    if outcome.place:
-        return next(iter(outcome.place.awards), None), outcome.place.says
-    if not outcome.verdicts:
-        return None, f"xếp loại: {outcome.grade.says}" if outcome.grade else ""
-    highest = outcome.verdicts[0]
-    return highest.award, (ANY_HEADLINES if highest.says else HEADLINES)[highest.headline]
-
-
-def _hindrances(cases: Sequence[UnitSupposed]) -> tuple[EligibilityFindingView, ...]:
+def _hindrances(cases: Sequence[_Case]) -> tuple[EligibilityFindingView, ...]:
     """Return what hinders the highest award in every case."""
-    found = [
-        {f.says: f for v in case.after.verdicts[:1] for f in v.findings if f.effect in _HINDERS}
-        for case in cases
-    ]
+    found = [{f.says: f for f in case.findings} for case in cases]
     return tuple(f for says, f in found[0].items() if all(says in other for other in found))

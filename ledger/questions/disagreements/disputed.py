@@ -1,18 +1,29 @@
-"""Which event gave the figure that a disagreement (ý kiến khác nhau) is about?
+"""Which recorded fact is a disagreement (ý kiến khác nhau) about?
 
-A unit need not name that event: the disagreement is then about the figure that stood when it was
-raised.
+A unit need not name it. The disagreement is then about the figure that stood when it was raised,
+or, if it is on eligibility, about a party rating below the highest.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 
+from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.dispute import DisagreementRaised, Dispute
+from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
+from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.movements import movements
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing, successors
+from ledger.kernel.values import Value
 from ledger.ledger import Ledger
-from ledger.projections.versions import as_corrected
+from ledger.projections.cluster_result import Histories
+from ledger.projections.history import units_of
+from ledger.projections.versions import as_corrected, carried_from
+
+RATED = ("level", "after")
+"""The field with the level, in a first and in a revised rating."""
 
 
 def disputed_event(raised: AnyRecorded, card: Sequence[AnyRecorded]) -> int | None:
@@ -20,7 +31,7 @@ def disputed_event(raised: AnyRecorded, card: Sequence[AnyRecorded]) -> int | No
     facts = raised.facts
     if not isinstance(facts, DisagreementRaised) or facts.matter.criterion is None:
         return None
-    if facts.disputed is not None:
+    if any(r.position == facts.disputed for r in card) and facts.disputed:
         successor = successors(standing(card)).get(facts.disputed)
         return successor.position if successor else facts.disputed
     before = [r for r in standing(card) if r.order < raised.order]
@@ -31,6 +42,58 @@ def disputed_event(raised: AnyRecorded, card: Sequence[AnyRecorded]) -> int | No
         if any(move.criterion == facts.matter.criterion for move in moves)
     )
     return max(moved, default=None)
+
+
+def outside_fact(dispute: Dispute, below: Callable[[str], Histories]) -> AnyRecorded | None:
+    """Return the rating or document of another body that is disputed, as it reads now.
+
+    `below` returns the histories of the streams that begin with a prefix.
+    """
+    raised, season = next(iter(dispute.past), None), dispute.code(1)
+    if raised is None or dispute.matter is None or (unit := dispute.matter.unit) is None:
+        return None
+    if (named := raised.facts.disputed) is None and dispute.matter.kind != "ELIGIBILITY":
+        return None
+    prefixes = [PartyRating.stream_prefix(season)]
+    prefixes += [ReprimandBatch.stream_prefix(season), Conduct.stream_prefix(season)] * bool(named)
+    valid = (r for prefix in prefixes for past in below(prefix).values() for r in standing(past))
+    facts = [r for r in valid if r.topic.startswith(OUTSIDE_FACTS) and unit in units_of(r)]
+    if named:
+        return successors(facts).get(named) or next((r for r in facts if r.position == named), None)
+    last = max((r for r in facts if r.order < raised.order), key=lambda r: r.order, default=None)
+    return last if last and "EXCELLENT" not in map(vars(last.facts).get, RATED) else None
+
+
+def is_referred(read: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
+    """Tell whether a fact's body has neither answered the council's decision, nor changed it."""
+    if not (dispute.awaits and dispute.matter):
+        return False
+    code, [history] = vars(fact.facts).get("code"), read.histories([fact.stream]).values()
+    later = (r for r in standing(history) if r.order > fact.order and r.facts.nature != "DERIVED")
+    about = (r for r in later if code in {None, vars(r.facts).get("code")})
+    is_corrected = fact.position > dispute.result and not carried_from(fact)
+    return not (is_corrected or any(dispute.matter.unit in units_of(r) for r in about))
+
+
+class Referral(Value):
+    """A disagreement whose decision asks a `body` to look again at its fact, at `position`."""
+
+    dispute: str
+    body: str
+    position: int
+
+
+@reckoned
+def referrals(read: Reckoning, season: str) -> Mapping[str, tuple[Referral, ...]]:
+    """Return by unit the referrals that are not answered."""
+    found: dict[str, tuple[Referral, ...]] = {}
+    for code, dispute in read.states(Dispute, season).items():
+        unit, body = dispute.matter and dispute.matter.unit, dispute.awaits
+        fact = outside_fact(dispute, read.below) if body else None
+        if unit and body and fact and is_referred(read, dispute, fact):
+            referral = Referral(dispute=code, body=body, position=fact.position)
+            found[unit] = (*found.get(unit, ()), referral)
+    return found
 
 
 def disagreements_about(

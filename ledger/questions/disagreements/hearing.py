@@ -15,7 +15,13 @@ from typing import NamedTuple
 from ledger.aggregates.award import Award, AwardReviewClosed, AwardReviewFlagged
 from ledger.aggregates.dispute import (
     CardHeard,
+    CouncilDecisionIssued,
+    DisagreementEscalated,
     DisagreementRaised,
+    DisagreementReopened,
+    DisagreementSentBack,
+    DisagreementSettled,
+    DisagreementWithdrawn,
     Dispute,
     EvidenceHeard,
     FindingHeard,
@@ -52,10 +58,11 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import movements
 from ledger.journal.journal import Cut
 from ledger.journal.mapper import canonical
-from ledger.kernel.events import AnyRecorded, Recorded, standing
+from ledger.kernel.events import AnyRecorded, Event, Recorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.projections.versions import carried_from
+from ledger.questions.answer import documents_of
 from ledger.questions.working_year.dossier import DossierSources, dossier, regulations_in
 from ledger.questions.working_year.findings.year import READING, findings_to_seal
 
@@ -64,6 +71,11 @@ Read = Callable[[Sequence[str]], Histories]
 Readings = Callable[[Cut], DossierSources]
 """Where the journal is read up to a cut."""
 
+COURSE = (
+    DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, DisagreementSentBack,
+    CouncilDecisionIssued, DisagreementReopened,
+)  # fmt: skip
+"""The events by which a disagreement moves on after it was raised."""
 _DISTRICTS = re.compile("(UBND|Hội đồng TĐKT) quận")
 _BEFORE_REVIEW = frozenset(
     {CardStage.EMPTY, CardStage.MISSING, CardStage.RETURNED, CardStage.SUBMITTED}
@@ -78,11 +90,13 @@ class Prepared(NamedTuple):
     versions: Mapping[str, int]
 
 
-def prepared(stream: str, read: Read, procedure: ProcedureHeard | None = None) -> Prepared | None:
+def prepared(
+    stream: str, read: Read, procedure: ProcedureHeard | None = None, *, all_rounds: bool = True
+) -> Prepared | None:
     """Return the hearing file as it stands where `read` looks; None when nothing is in dispute.
 
     `read` returns the histories of streams, as `Journal.histories` does; `procedure` becomes a part
-    of the file as it is given.
+    of the file as it is given. Earlier releases sealed files without `all_rounds`.
     """
     histories = dict(read([stream]))
     matter = Dispute.folded(stream, histories[stream]).matter
@@ -91,7 +105,7 @@ def prepared(stream: str, read: Read, procedure: ProcedureHeard | None = None) -
     card, award = _about(stream, matter)
     histories.update(read([card, award]))
     histories.update(read(_sessions(histories[stream], histories[card], matter)))
-    file = _file(stream, matter, histories)
+    file = _file(stream, matter, histories, all_rounds=all_rounds)
     events = {r.position: r for h in histories.values() for r in h}
     bodies = {*matter.parties, *(r.on_behalf_of or r.by.body for r in events.values())}
     histories.update(objected := read([*map(Objections.stream_id, sorted(bodies))]))
@@ -154,7 +168,8 @@ def reproduced(stream: str, frozen: HearingFileFrozen, readings: Readings) -> Pr
     if part is not None and part.reading == READING:
         found = procedure_heard(stream, readings, part.cluster, part.at, part.on)
         part = found and _with_frozen_flags(_with_frozen_names(found, part), part)
-    again = prepared(stream, readings(Cut(frozen.escalated - 1)).histories, part)
+    read = readings(Cut(frozen.escalated - 1)).histories
+    again = prepared(stream, read, part, all_rounds=bool(frozen.file.all_rounds))
     if again and frozen.file.attributions is None:  # earlier versions sealed none
         file = again.file.model_copy(update={"attributions": None})
         again = again._replace(file=file, sha256=digest(file))
@@ -230,8 +245,8 @@ def _sessions(
     return list(dict.fromkeys(m for m in named if m))
 
 
-def _file(stream: str, matter: Matter, histories: Histories) -> HearingFile:
-    dispute = standing(histories[stream])
+def _file(stream: str, matter: Matter, histories: Histories, *, all_rounds: bool) -> HearingFile:
+    dispute = [r for r in standing(histories[stream]) if all_rounds or type(r.facts) not in COURSE]
     state = Dispute.folded(stream, histories[stream])
     card, award = _about(stream, matter)
     on_card = standing(histories[card])
@@ -253,6 +268,7 @@ def _file(stream: str, matter: Matter, histories: Histories) -> HearingFile:
             if isinstance(r.facts, MeetingHeld)
         ),
         open=tuple(_open(card, on_card, standing(histories[award]), matter.criterion)),
+        all_rounds=any(type(r.facts) in COURSE for r in dispute) or None,
     )
 
 
@@ -326,6 +342,8 @@ def papers(facts: object, criterion: str | None) -> tuple[DocumentRef, ...]:
             return (e.document,) if e.criterion == criterion else ()
         case DisagreementRaised(documents=shown) | PositionStated(documents=shown):
             return shown
+        case Event() if type(facts) in COURSE:
+            return documents_of(facts)
         case _:
             return ()
 
@@ -337,6 +355,8 @@ def _sides(dispute: Sequence[AnyRecorded]) -> Iterator[SideHeard]:
                 side = matter.raised_by
             case PositionStated(stated_by=side) | OpinionReserved(unit=side):
                 pass
+            case _ if type(r.facts) in COURSE:
+                side = r.entered_for or r.by.body
             case _:
                 continue
         yield SideHeard(position=r.position, topic=r.topic, side=side, commitment=r.commitment)

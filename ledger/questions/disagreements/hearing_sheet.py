@@ -15,6 +15,8 @@ from ledger.aggregates.dispute import (
     CouncilDecisionIssued,
     DisagreementEscalated,
     DisagreementRaised,
+    DisagreementReopened,
+    DisagreementSentBack,
     Dispute,
     OpinionReserved,
     PositionStated,
@@ -22,7 +24,8 @@ from ledger.aggregates.dispute import (
 from ledger.aggregates.dispute.events import Ballot
 from ledger.aggregates.dispute.hearing import Motion, Vote
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
-from ledger.aggregates.scorecard import Layer, LineRecomputed, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.meeting.terms import Workplace
+from ledger.aggregates.scorecard import LineRecomputed, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import movements
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
@@ -32,12 +35,23 @@ from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points
 from ledger.ledger import AsOf, Ledger
-from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view, reason_of
-from ledger.questions.disagreements.dispute_list import DisputeRow, arose_on, dispute_rows, disputes
+from ledger.projections.versions import FactVersions
+from ledger.questions.answer import (
+    Answer,
+    EventView,
+    Moment,
+    cut_view,
+    event_view,
+    reason_of,
+    version_view,
+)
+from ledger.questions.disagreements.dispute_list import DisputeRow, arose_on, dispute_rows
 from ledger.questions.disagreements.dispute_options import DisputeOptions, dispute_options
-from ledger.questions.disagreements.hearing import papers
+from ledger.questions.disagreements.hearing import COURSE, papers
 from ledger.questions.disagreements.hindrances import Hindrance, hindrances
 from ledger.questions.disagreements.like_cases import LikeCase, like_cases
+from ledger.questions.disagreements.stake import DisputeStake, stake_of
+from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.organising.council_size import ballot_notes, council_size
 from ledger.questions.scoring.scorecard import LineView, scorecard
 from ledger.rulebook.regulation import Regulation
@@ -106,6 +120,15 @@ class SessionView:
     held_on: date
     members: tuple[str, ...]
     absent_in_writing: tuple[str, ...] = ()
+    workplaces: tuple[Workplace, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class PeerPoints:
+    """What a member of the cluster has on the disputed criterion."""
+
+    unit: str
+    points: Points
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -122,7 +145,8 @@ class HearingSheet(Answer):
     `sessions` are those of the council since the matter arose, at which it can have been heard;
     `session` is the last of them. `votable` and `decidable` tell whether a ballot and a decision
     can still be recorded. `waits_for` is what others must do first, in order, before the council
-    can decide the disputed points.
+    can decide the disputed points. `course` has the reports, results and reopenings of all rounds,
+    and `fact` is the disputed rating or document of another body.
     """
 
     season: str
@@ -143,6 +167,22 @@ class HearingSheet(Answer):
     votable: bool = False
     decidable: bool = False
     waits_for: tuple[Hindrance, ...] = ()
+    stake: DisputeStake = DisputeStake()
+    course: tuple[EventView, ...] = ()
+    fact: EventView | None = None
+    peers: tuple[PeerPoints, ...] = ()
+
+    @property
+    def earlier(self) -> tuple[EventView, ...]:
+        """Return the course up to where the matter was last reopened or sent back."""
+        again = (DisagreementReopened.topic, DisagreementSentBack.topic)
+        last = max((n for n, e in enumerate(self.course, 1) if e.topic in again), default=0)
+        return self.course[:last]
+
+    @property
+    def interested(self) -> set[str]:
+        """Return the units that are parties, or whose award hangs on it."""
+        return {self.matter.raised_by, *filter(None, [self.matter.unit]), *self.stake.units}
 
 
 def hearing_sheet(
@@ -177,13 +217,13 @@ def sheet_in(
     state, events = Dispute.folded(stream, histories[stream]), standing(histories[stream])
     scored = Scorecard.folded(card, histories[card])
     on_card = row.criterion is not None and row.criterion in scored.leaves
-    figure = scored.figure(row.criterion, Layer.COUNCIL) if on_card and row.criterion else None
+    cluster, versions = SupposedCluster(read, season, unit), FactVersions(histories[stream], read)
+    peers = {u: cluster.figure(u, row.criterion) for u in cluster.result.units}
     year = Season.folded(of_season, histories[of_season])
     head = _head(ledger, year, row, cut)
     rules = ledger.regulations.of(year, valid_on or ledger.today())
     arose = arose_on(ledger, state, cut)
     sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
-    beside = _voted_in(ledger, season, row.cluster, cut) if state.is_with_council else []
     return HearingSheet(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -192,9 +232,9 @@ def sheet_in(
         dispute=code,
         matter=row,
         line=_line(ledger, season, unit, row.criterion, cut) if on_card else None,
-        sides=tuple(_sides(row, head, card, histories[card], events)),
+        sides=tuple(_sides(row, head, card, histories[card], events, versions)),
         report=_last(events, DisagreementEscalated),
-        consequences=dispute_options(ledger, state, figure, tried, cut, beside=beside),
+        consequences=dispute_options(read, state, cluster, tried),
         award=_award(Award.folded(award, histories[award]), rules),
         like=like_cases(ledger, stream, cut),
         ballot=_ballot(read, state, events),
@@ -205,6 +245,14 @@ def sheet_in(
         votable=state.votable,
         decidable=state.is_decidable(needs_report=asks_for_report(rules)),
         waits_for=hindrances(ledger, year, row, scored, cut),
+        stake=stake_of(read, state, tried, cluster),
+        course=tuple(version_view(r, versions) for r in state.past if type(r.facts) in COURSE),
+        fact=event_view(read.chosen([row.fact])[0]) if row.fact else None,
+        peers=tuple(
+            PeerPoints(unit=peer, points=points)
+            for peer, points in sorted(peers.items(), key=lambda one: (-(one[1] or 0), one[0]))
+            if points is not None
+        ),
     )
 
 
@@ -213,13 +261,6 @@ def _line(
 ) -> LineView | None:
     card = scorecard(ledger, season, unit, as_of=cut.position, valid_on=cut.valid_on)
     return next((line for line in card.lines if line.criterion == criterion), None)
-
-
-def _voted_in(ledger: Ledger, season: str, cluster: str | None, cut: Cut) -> list[Dispute]:
-    """Return the disagreements of a cluster on which the council has voted."""
-    rows = disputes(ledger, season, cluster=cluster, as_of=cut.position, valid_on=cut.valid_on)
-    streams = [Dispute.stream_id(season, row.dispute) for row in rows.disputes if row.voted]
-    return ledger.states_of(Dispute, streams, cut)
 
 
 def _head(ledger: Ledger, season: Season, row: DisputeRow, cut: Cut) -> str | None:
@@ -245,11 +286,11 @@ def _sides(
     stream: str,
     card: Sequence[AnyRecorded],
     events: Sequence[AnyRecorded],
+    versions: FactVersions,
 ) -> Iterator[SideView]:
     """Yield the sides, the unit that disagrees first.
 
-    A side has spoken to the disagreement, or set the disputed line before it was raised. If
-    nobody else has, the other side is the head of the cluster.
+    A side is a party, has spoken to the matter, or set the disputed line before it was raised.
     """
     raised = next(r.order for r in events if isinstance(r.facts, DisagreementRaised))
     said: list[tuple[AnyRecorded, Decimal | None]] = [
@@ -259,16 +300,19 @@ def _sides(
         if recorded.order < raised and move.criterion == row.criterion
     ]
     said += [
-        (r, r.facts.claimed if isinstance(r.facts, DisagreementRaised) else None)
+        (r, vars(r.facts).get("claimed", vars(r.facts).get("points")))
         for r in events
-        if isinstance(r.facts, DisagreementRaised | PositionStated | OpinionReserved)
+        if type(r.facts)
+        in {DisagreementRaised, PositionStated, OpinionReserved, DisagreementReopened}
     ]
     of_side: dict[tuple[str, Role], list[tuple[AnyRecorded, Decimal | None]]] = {}
     for recorded, points in said:
         of_side.setdefault(_side_of(recorded, head), []).append((recorded, points))
     first = (row.raised_by, Role.MEMBER)
-    if head and of_side.keys() <= {first}:
-        of_side[head, Role.HEAD] = []
+    for party in row.parties:
+        code, role = head if party.role == Role.HEAD else party.code, Role(party.role)
+        if code and (role in {Role.MEMBER, Role.HEAD} or code not in dict(of_side.keys())):
+            of_side.setdefault((code, role), [])
     for body, role in sorted(of_side, key=lambda side: side != first):
         its = of_side[body, role]
         yield SideView(
@@ -277,7 +321,13 @@ def _sides(
             role_name=row.head if role is Role.HEAD else role.viet,
             raised=(body, role) == first,
             statements=tuple(
-                Statement(event=event_view(r), points=points, says=_words(r.facts, row.criterion))
+                Statement(
+                    event=version_view(r, versions)
+                    if r.position in versions.events
+                    else event_view(r),
+                    points=points,
+                    says=_words(r.facts, row.criterion),
+                )
                 for r, points in its
             ),
             papers=tuple(
@@ -344,6 +394,7 @@ def _sessions(ledger: Ledger, season: str, cut: Cut | None) -> list[SessionView]
             held_on=recorded.facts.held_on,
             members=recorded.facts.members,
             absent_in_writing=recorded.facts.absent_in_writing,
+            workplaces=recorded.facts.workplaces or (),
         )
         for history in ledger.journal.histories(streams, cut).values()
         for recorded in standing(history)

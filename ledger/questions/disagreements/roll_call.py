@@ -4,7 +4,7 @@ Events hold only the members' codes. Names and titles come from the council's re
 callers who may see them (ADR 14). A vote keeps the names under which it was recorded.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from itertools import chain
 from typing import Literal
@@ -45,6 +45,8 @@ class Attendee:
     attendance: Presence | None = None
     is_named: bool = False
     is_erased: bool = False
+    unit: str | None = None
+    """The unit at which the member works, if it competes."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -155,15 +157,19 @@ def _roll_call(
         name += f" (tên {ERASED})" if own else ""
         return Attendee(code=code, name=name, attendance=attendance, is_erased=own is not None)
 
+    def placed(code: str) -> Attendee:
+        units = (one.unit for one in held.workplaces or () if one.member == code)
+        return replace(seat(code), unit=next(units, None))
+
     return RollCall(
         season=season,
         meeting=meeting,
         council=council,
         position=recorded.position,
         held_on=held.held_on,
-        members=tuple(map(seat, held.members)),
-        chair=seat(held.chair),
-        secretary=seat(held.secretary) if held.secretary else None,
+        members=tuple(map(placed, held.members)),
+        chair=placed(held.chair),
+        secretary=placed(held.secretary) if held.secretary else None,
         present=held.present_count,
         quorate=held.quorate,
         quorum_of=held.quorum_of,

@@ -14,6 +14,7 @@ from ledger.aggregates.season import Season
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
+from ledger.questions.disagreements.stake import stake_of
 from ledger.questions.organising.directory import names_now
 
 _AT_SESSION = (CouncilBallotRecorded, CouncilDecisionIssued, AwardBallotRecorded, GradeDecided)
@@ -38,15 +39,30 @@ def absent_voters(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator[str
             ]
         else:
             continue
-        voters = {vote.member for one in ballots for vote in one.votes if not vote.in_writing}
+        aside = {vote.member for one in ballots for vote in one.aside}
+        voters = {v.member for one in ballots for v in one.votes if not v.in_writing} - aside
         for held in (one for one in sessions if isinstance(one, MeetingHeld)):
             absent = [code for code in held.members if code in voters - {*held.present}]
             for name in _names(ledger, recorded.stream.split("/")[1], absent):
                 yield f"{name} được ghi vắng mà có phiếu biểu quyết tại phiên họp"
-            left_out = [code for code in held.present if code not in voters]
+            left_out = [code for code in held.present if code not in voters | aside]
             if voters and left_out and held is not e:
                 named = ", ".join(_names(ledger, recorded.stream.split("/")[1], left_out))
                 yield f"Có mặt mà chưa ghi phiếu biểu quyết: {named}"
+
+
+def interested_voters(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield a sentence for each voter whose unit is a party, or has an award at stake."""
+    for recorded in (r for r in coming if isinstance(r.facts, CouncilBallotRecorded)):
+        cast = [vote for vote in recorded.facts.votes if vote.unit and vote.opinion != "ASIDE"]
+        read, (season, code) = ledger.reckoning(), recorded.stream.split("/")[1:]
+        hanging = stake_of(read, read.state(Dispute, season, code)).units if cast else ()
+        interested = {*recorded.facts.matter.parties, *hanging}
+        for vote in (one for one in cast if one.unit in interested):
+            [name], unit = _names(ledger, season, [vote.member]), names_now(ledger).get(vote.unit)
+            hung = "; kết quả nhờ phiếu này, nên sẽ là dấu hiệu để thanh tra xem"
+            counts = hung if vote.unit in recorded.facts.hung_on(interested) else ""
+            yield f"{name} công tác tại {unit}, nơi có quyền lợi ở đây{counts}"
 
 
 def off_the_session(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator[str]:

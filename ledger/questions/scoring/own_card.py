@@ -114,13 +114,18 @@ def _about(row: DisputeRow, unit: str) -> str:
     instead = f" thay cho {viet(row.figure)}" if claim and row.figure is not None else ""
     is_changed = row.changed_to is not None and row.unit == unit
     since = f"; điểm này đã đổi, nay là {viet(row.changed_to)}" if is_changed else ""
-    return f"Tiêu chí {row.criterion}{claim}{instead}{since}"
+    whose = f"{row.raised_by} nêu ý kiến về tiêu chí" if row.raised_by != unit else "Tiêu chí"
+    of_other = f" của {row.unit}" if row.unit not in {None, unit} else ""
+    return f"{whose} {row.criterion}{of_other}{claim}{instead}{since}"
 
 
 def _became(row: DisputeRow) -> str:
     if row.decided_on:
         outcome = row.outcome_name if row.decided is None else f"{viet(row.decided)} điểm"
-        return f"Hội đồng đã quyết định ngày {viet_day(row.decided_on)}: {outcome}"
+        waits = f"; chờ {row.referred_to.code} xem xét lại" if row.referred_to else ""
+        return f"Hội đồng đã quyết định ngày {viet_day(row.decided_on)}: {outcome}{waits}"
+    if row.sent_back:
+        return f"Hội đồng trả lại; đang chờ {row.head} làm rõ"
     if row.stage == DisputeStage.ESCALATED:
         return "Đang chờ Hội đồng quyết định"
     return row.settlement or f"Đang chờ {row.head} xem xét"

@@ -233,11 +233,11 @@ def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded
     for n, decision in enumerate(scenario.decisions, start=1):
         stream, event = _event(read, scenario.season, decision, read.supposing(coming, without))
         if event is not None:
-            coming.append(_imagined(stream, event, read.cut.position + n))
+            coming.append(imagined(stream, event, read.cut.position + n))
     return read.supposing(coming, without)
 
 
-_PAPER = DocumentRef(printed="giả định")
+SUPPOSED_PAPER = DocumentRef(printed="giả định")
 
 
 def _event(
@@ -268,7 +268,7 @@ def _event(
                 before=card.figure(criterion, Layer.COUNCIL),
                 after=points,
             )
-            return card.stream, CouncilScoreDetermined(lines=(figure,), document=_PAPER)
+            return card.stream, CouncilScoreDetermined(lines=(figure,), document=SUPPOSED_PAPER)
         case RateParty(unit=unit, level=level):
             rating = PartyRatingRecorded(
                 level=level,
@@ -276,17 +276,18 @@ def _event(
                 rated_by="giả định",
                 as_of=date(2000, 1, 1),
                 covers=(unit,),
-                document=_PAPER,
+                document=SUPPOSED_PAPER,
             )
             return PartyRating.stream_id(season, f"gia-dinh-{unit}"), rating
         case FindShortcoming(unit=unit, shortcoming=kind):
-            found = ShortcomingFound(code="gia-dinh", kind=kind, document=_PAPER)
+            found = ShortcomingFound(code="gia-dinh", kind=kind, document=SUPPOSED_PAPER)
             return Conduct.stream_id(season, unit), found
         case WithdrawReprimand():
             return "", None
 
 
-def _imagined(stream: str, event: Event, position: int) -> AnyRecorded:
+def imagined(stream: str, event: Event, position: int) -> AnyRecorded:
+    """Return a supposed event as if it were recorded at a position."""
     nobody = Actor(person="gia-dinh", body="gia-dinh", role=Role.COUNCIL)
     return AnyRecorded(
         stream=stream,

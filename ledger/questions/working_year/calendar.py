@@ -13,7 +13,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.actors import Role
+from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import counted
@@ -37,6 +37,12 @@ class OwedBy:
     role: str
     role_name: str
     code: str | None = None
+
+    def is_owed_by(self, by: Actor) -> bool:
+        """Tell whether it is a role's. An office is known by its code: old entries name no role."""
+        of_units = {Role.HEAD, Role.DEPUTY, Role.MEMBER}
+        is_office = self.role not in of_units and by.role not in {*of_units, Role.ADMIN}
+        return self.code == by.body and (is_office or self.role == by.role)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -3,13 +3,15 @@
 These are a cluster's first criteria, the self-score and the meetings where a regulation sets no day
 for them, explanations that a unit was asked for, its points that others
 changed, reviews, changes that the deputy confirms, criteria that the role scores, meetings that it
-has to agree to, disagreements whose next step is its, the guidance, and awards to decide; for the
-council also granted awards whose basis has changed.
+has to agree to, disagreements and complaints in which it has a step, the guidance, and awards
+to decide; for the council also granted awards whose basis has changed.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from datetime import date
 
+from ledger.aggregates.complaint import Complaint, ComplaintStage
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import ConcurrenceWithheld, Meeting, MeetingProposed
@@ -39,13 +41,14 @@ from ledger.questions.awarding.award_register import (
     asks_for_files,
     award_register,
 )
-from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import is_former_standing_body
 from ledger.questions.organising.present_roles import roles_of_unit
 from ledger.questions.scoring.awaited_scores import awaited_scores, stages_in
 from ledger.questions.scoring.cluster_review import cluster_review
+from ledger.rulebook.complaints import INSTANCES, clocks
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import ClusterMeeting, first_points, has_meeting
 
@@ -88,6 +91,8 @@ class Turn:
     own_card: bool = False
     """Whether it is on the page of the unit's own card."""
     asked: Mapping[str, str | int] = field(default_factory=dict)
+    due: date | None = None
+    """The day that the law on complaints sets, or the council."""
 
 
 def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
@@ -97,7 +102,8 @@ def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
     alone, in_clusters = (ledger, season, by), (ledger, ledger.reckoning(), season, by)
     return (
         *_criteria(*in_clusters), *_self_score(*in_clusters), *_explanations(*alone),
-        *_changed_points(*alone), *_disputes(*alone), *_meetings(*in_clusters),
+        *_changed_points(*alone), *_disputes(*alone), *_complaints(*in_clusters),
+        *_meetings(*in_clusters),
         *_reviews(*in_clusters), *_changes(*in_clusters), *_cards(*in_clusters),
         *_closing(*in_clusters), *_guidance(*alone), *_grades(*in_clusters), *_awards(*alone),
         *_doubtful(*alone),
@@ -301,21 +307,64 @@ def _of_role(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Sequenc
 
 
 def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
-    """Yield the disagreements whose next step is the role's, the longest waiting first.
-
-    After the vote the decision waits for the standing body too, which has it signed.
-    """
-    if by.role not in {Role.HEAD, Role.COUNCIL, Role.STANDING_BODY}:
-        return
-    for row in disputes(ledger, season, state="OPEN").disputes:
-        drafts = row.voted and by.role is Role.STANDING_BODY
-        if drafts or (row.turn and (row.turn.role, row.turn.code) == (by.role.value, by.body)):
-            step = "trình ký và ghi quyết định" if drafts else row.next_step
+    """Yield the disagreements in which a role has a step, the longest waiting first."""
+    for row in disputes(ledger, season).disputes:
+        if step := _step_of(row, by):
             says = f"Ý kiến khác nhau về {_MATTERS[row.kind].format(row.criterion)}: {step}"
-            units = tuple(dict.fromkeys((row.raised_by, row.unit or row.raised_by)))
             yield Turn(
-                says=says, cluster=row.cluster, units=units, dispute=row.dispute, voted=row.voted
-            )
+                says=says, cluster=row.cluster, dispute=row.dispute,
+                units=tuple(dict.fromkeys((row.raised_by, row.unit or row.raised_by))),
+                voted=row.voted and by.role in {Role.COUNCIL, Role.STANDING_BODY},
+                due=row.due if row.sent_back and step == row.next_step else None,
+            )  # fmt: skip
+
+
+def _step_of(row: DisputeRow, by: Actor) -> str | None:
+    """Return what a role has to do. After the vote, the standing body has the decision signed."""
+    if row.voted and by.role is Role.STANDING_BODY:
+        return "trình ký và ghi quyết định"
+    if row.turn and row.turn.is_owed_by(by):
+        return row.next_step
+    if row.referred_to and row.referred_to.is_owed_by(by):
+        return "xem xét lại theo quyết định của Hội đồng, rồi trả lời"
+    if row.unapplied is not None and any(
+        p.is_owed_by(by) for p in row.parties if p.role != "MEMBER"
+    ):
+        return f"phiếu chưa có {viet(row.unapplied)} điểm đã thống nhất; sửa điểm hoặc mở lại"
+    is_unheard = any(party.is_owed_by(by) for party in row.unheard)
+    return "trình bày quan điểm, nếu có" if is_unheard else None
+
+
+def _complaints(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the complaints whose next step the law asks for, each with its last day.
+
+    The standing body has all; an authority those on its decisions, and the City the second ones.
+    """
+    if by.role not in {Role.STANDING_BODY, *_AUTHORITIES}:
+        return
+    for code, state in read.states(Complaint, season).items():
+        if state.matter is None or state.known_on is None or state.stage not in _COMPLAINT_STEPS:
+            continue
+        [against], (kind, act, step) = (
+            read.chosen([state.matter.against]),
+            _COMPLAINT_STEPS[state.stage],
+        )
+        is_first, is_theirs = state.instance == "FIRST", against.author.body == by.body
+        if by.role is Role.STANDING_BODY or (is_theirs if is_first else by.role is Role.CITY):
+            running = clocks(state.known_on, state.courses, on=ledger.today())
+            due = (one.due for one in running if (one.kind, one.instance) == (kind, state.instance))
+            yield Turn(
+                says=f"Khiếu nại {INSTANCES[state.instance]} về khen thưởng: {step}", act=act,
+                units=(state.matter.unit,), asked={"complaint": code}, due=next(due, None),
+            )  # fmt: skip
+
+
+_COMPLAINT_STEPS = {
+    ComplaintStage.RECEIVED: ("ACCEPT", "complaint.accept", "thụ lý, hoặc báo không thụ lý"),
+    ComplaintStage.ACCEPTED: ("SETTLE", "complaint.decide", "giải quyết"),
+    ComplaintStage.DECIDED: ("SEND", "complaint.send", "gửi quyết định giải quyết"),
+}
+"""By stage: the clock that runs, the act that stops it, and that act in words."""
 
 
 def _cards(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:

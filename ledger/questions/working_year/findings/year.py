@@ -25,7 +25,9 @@ from ledger.aggregates.dispute import (
     DisagreementEscalated,
     DisagreementRaised,
     DisagreementReopened,
+    DisagreementSentBack,
     DisagreementSettled,
+    DisagreementWithdrawn,
     Dispute,
     Flaw,
     decision_flaws,
@@ -349,7 +351,7 @@ def _flawed(of: Dossier, code: str, history: Sequence[AnyRecorded]) -> Iterator[
                 ballot = voted
                 if decided and voted.is_contradicted_by(decided):
                     flaws = ["NOT_AS_VOTED"]
-            case DisagreementReopened():
+            case DisagreementReopened() | DisagreementSentBack():
                 ballot = decided = None
             case CouncilDecisionIssued() as issued:
                 decided = issued
@@ -546,7 +548,7 @@ def _ours(of: Dossier, recorded: AnyRecorded) -> bool:
 
 
 AGAIN = "luân phiên không được quy định cụ thể; ghi để biết"
-_ENDS = (DisagreementSettled, DisagreementEscalated, CouncilDecisionIssued)
+_ENDS = (DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, CouncilDecisionIssued)
 
 PARTS: tuple[Callable[[Dossier], Iterator[Finding]], ...] = (
     quorum, against_concurrence, absences, composition, contents, without_session,

@@ -1,0 +1,73 @@
+"""The bands of a hearing: along the disputed figures, who gets the award that hangs on them."""
+
+from collections.abc import Iterable, Iterator
+from decimal import Decimal
+from itertools import groupby
+from typing import NamedTuple
+
+from ledger.kernel.values import viet
+from ledger.questions.disagreements.hearing_sheet import HearingSheet
+from ledger.questions.disagreements.stake import CENT, StakeSupposition
+from ledger.questions.disagreements.stake_words import rivals, top_award, winner
+
+_ROOM = 18
+"""So many per cent of the axis lie between two figures that are both written."""
+
+
+class Stretch(NamedTuple):
+    """A band in per cent of the axis; one of a single figure has no width."""
+
+    start: float
+    width: float
+    label: str
+    says: str
+    is_won: bool
+
+
+class Tick(NamedTuple):
+    """A figure on the axis, in per cent."""
+
+    at: float
+    points: Decimal
+
+
+class StakeChart(NamedTuple):
+    """The figures named, those at which it tips, and the stretches; all empty for a rating."""
+
+    ticks: list[Tick]
+    tips: list[Tick]
+    rows: list[tuple[StakeSupposition, list[Stretch]]]
+
+
+def stake_chart(sheet: HearingSheet) -> StakeChart | None:
+    """Return the chart of a hearing; None if no award hangs on it."""
+    if not (stake := sheet.stake).awards:
+        return None
+    first, unit = stake.suppositions[0].bands, rivals(stake)[0]
+    lowest, highest = first[0].lowest, first[-1].highest
+    if lowest is None or highest is None or lowest == highest:
+        return StakeChart([], [], [(one, []) for one in stake.distinct])
+
+    def at(points: Decimal | None) -> float:
+        return round(float(((points or 0) - lowest) * 100 / (highest - lowest)), 2)
+
+    def stretches(supposition: StakeSupposition) -> Iterator[Stretch]:
+        runs = groupby(supposition.bands, lambda band: winner(stake, band))
+        for says, (first, *more) in runs:
+            start, end = at(first.lowest), min(at(([first, *more][-1].highest or 0) + CENT), 100)
+            label = f"từ {viet(first.lowest)} điểm" if more else first.label
+            is_won = unit in top_award(stake, first).units
+            yield Stretch(start, round(end - start, 2), label, says, is_won)
+
+    def spaced(figures: Iterable[Decimal]) -> list[Tick]:
+        ticks: list[Tick] = []
+        for points in figures:
+            if all(abs(at(points) - other.at) >= _ROOM for other in ticks):
+                ticks.append(Tick(at(points), points))
+        return ticks
+
+    rows = [(one, [*stretches(one)]) for one in stake.distinct]
+    starts = {stretch.start for _, found in rows for stretch in found[1:]}
+    named = (option.points for option in sheet.consequences.options if not option.refused)
+    tips = spaced(points for points in stake.tips if at(points) in starts)
+    return StakeChart(spaced((lowest, highest, *named)), tips, rows)

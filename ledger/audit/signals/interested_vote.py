@@ -1,0 +1,41 @@
+"""INTERESTED_VOTE: a motion was carried only by members whose units had a stake in it.
+
+The guidance does not ask them to stand aside, so this is a signal and no finding.
+"""
+
+from collections.abc import Iterator
+
+from ledger.aggregates.dispute import CouncilBallotRecorded, Dispute
+from ledger.audit.signals.record import ClusterRecord
+from ledger.audit.signals.view import SignalKind, SignalView, Stake
+from ledger.journal.reckoning import Reckoning
+from ledger.questions.disagreements.stake import stake_of
+
+INTERESTED_VOTE = SignalKind(
+    "INTERESTED_VOTE",
+    "Kết quả biểu quyết nhờ phiếu của người trong cuộc",
+    "Quy định không buộc thành viên đó đứng ngoài, và Hội đồng đã biết.",
+)
+
+
+def interested_vote(read: Reckoning, record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield a strong signal for each such ballot, by the stake as it was known before it."""
+    for stream, history in record.dossier.streams.items():
+        for r in (r for r in history if type(r.facts) is CouncilBallotRecorded):
+            voted, matter = r.facts, r.facts.matter
+            if (matter.unit or matter.raised_by) not in record.members:
+                continue
+            if not voted.hung_on({vote.unit for vote in voted.votes}):
+                continue
+            then = read.at(r.stands_at - 1)
+            stake = stake_of(then, then.state(Dispute, *stream.split("/")[1:]))
+            if units := voted.hung_on({*matter.parties, *stake.units}):
+                named = ", ".join(record.names.get(unit, unit) for unit in units)
+                count = voted.ballot
+                yield INTERESTED_VOTE.seen(
+                    f"{named}: phương án được {count.votes_for} trên {count.members} phiếu; không "
+                    "có phiếu của thành viên công tác tại đây thì không quá nửa.",
+                    cluster=record.code, units=units, about=[str(r.stands_at)],
+                    positions=[r.position], strong=True,
+                    stake=Stake("AWARD", "Quyết định đổi kết quả xét") if stake.awards else Stake(),
+                )  # fmt: skip

@@ -1,0 +1,356 @@
+"""What hangs on a disagreement (điều được, mất): who gets which award at each figure (ADR 62).
+
+Other claims of points in the cluster are pending too. So there are two suppositions: all of them
+end at their best for the disputed unit, or all at their worst. One that the council has voted on
+counts at that figure in both.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from decimal import ROUND_FLOOR, Decimal
+from functools import cache
+from itertools import chain
+from typing import Literal
+
+from ledger.aggregates.dispute import Dispute, PositionStated
+from ledger.aggregates.party_rating import PartyRating
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import Points, Value, viet
+from ledger.questions.disagreements.disputed import RATED, outside_fact
+from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
+from ledger.questions.supposing.what_if import imagined
+
+CENT = Decimal("0.01")
+Case = Literal["BEST", "WORST"]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Holding:
+    """Who gets an award or a grade. The `tied` contend for its last places."""
+
+    award: str
+    name: str
+    number: int | None = None
+    units: tuple[str, ...] = ()
+    tied: tuple[str, ...] = ()
+
+    def has(self, unit: str) -> tuple[bool, bool]:
+        """Return whether a unit gets it, and whether it is in the tie."""
+        return unit in self.units, unit in self.tied
+
+
+@dataclass(frozen=True, kw_only=True)
+class StakeBand:
+    """The figures from `lowest` to `highest`, at which the same units get the same awards.
+
+    A disputed rating or document has two bands without figures: it stays, or it is changed.
+    """
+
+    label: str
+    lowest: Points | None = None
+    highest: Points | None = None
+    holdings: tuple[Holding, ...]
+    says: str = ""
+    """Who gets what, as far as that differs anywhere."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class PendingClaim:
+    """Another open disagreement of the cluster; `best` and `worst` are None without a figure."""
+
+    dispute: str
+    raised_by: str
+    unit: str | None = None
+    criterion: str | None = None
+    figure: Points | None = None
+    best: Points | None = None
+    worst: Points | None = None
+    voted: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class StakeSupposition:
+    """The bands, the lowest first, if the other claims end as `says`."""
+
+    case: Case
+    says: str
+    bands: tuple[StakeBand, ...]
+
+
+class DisputeStake(Value):
+    """What a decision would change. `awards` and `units` are those that hang on it, if any.
+
+    `tips` are the lowest figures of all bands but the first. Without `suppositions`, nothing can
+    be computed: the matter is no figure, rating or document.
+    """
+
+    suppositions: tuple[StakeSupposition, ...] = ()
+    claims: tuple[PendingClaim, ...] = ()
+    awards: tuple[str, ...] = ()
+    units: tuple[str, ...] = ()
+    tips: tuple[Points, ...] = ()
+
+    @property
+    def distinct(self) -> tuple[StakeSupposition, ...]:
+        """Return the suppositions; only one, if the other claims make no difference."""
+        best, *worst = self.suppositions or [None]
+        if best and worst and worst[0] and _as_told(best) == _as_told(worst[0]):
+            has_figures = any(claim.best != claim.worst for claim in self.claims)
+            return (replace(best, says="Dù các ý kiến khác ra sao" if has_figures else ""),)
+        return self.suppositions
+
+
+def figures_spoken_of(dispute: Dispute, standing: Decimal) -> Iterator[tuple[Decimal, str]]:
+    """Yield the figures that somebody has named, each with why."""
+    motion = dispute.ballot.motion if dispute.ballot else None
+    stated = (r for r in dispute.past if dispute.arose and r.order > dispute.arose.order)
+    proposed = {r.facts.stated_by: r.facts.points for r in stated if _proposes(r)}
+    named = (
+        (standing, "mức đang có giá trị"),
+        (dispute.figure, "mức khi nêu ý kiến"),
+        (dispute.claimed, "mức đơn vị đề nghị"),
+        *((points, "mức được đề xuất") for points in {*proposed.values()}),
+        (motion.points if motion else None, "mức đã đưa ra biểu quyết"),
+    )
+    return ((points, why) for points, why in named if points is not None)
+
+
+def pending_claims(
+    read: Reckoning, dispute: Dispute, cluster: SupposedCluster
+) -> tuple[PendingClaim, ...]:
+    """Return the cluster's other open disagreements, with their best and worst ends for a unit."""
+    found, own = [], dispute.matter
+    for code, other in read.states(Dispute, dispute.code(1)).items():
+        matter = other.matter
+        if not (matter and own) or other.is_closed or other.stream == dispute.stream:
+            continue
+        if (matter.unit or matter.raised_by) not in cluster.result.units:
+            continue
+        unit, criterion = matter.unit or "", matter.criterion or ""
+        figure, ballot = cluster.figure(unit, criterion), other.ballot
+        voted = ballot.motion.points if ballot and ballot.motion and ballot.ballot.carried else None
+        ends = [figure, other.claimed] if voted is None else [voted]
+        valid = [] if None in {figure, *ends} else _possible(cluster, unit, criterion, ends)
+        best, worst = (max, min) if unit == own.unit else (min, max)
+        found.append(
+            PendingClaim(
+                dispute=code, raised_by=matter.raised_by, unit=matter.unit,
+                criterion=matter.criterion, figure=figure, voted=voted is not None,
+                best=best(valid, default=None), worst=worst(valid, default=None),
+            )
+        )  # fmt: skip
+    return tuple(found)
+
+
+def stake_of(
+    read: Reckoning,
+    dispute: Dispute,
+    tried: Decimal | None = None,
+    cluster: SupposedCluster | None = None,
+) -> DisputeStake:
+    """Return the stake of an open disagreement; `tried` is one more figure to include."""
+    if (matter := dispute.matter) is None or dispute.is_closed:
+        return DisputeStake()
+    season, unit = dispute.code(1), matter.unit or matter.raised_by
+    cluster = cluster or SupposedCluster(read, season, unit)
+    claims, criterion = pending_claims(read, dispute, cluster), matter.criterion or ""
+    cases = {case: _lines(claims, case, unit) for case in _CASES}
+    if (standing := cluster.figure(matter.unit, criterion)) is not None:
+        named = {points for points, _ in figures_spoken_of(dispute, standing)}
+        if len(named) == 1:  # nobody has named another, so any may be decided
+            most = cluster.result.units[unit].card.leaves[criterion].max
+            named |= {-most, Decimal(0), most}
+        figures = _possible(cluster, unit, criterion, [*named, tried]) or [standing]
+        for lines in cases.values():
+            lines.pop((unit, criterion), None)
+
+        def bands(lines: Lines) -> tuple[StakeBand, ...]:
+            at = cache(lambda points: holdings(cluster, {**lines, (unit, criterion): points}))
+            return _bands(at, min(figures), max(figures))
+
+    elif fact := outside_fact(dispute, read.below):
+        changed = SupposedCluster(read, season, unit, _at_its_best(read, fact), [fact])
+        label = "nếu được xếp loại cao nhất" if PartyRating.owns(fact.stream) else "nếu được bỏ"
+
+        def bands(lines: Lines) -> tuple[StakeBand, ...]:
+            ends = (("nếu giữ nguyên", cluster), (label, changed))
+            return tuple(StakeBand(label=says, holdings=holdings(of, lines)) for says, of in ends)
+
+    else:
+        return DisputeStake(claims=claims)
+    best = bands(cases["BEST"])
+    by_case = best, best if cases["BEST"] == cases["WORST"] else bands(cases["WORST"])
+    suppositions = [
+        StakeSupposition(case=case, says=_supposed(cluster, cases, case), bands=found)
+        for case, found in zip(_CASES, by_case, strict=True)
+    ]
+    return _with_differences(suppositions, claims, unit)
+
+
+def holdings(cluster: SupposedCluster, lines: Lines) -> tuple[Holding, ...]:
+    """Return who would get each award, the highest first, and then each grade."""
+    placing, rules = cluster.placing(lines), cluster.rules
+    awards = (
+        Holding(
+            award=code, name=rules.award_name(code), number=places.number,
+            units=(*sorted(places.inside),), tied=(*sorted(places.contending),),
+        )
+        for code, places in placing.awards.items()
+    )  # fmt: skip
+    grades = (
+        Holding(award=grade.code, name=f"xếp loại «{grade.name}»", units=(*sorted(graded),))
+        for grade in rules.grades
+        for graded in [
+            [u for u, verdict in placing.grades.items() if verdict.highest == grade.code]
+        ]
+    )
+    return *awards, *grades
+
+
+def agenda_order(stakes: dict[str, DisputeStake]) -> list[str]:
+    """Return disagreements as the council hears them, given in the order of their waiting.
+
+    Those of one cluster are linked, and stand together. What an award hangs on comes first.
+    """
+    place = {code: (not stake.awards, n) for n, (code, stake) in enumerate(stakes.items())}
+
+    def first_linked(code: str) -> tuple[bool, int]:
+        linked = (code, *(claim.dispute for claim in stakes[code].claims))
+        return min(place[one] for one in linked if one in place)
+
+    return sorted(stakes, key=lambda code: (first_linked(code), place[code]))
+
+
+_CASES: tuple[Case, ...] = ("BEST", "WORST")
+
+
+def _proposes(r: AnyRecorded) -> bool:
+    return type(r.facts) is PositionStated and r.facts.points is not None
+
+
+def _possible(
+    cluster: SupposedCluster, unit: str, criterion: str, figures: Iterable[Decimal | None]
+) -> list[Decimal]:
+    """Return those figures that a line can have; its maximum stands in for a higher one."""
+    most = cluster.result.units[unit].card.leaves[criterion].max
+    within = (max(-most, min(points, most)) for points in figures if points is not None)
+    return [points for points in within if not cluster.refusal(unit, criterion, points)]
+
+
+def _lines(claims: Sequence[PendingClaim], case: Case, unit: str) -> dict[tuple[str, str], Decimal]:
+    """Return the lines of some claims in a case; of several on one line, the furthest counts."""
+    lines: dict[tuple[str, str], Decimal] = {}
+    for claim in claims:
+        points = claim.best if case == "BEST" else claim.worst
+        if claim.unit and claim.criterion and points is not None:
+            furthest = max if (claim.unit == unit) == (case == "BEST") else min
+            line = claim.unit, claim.criterion
+            lines[line] = furthest(points, lines.get(line, points))
+    return lines
+
+
+def _supposed(
+    cluster: SupposedCluster, cases: dict[Case, dict[tuple[str, str], Decimal]], case: Case
+) -> str:
+    """Return a supposition in words: the totals of up to two units, or else whom it favours."""
+    best, worst = cases.values()
+    units = [*dict.fromkeys(unit for unit, line in best if best[unit, line] != worst[unit, line])]
+    totals = {u: [cluster.member(u, at).score.figure for at in ({}, cases[case])] for u in units}
+    said = [
+        f"{unit} {'giữ' if now == then else 'lên' if then > now else 'còn'} {viet(then)} điểm"
+        for unit, (now, then) in totals.items()
+        if now is not None and then is not None
+    ]
+    if units[2:] or len(said) < len(units):
+        return f"Nếu các ý kiến khác {'có' if case == 'BEST' else 'bất'} lợi nhất cho đơn vị"
+    return f"Nếu {', '.join(said)}" if said else ""
+
+
+def _bands(
+    at: Callable[[Decimal], tuple[Holding, ...]], lowest: Decimal, highest: Decimal
+) -> tuple[StakeBand, ...]:
+    """Return the bands between two figures, by halving; more points never undo a change."""
+
+    def tips(low: Decimal, high: Decimal) -> list[Decimal]:
+        if at(low) == at(high):
+            return []
+        middle = ((low + high) / 2).quantize(CENT, ROUND_FLOOR)
+        return [high] if middle == low else [*tips(low, middle), *tips(middle, high)]
+
+    starts = [lowest, *tips(lowest, highest)]
+    spans = [*zip(starts, [*(start - CENT for start in starts[1:]), highest], strict=True)]
+    single = {low for low, high in spans if low == high}
+
+    def label(low: Decimal, high: Decimal) -> str:
+        if low == high:
+            return f"đúng {viet(low)}"
+        begins = f"trên {viet(low - CENT)}" if low - CENT in single else f"từ {viet(low)}"
+        if high == highest:
+            return begins if low != lowest else f"{begins} đến {viet(high)}"
+        return f"{f'{begins}, ' if low != lowest else ''}dưới {viet(high + CENT)}"
+
+    return tuple(
+        StakeBand(label=f"{label(low, high)} điểm", lowest=low, highest=high, holdings=at(low))
+        for low, high in spans
+    )
+
+
+def _at_its_best(read: Reckoning, fact: AnyRecorded) -> list[AnyRecorded]:
+    """Return a rating at the highest level, to suppose in its place; nothing for another fact."""
+    if not PartyRating.owns(fact.stream):
+        return []
+    best = fact.facts.model_copy(update={n: "EXCELLENT" for n in RATED if n in vars(fact.facts)})
+    return [imagined(fact.stream, best, read.cut.position + 1)]
+
+
+def _with_differences(
+    suppositions: Sequence[StakeSupposition], claims: tuple[PendingClaim, ...], unit: str
+) -> DisputeStake:
+    """Return the stake, with what differs between bands.
+
+    If the unit fares otherwise in the two suppositions, the figure can matter between them.
+    """
+    groups = [one.bands for one in suppositions]
+    every = (*chain(*groups),)
+    if every[2:] or every[0].lowest != every[0].highest:
+        groups += [every] * any(one == unit for _, one in _differing(every))
+    differing = {pair for bands in groups for pair in _differing(bands)}
+
+    def says(band: StakeBand) -> str:
+        def whose(n: int, units: Sequence[str]) -> str:
+            return ", ".join(one for one in units if (n, one) in differing)
+
+        parts = [
+            f"{held.name} về {inside}" if inside else f"{tied} bằng điểm ở suất {held.name}"
+            for n, held in enumerate(band.holdings)
+            for inside, tied in ((whose(n, held.units), ""), ("", whose(n, held.tied)))
+            if inside or tied
+        ]
+        has_any = any(any(held.has(unit)) for held in band.holdings)
+        return "; ".join(parts if has_any else [*parts, f"{unit} không được xét khen thưởng"])
+
+    return DisputeStake(
+        suppositions=tuple(
+            replace(one, bands=tuple(replace(band, says=says(band)) for band in one.bands))
+            for one in suppositions
+        ),
+        claims=claims,
+        awards=tuple(every[0].holdings[n].award for n in sorted({n for n, _ in differing})),
+        units=tuple(sorted({one for _, one in differing}, key=lambda one: (one != unit, one))),
+        tips=tuple(
+            sorted({b.lowest for s in suppositions for b in s.bands[1:] if b.lowest is not None})
+        ),
+    )
+
+
+def _differing(bands: Sequence[StakeBand]) -> Iterator[tuple[int, str]]:
+    """Yield the awards, by their index, and the units that have them in only some bands."""
+    for n, held in enumerate(zip(*(band.holdings for band in bands), strict=True)):
+        for unit in {unit for one in held for unit in (*one.units, *one.tied)}:
+            if len({one.has(unit) for one in held}) > 1:
+                yield n, unit
+
+
+def _as_told(supposition: StakeSupposition) -> list[tuple[str, str]]:
+    return [(band.label, band.says) for band in supposition.bands]

@@ -1,0 +1,64 @@
+"""The stake of a disagreement in a few words, alike on the page, the agenda and the paper.
+
+The sentences have the codes of units and clusters; whoever shows them puts in the names.
+"""
+
+from decimal import Decimal
+
+from ledger.questions.disagreements.hearing_sheet import HearingSheet
+from ledger.questions.disagreements.stake import DisputeStake, Holding, StakeBand
+
+
+def top_award(stake: DisputeStake, band: StakeBand) -> Holding:
+    """Return who gets, in a band, the highest award that hangs on the decision."""
+    return next(held for held in band.holdings if held.award == stake.awards[0])
+
+
+def rivals(stake: DisputeStake) -> list[str]:
+    """Return the units that get that award in only some bands, the disputed one first."""
+    held = [top_award(stake, band) for one in stake.suppositions for band in one.bands]
+    return [unit for unit in stake.units if len({one.has(unit) for one in held}) > 1]
+
+
+def question_of(sheet: HearingSheet) -> str | None:
+    """Return the question that the council really decides; None if no award hangs on it."""
+    if not (stake := sheet.stake).awards:
+        return None
+    award, units = top_award(stake, stake.suppositions[0].bands[0]), rivals(stake)
+    if not units[1:]:
+        return f"{units[0]} có được xét {award.name} không?"
+    which = f"Suất {award.name}" if award.number else award.name[:1].upper() + award.name[1:]
+    return f"{which} về {', '.join(units[:-1])} hay {units[-1]}?"
+
+
+def answer_of(sheet: HearingSheet) -> str:
+    """Return where that question tips; «không đổi» only if nothing changes in both suppositions."""
+    if not (stake := sheet.stake).awards:
+        return (
+            "Mức nào thì kết quả xét của các đơn vị cũng không đổi." if stake.suppositions else ""
+        )
+    unit = rivals(stake)[0]
+    gets = [[b for b in s.bands if unit in top_award(stake, b).units] for s in stake.suppositions]
+    if not all(gets):
+        return "Kết quả còn tùy các ý kiến khác đang chờ trong cụm, khối." if any(gets) else ""
+    sure = max((bands[0] for bands in gets), key=lambda band: band.lowest or Decimal(0))
+    return f"{sure.label.capitalize()} thì {f'về {unit}' if rivals(stake)[1:] else 'được xét'}."
+
+
+def at_figure(stake: DisputeStake, points: Decimal) -> str:
+    """Return who gets the highest award at stake if a figure is decided; empty if none hangs."""
+    if not stake.awards:
+        return ""
+    bands = (b for one in stake.suppositions for b in one.bands if b.highest is not None)
+    there = (b for b in bands if (b.lowest or 0) <= points <= (b.highest or 0))
+    winners = {winner(stake, band) for band in there}
+    return winners.pop() if len(winners) == 1 else "tùy ý kiến khác"
+
+
+def winner(stake: DisputeStake, band: StakeBand) -> str:
+    """Return who gets the highest award at stake in a band."""
+    held, units = top_award(stake, band), rivals(stake)
+    if any(unit in held.tied for unit in units):
+        return "bằng điểm"
+    named = [unit for unit in units if unit in held.units]
+    return f"về {', '.join(named)}" if named else "không được xét"

@@ -1,0 +1,78 @@
+"""A unit's cluster with other points on some lines, reckoned as the standings are (ADR 56)."""
+
+from collections.abc import Mapping, Sequence
+from datetime import date
+from decimal import Decimal
+
+from ledger.aggregates.scorecard import CouncilScoreDetermined, Figure, Layer, Scorecard
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Refused
+from ledger.projections.cluster_result import (
+    NO_CLUSTER,
+    MemberResult,
+    result_among,
+    result_around,
+)
+from ledger.projections.rosters import MemberPlace
+from ledger.questions.supposing.what_if import SUPPOSED_PAPER, imagined
+from ledger.rulebook.placing import Placing
+
+Lines = Mapping[tuple[str, str], Decimal]
+"""Points by unit and criterion."""
+
+
+class SupposedCluster:
+    """The cluster of a unit, or the unit alone if it is in none."""
+
+    def __init__(
+        self,
+        read: Reckoning,
+        season: str,
+        unit: str,
+        coming: Sequence[AnyRecorded] = (),
+        without: Sequence[AnyRecorded] = (),
+    ) -> None:
+        """Read the cluster; `coming` and `without` are supposed throughout."""
+        self._read, self._season, self._coming, self._without = read, season, coming, without
+        self.rules = read.regulations.of(read.state(Season, season), read.valid_on or date.max)
+        read = read.supposing(coming, without) if coming or without else read
+        self.result = result_around(read, season, unit, self.rules) or result_among(
+            read, season, NO_CLUSTER, [MemberPlace(unit, None)], self.rules
+        )
+        self._members: dict[object, MemberResult] = {}
+
+    def figure(self, unit: str | None, criterion: str | None) -> Decimal | None:
+        """Return the present points of a member's line; None if it has none."""
+        member = self.result.units.get(unit or "")
+        return member.card.figures(Layer.COUNCIL).get(criterion or "") if member else None
+
+    def refusal(self, unit: str, criterion: str, points: Decimal) -> str | None:
+        """Return why a line cannot have some points; None if it can."""
+        try:
+            self.result.units[unit].card.leaves[criterion].check(criterion, points)
+        except Refused as answer:
+            return answer.says
+        return None
+
+    def member(self, unit: str, lines: Lines) -> MemberResult:
+        """Return a member as it would be if the council set its lines so."""
+        figures = tuple(
+            Figure(criterion=criterion, before=before, after=points)
+            for (of, criterion), points in sorted(lines.items())
+            if of == unit and (before := self.figure(of, criterion)) != points
+        )
+        if figures and (unit, figures) not in self._members:
+            decided = CouncilScoreDetermined(lines=figures, document=SUPPOSED_PAPER)
+            at = self._read.cut.position + len(self._coming) + 1
+            event = imagined(Scorecard.stream_id(self._season, unit), decided, at)
+            read = self._read.supposing([*self._coming, event], self._without)
+            alone = [MemberPlace(unit, None)]
+            result = result_among(read, self._season, self.result.cluster, alone, self.rules)
+            self._members[unit, figures] = result.units[unit]
+        return self._members.get((unit, figures), self.result.units[unit])
+
+    def placing(self, lines: Lines) -> Placing:
+        """Return the ranks, grades and awards that would follow."""
+        return self.result.placing_with({u: self.member(u, lines).entrant for u, _ in lines})
