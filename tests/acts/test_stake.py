@@ -48,7 +48,10 @@ def test_one_flag_tips_only_if_the_rival_wins_its_own_claim(office):
     scored(office, **{A: 370, B: 365})
     limit(office, GOV_FLAG=1)
     claim(office, "YK", A, "374")
-    assert answer_of(sheet(office)) == "Mức nào thì kết quả xét của các đơn vị cũng không đổi."
+    assert (
+        answer_of(sheet(office))
+        == "Từ 370,00 đến 374,00 điểm, kết quả xét của các đơn vị không đổi."
+    )
     claim(office, "RIVAL", B, "370.50")
     heard = sheet(office)
     assert question_of(heard) == f"Suất {FLAG} về {A} hay {B}?"
@@ -67,7 +70,9 @@ def test_nothing_is_called_unchanged_while_the_unit_wins_in_one_supposition_only
     claim(office, "OPEN", B, None, "I.2")
     heard = sheet(office)
     assert (heard.stake.tips, heard.stake.units) == ((), (A, B))
-    assert answer_of(heard) == "Kết quả còn tùy các ý kiến khác đang chờ trong cụm, khối."
+    assert answer_of(heard) == (
+        "Kết quả còn tùy các ý kiến khác đang chờ trong cụm, khối. Chưa tính 1 ý kiến không nêu điểm."
+    )
     assert {one.dispute: one.worst for one in heard.stake.claims} == {"RIVAL": 380, "OPEN": None}
 
 

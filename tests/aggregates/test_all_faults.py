@@ -195,7 +195,7 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
     "Dispute.send_back": [(
         dispute.dispute(*dispute.TO_COUNCIL),
         lambda d: d.send_back(question=None, due=None, on=date(2024, 12, 23)),
-        [("question",), ("due",)],
+        "question A.I.3; due A.I.3",
     )],
     "Dispute.decide": [(
         dispute.dispute(*dispute.TO_COUNCIL), lambda d: d.decide(

@@ -207,7 +207,9 @@ def test_a_member_whose_unit_is_a_party_is_pointed_out(ledger, open_page, opinio
     clerk.select_option("[name='seats.6.unit']", "PA")
     record(clerk)
     page = open_page(person="p-hoi-dong", width=1280)
-    assert "Không biểu quyết: công tác tại UBND phường Mẫu A" in shown(page, sheet("YK-02"))
+    assert "Đặng Văn Mẫu đứng ngoài vì công tác tại UBND phường Mẫu A" in shown(
+        page, sheet("YK-02")
+    )
     page.check("text=Nâng lên")
     for n, said in enumerate(["FOR"] * 4 + ["AGAINST"] * 2 + [opinion] + ["AGAINST"] * 2):
         page.check(f"[name='votes.{n}.opinion'][value={said}]")

@@ -46,7 +46,7 @@ def dispute_of(known: list[Fact], code: str) -> Any:  # noqa: C901 — one case 
         if what == "raised":
             d.claimed = f["claimed"]
         if what in {"raised", "reopened"}:
-            d.arose, d.by = f["on"], f.get("member") or f["raised_by"]
+            d.arose, d.by = f["on"], f.get("member", f["raised_by"])
     return d
 
 
@@ -115,12 +115,14 @@ def simple(what: str, needed: str, *, open_only: bool, before_council: bool) -> 
             no(422, A_I_3)
         if what == "decision notified" and d.stage not in {"DECIDED", "NOTIFIED"}:
             no(422, A_I_3)
-        if what == "withdrawn" and d.stage not in CLOSED and act.by[1] != d.by:
+        if what == "withdrawn" and d.voted and d.voted["carried"]:
+            no(422, A_I_3)
+        elif what == "withdrawn" and d.stage not in CLOSED and act.by[1] != d.by:
             no(403, A_I_3)
         if what == "sent back" and (d.stage != "ESCALATED" or act.body["due"] < act.on):
             no(422, A_I_3)
         made = [fact(code, what, d.matter)]
-        if what == "reopened" and act.by[2] == "MEMBER":
+        if what == "reopened":
             made[0]["member"] = act.by[1]
         if what == "escalated":  # what the council decides on is frozen in the same breath
             made.append(fact(code, "hearing file frozen", d.matter))

@@ -26,7 +26,7 @@ def option_of(sheet: HearingSheet, points: Decimal | None) -> FigureOption | Non
 
 
 def motion_of(sheet: HearingSheet, tried: Decimal | None) -> Decimal | None:
-    """Return the figure between the sides: the one tried, else decided, else voted on."""
+    """Return the figure in question: the one tried, else decided, else voted on."""
     voted = sheet.ballot.motion.points if sheet.ballot and sheet.ballot.motion else None
     return next((one for one in (tried, sheet.matter.decided, voted) if one is not None), None)
 
@@ -66,7 +66,7 @@ def _of_figures(sheet: HearingSheet, motion: Decimal | None) -> Iterator[Caution
 
 def _of_session(sheet: HearingSheet, session: SessionView | None) -> Iterator[Caution]:
     if session is None:
-        yield Caution("Chưa ghi phiên họp", "Sổ chưa biết ai biểu quyết.")
+        yield Caution("Chưa ghi phiên họp", "Từ khi nêu ý kiến, sổ chưa có phiên họp nào.")
         return
     if sheet.interested & {*session.members, *(one.unit for one in session.workplaces)}:
         yield Caution("Có thành viên trong cuộc", "Người đó có thể không biểu quyết.")

@@ -201,7 +201,7 @@ def _possible(row: DisputeRow, state: Dispute, council: str) -> Iterator[tuple[O
     for party in row.parties:
         if not state.is_closed:
             yield party, "dispute.state-position"
-        if not state.is_closed and (party.role, party.code) == (Role.MEMBER, state.brought_by):
+        if state.may_be_withdrawn and (party.role, party.code) == (Role.MEMBER, state.brought_by):
             yield party, "dispute.withdraw"
         if row.unapplied is not None and party.role != Role.MEMBER:
             yield party, "dispute.reopen"

@@ -1,7 +1,7 @@
 """The form of the roll call (điểm danh): a row a person, from which `meeting.hold` is filled in."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from itertools import count
 from typing import NamedTuple
 
@@ -101,14 +101,15 @@ def with_attendance(typed: Typed) -> Typed:
     return fields
 
 
-def roll_checked(typed: Typed) -> list[tuple[str, str, str, bool, bool]]:
+def roll_checked(typed: Typed, names: Mapping[str, str]) -> list[tuple[str, str, str, bool, bool]]:
     """Return the persons for the check page: name, title, attendance, if chair, if secretary."""
     filled = Filled(typed)
     chair, secretary = filled.value("chair"), filled.value("secretary")
     return [
-        (row.name, row.title, says, row.member == chair, row.member == secretary)
+        (row.name, title, says, row.member == chair, row.member == secretary)
         for row in typed_rows(filled)
         if row.name and (says := ATTENDANCE.get(row.attendance))
+        for title in [", ".join(filter(None, (row.title, names.get(row.unit))))]
     ]
 
 

@@ -260,7 +260,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         verdicts=signed.verdicts,
         lines_read=lines_read(found.typed, files).values(),
         details_read={} if corrects else details_read(found.typed),
-        roll=roll_checked(found.typed),
+        roll=roll_checked(found.typed, names),
         events=described(ledger, own, names),
         net=net_described(ledger, events, names) if corrects else None,
         left_as_typed=left_as_typed(ledger, form.typed, own),

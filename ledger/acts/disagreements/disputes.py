@@ -92,6 +92,7 @@ from ledger.projections.history import units_of
 from ledger.questions.disagreements.dispute_list import arose_on
 from ledger.questions.disagreements.disputed import outside_fact
 from ledger.questions.disagreements.hearing import papers, prepared, procedure_heard
+from ledger.questions.organising.season_streams import season_of
 from ledger.questions.working_year.dossier import Upto
 from ledger.rulebook.steps import asks_for_report
 
@@ -169,9 +170,10 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
         spoken_of = desk.ledger.journal.at(disputed, "disputed")
         is_outside = spoken_of.topic.startswith(OUTSIDE_FACTS) and unit in units_of(spoken_of)
         if desk.faults.check(
-            spoken_of.stream == card.stream or is_outside,
+            spoken_of.stream == card.stream
+            or (is_outside and season_of(spoken_of.stream) == season),
             f"sự kiện số {disputed} không thuộc phiếu của đơn vị, cũng không phải là xếp loại, "
-            "phê bình hay kỷ luật đối với đơn vị",
+            "phê bình hay kỷ luật đối với đơn vị trong năm này",
             under=COLLECTIVE,
             field="disputed",
         ):
@@ -190,7 +192,7 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     figure = card.figure(criterion, Layer.COUNCIL) if criterion and leaf else None
     at = meeting_named(desk, season, meeting)
     matter = Matter(raised_by=desk.mandate.by.body, kind=kind, unit=unit, criterion=criterion)
-    return desk.on(Dispute, season, code).decide(
+    receipt = desk.on(Dispute, season, code).decide(
         new(
             lambda d: d.raise_disagreement(
                 matter,
@@ -204,6 +206,15 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
         ),
         relies_on={card.stream: card.version} if figure is not None else None,
     )
+    if kind != "ELIGIBILITY" or disputed:
+        return receipt
+    raised = Dispute.folded(Dispute.stream_id(season, code), receipt.events[:1])
+    says = "chưa nêu việc có ý kiến, nên " + (
+        "sổ hiểu là ý kiến về xếp loại tổ chức đảng"
+        if outside_fact(raised, desk.ledger.journal.below)
+        else "nơi đã ghi việc đó không được báo"
+    )
+    return receipt._replace(notices=(*receipt.notices, says))
 
 
 def _must_be_scored(
@@ -235,7 +246,10 @@ def _must_be_scored(
     about="dispute.council",
     may=(MEMBER, HEAD, DELEGATED, STANDING_BODY, COUNCIL, *_RECORDERS),
     stream=DISPUTE,
-    offer=Offering(when=lambda d: d.awaits or not d.is_closed, only_by=lambda d: d.awaits),
+    offer=Offering(
+        when=lambda dispute: dispute.awaits or not dispute.is_closed,
+        only_by=lambda dispute: dispute.awaits if dispute.is_closed else None,
+    ),
 )
 def state_position(
     desk: Desk,
@@ -263,7 +277,7 @@ def state_position(
     about="dispute.council",
     may=(MEMBER,),
     stream=DISPUTE,
-    offer=Offering(only_by=lambda dispute: dispute.brought_by),
+    offer=Offering(when=lambda d: d.may_be_withdrawn, only_by=lambda d: d.brought_by),
 )
 def withdraw(
     desk: Desk,
@@ -369,10 +383,14 @@ def settle(
     with whole.part() as part:
         part.decide(Dispute, known.stream, decision)
     receipt = _at_meeting(desk, known, at, whole.record())
-    if points is not None or figure is None or known.claimed in {None, figure}:
-        return receipt
-    says = f"không ghi mức điểm đã thống nhất, nên phiếu vẫn giữ {viet(figure)} điểm"
-    return receipt._replace(notices=(*receipt.notices, says))
+    notices = []
+    if points is None and figure is not None and known.claimed not in {None, figure}:
+        notices.append(f"không ghi mức điểm đã thống nhất, nên phiếu vẫn giữ {viet(figure)} điểm")
+    if outside_fact(known, desk.ledger.journal.below):
+        notices.append(
+            "việc do nơi khác ghi vẫn giữ nguyên; muốn nơi đó xem lại thì báo cáo Hội đồng"
+        )
+    return receipt._replace(notices=(*receipt.notices, *notices))
 
 
 @act(
@@ -464,11 +482,10 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     registered(desk, (v.unit for v in votes), "votes")
     known = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
     held = _session(desk, season, meeting, known)
-    session = (
-        CouncilSession(held.stream, held.members, held.quorate, held.quorum_of) if held else None
-    )
     units = {one.member: one.unit for one in held.workplaces} if held else {}
-    votes = tuple(v.model_copy(update={"unit": v.unit or units.get(v.member)}) for v in votes)
+    session = held and CouncilSession(
+        held.stream, held.members, held.quorate, held.quorum_of, units
+    )
     figure = _moved_from(desk, season, known, motion) if motion else None
     receipt = desk.decide(
         Dispute,
@@ -676,6 +693,9 @@ def decide(  # noqa: PLR0913 — each is a field of the body
 
     cards = [Act(Scorecard, Scorecard.stream_id(season, u), determined(u)) for u in units]
     receipt = desk.record([decided, *cards])
+    if outcome not in {None, "STANDS"} and not (effects or fact):
+        says = "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi"
+        receipt = receipt._replace(notices=(*receipt.notices, says))
     return _compared(receipt, known)
 
 

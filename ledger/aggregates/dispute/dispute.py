@@ -55,7 +55,6 @@ from ledger.aggregates.dispute.hearing import (
     decision_flaws,
 )
 from ledger.aggregates.dispute.terms import Outcome
-from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Faults, NotAllowed, Refused, WrongStage
 from ledger.kernel.values import DocumentRef, viet_day
@@ -117,7 +116,7 @@ class Dispute(
     sent_back: DisagreementSentBack | None = None
     """The council's question, until the cluster reports again."""
     awaits: str | None = None
-    """The body to which the decision is referred, until it has stated its position."""
+    """The body to which a decision is referred, until it answers or the council decides anew."""
 
     @property
     def is_with_cluster(self) -> bool:
@@ -218,16 +217,24 @@ class Dispute(
     def withdraw(
         self, unit: str, *, reason: str | None = None, document: DocumentRef | None = None
     ) -> DisagreementWithdrawn:
-        """Withdraw it, until the council decides. NotAllowed: another unit brought it."""
+        """Withdraw it, until the council has voted. NotAllowed: somebody else brought it."""
         matter = self._open("rút ý kiến")
+        if not self.may_be_withdrawn:
+            raise WrongStage("Hội đồng đã biểu quyết xong, nên không rút được", under=COLLECTIVE)
         if unit != self.brought_by:
             raise NotAllowed(f"chỉ {self.brought_by} rút được ý kiến này", under=COLLECTIVE)
         return DisagreementWithdrawn(matter=matter, document=document, reason=reason)
 
     @property
+    def may_be_withdrawn(self) -> bool:
+        """Tell whether it is open, and no motion on its merits was carried."""
+        is_voted = self.ballot and self.ballot.ballot.carried and not self.ballot.sends_back
+        return not (self.is_closed or is_voted)
+
+    @property
     def brought_by(self) -> str | None:
-        """Return the unit that reopened the current round, or else the one that raised it."""
-        if self.round > 1 and self.arose and self.arose.author.role is Role.MEMBER:
+        """Return who reopened the current round, or else the unit that raised it."""
+        if self.round > 1 and self.arose:
             return self.arose.author.body
         return self.matter.raised_by if self.matter else None
 
@@ -424,7 +431,7 @@ class Dispute(
         """Open a settled, withdrawn or decided disagreement again, as a new round."""
         if self.matter is None or not self.is_closed:
             raise WrongStage(
-                "chỉ mở lại ý kiến đã thống nhất hoặc đã có quyết định", under=COLLECTIVE
+                "chỉ mở lại ý kiến đã thống nhất, đã rút hoặc đã có quyết định", under=COLLECTIVE
             )
         return DisagreementReopened(
             matter=self.matter,
@@ -441,7 +448,8 @@ class Dispute(
             raise WrongStage(f"chưa {act} được: ý kiến chưa được nêu", under=COLLECTIVE)
         if self.is_closed:
             raise WrongStage(
-                f"không {act} được nữa: ý kiến đã thống nhất hoặc đã có quyết định; cần thì mở lại",
+                f"không {act} được nữa: ý kiến đã thống nhất, đã rút hoặc đã có quyết định; "
+                "cần thì mở lại",
                 under=COLLECTIVE,
             )
         return self.matter
@@ -530,7 +538,6 @@ class Dispute(
                     ballot=None,
                     decision=None,
                     notified=(),
-                    awaits=None,
                 )
             case _:
                 return self

@@ -7,7 +7,7 @@ computed again from the journal up to the position before the report
 (`ledger.questions.disagreements.hearing`). The order of events is in `ledger.aggregates.dispute`.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from decimal import Decimal
 from typing import Annotated, Any, Literal, NamedTuple, get_args
 
@@ -346,6 +346,7 @@ class CouncilBallotRecorded(
     `flaws` are its flaws; `interested` are the parties that had a member among those who voted.
     `figure` are the disputed line's points when a motion on points was put. `quorum_of` is the
     share that the session fell short of, unless it is that of the shipped regulations.
+    `from_session` are the members whose unit was taken from the roll call.
     """
 
     settles = True
@@ -363,6 +364,9 @@ class CouncilBallotRecorded(
     interested: InterestedUnits = ()
     conflict: Conflicted = None
     document: Document | None = None
+    from_session: Annotated[
+        tuple[Code, ...] | None, Called("Có đơn vị theo điểm danh"), CodeOf("member"), FOR_PROGRAMS
+    ] = None
     dissent: Annotated[Dissent | None, ERASABLE] = None
 
     @property
@@ -380,7 +384,7 @@ class CouncilBallotRecorded(
         """Tell whether it carried the motion to send the matter back."""
         return bool(self.motion and self.motion.back and self.ballot.carried)
 
-    def hung_on(self, units: Collection[str]) -> tuple[str, ...]:
+    def hung_on(self, units: Collection[str | None]) -> tuple[str, ...]:
         """Return those of some units without whose members' votes the motion had failed."""
         theirs = [v.unit for v in self.votes if v.opinion == "FOR" and v.unit and v.unit in units]
         needed = 2 * (self.ballot.votes_for - len(theirs)) <= self.ballot.members
@@ -400,8 +404,13 @@ class CouncilBallotRecorded(
         return f"phương án «{self.motion.words()}» {result} quá nửa số thành viên đồng ý"
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given, without a ballot that was counted from the votes."""
-        return super().asked() | ({"ballot": None} if self.votes else {})
+        """Return what its act was given: no count of the votes, and no units of the roll call."""
+        given = super().asked() | ({"ballot": None} if self.votes else {})
+        if taken := self.from_session:
+            given["votes"] = [
+                v.model_dump(exclude={"unit"} if v.member in taken else None) for v in self.votes
+            ]
+        return given
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
@@ -432,6 +441,8 @@ class CouncilSession(NamedTuple):
     members: Sequence[str]
     quorate: bool
     quorum_of: tuple[int, int] | None = None
+    units: Mapping[str, str] = {}
+    """By member, the unit at which they work."""
 
 
 def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
@@ -459,6 +470,8 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
     roster = session.members if session else voters
     count = ballot or _counted(votes, max(len(roster), len(voters)))
     check_ballot(count)
+    units = {v.member: session.units.get(v.member) for v in votes if session and not v.unit}
+    votes = [v.model_copy(update={"unit": units.get(v.member, v.unit)}) for v in votes]
     cast = [v for v in votes if v.opinion != "ASIDE"]
     interested = tuple(u for u in matter.parties if u in {v.unit for v in cast})
     found: list[tuple[BallotFlaw, bool]] = [
@@ -482,6 +495,7 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
         interested=interested,
         conflict="OWN_UNIT" if interested else None,
         document=document,
+        from_session=tuple(member for member, unit in units.items() if unit) or None,
         dissent=dissent,
     )
 

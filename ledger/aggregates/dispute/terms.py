@@ -42,7 +42,7 @@ OUTSIDE_FACTS = (
     "conduct.discipline-recorded", "conduct.shortcoming-found", "conduct.inspection-opened",
     "conduct.inspection-concluded", "conduct.prosecution-recorded",
 )  # fmt: skip
-"""Begin the topics of other bodies' facts that a unit can dispute, and the council not change."""
+"""Topic prefixes of disputable facts outside a card. Only their own bodies can change them."""
 
 DisputeKind = Annotated[Kind, Called("Loại", "Ý kiến khác nhau về việc gì.")]
 CurrentPoints = Annotated[Points, Called("Số điểm")]

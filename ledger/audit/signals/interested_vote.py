@@ -9,6 +9,7 @@ from ledger.aggregates.dispute import CouncilBallotRecorded, Dispute
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalKind, SignalView, Stake
 from ledger.journal.reckoning import Reckoning
+from ledger.questions.disagreements.disputed import outside_fact
 from ledger.questions.disagreements.stake import stake_of
 
 INTERESTED_VOTE = SignalKind(
@@ -28,8 +29,10 @@ def interested_vote(read: Reckoning, record: ClusterRecord) -> Iterator[SignalVi
             if not voted.hung_on({vote.unit for vote in voted.votes}):
                 continue
             then = read.at(r.stands_at - 1)
-            stake = stake_of(then, then.state(Dispute, *stream.split("/")[1:]))
-            if units := voted.hung_on({*matter.parties, *stake.units}):
+            dispute = then.state(Dispute, *stream.split("/")[1:])
+            stake = stake_of(then, dispute, voted.motion and voted.motion.points)
+            head = None if outside_fact(dispute, then.below) else record.head
+            if units := voted.hung_on({*matter.parties, head, *stake.units}):
                 named = ", ".join(record.names.get(unit, unit) for unit in units)
                 count = voted.ballot
                 yield INTERESTED_VOTE.seen(

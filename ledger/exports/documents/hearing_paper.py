@@ -126,14 +126,14 @@ def _stake(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
 
 
 def _earlier(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
-    """Return how it was reported, ended and reopened or sent back before."""
+    """Return how it was reported, ended and reopened or sent back, if it was heard before."""
     said = tuple(
         f"Ngày {viet_day(e.on)}: {shortened(e.says, sheet, known)}{known.attributed(e)}"
         + (f" {sentence(e.reason)}" if e.reason else "")
         + "".join(f" Kèm: {d.printed}." for d in e.documents if d.printed not in e.says)
         for e in sheet.earlier
     )
-    return [Heading("Các lần xét trước"), Notes(said)] if said else []
+    return [Heading("Các lần xét"), Notes(said)] if said else []
 
 
 def _decided(sheet: HearingSheet, decision: EventView) -> str:

@@ -67,12 +67,6 @@ class DisputeOptions(Value):
     hindrances: tuple[EligibilityFindingView, ...] = ()
     counted: tuple[SetLine, ...] = ()
 
-    @property
-    def same_award(self) -> bool:
-        """Tell whether all figures lead to the same award."""
-        possible = [(o.award, o.says) for o in self.options if o.refused is None]
-        return len(possible) > 1 and len(set(possible)) == 1
-
 
 def dispute_options(
     read: Reckoning, dispute: Dispute, cluster: SupposedCluster, tried: Decimal | None = None

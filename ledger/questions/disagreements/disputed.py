@@ -1,7 +1,8 @@
 """Which recorded fact is a disagreement (ý kiến khác nhau) about?
 
 A unit need not name it. The disagreement is then about the figure that stood when it was raised,
-or, if it is on eligibility, about a party rating below the highest.
+or, if it is on eligibility and the unit has no record of conduct, about a party rating below the
+highest.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -54,14 +55,16 @@ def outside_fact(dispute: Dispute, below: Callable[[str], Histories]) -> AnyReco
         return None
     if (named := raised.facts.disputed) is None and dispute.matter.kind != "ELIGIBILITY":
         return None
-    prefixes = [PartyRating.stream_prefix(season)]
-    prefixes += [ReprimandBatch.stream_prefix(season), Conduct.stream_prefix(season)] * bool(named)
+    kinds = (PartyRating, Conduct, *[ReprimandBatch] * bool(named))
+    prefixes = (kind.stream_prefix(season) for kind in kinds)
     valid = (r for prefix in prefixes for past in below(prefix).values() for r in standing(past))
     facts = [r for r in valid if r.topic.startswith(OUTSIDE_FACTS) and unit in units_of(r)]
     if named:
         return successors(facts).get(named) or next((r for r in facts if r.position == named), None)
-    last = max((r for r in facts if r.order < raised.order), key=lambda r: r.order, default=None)
-    return last if last and "EXCELLENT" not in map(vars(last.facts).get, RATED) else None
+    before = sorted((r for r in facts if r.order < raised.order), key=lambda r: r.order)
+    if not before or any(Conduct.owns(r.stream) for r in before):
+        return None
+    return None if "EXCELLENT" in map(vars(before[-1].facts).get, RATED) else before[-1]
 
 
 def is_referred(read: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:

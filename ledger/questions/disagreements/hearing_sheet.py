@@ -174,15 +174,15 @@ class HearingSheet(Answer):
 
     @property
     def earlier(self) -> tuple[EventView, ...]:
-        """Return the course up to where the matter was last reopened or sent back."""
-        again = (DisagreementReopened.topic, DisagreementSentBack.topic)
-        last = max((n for n, e in enumerate(self.course, 1) if e.topic in again), default=0)
-        return self.course[:last]
+        """Return the course before the present decision, if it was reopened or sent back."""
+        again = {DisagreementReopened.topic, DisagreementSentBack.topic}
+        before = [e for e in self.course if not self.decision or e.order < self.decision.order]
+        return tuple(before) if any(e.topic in again for e in before) else ()
 
     @property
     def interested(self) -> set[str]:
         """Return the units that are parties, or whose award hangs on it."""
-        return {self.matter.raised_by, *filter(None, [self.matter.unit]), *self.stake.units}
+        return {*(party.code for party in self.matter.parties if party.code), *self.stake.units}
 
 
 def hearing_sheet(

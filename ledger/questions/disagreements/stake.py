@@ -97,7 +97,7 @@ class DisputeStake(Value):
         best, *worst = self.suppositions or [None]
         if best and worst and worst[0] and _as_told(best) == _as_told(worst[0]):
             has_figures = any(claim.best != claim.worst for claim in self.claims)
-            return (replace(best, says="Dù các ý kiến khác ra sao" if has_figures else ""),)
+            return (replace(best, says="Dù các ý kiến có nêu điểm ra sao" if has_figures else ""),)
         return self.suppositions
 
 
@@ -128,10 +128,12 @@ def pending_claims(
         if (matter.unit or matter.raised_by) not in cluster.result.units:
             continue
         unit, criterion = matter.unit or "", matter.criterion or ""
-        figure, ballot = cluster.figure(unit, criterion), other.ballot
-        voted = ballot.motion.points if ballot and ballot.motion and ballot.ballot.carried else None
-        ends = [figure, other.claimed] if voted is None else [voted]
-        valid = [] if None in {figure, *ends} else _possible(cluster, unit, criterion, ends)
+        figure, valid = cluster.figure(unit, criterion), list[Decimal]()
+        voted = _voted_for(other, figure)
+        if figure is not None:
+            named = {points for points, _ in figures_spoken_of(other, figure)}
+            ends = {voted} if voted is not None else named if len(named) > 1 else set()
+            valid = _possible(cluster, unit, criterion, ends)
         best, worst = (max, min) if unit == own.unit else (min, max)
         found.append(
             PendingClaim(
@@ -229,6 +231,13 @@ def _proposes(r: AnyRecorded) -> bool:
     return type(r.facts) is PositionStated and r.facts.points is not None
 
 
+def _voted_for(dispute: Dispute, figure: Decimal | None) -> Decimal | None:
+    """Return the points that a carried motion gives a line which now has some figure."""
+    if not (dispute.ballot and dispute.ballot.ballot.carried and (motion := dispute.ballot.motion)):
+        return None
+    return {"STANDS": figure, "ACCEPTED": dispute.claimed}.get(motion.outcome or "", motion.points)
+
+
 def _possible(
     cluster: SupposedCluster, unit: str, criterion: str, figures: Iterable[Decimal | None]
 ) -> list[Decimal]:
@@ -309,7 +318,7 @@ def _with_differences(
 ) -> DisputeStake:
     """Return the stake, with what differs between bands.
 
-    If the unit fares otherwise in the two suppositions, the figure can matter between them.
+    A unit may win in one supposition and lose in the other. Then the figure can decide in between.
     """
     groups = [one.bands for one in suppositions]
     every = (*chain(*groups),)

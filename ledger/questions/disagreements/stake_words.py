@@ -32,11 +32,17 @@ def question_of(sheet: HearingSheet) -> str | None:
 
 
 def answer_of(sheet: HearingSheet) -> str:
-    """Return where that question tips; «không đổi» only if nothing changes in both suppositions."""
-    if not (stake := sheet.stake).awards:
-        return (
-            "Mức nào thì kết quả xét của các đơn vị cũng không đổi." if stake.suppositions else ""
-        )
+    """Return where that question tips, and how many claims without a figure it leaves out."""
+    says = _tipping(sheet.stake) if sheet.stake.suppositions else ""
+    unknown = sum(claim.best is None for claim in sheet.stake.claims)
+    return f"{says} Chưa tính {unknown} ý kiến không nêu điểm." if says and unknown else says
+
+
+def _tipping(stake: DisputeStake) -> str:
+    """Return «không đổi» only if nothing changes in both suppositions."""
+    if not stake.awards:
+        band = stake.suppositions[0].bands[-1]
+        return f"{band.label.capitalize()}, kết quả xét của các đơn vị không đổi."
     unit = rivals(stake)[0]
     gets = [[b for b in s.bands if unit in top_award(stake, b).units] for s in stake.suppositions]
     if not all(gets):
@@ -61,4 +67,4 @@ def winner(stake: DisputeStake, band: StakeBand) -> str:
     if any(unit in held.tied for unit in units):
         return "bằng điểm"
     named = [unit for unit in units if unit in held.units]
-    return f"về {', '.join(named)}" if named else "không được xét"
+    return f"về {', '.join(named)}" if named else "không ai được" if units[1:] else "không được"

@@ -14,6 +14,7 @@ from ledger.aggregates.season import Season
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
+from ledger.questions.disagreements.dispute_list import dispute_rows
 from ledger.questions.disagreements.stake import stake_of
 from ledger.questions.organising.directory import names_now
 
@@ -56,8 +57,10 @@ def interested_voters(ledger: Ledger, coming: Sequence[AnyRecorded]) -> Iterator
     for recorded in (r for r in coming if isinstance(r.facts, CouncilBallotRecorded)):
         cast = [vote for vote in recorded.facts.votes if vote.unit and vote.opinion != "ASIDE"]
         read, (season, code) = ledger.reckoning(), recorded.stream.split("/")[1:]
-        hanging = stake_of(read, read.state(Dispute, season, code)).units if cast else ()
-        interested = {*recorded.facts.matter.parties, *hanging}
+        points = recorded.facts.motion and recorded.facts.motion.points
+        hanging = stake_of(read, read.state(Dispute, season, code), points).units if cast else ()
+        rows = dispute_rows(ledger, read, season, code) if cast else ()
+        interested = {*(party.code for row in rows for party in row.parties), *hanging}
         for vote in (one for one in cast if one.unit in interested):
             [name], unit = _names(ledger, season, [vote.member]), names_now(ledger).get(vote.unit)
             hung = "; kết quả nhờ phiếu này, nên sẽ là dấu hiệu để thanh tra xem"
