@@ -1,5 +1,6 @@
 """Who typed an event and who objects to it stand wherever the event is shown."""
 
+import re
 from io import BytesIO
 from types import SimpleNamespace
 
@@ -60,8 +61,8 @@ def test_contested_words_reach_the_council_with_the_objection(office, case):
             shows_objections(STANDING.person, address, case)
             assert WHY in case.read(address)
     heard = case.read(f"{HEARD}/hearing")
-    assert f'số {case.said} <mark class="contested">' in heard
-    assert '<p class="stated"><q>đã đủ</q>' in heard
+    assert re.search(f'/events/{case.said}">[^<]* <mark class="contested">', heard)
+    assert "<q>đã đủ</q>" in heard
     assert WHY not in case.read(f"{HEARD}/hearing?as_of={case.said}")
     assert "contested" not in case.read(f"/v1/events/{case.cut}")
     drawing = Drawing(case.ledger, "2024", lambda _: OfficeSettings())

@@ -83,16 +83,15 @@ def test_an_act_on_a_changed_paper_is_recorded_and_is_a_finding_from_then_on(off
     assert ("Nội dung đã đổi sau khi ký" in page, SIGNER in page) == (True, True)
 
 
-def test_a_hearing_tells_of_a_changed_paper_before_its_papers_are_unfolded(office):
+def test_a_hearing_tells_of_a_changed_paper_beside_it(office):
     cite(office, sign())
     files = sign(), painted_over(sign(), paper("Khác."))
     documents = [{"printed": LINE, "file": keep(office, file)} for file in files]
     raised = {**RAISED, "reason": "chưa đúng", "documents": documents}
     office.done(office.post("/v1/seasons/2024/clusters/C1/disputes", raised, UNIT))
     page = office.get("/seasons/2024/disputes/YK1/hearing").text
-    folded = page.partition("<summary>Toàn văn")[2].partition("</summary>")[0]
-    assert folded.count('class="signatures"') == 1
-    assert ("Nội dung đã đổi sau khi ký" in folded, "<a " in folded) == (True, False)
+    side = page.partition('<section class="card side"')[2].partition("</section>")[0]
+    assert (side.count("Nội dung đã đổi sau khi ký"), "<details" in side) == (1, False)
 
 
 def test_a_new_list_reaches_the_past_and_the_feed_without_a_name(office):

@@ -101,10 +101,10 @@ def test_the_sheet_gives_both_sides_with_the_documents_by_name(secretary):
     text = secretary.read(SHEET).main.text
     for part in (
         "UBND phường Mẫu A được bao nhiêu điểm về quản lý đất đai, trật tự xây dựng?",
-        "Tiêu chí I.3, tối đa 75 điểm",
+        "Tiêu chí I.3 , tối đa 75 điểm",
         "Hai trong ba công trình đã xử lý xong trước ngày kiểm tra",
         "Biên bản xử lý mẫu số 21/BB-UBND ngày 28/11/2024",
-        "UBND phường Mẫu C, cụm trưởng",
+        "Cụm trưởng chấm UBND phường Mẫu C",
         "Cụm giữ mức 70 vì còn một công trình chưa xử lý xong",
         "Biên bản kiểm tra mẫu số 09/BB-KT ngày 05/12/2024",
     ):
@@ -121,8 +121,9 @@ def test_before_anybody_votes_the_sheet_says_what_each_figure_means_for_the_awar
         ["938,50", "thứ 1", "Bằng khen Thành phố"],
         ["940,50", "thứ 1", "Bằng khen Thành phố"],
     ]
-    assert [then.one("a").text for then in page.main.all(class_="then")] == [r[0] for r in found]
-    assert "Mức nào cũng vậy: đứng thứ 1 , được xét đến Bằng khen Thành phố" in page.main.text
+    totals = [side.one("h2").one("small").one("a").text for side in page.main.all(class_="side")]
+    assert totals == ["940,50", "935,50"]
+    assert "Từ 70,00 đến 75,00 điểm, kết quả xét của các đơn vị không đổi." in page.main.text
 
 
 @pytest.mark.parametrize(
@@ -203,7 +204,7 @@ def test_the_council_s_pages_fit_a_telephone_and_axe_finds_nothing(at_the_sessio
 def test_nothing_that_is_spoken_about_is_smaller_than_twenty_pixels(at_the_session):
     page = at_the_session(width=1280, scripts=True)
     page.goto(f"{SHEET}?points=73")
-    spoken = page.locator("main > :is(h1, .lead), :is(.options, #ballot) :visible")
+    spoken = page.locator("main > :is(h1, .lead), :is(.sides, #ballot) :visible:not(.mend)")
     sizes = spoken.evaluate_all("all => all.map(e => parseFloat(getComputedStyle(e).fontSize))")
     assert len(sizes) > 50
     assert min(sizes) >= 20

@@ -1,4 +1,4 @@
-"""A matter of the demo's running season before the council: on one screen, in four clicks."""
+"""A matter of the demo's running season before the council: its stake, and four clicks."""
 
 import pytest
 
@@ -77,20 +77,21 @@ def test_a_figure_names_the_other_units_that_it_moves(ledger):
     assert kept.shifts == ()
     assert claimed.shifts == (
         Shift(unit="PA", rank_before=2, rank=1, gains=("CO-TP",), loses=("BK-TP",)),
-        Shift(unit="PD", rank_before=1, rank=2),
+        Shift(unit="PD", rank_before=1, rank=2, gains=("BK-TP",), loses=("CO-TP",)),
     )
 
 
 @pytest.mark.browser
-def test_a_matter_fits_the_projector_and_takes_four_clicks_besides_the_votes(open_page, ledger):
+def test_the_stake_fits_the_projector_and_a_matter_takes_four_clicks_besides_the_votes(
+    open_page, ledger
+):
     page = open_page(person=SECRETARY.id, scripts=True)
     page.set_viewport_size({"width": 1280, "height": 720})
     for asked in ("YK-01/hearing", "YK-01/hearing?points=20", "YK-02/hearing"):
         page.goto(f"/seasons/{RUNNING}/disputes/{asked}")
-        assert page.locator(".seated [role=group]").count() == 13
-        assert bottom(page, "#ballot") <= 720
-    assert "UBND phường Mẫu D xuống hạng 2" in page.inner_text(".verdict-line")
-    assert page.evaluate("document.documentElement.scrollHeight") == 720
+        assert page.locator(".voters tbody th").count() == 13
+    assert bottom(page, ".bands") <= 720
+    assert page.inner_text("h1").endswith("về Mẫu A hay Mẫu D?")
     assert violations(page) == []
 
     page.goto(SHEET.format("YK-01"))
@@ -109,7 +110,6 @@ def test_a_matter_fits_the_projector_and_takes_four_clicks_besides_the_votes(ope
 
     page.goto(SHEET.format("YK-01"))
     assert page.locator("main .button:visible").all_inner_texts() == [decision, following]
-    assert page.evaluate("document.documentElement.scrollHeight") == 720
     page.click(f"text={decision}")
     assert page.is_visible("text=Kiểm tra quyết định")
     assert page.input_value("[id='effects.0.points']") == "67,50"

@@ -109,16 +109,17 @@ def test_the_council_votes_and_can_decide_as_it_voted(open_page, ledger):
     assert step(page) == 2
     for opinion in page.locator("[name$='.opinion'][value=FOR]").all():
         opinion.check()
-    page.fill("[id='motion.points']", "67,5")
+    assert page.inner_text("h1").endswith("về Mẫu A hay Mẫu D?")
+    page.fill("[id='motion.points']", "57,5")
     page.click("text=Kiểm tra biểu quyết")
-    assert {event.stream for event in record(page, ledger)} == {f"dispute/{RUNNING}/YK-01"}
+    assert {event.stream for event in record(page, ledger)} == {f"dispute/{RUNNING}/YK-02"}
     page.click("text=Ghi quyết định về ý kiến này")
     assert step(page) == 4
     page.fill("[name=reasons]", "Một công trình đã tháo dỡ xong")
     page.fill("#decide [name='document.printed']", "Quyết định số 30/QĐ-HĐTĐKT")
     page.click("text=Kiểm tra quyết định")
     decided = record(page, ledger)[0].facts
-    assert ([viet(e.after) for e in decided.effects], bool(decided.meeting)) == (["67,50"], True)
+    assert ([viet(e.after) for e in decided.effects], bool(decided.meeting)) == (["57,50"], True)
 
 
 def test_a_unit_disagrees_and_its_start_page_says_what_became_of_it(open_page, ledger):

@@ -14,7 +14,7 @@ _ROOM = 18
 """So many per cent of the axis lie between two figures that are both written."""
 
 
-class Stretch(NamedTuple):
+class BandDrawn(NamedTuple):
     """A band in per cent of the axis; one of a single figure has no width."""
 
     start: float
@@ -24,7 +24,7 @@ class Stretch(NamedTuple):
     is_won: bool
 
 
-class Tick(NamedTuple):
+class AxisFigure(NamedTuple):
     """A figure on the axis, in per cent."""
 
     at: float
@@ -34,9 +34,9 @@ class Tick(NamedTuple):
 class StakeChart(NamedTuple):
     """The figures named, those at which it tips, and the stretches; all empty for a rating."""
 
-    ticks: list[Tick]
-    tips: list[Tick]
-    rows: list[tuple[StakeSupposition, list[Stretch]]]
+    ticks: list[AxisFigure]
+    tips: list[AxisFigure]
+    rows: list[tuple[StakeSupposition, list[BandDrawn]]]
 
 
 def stake_chart(sheet: HearingSheet) -> StakeChart | None:
@@ -51,19 +51,19 @@ def stake_chart(sheet: HearingSheet) -> StakeChart | None:
     def at(points: Decimal | None) -> float:
         return round(float(((points or 0) - lowest) * 100 / (highest - lowest)), 2)
 
-    def stretches(supposition: StakeSupposition) -> Iterator[Stretch]:
+    def stretches(supposition: StakeSupposition) -> Iterator[BandDrawn]:
         runs = groupby(supposition.bands, lambda band: winner(stake, band))
         for says, (first, *more) in runs:
             start, end = at(first.lowest), min(at(([first, *more][-1].highest or 0) + CENT), 100)
             label = f"từ {viet(first.lowest)} điểm" if more else first.label
             is_won = unit in top_award(stake, first).units
-            yield Stretch(start, round(end - start, 2), label, says, is_won)
+            yield BandDrawn(start, round(end - start, 2), label, says, is_won)
 
-    def spaced(figures: Iterable[Decimal]) -> list[Tick]:
-        ticks: list[Tick] = []
+    def spaced(figures: Iterable[Decimal]) -> list[AxisFigure]:
+        ticks: list[AxisFigure] = []
         for points in figures:
             if all(abs(at(points) - other.at) >= _ROOM for other in ticks):
-                ticks.append(Tick(at(points), points))
+                ticks.append(AxisFigure(at(points), points))
         return ticks
 
     rows = [(one, [*stretches(one)]) for one in stake.distinct]

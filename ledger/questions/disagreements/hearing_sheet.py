@@ -46,7 +46,7 @@ from ledger.questions.answer import (
     version_view,
 )
 from ledger.questions.disagreements.dispute_list import DisputeRow, arose_on, dispute_rows
-from ledger.questions.disagreements.dispute_options import DisputeOptions, dispute_options
+from ledger.questions.disagreements.dispute_options import DisputeOptions, options_in
 from ledger.questions.disagreements.hearing import COURSE, papers
 from ledger.questions.disagreements.hindrances import Hindrance, hindrances
 from ledger.questions.disagreements.like_cases import LikeCase, like_cases
@@ -234,7 +234,7 @@ def sheet_in(
         line=_line(ledger, season, unit, row.criterion, cut) if on_card else None,
         sides=tuple(_sides(row, head, card, histories[card], events, versions)),
         report=_last(events, DisagreementEscalated),
-        consequences=dispute_options(read, state, cluster, tried),
+        consequences=options_in(read, state, cluster, tried),
         award=_award(Award.folded(award, histories[award]), rules),
         like=like_cases(ledger, stream, cut),
         ballot=_ballot(read, state, events),

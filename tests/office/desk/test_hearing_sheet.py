@@ -189,7 +189,8 @@ def test_a_motion_that_failed_is_not_offered_for_the_decision_and_the_council_vo
 @pytest.mark.parametrize(("tried", "warned"), [("70", False), ("73", True), ("75", False)])
 def test_the_council_is_warned_of_a_figure_that_neither_side_has(heard, at_desk, tried, warned):
     page = at_desk(COUNCIL.person).read(f"{SHEET}?points={tried}").main
-    assert [one.all("b")[0].text for one in page.all(class_="option")] == ["75", tried, "70"]
+    assert [one.text for one in page.one(class_="side").all("b")[:1]] == ["70"]
+    assert page.one("input", id="points").attributes["value"] == tried
     assert ("Khác ý kiến cả hai bên" in page.one("section", class_="warnings").text) is warned
 
 
@@ -391,7 +392,7 @@ def test_the_other_side_is_the_head_whoever_entered_the_self_score(office, at_de
     office.submitted(HEAD_UNIT)
     disagree(office, HEAD_UNIT, "YK-02")
     page = at_desk(COUNCIL.person).read(SHEET.replace("01", "02"))
-    assert page.main.one("h2", id="side-2").text.startswith("Cụm thi đua số 1")
+    assert page.main.one("h2", id="side-2").text.startswith("Cụm trưởng Cụm thi đua số 1")
 
 
 def twice(page) -> list[str]:
