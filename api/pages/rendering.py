@@ -290,7 +290,7 @@ def attribution_of(event: EventView) -> Attribution:
     return attribution(event, called(behalf, names, event.on))
 
 
-_VERDICT = re.compile("<!--(verdict|fault|flag) ([0-9a-f]{64})-->")
+_VERDICT = re.compile("<!--(verdict|fault) ([0-9a-f]{64})-->")
 
 
 def _with_verdicts(ledger: Ledger, body: str) -> str:
@@ -303,7 +303,7 @@ def _with_verdicts(ledger: Ledger, body: str) -> str:
     def line(mark: re.Match[str]) -> str:
         answer, whole = answers.get(mark[2]), mark[1] == "verdict"
         is_told = answer and (whole or answer.verdict in FAULTY)
-        return f" · {draw(answer, link=mark[1] != 'flag', whole=whole)}" if is_told else ""
+        return f" · {draw(answer, whole=whole)}" if is_told else ""
 
     return _VERDICT.sub(line, body)
 

@@ -56,7 +56,7 @@ def test_a_cut_that_is_declared_an_error_is_named_with_its_reason(ledger, inspec
 
     said = rows_of(inspector, "NAM-NAY/outcomes?cluster=CUM-06&since=NOTICE")["UBND phường Mẫu A"]
     for words in (
-        "928,00 điểm chỉ được xét", "936,00 điểm Được lợi: được xét Cờ thi đua",
+        "928,00 điểm chỉ được xét", "936,00 điểm Được lợi: được xét, có suất Cờ thi đua",
         "Việc bị bỏ: Điều chỉnh tiêu chí I.4: từ 62,00 thành 54,00", "Ghi nhầm đơn vị", "Thường trực",
     ):  # fmt: skip
         assert words in said

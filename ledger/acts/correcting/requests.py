@@ -14,7 +14,7 @@ from pydantic import BaseModel
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.scope import named_by_stream, scope_of
 from ledger.aggregates.cluster import MemberLeft
-from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute
+from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled, Dispute
 from ledger.aggregates.organisation import Dissolved, Divided
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CouncilScoreDetermined, SelfScoreSubmitted
@@ -57,6 +57,8 @@ def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
     acts = sorted((a for a in ACTIONS.values() if topics[0] in a.records), key=fit, reverse=True)
     if not getattr(events[0].facts, "entered_by", None):  # a unit's own points
         acts = [act for act in acts if act.name != _ENTRY]
+    if events[1:] and isinstance(events[-1].facts, DisagreementSettled):  # it set the agreed points
+        return [ACTIONS["dispute.settle"]]
     if _is_verification(events):
         return [ACTIONS[_VERIFICATION], *acts]
     return [ACTIONS[_TABLE], *acts] if _is_table(events) else acts

@@ -408,7 +408,7 @@ class CouncilBallotRecorded(
         given = super().asked() | ({"ballot": None} if self.votes else {})
         if taken := self.from_session:
             given["votes"] = [
-                v.model_dump(exclude={"unit"} if v.member in taken else None) for v in self.votes
+                v.model_copy(update={"unit": None}) if v.member in taken else v for v in self.votes
             ]
         return given
 
