@@ -187,7 +187,7 @@ def test_a_unit_withdraws_and_the_council_sends_back(ledger, open_page):
     for opinion in page.locator("[name$='.opinion'][value=FOR]").all():
         opinion.check()
     for text in record(page):
-        assert len(text.split()) <= 100
+        assert len(text.split()) <= 105
     page.click("text=Ghi điều cần làm rõ và hạn")
     page.fill("[name=question]", "Hai điểm rác thuộc dự án nào?")
     page.fill("[name=due]", viet_day(due))

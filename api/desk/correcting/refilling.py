@@ -1,6 +1,7 @@
 """Refilling (điền lại): the form of an act as it was filled in, read back from its events."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from pydantic import BaseModel
@@ -20,7 +21,9 @@ from ledger.acts.correcting.requests import (
     typed_into,
 )
 from ledger.acts.rights import LEADS
-from ledger.acts.standing_in import OWN_PAPERS
+from ledger.acts.scope import scope_of
+from ledger.acts.standing_in import OWN_PAPERS, rights_of
+from ledger.acts.steps import rights_in
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import SelfScored
@@ -73,7 +76,20 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
     if first.represented:
         at = {"cluster": whole["cluster"], **place} if whole["cluster"] else place
         in_role = f"{first.on_behalf_of}:{first.represented.value}"
-        if in_role in represented(ledger, hat.actor, action.name, at):
+        scope = replace(scope_of(ledger, first, first.on), act=action.name)
+        then = rights_of(
+            ledger,
+            rights_in(scope, action.name),
+            hat.actor.person,
+            first.author.body,
+            first.on,
+            scope,
+        )
+        # On the entry's day a unit may have been both head and deputy.
+        if (
+            in_role in represented(ledger, hat.actor, action.name, at)
+            or LEADS.keys() <= then.keys()
+        ):
             whole["on_behalf_of"] = in_role
     for rated in (whole, *whole.get("ratings", ())) if "as_of" in whole else ():
         covered = ledger.state(PartyOrganisation, rated.get("organisation")).units(whole["as_of"])

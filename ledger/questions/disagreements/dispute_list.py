@@ -99,7 +99,7 @@ class DisputeRow:
     """Who raised it, whose fact it is, and who recorded that fact."""
     unheard: tuple[OwedBy, ...] = ()
     """The parties that have not spoken in this round; nothing waits for them."""
-    fact: int | None = None
+    fact_at: int | None = None
     """The disputed rating or document of another body."""
     referred_to: OwedBy | None = None
     """The body that has yet to answer the council's decision, or to change its fact."""
@@ -317,7 +317,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
         position=state.positions[-1],
         parties=parties,
         unheard=tuple(one for one in parties if one.code not in heard and not state.is_closed),
-        fact=fact.position if fact else None,
+        fact_at=fact.position if fact else None,
         referred_to=_body_of(fact) if fact and is_referred(read, state, fact) else None,
         sent_back=state.sent_back is not None,
         unapplied=_unapplied(read, state, settled) if settled else None,

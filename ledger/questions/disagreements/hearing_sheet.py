@@ -247,7 +247,7 @@ def sheet_in(
         waits_for=hindrances(ledger, year, row, scored, cut),
         stake=stake_of(read, state, tried, cluster),
         course=tuple(version_view(r, versions) for r in state.past if type(r.facts) in COURSE),
-        fact=event_view(read.chosen([row.fact])[0]) if row.fact else None,
+        fact=event_view(read.chosen([row.fact_at])[0]) if row.fact_at else None,
         peers=tuple(
             PeerPoints(unit=peer, points=points)
             for peer, points in sorted(peers.items(), key=lambda one: (-(one[1] or 0), one[0]))
