@@ -156,6 +156,8 @@ class FactVersions:
                 found.append(Revision(new, f"đã sửa: {'; '.join(new.corrects.changes)}", moves))
             elif old and (said := _differences(old.facts.words(), new.facts.words())):
                 found.append(Revision(new, f"tính lại khi sửa một việc trước đó: {said}", moves))
+            elif old and vars(old.facts).get("document") != vars(new.facts).get("document"):
+                found.append(Revision(new, "văn bản được dẫn đã được sửa chi tiết", moves))
         if (later := self.replacement(r)) and later.corrects and is_moved(self.fact(r), later):
             says = f"đã chuyển sang {viet_stream(later.stream)}"
             if later.stream == r.stream:
