@@ -47,9 +47,9 @@ def test_a_tie_is_said_once_and_a_claim_keeps_its_total_after_the_decision(stand
     ward.put("dispute.escalate", HEAD, reason="Chưa thống nhất", **dispute)
     tie = "có thể được xét Giải Nhất, Giải Nhì; ngang nhau, chờ phân định"
     hearing = council.read(f"{AT}/disputes/YK1").main.text
-    assert f"Xếp hạng 1, {tie}" in hearing
-    assert "Xếp hạng 3, ngoài số lượng được xét" in hearing
-    assert f"Nếu 60 điểm: Phường {A} lên hạng 1" in hearing
+    assert f"thứ 1 C{tie[1:]}" in hearing
+    assert "thứ 3 Ngoài số lượng được xét" in hearing
+    assert "Đúng 60,00 điểm: bằng điểm" in hearing
     assert "phân định" not in council.read(AT).main.one("ol").text  # the totals may still change
 
     ward.put(

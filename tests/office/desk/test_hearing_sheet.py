@@ -189,7 +189,7 @@ def test_a_motion_that_failed_is_not_offered_for_the_decision_and_the_council_vo
 @pytest.mark.parametrize(("tried", "warned"), [("70", False), ("73", True), ("75", False)])
 def test_the_council_is_warned_of_a_figure_that_neither_side_has(heard, at_desk, tried, warned):
     page = at_desk(COUNCIL.person).read(f"{SHEET}?points={tried}").main
-    assert [one.text for one in page.one(class_="side").all("b")[:1]] == ["70"]
+    assert page.all(class_="side")[0].one("b").text == "70"
     assert page.one("input", id="points").attributes["value"] == tried
     assert ("Khác ý kiến cả hai bên" in page.one("section", class_="warnings").text) is warned
 

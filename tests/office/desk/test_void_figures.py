@@ -71,7 +71,7 @@ def test_a_void_cut_stays_in_chart_and_list_and_its_disagreement_says_so(office,
     assert page.one("text", class_="disputed").text == claim
     assert "thay cho 372,00; điểm này đã đổi, nay là 380,00" in page.text
     assert "Đã đổi từ 372 thành 380" in read("/seasons/2024/disputes").text
-    assert "380 Điểm hiện nay" in read("/seasons/2024/disputes/YK1/hearing").text
+    assert "Điểm hiện nay là 380" in read("/seasons/2024/disputes/YK1/hearing").text
     assert not read(f"{CARD}?valid_on=2024-12-10").all("text", class_="disputed")
 
     void(office, declared, "Trừ là đúng")
