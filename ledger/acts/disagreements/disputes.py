@@ -483,8 +483,10 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     known = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
     held = _session(desk, season, meeting, known)
     units = {one.member: one.unit for one in held.workplaces} if held else {}
-    session = held and CouncilSession(
-        held.stream, held.members, held.quorate, held.quorum_of, units
+    session = (
+        CouncilSession(held.stream, held.members, held.quorate, held.quorum_of, units)
+        if held
+        else None
     )
     figure = _moved_from(desk, season, known, motion) if motion else None
     receipt = desk.decide(

@@ -55,8 +55,8 @@ def outside_fact(dispute: Dispute, below: Callable[[str], Histories]) -> AnyReco
         return None
     if (named := raised.facts.disputed) is None and dispute.matter.kind != "ELIGIBILITY":
         return None
-    kinds = (PartyRating, Conduct, *[ReprimandBatch] * bool(named))
-    prefixes = (kind.stream_prefix(season) for kind in kinds)
+    prefixes = [PartyRating.stream_prefix(season), Conduct.stream_prefix(season)]
+    prefixes += [ReprimandBatch.stream_prefix(season)] if named else []
     valid = (r for prefix in prefixes for past in below(prefix).values() for r in standing(past))
     facts = [r for r in valid if r.topic.startswith(OUTSIDE_FACTS) and unit in units_of(r)]
     if named:
