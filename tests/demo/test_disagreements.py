@@ -232,3 +232,15 @@ def test_a_complaint_waits_on_a_list_with_its_time_limit(ledger, put, open_page)
     page.click("text=Khiếu nại lần đầu")
     record(page)
     assert "khen thưởng: giải quyết" in shown(page, "/")
+
+
+def test_a_unit_disagrees_from_the_page_of_a_reprimand(ledger, open_page):
+    batches = ledger.journal.below("reprimand/2024/").values()
+    position = next(r.position for past in batches for r in past if "PA" in r.facts.concerns())
+    page = open_page(person="p-pa")
+    page.goto(f"/events/{position}")
+    page.click("text=Nêu ý kiến về việc này")
+    page.fill("[name=reason]", "Phê bình nhầm đơn vị")
+    record(page)
+    [row] = (one for one in public.disputes(ledger, "2024").disputes if one.fact_at)
+    assert (row.fact_at, [party.code for party in row.unheard]) == (position, ["VP"])

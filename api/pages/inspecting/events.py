@@ -10,13 +10,16 @@ from api.asking import Asked, Sees, caller_of, ledger_of, page_router
 from api.pages.inspecting.facts import SHOWN_APART, event_of
 from api.pages.mending import desk_to_object
 from api.pages.rendering import CutAsked, Page, render
+from api.pages.scoring.units import raising
 from ledger.acts.overrulings import overruled_with
+from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.audit.evidence.glossary import OPEN_NAMES
 from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
+from ledger.projections.history import units_of
 from ledger.questions.answer import EventView
 from ledger.questions.inspecting.entry import entry
 from ledger.questions.inspecting.history import event
@@ -45,6 +48,10 @@ def event_page(
     facts = event_of(happened.topic, answer.facts)
     rules = ledger.regulations.by_id(happened.regulation or DEFAULT)
     is_open = happened.on_behalf_of and not happened.voided_by and cut.as_of is None
+    disagreeing = None
+    if happened.topic.startswith(OUTSIDE_FACTS) and not happened.voided_by and cut == (None, None):
+        season, units = happened.stream.split("/")[1], units_of(ledger.journal.at(position))
+        disagreeing = raising(request, ledger, season, "ELIGIBILITY", units)
     return render(
         request,
         "event.html",
@@ -55,6 +62,7 @@ def event_page(
         moves=[m for m in lines_set(facts) if m.before is not None and m.before != m.after],
         overruled=overruled_with(ledger, position),
         objecting=is_open and desk_to_object(ledger, caller_of(request).person, position),
+        disagreeing=disagreeing and f"{disagreeing}&disputed={position}",
         apart=SHOWN_APART,
         codes=OPEN_NAMES if rules.scoring.self else OPEN_NAMES | {"SELF": "nơi chấm điểm đơn vị"},
         stored=entry(ledger, position, **cut._asdict()),
