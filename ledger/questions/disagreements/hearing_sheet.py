@@ -1,6 +1,6 @@
 """Query: the hearing sheet (phiếu xét), with all that the council needs to decide a disagreement.
 
-The question, both sides with their documents, like cases before, what follows from each figure, and
+The stake, all sides with their documents, like cases before, what follows from each figure, and
 how the council voted. Unlike the hearing file it is not frozen: it answers for any point in time.
 """
 

@@ -45,8 +45,12 @@ def _tipping(stake: DisputeStake) -> str:
         return f"{band.label.capitalize()}, kết quả xét của các đơn vị không đổi."
     unit = rivals(stake)[0]
     gets = [[b for b in s.bands if unit in top_award(stake, b).units] for s in stake.suppositions]
-    if not all(gets):
-        return "Kết quả còn tùy các ý kiến khác đang chờ trong cụm, khối." if any(gets) else ""
+    if any(s.bands[-1] not in won for s, won in zip(stake.suppositions, gets, strict=True)):
+        return (
+            "Kết quả còn tùy các ý kiến khác đang chờ trong cụm, khối."
+            if any(gets) and stake.claims
+            else ""
+        )
     sure = max((bands[0] for bands in gets), key=lambda band: band.lowest or Decimal(0))
     return f"{sure.label.capitalize()} thì {f'về {unit}' if rivals(stake)[1:] else 'được xét'}."
 
