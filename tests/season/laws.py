@@ -753,7 +753,8 @@ def feed_names_objectors(walk: Any) -> None:
 @law
 def files_are_as_their_acts(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
     for criteria in walk.ledger.states(CriteriaSet, SEASON).values():
-        if criteria.compares:
+        # Entered act by act, a late unit falls under no table that names its units.
+        if criteria.compares and not criteria.sets[criteria.latest].units:
             yield partial(follows_alike, criteria)
 
 
