@@ -124,11 +124,7 @@ MINUTES = paper("Biên bản", "05/BB-HĐTĐKT", "12-18")
 def record(stand: Stand) -> None:
     """Record all that comes before the proposals."""
     found(stand)
-    for unit, number, day in (("TK1", "214", "06-15"), ("THUONG", "371", "09-22")):
-        letter = paper("Công văn", f"{number}/UBND-VP", day)
-        month = f"{SEASON}-{day[:2]}"
-        letters = [{"code": f"VB{number}", "document": letter, "kind": "PHE_BINH", "units": [unit]}]
-        enter(stand, "reprimand.forward", day, batch=month, month=month, documents=letters)
+    reprimand(stand)
     for block in BLOCKS:
         score(stand, block)
     ratings = [
@@ -152,6 +148,14 @@ def record(stand: Stand) -> None:
         effects=[{"unit": "TK2", "criterion": "5", "points": "2", "seen": "1"}],
         reasons="Giải còn lại thuộc năm trước", ballot={"members": 7, "votes_for": 7},
     )  # fmt: skip
+
+
+def reprimand(stand: Stand) -> None:
+    for unit, number, day in (("TK1", "214", "06-15"), ("THUONG", "371", "09-22")):
+        letter = paper("Công văn", f"{number}/UBND-VP", day)
+        month = f"{SEASON}-{day[:2]}"
+        letters = [{"code": f"VB{number}", "document": letter, "kind": "PHE_BINH", "units": [unit]}]
+        enter(stand, "reprimand.forward", day, batch=month, month=month, documents=letters)
 
 
 def propose(stand: Stand, awards: dict[str, str] = AWARDS) -> None:

@@ -9,6 +9,7 @@ from ledger.kernel.code_names import names_of
 from ledger.kernel.values import VIETNAM, viet_day
 from ledger.questions.answer import EventView
 from ledger.questions.inspecting.attribution import attribution
+from ledger.questions.plain_words import as_nominated
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layer_names, with_last_layer
 
@@ -34,7 +35,7 @@ def recording_time(event: EventView) -> str:
 
 def say_event(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:
     """Print an event and its source; `clauses` are those of `event_clauses`."""
-    say(f"{event.position:>7}  {viet_day(event.on)}  {event.says}{void_mark(event)}")
+    say(f"{event.position:>7}  {viet_day(event.on)}  {as_nominated(event)}{void_mark(event)}")
     say_source(event, clauses)
 
 

@@ -42,6 +42,7 @@ from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.inspecting.history import PAGE_MAX, event, events, history
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
+from ledger.questions.plain_words import as_nominated
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
 from ledger.questions.reporting.feeds import LIMIT_MAX, FeedRow
 from ledger.questions.scoring.comparison import comparison
@@ -316,7 +317,7 @@ def events_command(
         answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     for entry in answer.events:
-        says = f"{entry.says}{void_mark(entry)}"
+        says = f"{as_nominated(entry)}{void_mark(entry)}"
         say(f"{entry.position:>7}  {viet_day(entry.on)}  {entry.stream}  {says}")
     if answer.next is not None and limit is None:
         say(f"sổ có {answer.as_of.position} sự kiện; xem tiếp bằng --after {answer.next}", err=True)
@@ -334,7 +335,7 @@ def event_command(
             mended.append(f"đã được ghi lại khi sửa sai, ở sự kiện số {right.position}")
         answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
-    say(f"Sự kiện số {position}: {answer.event.says}{void_mark(answer.event)}")
+    say(f"Sự kiện số {position}: {as_nominated(answer.event)}{void_mark(answer.event)}")
     say(f"Chuỗi {answer.event.stream}, phiên bản {answer.event.version}, {answer.event.topic}")
     say_source(answer.event, clauses)
     say_corrections(mended)

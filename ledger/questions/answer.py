@@ -9,7 +9,7 @@ from typing import Any, NamedTuple, get_args
 
 from pydantic import Field
 
-from ledger.aggregates.scorecard.events import MEETING_SCORED
+from ledger.aggregates.scorecard.events import THE_MEETING
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
@@ -147,7 +147,7 @@ class EventView:
 
     def titled(self, role: str) -> str:
         """Return what its author is called, given the role's name: a meeting has only a chair."""
-        is_meetings = self.says.startswith(MEETING_SCORED)
+        is_meetings = self.says.startswith(THE_MEETING) and self.topic.startswith("scorecard.")
         return f"Cuộc họp, chủ trì là {role[:1].lower()}{role[1:]}" if is_meetings else role
 
     @property

@@ -21,6 +21,7 @@ from ledger.questions.answer import EventView
 from ledger.questions.organising.directory import NamesView, season_in_words
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
+from ledger.rulebook.tariffs import TARIFF_LINE, TARIFF_NAME
 from ledger.rulebook.total_line import TOTAL_LINE
 
 _SHIPPED = "|".join(SHIPPED)
@@ -59,6 +60,7 @@ def plainly(text: str) -> str:
     >>> plainly("đợt văn bản phê bình, nhắc nhở 2024-11, năm 2024 (R-20)")
     'đợt văn bản phê bình, nhắc nhở tháng 11/2024'
     """
+    text = text.replace(TARIFF_LINE, f"«{TARIFF_NAME}»")
     return _REWORDED.sub(_reworded, text).replace("tiêu chí nhóm CHUNG", "tiêu chí chung")
 
 

@@ -10,6 +10,7 @@ REPORTS = frozenset({"MODELS", "SELF_SCORE", "REPORT_HALF_YEAR", "REPORT_YEAR"})
 """The duties whose lateness is that of a report."""
 TARIFF_LINE = "TRU-QD"
 """The line of deductions that a regulation adds to criteria. No unit's paper needs to have it."""
+TARIFF_NAME = "Điểm trừ theo quy định"
 _WEIGHT = {None: -1} | {form: weight for weight, form in enumerate(DISCIPLINES)}
 
 
@@ -43,4 +44,4 @@ def line_name(rules: Regulation) -> str | None:
     if not (rules.tariffs and "penalty" in {*rules.scale.leaf_types} & {*rules.scale.outside}):
         return None
     clauses = dict.fromkeys(rules.cited(row.clause) for row in rules.tariffs)
-    return f"Điểm trừ theo quy định ({', '.join(clauses)})"
+    return f"{TARIFF_NAME} ({', '.join(clauses)})"

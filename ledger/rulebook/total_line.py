@@ -7,6 +7,7 @@ from collections.abc import Collection
 
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import Scale
+from ledger.rulebook.tariffs import TARIFF_LINE
 
 TOTAL_LINE = "TONG-DIEM"
 TOTAL_NAME = "Tổng điểm (bảng không ghi từng tiêu chí)"
@@ -18,8 +19,8 @@ def total_leaves(scale: Scale) -> dict[str, Leaf]:
 
 
 def before_name(code: str, sign: str = " ") -> str:
-    """Return a criterion's code as it stands before its name; this line shows none."""
-    return "" if code == TOTAL_LINE else code + sign
+    """Return a criterion's code as it stands before its name; the ledger's own lines show none."""
+    return "" if code in {TOTAL_LINE, TARIFF_LINE} else code + sign
 
 
 def is_total_only(codes: Collection[str]) -> bool:

@@ -31,6 +31,7 @@ from ledger.kernel.fields import (
 )
 from ledger.kernel.values import DocumentRef, Value, viet, viet_day
 from ledger.rulebook.regulation import SHIPPED, regulation
+from ledger.rulebook.tariffs import TARIFF_LINE, TARIFF_NAME
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 
 Kind = Literal["text", "sentence", "number", "code", "event", "paper", "rows", "table", "list"]
@@ -124,7 +125,8 @@ def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnVa
         return DrawnValue("sentence", viet_stream(text))
     if any(of.kinds == ("season",) for of in marks_of(field, CodeOf)):
         return DrawnValue("sentence", f"năm {text}")
-    names = {TOTAL_LINE: TOTAL_NAME, **(names_of(field.annotation) or open_names)}
+    names = {TOTAL_LINE: TOTAL_NAME, TARIFF_LINE: TARIFF_NAME}
+    names |= names_of(field.annotation) or open_names
     if text in SHIPPED:
         return DrawnValue("text", regulation(text).known_as)
     if text in names:

@@ -55,6 +55,7 @@ from ledger.aggregates.scorecard import (
     RecomputationFlagged,
     RecomputedFigure,
     Scorecard,
+    ScoresAgreed,
     SelfScoreSubmitted,
 )
 from ledger.journal.journal import Act, Cut, Mandate, Receipt
@@ -144,8 +145,7 @@ def correct(
     typist = first.by.model_copy(update={"person": _first_entry(ledger, first).by.person})
     then = replace(desk.mandate, by=typist, command=None)
     then = then if then.dated else replace(then, on=leading(wrong).on, dated=leading(wrong).dated)
-    # A meeting's figures stay the meeting's, and a head's the head's.
-    met = next((bool(r.facts.by_meeting) for r in wrong if hasattr(r.facts, "by_meeting")), None)
+    met = _by_meeting(wrong, whole=corrects.whole)
     with faults.at():
         after, right, writes = _decided(
             ledger,
@@ -173,6 +173,15 @@ def correct(
     relies_on = in_one_cluster(desk, acts) | relies_on
     receipt = desk.record(acts, relies_on=relies_on, beside=writes, unflagged=awards)
     return receipt._replace(notices=right.notices)
+
+
+def _by_meeting(wrong: Steps, *, whole: bool) -> bool | None:
+    """Tell whether an entry's figures stay a meeting's; None if the corrected table is to say."""
+    facts = [r.facts for r in wrong if r.author.role is not Role.MEMBER]
+    marks = [one.by_meeting for one in facts if hasattr(one, "by_meeting")]
+    has_met = any(type(one) in {MeetingHeld, ScoresAgreed} for one in facts)
+    # Older ledgers have minutes without the mark; a correction must not change their author.
+    return None if not marks or (whole and any(marks) == has_met) else any(marks)
 
 
 def _decided(

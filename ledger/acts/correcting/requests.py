@@ -57,6 +57,8 @@ def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
     acts = sorted((a for a in ACTIONS.values() if topics[0] in a.records), key=fit, reverse=True)
     if not getattr(events[0].facts, "entered_by", None):  # a unit's own points
         acts = [act for act in acts if act.name != _ENTRY]
+    else:
+        acts.sort(key=lambda act: act.name != _ENTRY)
     if events[1:] and isinstance(events[-1].facts, DisagreementSettled):  # it set the agreed points
         return [ACTIONS["dispute.settle"]]
     if _is_verification(events):

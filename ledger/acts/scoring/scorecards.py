@@ -143,6 +143,7 @@ def _first_points(
             document=document,
             entered_by=entered_by,
             unsent=unsent,
+            by_meeting=desk.by_meeting,
         )
         return (sent, ReviewOpened(submission=sent.submission)) if entered_by else sent
 

@@ -180,6 +180,7 @@ def score_all(
                 if line.unit == unit
             ],
             conflict=conflict(desk, unit),
+            by_meeting=desk.by_meeting,
         )
 
     return on_lines(desk, season, [line.unit for line in lines], scoring)

@@ -165,6 +165,11 @@ class CriteriaSetIssued(
     document: Document | None = None
     reason: StatedText = None
 
+    @property
+    def called_in_short(self) -> str:
+        """Return what it is called; criteria that are carried over are not issued anew."""
+        return "dùng tiếp bộ tiêu chí" if self.origin and self.origin.issuer else self.viet_name
+
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         leaves = sum(1 for c in self.criteria if c.type is not None and c.code != TARIFF_LINE)

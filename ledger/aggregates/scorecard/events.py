@@ -52,6 +52,7 @@ from ledger.kernel.values import Code, DocumentRef, Points, Position, Text, Valu
 from ledger.rulebook.formulas import LevelCode, MeasuredValue, Rule, highest_points
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
+from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import is_total_only
 
 
@@ -130,6 +131,11 @@ _CRITERIA = cites(
 )
 
 
+ByMeeting = Annotated[Literal[True] | None, Called("Do cuộc họp chấm")]
+THE_MEETING = "Cuộc họp"
+"""Begins the sentence of every figure that is `by_meeting`."""
+
+
 class SelfScoreSubmitted(
     Event, topic="scorecard.self-score-submitted.v1", about="score.self", called="gửi điểm tự chấm"
 ):
@@ -154,6 +160,7 @@ class SelfScoreSubmitted(
     """Who gave these first points, where units do not score themselves or this one did not."""
     unsent: Annotated[Literal[True] | None, Called("Đơn vị không gửi điểm tự chấm")] = None
     """The unit owed a self-score and sent none, so these points are the review's."""
+    by_meeting: ByMeeting = None
     notes: Annotated[Notes, ERASABLE] = ()
     document: Document | None = None
 
@@ -206,9 +213,11 @@ class SelfScoreSubmitted(
         scaled = f", quy đổi trên {viet(self.rescaling.reach)} điểm" if self.rescaling else ""
         did = "Đơn vị gửi điểm tự chấm"
         if self.entered_by:
-            did = f"{_SCORERS.get(self.entered_by, self.entered_by)} chấm điểm đơn vị"
+            scorer = _SCORERS.get(self.entered_by, self.entered_by)
+            did = f"{THE_MEETING if self.by_meeting else scorer} chấm điểm đơn vị"
             did += " không gửi điểm tự chấm" if self.unsent else ""
-        many = "không ghi từng tiêu chí" if self.is_total_only else f"{len(self.lines)} tiêu chí"
+        count = sum(line.criterion != TARIFF_LINE for line in self.lines)
+        many = "không ghi từng tiêu chí" if self.is_total_only else f"{count} tiêu chí"
         return f"{did}{again}: {many}, tổng {viet(self.total)} điểm{of}{scaled}"
 
 
@@ -295,21 +304,19 @@ class CriterionScored(
     computed: ComputedPoints | None = None
     documents: Documents = ()
     conflict: Conflicted = None
+    by_meeting: ByMeeting = None
     reason: StatedText = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        scorer = _SCORERS.get(self.scored_by, self.scored_by)
+        scorer = THE_MEETING if self.by_meeting else _SCORERS.get(self.scored_by, self.scored_by)
         first = "dự kiến" if self.no_self_score else "đơn vị tự chấm"
         is_unsent = self.no_self_score and self.self_scored is None
         before = "" if is_unsent else f" ({first} {viet(self.self_scored)})"
         return (
             f"{scorer} chấm tiêu chí {self.criterion}: {viet(self.after)} điểm"
-            f"{before}{_own(self.conflict, 'chấm')}"
+            f"{before}{'' if self.by_meeting else _own(self.conflict, 'chấm')}"
         )
-
-
-MEETING_SCORED = "Cuộc họp chấm"
 
 
 class CriterionAdjusted(
@@ -337,7 +344,7 @@ class CriterionAdjusted(
     relies_on: ReliedOn = ()
     with_deputy: WithDeputy = False
     conflict: Conflicted = None
-    by_meeting: Annotated[Literal[True] | None, Called("Do cuộc họp chấm")] = None
+    by_meeting: ByMeeting = None
     reason: StatedText = None
 
     def happens_under(self) -> str | None:
@@ -349,7 +356,7 @@ class CriterionAdjusted(
         if self.by_meeting:
             own = " (nâng điểm của đơn vị chủ trì)" if self.conflict else ""
             moved = f"từ {viet(self.before)} thành {viet(self.after)} điểm"
-            return f"{MEETING_SCORED} tiêu chí {self.criterion}: {moved}{own}"
+            return f"{THE_MEETING} chấm tiêu chí {self.criterion}: {moved}{own}"
         where = "tại họp trừ bị " if self.layer == "AGREED" else ""
         return (
             f"Điều chỉnh {where}tiêu chí {self.criterion}:"
@@ -395,6 +402,7 @@ class ReprimandApplied(
     document: Document
     with_deputy: WithDeputy = False
     conflict: Conflicted = None
+    by_meeting: ByMeeting = None
     reason: StatedText = None
 
     def asked(self) -> dict[str, Any]:
@@ -403,8 +411,9 @@ class ReprimandApplied(
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
+        applied = f"{THE_MEETING} áp dụng" if self.by_meeting else "Áp dụng"
         return (
-            f"Áp dụng {self.document.printed} vào tiêu chí {self.criterion}: "
+            f"{applied} {self.document.printed} vào tiêu chí {self.criterion}: "
             f"từ {viet(self.before)} thành {viet(self.after)} điểm"
             f"{_own(self.conflict, 'điều chỉnh' if self.before != self.after else 'rà soát')}"
         )

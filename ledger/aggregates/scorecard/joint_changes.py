@@ -33,10 +33,10 @@ def head_alone(events: Iterable[AnyRecorded]) -> HeadAlone:
     joined_by: list[AnyRecorded] = []
     for recorded in sorted(events, key=lambda r: r.position):
         match recorded.facts:
-            # The Head's own word that a meeting decided does not replace the Deputy.
-            case CriterionAdjusted(by_meeting=True) if recorded.by.role != "HEAD":
-                continue
             case CriterionAdjusted(layer="REVIEW") | ReprimandApplied() as moved:
+                # The Head's own word that a meeting decided does not replace the Deputy.
+                if moved.by_meeting and recorded.by.role != "HEAD":
+                    continue
                 if recorded.author.role == "HEAD" and not moved.with_deputy:
                     alone.append(recorded)
                     waiting[recorded.position] = recorded

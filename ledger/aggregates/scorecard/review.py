@@ -129,6 +129,7 @@ class Review(Computing):
         documents: Sequence[DocumentRef] = (),
         conflict: Conflicted = None,
         beside: Mapping[str, Decimal] | None = None,
+        by_meeting: bool | None = None,
     ) -> CriterionScored:
         """Give a criterion its first points, if a body other than the unit scores it.
 
@@ -143,6 +144,7 @@ class Review(Computing):
         if criterion in self.moved:
             raise Refused(f"tiêu chí {criterion} đã có điểm; muốn đổi thì điều chỉnh", under=REVIEW)
         after, how = leaf.settled(criterion, points, Measured(self.code(2), measured, others))
+        is_no_raise = criterion in self.own and after <= self.own[criterion]
         return CriterionScored(
             criterion=criterion,
             self_scored=self.own.get(criterion),
@@ -153,12 +155,17 @@ class Review(Computing):
             measured=measured,
             computed=how,
             documents=tuple(documents),
-            conflict=conflict,
+            conflict=None if by_meeting and is_no_raise else conflict,
+            by_meeting=by_meeting or None,
             reason=reason,
         )
 
     def score_all(
-        self, scorings: Sequence[Scoring], *, conflict: Conflicted = None
+        self,
+        scorings: Sequence[Scoring],
+        *,
+        conflict: Conflicted = None,
+        by_meeting: bool | None = None,
     ) -> tuple[CriterionScored, ...]:
         """Give several lines their first points in one act; each total counts those before it."""
         faults = Faults()
@@ -178,6 +185,7 @@ class Review(Computing):
                     scored_by=scoring.scored_by,
                     documents=scoring.documents,
                     reason=scoring.reason,
+                    by_meeting=by_meeting,
                     conflict=conflict,
                     beside=beside,
                 )
@@ -330,6 +338,7 @@ class Review(Computing):
         reason: str | None = None,
         with_deputy: bool = False,
         conflict: Conflicted = None,
+        by_meeting: bool | None = None,
     ) -> ReprimandApplied:
         """Take points from a criterion for a reprimand document, before the lock.
 
@@ -364,7 +373,8 @@ class Review(Computing):
             reprimand_code=code,
             document=document,
             with_deputy=with_deputy,
-            conflict=conflict,
+            conflict=None if by_meeting else conflict,
+            by_meeting=by_meeting or None,
             reason=reason,
         )
 

@@ -144,6 +144,7 @@ class Scorecard(
         scale: Scale = SHIPPED_SCALE,
         entered_by: str | None = None,
         unsent: bool = False,
+        by_meeting: bool | None = None,
     ) -> SelfScoreSubmitted:
         """Send the self-score: every leaf of the set once, each within its range (B.II.1).
 
@@ -188,6 +189,7 @@ class Scorecard(
             rescaling=rescaling,
             entered_by=entered_by,
             unsent=unsent or None,
+            by_meeting=True if entered_by and by_meeting else None,
             scale=None if scale == SHIPPED_SCALE else scale,
             notes=tuple(notes),
             document=document,
