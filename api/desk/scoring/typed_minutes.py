@@ -1,7 +1,7 @@
 """The page on which the clerk types a cluster's table, which then goes the way of a file."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
@@ -19,9 +19,9 @@ from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
-from ledger.office.desk.office_files import OfficeFile, explain, keep_file, office_file
+from ledger.office.desk.office_files import OfficeFile, explain, files_with, keep_file, office_file
 from ledger.office.filling.reviews import ACT
-from ledger.office.filling.typed_table import CELLS, PAPER, open_cards, typed_cards
+from ledger.office.filling.typed_table import CELLS, PAPER, open_cards, shown_now, typed_cards
 from ledger.questions.organising.directory import names_now
 
 router = page_router("/desk/{hat}")
@@ -41,17 +41,21 @@ def typing_page(
 ) -> Response:
     """Return the table as it was typed, or else as the ledger has it; above it a waiting draft."""
     choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
+    status = 422 if faults else 200
     if (table := _table(request, ledger, hat, form)) and not cells:
         cells = json.loads(table.answers[CELLS]) | {PAPER: table.answers[PAPER]}
+        faults = typed_cards(choices, cells)[1]
     refused = dict.fromkeys(says for messages in filled.faults.values() for says in messages)
     likely = filled.value(PAPER) or choices.likely_entry.get(PAPER, "")
     return render(
-        request, "desk/typed_minutes.html", Page("Rà soát điểm"), status=422 if faults else 200,
+        request, "desk/typed_minutes.html", Page("Rà soát điểm"), status=status,
         hat=hat, names=names_now(ledger), form=form, choices=choices, cards=open_cards(choices),
-        cells=cells, faults=faults, wrong=[*faults.items(), *(("", says) for says in refused)],
+        cells=cells, faults=faults,
+        wrong=[*_located(choices, faults), *(("", says) for says in refused)],
         paper=cells.get(PAPER, request.query_params.get("document.printed") or likely),
         goes_to=hat.link(PATH.format(**form.place)) + (f"?table={table.id}" if table else ""),
-        preview=page_of(ledger, hat, form),
+        preview=page_of(ledger, hat, form), shown=shown_now(choices),
+        left=None if cells else _left(ledger, hat, form),
     )  # fmt: skip
 
 
@@ -78,6 +82,22 @@ def take(
         answers=said,
     )  # fmt: skip
     return RedirectResponse(upload_address(hat, ACT, f"/{id_}"), 303)
+
+
+def _located(choices: Choices, faults: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield each cell with its error, which names the cell's unit and criterion."""
+    cards, names = open_cards(choices), choices.names_of_units
+    for cell, says in faults.items():
+        unit, _, code = cell.partition("/")
+        yield cell, f"{names[unit]}, {cards[unit][code].name}: {says}" if code else says
+
+
+def _left(ledger: Ledger, hat: Hat, form: Form) -> OfficeFile | None:
+    """Return the table that was last typed for the cluster, unless it is recorded."""
+    for id_, *_, is_recorded in reversed(files_with(ledger, hat.actor, CELLS)):
+        if (file := office_file(ledger, id_, hat.actor)) and file.place == form.place:
+            return None if is_recorded else file
+    return None
 
 
 def _table(request: Request, ledger: Ledger, hat: Hat, form: Form) -> OfficeFile | None:

@@ -77,11 +77,13 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         if form.ask(table, _LINE, asks, options, first=first) != NO:
             filled.append((_LINE, "1"))
             if now and not now.pop(TARIFF_LINE, None):
-                form.sent.append(FileDifference(TARIFF_LINE, "không có", name))
+                form.sent.append(FileDifference("Dòng điểm trừ", "không có", name))
     form.sent += _differences(now, rows)
     form.reason_in = ["reason"] if now and form.sent else []
     if others := choices.clusters_lacking_criteria:
-        form.offers = {_ALL: f"Dùng cho cả {len(others)} cụm, khối khác chưa có bộ tiêu chí"}
+        names = ", ".join(choices.names("cluster").get(code, code) for code in others)
+        says = f"Dùng cho cả {len(others)} cụm, khối khác chưa có bộ tiêu chí: {names}"
+        form.offers = {_ALL: says}
     form.is_empty = not rows
     form.is_known = bool(now) and not form.sent and not table.faults
     return form

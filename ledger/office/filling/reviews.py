@@ -37,6 +37,7 @@ from ledger.office.filling.reprimands import lacking_reprimands, numbers_meant
 from ledger.office.filling.totals import TotalsTable
 from ledger.office.filling.typed_table import PAPER, typed_cards
 from ledger.rulebook.steps import has_meeting
+from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import TOTAL_LINE, total_leaves
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
@@ -56,6 +57,8 @@ _PAPERS = {
     "tong-ket": "Biên bản hội nghị tổng kết",
 }
 _RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE = _PAPERS
+_OUTDATED = "sổ đã đổi sau khi gõ; hãy bấm «Sửa điểm đã gõ»"
+_LINES = {TOTAL_LINE: "", TARIFF_LINE: ", điểm trừ"}
 _OF_UNIT = re.compile(r"table\.\d+\.unit")
 _OF_MINUTES = re.compile(r"table\.\d+\.(?:at_|agreed|unsettled|dissents|nominated|points_before)")
 """What another file has left of these in the draft, this paper does not bear out."""
@@ -77,7 +80,7 @@ def fill(
     form, paper = review.form, review.kind_of_paper() if units else _RESULT
     for unit, name in choices.names_of_units.items():
         if unit in cards and any(of[unit].is_stopped for of in (cards, repeated) if unit in of):
-            review.stop(unit, cards[unit])
+            review.stop(unit, cards[unit], _OUTDATED if cells else STOPPED)
         elif unit in cards and choices.card_of(unit).is_total_only and not cells:
             review.take_sum(unit, cards[unit], paper)
         elif unit in cards:
@@ -272,10 +275,10 @@ class _Review:
             self.form.read.append(f"{name} chưa nhất trí ở {what}: {then}")
         return known.union(criteria)
 
-    def stop(self, unit: str, card: ReadCard) -> None:
+    def stop(self, unit: str, card: ReadCard, why: str) -> None:
         """Leave out a unit with a cell that cannot be used, and what the draft has of it."""
         self.replaced += (self._rows[unit], *(self._line(unit, code) for code in card.lines))
-        self.form.leave(self._names[unit], STOPPED)
+        self.form.leave(self._names[unit], why)
 
     def minutes(self, paper: str) -> None:
         """Ask who came to a meeting that the regulation has, and whom the minutes nominate."""
@@ -421,7 +424,7 @@ class _Review:
             if c not in card.lines and not (leaf.may_be_blank and now.get(c) == 0)
         ]
         for n, (code, line) in enumerate(card.lines.items()):
-            row, what = self._line(unit, code), f"{name}, {code}".removesuffix(f", {TOTAL_LINE}")
+            row, what = self._line(unit, code), name + _LINES.get(code, f", {code}")
             if (before := self.draft.value(f"{row}points")) and before != line.points:
                 form.drafted.append(FileDifference(what, before, line.points))
             given = {"criterion": code, "seen": str(now.get(code, "")), "points": line.points}

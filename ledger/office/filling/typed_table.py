@@ -15,6 +15,8 @@ from ledger.tables.meant_points import meant
 CELLS = "_cells"
 """The key, in the answers of a file without content, of the typed cells as JSON."""
 PAPER = "source.printed"
+SHOWN = "shown"
+"""The cell that lists what the ledger had when the page was drawn, as `unit/criterion=figure`."""
 
 
 def open_cards(choices: Choices) -> dict[str, Mapping[str, Leaf]]:
@@ -28,14 +30,25 @@ def open_cards(choices: Choices) -> dict[str, Mapping[str, Leaf]]:
     }
 
 
+def shown_now(choices: Choices) -> str:
+    """Return the value of `SHOWN` for a page that is drawn now."""
+    return " ".join(
+        f"{unit}/{code}={viet(figure)}"
+        for unit in choices.names_of_units
+        for code, figure in choices.figures_of(unit).items()
+    )
+
+
 def typed_cards(
     choices: Choices, cells: Mapping[str, str]
 ) -> tuple[dict[str, ReadCard], dict[str, str]]:
     """Return the cards of the units that have a figure, and the errors by cell.
 
     A figure's cell is named `unit/criterion`, and that of a unit's reason `unit/`.
+    A figure that was left as shown is an error once the ledger has another: it would undo a change.
     """
     cards, faults = dict[str, ReadCard](), {}
+    shown = set(cells.get(SHOWN, "").split())
     for unit, leaves in open_cards(choices).items():
         now, reason = choices.figures_of(unit), cells.get(f"{unit}/", "")
         for code, leaf in leaves.items():
@@ -50,6 +63,9 @@ def typed_cards(
                 continue
             if figure != now.get(code) and not low <= figure <= high:
                 faults[cell] = f"phải từ {viet(low)} đến {viet(high)}"
+            if figure != now.get(code, figure) and f"{cell}={viet(figure)}" in shown:
+                faults[cell] = f"sổ vừa đổi thành {viet(now[code])}; hãy xem lại theo văn bản"
             line = line_of(figure, reason if figure != now.get(code) else "")
             cards.setdefault(unit, ReadCard(leaves)).lines[code] = line
+            cards[unit].is_stopped |= cell in faults
     return cards, faults

@@ -13,6 +13,7 @@ from api.pages.scoring.unit_course import course_of
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.joint_changes import head_alone
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.scoring.card_page import card_page
 from ledger.questions.scoring.reprimands import reprimands
@@ -459,9 +460,12 @@ def test_typed_minutes_are_one_recording_with_their_nominations(ward, at_desk):
     clerk = at_desk(STANDING.person)
     refused = clerk.send(TYPING, status=422, **{f"{A}/1": "61", f"{B}/2": "2o"})
     assert len(refused.main.one("section", role="alert").all("li")) == 3  # the paper is missing too
+    assert f"Phường {A}, Tiêu chí 1: phải từ" in refused.main.text
     seen = Previewing(clerk, clerk.read(TYPING))
     minutes = "Biên bản hội nghị tổng kết ngày 03/12/2026"
     seen.press("Tiếp tục", {"source.printed": minutes, f"{A}/1": "41", f"{B}/2": "19,5"})
+    seen.open(TYPING, "Mở bảng đã gõ")
+    seen.press("Tiếp tục")
     seen.press("Đưa vào phiếu", WHY)
     seen.click("Sửa lại phiếu")
     seen.click("Sửa điểm đã gõ")
@@ -471,6 +475,55 @@ def test_typed_minutes_are_one_recording_with_their_nominations(ward, at_desk):
     cut = ward.stand.journal.at(past(ward, B)[2].position)
     assert (str(cut.facts.after), cut.source.printed, cut.on.day) == ("19.50", minutes, 3)
     assert ward.stand.journal.at(clerk.recorded).topic == "award.nominated.v1"
+    assert "Mở bảng đã gõ" not in seen.open(TYPING)
+
+
+@pytest.mark.parametrize("is_sent", [False, True])
+def test_a_figure_that_was_left_as_shown_undoes_no_change_made_meanwhile(ward, at_desk, is_sent):
+    typed_in(ward, EARLY, A, B)
+    clerk = at_desk(STANDING.person)
+    seen = Previewing(clerk, clerk.read(TYPING))
+    typed = {"source.printed": MINUTES["source.printed"], f"{B}/2": "19"}
+    if is_sent:
+        seen.press("Tiếp tục", typed)
+    other = Previewing(clerk, clerk.read(TYPING))
+    other.open(f"/events/{past(ward, A)[0].position}/correction?points.1=48&reason=Nhầm")
+    other.record()
+    if is_sent:
+        assert f"Chưa ghi Phường {A}: sổ đã đổi" in seen.open(seen.page.response.url.path)
+        seen.click("Sửa điểm đã gõ")
+    else:
+        inputs = (one.attributes for one in seen.page.main.all("input"))
+        cells = {one["name"]: one.get("value") or "" for one in inputs}
+        seen.page = clerk.send(TYPING, status=422, **cells | typed)
+    assert "vừa đổi thành 48,00" in seen.page.main.text
+    seen.press("Tiếp tục")  # the paper does have 50
+    record(seen, WHY)
+    assert ward.stand.ledger.state(Scorecard, SEASON, A).moved == {"1": 50}
+
+
+def test_figures_are_the_heads_once_a_correction_takes_the_meeting_away(ward, at_desk):
+    typed_in(ward, EARLY, A)
+    line = {"unit": A, "criterion": "1", "seen": "50", "points": "49"}
+    row, day = {"unit": A, "opened": True, "completed": True}, date(2026, 12, 3)
+    given = C1 | WHY | {"lines": [line], "on_behalf_of": HEAD_UNIT, "source": {"printed": "Bảng 3"}}
+    for met in (True, False, True):
+        chair = {"unit": HEAD_UNIT, "at_conference": met}
+        ward.put("cluster.adjust", STANDING, day, table=[row, chair], **given)
+        cut = past(ward, A)[2]
+        assert bool(cut.facts.by_meeting) is met
+        given["corrects"] = {"position": cut.position, "whole": True, "reason": "Nhầm loại bảng"}
+
+
+@pytest.mark.parametrize("by", [HEAD, STANDING])
+def test_only_minutes_that_the_head_did_not_enter_spare_the_deputy(ward, by):
+    typed_in(ward, EARLY, A)
+    line = {"unit": A, "criterion": "1", "seen": "50", "points": "49"}
+    row, paper = dict.fromkeys(("opened", "completed", "agreed"), True), {"printed": "Biên bản 3"}
+    given = {"documents": [paper]} if by is HEAD else {"on_behalf_of": HEAD_UNIT, "source": paper}
+    given |= {"lines": [line], "table": [row | {"unit": A}]}
+    ward.put("cluster.adjust", by, date(2026, 12, 3), **C1, **WHY, **given)
+    assert bool(head_alone(past(ward, A))[0]) is (by is HEAD)
 
 
 def test_minutes_ask_for_a_reason_leave_the_list_and_do_not_undo_the_council(ward, at_desk):
