@@ -128,7 +128,8 @@ def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
     for file in sorted(files, key=lambda file: file.glance.turn):
         named = (code for code in years if years[code] == {*file.glance.head.years})
         season = (file.glance.chosen or {}).get("season", "")
-        season = season if season in seasons else next(named, choices.season)
+        if season not in seasons:
+            season = next(named, "") or _season_by_day(file.glance, seasons, choices.season)
         if file.glance.by_hand == REGULATION:
             placed = file
         else:
@@ -145,6 +146,14 @@ def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
         if placed.undecided or not placed.is_recorded:
             bundles.setdefault(file.glance.bundle or file.id, []).append(placed)
     return [*bundles.values()]
+
+
+def _season_by_day(glance: FileGlance, seasons: Mapping[str, Season], running: str) -> str:
+    """Return the open season in which a letter was written, if that was before the running one."""
+    day = date.max if glance.kind else glance.day or date.max
+    begun = {code: s for code, s in seasons.items() if s.starts_on and s.starts_on <= day}
+    within = (code for code, s in begun.items() if s.ends_on and day <= s.ends_on and not s.closed)
+    return running if running in begun else next(within, running)
 
 
 class _Known:

@@ -40,7 +40,17 @@ HOLDS = {act: KINDS[act].holds if act in KINDS else "danh sách đơn vị" for 
 HOLDS |= {MANY: "điểm tự chấm", ONE: "điểm tự chấm của riêng một đơn vị"}
 HOLDS[reviews.ACT] = "biên bản, điểm rà soát"
 HOLDS[ratings.ACT] += ", theo tên tổ chức đảng trong sổ"
+_COMPLAINT = (
+    # Only the paper's own subject counts: minutes and answers quote that of a complaint.
+    r"^(?:(?!\b(?:v v|ve viec|bien ban|bao cao|thong bao|quyet dinh|tra loi|giai quyet)\b).)*"
+    r"\b(?:v v|ve viec|don|ban) (?:kien nghi|khieu nai|khong (?:nhat tri|dong y)"
+    r"|(?:de nghi|xin) (?:(?:xem xet|xem|xet|cham|ra soat) lai|(?:xem xet )?dieu chinh)"
+    r"|(?:de nghi |xin |(?<=don )|(?=.* de nghi ))phuc (?:tra|khao))"
+    r"(?: (?:ve |voi |lai |xem xet |dieu chinh |ket qua )*diem\b(?! truong| tap ket)"
+    r"|.* (?:(?:cham|tru|\d+) diem|diem (?:thi dua|cham|tieu chi|thuong|tru))\b)"
+)
 LETTERS = {
+    DISAGREEMENT: ("kiến nghị về điểm", _COMPLAINT),  # first, as it may cite any of the others
     REGULATION: (
         "quyết định ban hành quy chế",
         r"^quyet dinh (?:(?!can cu|dieu 1|tang ).)*\bban hanh quy (?:che|dinh)\b",
@@ -57,13 +67,6 @@ LETTERS = {
         (
             "(?:bao cao|bien ban) (?:ve |viec |ket qua )*tham dinh "
             "(?:va thong bao |ket qua |cham )*(?:diem|thi dua)"
-        ),
-    ),
-    DISAGREEMENT: (
-        "kiến nghị về điểm",
-        (
-            r"(?:v v|ve viec|^don) kien nghi (?:\w+ ){0,5}"
-            r"(?:cham diem|diem (?:thi dua|cham|tieu chi|thuong|tru)\b)"
         ),
     ),
 }
@@ -131,9 +134,12 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
     for sheet in sheets.visible:
         head = paper_head(sheet)
         kind = _kind(sheet, plain(" ".join([*head.lines, sheet.name, sheets.file])))
-        if not any(is_figure(cell) for row in sheet.rows for cell in row.cells or ()):
-            is_letter = FileGlance(head=head).by_hand in {verifications.ACT, DISAGREEMENT}
-            kind = "" if is_letter else kind
+        if (by_hand := FileGlance(head=head).by_hand) == DISAGREEMENT:
+            kind = ""
+        elif not any(is_figure(cell) for row in sheet.rows for cell in row.cells or ()):
+            is_letter = head.paper.startswith("Công văn") and "bien ban" not in plain(head.title)
+            if by_hand == verifications.ACT or (is_letter and kind in {reviews.ACT, MANY}):
+                kind = ""
         elif verifications.is_verification(sheet, head, is_review=kind == reviews.ACT):
             kind = verifications.ACT
         elif not kind and _is_of_cluster_meeting(head):

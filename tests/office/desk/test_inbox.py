@@ -240,6 +240,36 @@ def test_a_letter_leaves_the_list_when_it_is_recorded_and_another_stays(office, 
 COMPLAINT = "sep=;\nUBND PHƯỜNG PX01;\nSố: 61/CV-UBND;Mẫu, ngày 27 tháng 11 năm 2024\nV/v kiến nghị điểm thi đua"
 
 
+@pytest.mark.parametrize(
+    ("subject", "is_complaint"),
+    [
+        ("V/v kiến nghị điểm Vệ sinh môi trường", True),
+        ("V/v đề nghị xem xét lại điểm\nTheo báo cáo thẩm định điểm", True),
+        ("V/v xin phúc tra kết quả chấm điểm\nTiêu chí;Tự chấm;Khối chấm\nThu;55;53", True),
+        ("ĐƠN KHIẾU NẠI\nThôn bị trừ 2 điểm theo công văn về việc phê bình", True),
+        ("V/v kiến nghị sửa chữa điểm trường", False),
+        ("V/v trả lời đơn kiến nghị về điểm thi đua", False),
+        ("V/v điểm của thôn\nĐã nhận công văn về việc kiến nghị điểm thưởng", False),
+        ("THÔNG BÁO\nVề việc khiếu nại điểm thi đua", False),
+    ],
+)
+def test_a_complaint_is_known_by_its_own_subject_and_no_letter_is_a_review(subject, is_complaint):
+    text = f"sep=;\nTHÔN MAI;\nSố: 5/CV-TM\n{subject}\nKhối chấm Vệ sinh môi trường 53."
+    glance = glance_at(open_sheets("a.csv", text.encode()), "1")
+    assert (glance.kind, glance.by_hand) == ("", "dispute.raise" if is_complaint else "")
+
+
+def test_a_letter_that_names_no_year_is_of_the_season_of_its_day(office, at_desk):
+    office.put("season.open-next", STANDING, season="2024")
+    office.stand.ledger.today = lambda: date(2025, 12, 1)
+    later = COMPLAINT.replace("2024", "2025").encode()
+    clerk = dropped(at_desk(STANDING.person), a=COMPLAINT.encode(), b=later)
+    for name, season in (("a", "2024"), ("b", "2025")):
+        clerk.open("/")
+        clerk.click(f"Kiến nghị về điểm, điền tay: {name}")
+        assert clerk.page.response.url.params["season"] == season
+
+
 def test_letters_wait_where_they_have_to_be_recorded(office, at_desk):
     review = (
         "sep=;\nMẫu, ngày {} tháng 11 năm 2024\nBIÊN BẢN;;\nĐơn vị;Tiêu chí 1;Tiêu chí 2\nSen;3;2"
