@@ -169,7 +169,7 @@ def decide(stand: Stand, awards: dict[str, str] = AWARDS) -> None:
     enter(stand, "award.decide-all", "12-25", "UB", lines=lines, document=decision)
 
 
-def found(stand: Stand, *, tariff_line: bool = True) -> None:
+def found(stand: Stand, *, without_line: str = "") -> None:
     with closing(open_ledger(stand.owner)) as owner:
         init(
             owner, person=ADMIN.person, body="VHXH", body_name="Phòng Văn hóa - Xã hội",
@@ -224,7 +224,7 @@ def found(stand: Stand, *, tariff_line: bool = True) -> None:
         )
         enter(
             stand, "criteria.issue", "02-10", "UB", cluster=block, group="CHUNG", criteria=criteria,
-            document=ISSUED, tariff_line=tariff_line,
+            document=ISSUED, tariff_line=block != without_line,
         )  # fmt: skip
 
 

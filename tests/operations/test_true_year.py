@@ -129,7 +129,7 @@ def enter_scores(clerk: Clerk) -> None:
     clerk.record(ON)
 
     clerk.follow("tham-dinh")
-    clerk.tick("Cả các cụm, khối khác")
+    assert clerk.page.is_checked("[name=all_clusters]:visible")
     clerk.page.fill("[name='lines.0.points']", "1")
     clerk.type("Lý do", "Mô hình chưa được công nhận", "Bị phê bình", "Bị phê bình")
     clerk.record()

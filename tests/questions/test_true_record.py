@@ -151,7 +151,7 @@ def test_every_kind_of_figure_in_minutes_is_the_meetings(stand, monkeypatch):
 
 def test_a_correction_of_the_criteria_gives_agreed_cards_the_line(postgres, template):
     with standing(postgres, template) as stand:
-        tan_khe.found(stand, tariff_line=False)
+        tan_khe.found(stand, without_line="TRUONG")
         tan_khe.score(stand, "TRUONG")
         assert TARIFF_LINE not in card(stand, "TK1").leaves
         (issued,) = stand.journal.history(CriteriaSet.stream_id(SEASON, "TRUONG", "CHUNG"))

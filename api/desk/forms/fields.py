@@ -234,12 +234,23 @@ class _Drawing:
         code = names_something(field)
         if code is None:
             return None
-        found = self._choices.fitting(self._choices.of(*code.kinds))
+        found = self._in_row(self._choices, name[: name.rfind(".") + 1], code.kinds)
         if code.kinds == ("person",):
             return (*found, self._outsider(name, found))
         if "unit" in code.kinds:
             found = self._choices.possible(found, self._filled.given)
         return (*found, self._begun()) if "transfer" in name or name == "continuing" else found
+
+    def _in_row(self, choices: Choices, row: str, kinds: Sequence[str]) -> tuple[ChoiceGroup, ...]:
+        """Return the choices of a field, whose codes may depend on the unit or batch beside it."""
+        value = self._filled.value
+        if kinds == ("criterion",):
+            return choices.criteria_for(
+                value(f"{row}unit"), all_clusters=value("all_clusters") == "1"
+            )
+        if kinds == ("reprimand",):
+            return choices.reprimands_from(value(f"{row}batch"))
+        return choices.fitting(choices.of(*kinds))
 
     def _worded(self, names: Mapping[str, str]) -> dict[str, str]:
         """Return names as people say them in the cluster or block that the form is about."""
@@ -427,7 +438,11 @@ class _Drawing:
 
     def _said(self, field: FormField, unit: str) -> str:
         """Return the name of what a field holds; a criterion as the card of a unit has it."""
-        if self._choices and field.name.endswith(".criterion") and field.value in field.choices:
+        if (
+            self._choices
+            and field.name.endswith(".criterion")
+            and field.value in self._choices.leaves
+        ):
             return self._choices.criterion_said(field.value, unit)
         return {TOTAL_LINE: TOTAL_NAME, **field.choices}.get(field.value, field.value)
 

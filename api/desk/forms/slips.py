@@ -25,7 +25,7 @@ from api.desk.forms.proposals import proposed, without_what_stands
 from api.desk.forms.sheets import SHEETS
 from api.desk.forms.subjects import not_now, subject_of, subjects, usual_first
 from api.desk.hats import Hat, Worn
-from api.desk.scoring.verifying import cards_to_verify
+from api.desk.scoring.verifying import cards_to_verify, without_tariff_line
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.rights import LEADS
@@ -177,6 +177,7 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         charged=charged(ledger, form.act, form.place),
         ballot=ballot_ahead(ledger, form.place["season"], choices.rules, filled) if votes else None,
         verified=cards_to_verify(ledger, form),
+        without_line=without_tariff_line(ledger, form, choices),
         inquiries=_to_answer(ledger, form, filled),
         general=elsewhere(fields, filled),
         wrong=list(wrong_fields(fields)),

@@ -115,6 +115,29 @@ class Choices(KnownPlace):
             self._found[kinds] = tuple(groups)
         return self._found[kinds]
 
+    def criteria_for(self, unit: str, *, all_clusters: bool) -> tuple[ChoiceGroup, ...]:
+        """Return the criteria for a row: of its unit's cluster, if the act takes outsiders."""
+        _, units = self._members
+        own = units[unit].clusters[:1] if unit in units else ()
+        is_here = unit in self._cluster_units or not (own or all_clusters)
+        if is_here or not self._action.offer.outsiders:
+            return self.of("criterion")
+        return tuple(group for code in own or self._clusters() for group in self._criteria_in(code))
+
+    def _criteria_in(self, cluster: str) -> tuple[ChoiceGroup, ...]:
+        if (key := ("criterion", cluster)) not in self._found:
+            there = Choices(
+                self._ledger, self._by, self._action, self._place | {"cluster": cluster}
+            )
+            name, _ = self._members[0][cluster]
+            self._found[key] = tuple(ChoiceGroup(name, g.names) for g in there.of("criterion"))
+        return self._found[key]
+
+    def reprimands_from(self, batch: str) -> tuple[ChoiceGroup, ...]:
+        """Return the reprimands, one batch first: each batch numbers its documents anew."""
+        heading = _BATCH.format(batch_named(batch))
+        return tuple(sorted(self.of("reprimand"), key=lambda group: group.heading != heading))
+
     def absent(self) -> frozenset[str]:
         """Return the kinds of things of which the season has none yet."""
         topics = {
@@ -647,7 +670,7 @@ class Choices(KnownPlace):
         for batch in self._ledger.states(ReprimandBatch, self.season).values():
             if self._place.get("batch") in {None, batch.code(2)}:
                 papers = {code: one.document.printed for code, one in batch.documents.items()}
-                found.append(ChoiceGroup(f"Đợt {batch_named(batch.code(2))}", papers))
+                found.append(ChoiceGroup(_BATCH.format(batch_named(batch.code(2))), papers))
         return found
 
     def _conditions(self) -> Names:
@@ -685,4 +708,5 @@ _SCORERS = {
     "HEAD": "Cụm, khối trưởng",
     "STANDING_BODY": "Thường trực Hội đồng",
 }
+_BATCH = "Đợt {}"
 _GROUP = "Bộ tiêu chí gồm {} mục"

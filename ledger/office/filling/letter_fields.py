@@ -28,9 +28,12 @@ def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[s
         units = units_mentioned(blaming, choices.names("unit"))
         found = {"documents.0.kind": kinds, "documents.0.units": [*units]}
         return {name: codes[0] for name, codes in found.items() if len(codes) == 1}
-    changes = _changes(sentences, choices) if act == VERIFY else ()
-    rows = {(row["unit"], row["criterion"]): row for row in changes}.values()
-    return {f"lines.{n}.{part}": v for n, row in enumerate(rows) for part, v in row.items()}
+    if act != VERIFY:
+        return {}
+    rows = {(row["unit"], row["criterion"]): row for row in _changes(sentences, choices)}.values()
+    fields = {f"lines.{n}.{part}": v for n, row in enumerate(rows) for part, v in row.items()}
+    others = {*units_mentioned(". ".join(lines), choices.names("unit"))} - {*choices.names_of_units}
+    return fields | ({"all_clusters": "1"} if others else {})
 
 
 def _criterion(text: str, leaves: Mapping[str, Leaf]) -> str:
@@ -51,12 +54,13 @@ def _changes(sentences: Sequence[str], choices: Choices) -> Iterator[dict[str, s
             papers = choices.unapplied_reprimands(unit) if _REPRIMAND.search(says) else []
             if code := _criterion(sentence, choices.leaves_of(unit)):
                 yield {"unit": unit, "criterion": code}
-            elif tariff and len(papers) == 1 and now is not None:
+            elif tariff and len(papers) == 1:
                 is_repeated = plain(f"tru {-tariff.points.normalize():f} diem") in says
+                points = "" if now is None else line_of(now + tariff.points).points
                 yield {
                     "unit": unit,
-                    "criterion": TARIFF_LINE,
-                    "points": line_of(now + tariff.points).points if is_repeated else "",
+                    "criterion": "" if now is None else TARIFF_LINE,
+                    "points": points if is_repeated else "",
                     "reprimands.0.batch": papers[0].batch,
                     "reprimands.0.document": papers[0].code,
                     "reprimands.0.batch_season": papers[0].season,

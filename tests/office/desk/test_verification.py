@@ -5,6 +5,7 @@ from datetime import date
 from random import Random
 
 import pytest
+from starlette.testclient import TestClient
 
 from api.pages.rendering import with_names
 from ledger.acts.act import ACTIONS
@@ -12,6 +13,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.audit.signals.query import signals
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import DocumentRef
+from ledger.office.desk import sessions
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.recognising import glance_at
 from ledger.questions.awarding.outcome_changes import outcome_changes
@@ -20,9 +22,13 @@ from ledger.questions.scoring.reprimand_deductions import deductions
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.tables.candidates import NO
 from ledger.tables.opening import open_sheets
+from tests import tan_khe
 from tests.acts.conftest import ADMIN, CITY, COUNCIL, HEAD, OFFICE, PAPER, STANDING, UNITS, actor
+from tests.conftest import standing
+from tests.office.desk.conftest import Browser
 from tests.office.desk.test_office_files import load, workbook
 from tests.office.desk.test_preview import Previewing
+from tests.pages.conftest import application
 from tests.regulations.test_small_seasons import C1, HUNDRED, points
 from tests.regulations.ward import SEASON, under
 from tests.season.clerk import Clerk
@@ -278,6 +284,37 @@ def test_a_verification_is_told_from_a_review(issuer, columns, act):
 def test_a_report_without_a_table_leads_to_the_form():
     book = workbook(*HEAD_OF_PAPER[:3], ("BÁO CÁO",), ("Kết quả thẩm định điểm thi đua năm 2026",))
     assert glance_at(open_sheets("a.xlsx", book), "").by_hand == VERIFY
+
+
+def test_a_report_on_two_blocks_gives_each_line_its_own_criteria_and_letter(postgres, template):
+    with standing(postgres, template) as stand:
+        tan_khe.found(stand, without_line="THON")
+        text = "sep=;\nBÁO CÁO;\nKết quả thẩm định điểm thi đua năm 2023"
+        for block, unit, month in (("TRUONG", "TK1", "06"), ("THON", "THUONG", "09")):
+            day, batch = f"{month}-15", f"2023-{month}"
+            paper = tan_khe.paper("Công văn", f"{month}/VP", day)
+            sent = [{"code": "VB-01", "document": paper, "kind": "PHE_BINH", "units": [unit]}]
+            tan_khe.enter(stand, "reprimand.forward", day, batch=batch, month=batch, documents=sent)
+            tan_khe.score(stand, block)
+            text += f"\n{tan_khe.UNITS[block][unit][0]} bị trừ 2 điểm vì bị phê bình."
+        app = application(stand.ledger)
+        browser = Browser(stand.ledger, app, TestClient(app))
+        browser.client.cookies.set("thidua-session", sessions.begin(stand.ledger, "x-vhxh"))
+        files = {"files": ("a.csv", text.encode())}
+        seen = Previewing(browser, browser.send("/desk/VHXH:STANDING_BODY/inbox", files=files))
+        page = seen.click("Báo cáo thẩm định điểm, điền tay: a.csv")
+
+        def chosen(name):
+            options = seen.page.main.one("select", name=f"lines.{name}").all("option")
+            (option,) = (one for one in options if "selected" in one.attributes)
+            return option.text
+
+        assert "Điểm trừ theo quy định" in chosen("0.criterion")
+        assert chosen("0.reprimands.0.document") == "Công văn số 06/VP"
+        assert chosen("1.reprimands.0.document") == "Công văn số 09/VP"
+        assert "Từng tiêu chí của 16 đơn vị" in page
+        assert "Phiếu của Thôn Thượng không có dòng điểm trừ" in page
+        assert "Thêm dòng điểm trừ theo quy định" in seen.click("sửa lần ban hành tiêu chí")
 
 
 def test_the_standing_bodys_change_is_nowhere_called_the_councils(ward, at_desk):
