@@ -380,6 +380,17 @@ def test_cards_scored_against_the_leader_are_as_if_it_was_typed_rightly(office, 
     assert cards() == rightly
 
 
+def test_a_card_scored_against_the_leader_is_corrected_though_its_criteria_were_voided(office):
+    issued = office.stand.journal.at(criteria(office))
+    sheet(office, A, lines=measured("110"))
+    office.put("scorecard.open-review", STANDING, day(5), **office.of(A), **FOR_HEAD)
+    wrong = cut(office).position
+    for r in reversed(office.stand.journal.history(issued.stream)):
+        office.put(DECLARE, HEAD, position=r.position, reason="nhầm")
+    cut(office, points="80", **mends(wrong))
+    assert office.card(A).past[-1].facts.total == office.card(A).past[0].facts.total - 40
+
+
 def test_a_card_shows_the_corrected_criteria_and_the_first_ones_once_that_is_undone(office):
     def name(unit):
         card = scorecard(office.stand.ledger, "2024", unit)

@@ -456,7 +456,8 @@ class _Rewriting:
         card = Scorecard.folded(stream, past.rewritten[stream]) if Scorecard.owns(stream) else None
         if card and card.compares and card.criteria not in self._comparing:
             self._comparing.add(card.criteria)
-            self.near |= borne_on(self._desk.ledger, past.history(card.criteria)[0])
+            issued = past.history(card.criteria) or past.read[card.criteria]  # all may be void
+            self.near |= borne_on(self._desk.ledger, issued[0])
 
     def _in_place(self, old: AnyRecorded | None, place: AnyRecorded) -> InPlace:
         earlier = old.corrects.replaced if old and old.corrects else ()
