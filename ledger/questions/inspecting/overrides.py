@@ -467,11 +467,16 @@ class _Settled:
                 first_day = r.on + timedelta(days=1)
             rested = (one for one in self._rested(r, self._since(earlier)) if one.on >= first_day)
             link = OverrideLink("ANEW", r, earlier, _weightiest(rested))
-            if _displaces(r, earlier) and earlier.position not in mistaken(self.mending):
+            if _displaces(r, earlier) and self._stands(earlier):
                 return link._replace(kind="OTHERS")
             if link.rested:
                 return link
         return self._resized(r) if Meeting.owns(r.stream) else None
+
+    def _stands(self, r: AnyRecorded) -> bool:
+        """Tell whether an event is valid, or a version of it that an undoing has brought back."""
+        versions = {one.position for one in self.versions.of(r) if one.subject == r.subject}
+        return bool(versions - mistaken(self.mending))
 
     def _resized(self, r: AnyRecorded) -> OverrideLink | None:
         """Return how a roll call gives the council another size for days on which it has voted."""

@@ -24,6 +24,8 @@ from tests.acts.conftest import (
     UNITS,
     A,
     Office,
+    lines,
+    member,
     with_office,
 )
 from tests.conftest import built
@@ -222,6 +224,19 @@ def test_a_correction_after_the_notice_is_one_override_and_its_undoing_another(d
     assert desk.listed() == ["ANEW OUTCOME"]
     desk.void(corrected, HEAD)
     assert desk.listed() == ["ANEW"] * 2
+
+
+def test_an_undone_correction_does_not_hide_that_a_units_own_sheet_is_replaced(desk):
+    unit = UNITS[4]
+    sheet = {"lines": lines(), **desk.of(unit)}
+    typed = sheet | {"on_behalf_of": unit, "document": PAPER}
+    first = desk.at("scorecard.submit", STANDING, **typed)
+    desk.at("scorecard.submit", member(unit), **sheet)
+    other = typed | {"document": OTHER}
+    desk.void(desk.at("scorecard.submit", STANDING, **other, **instead_of(first)))
+    before = desk.listed()
+    desk.at("scorecard.submit", STANDING, **other)
+    assert desk.listed() == [*before, "OTHERS"]
 
 
 def test_a_notice_given_on_paper_before_a_slip_did_not_rest_on_it(desk):
