@@ -15,12 +15,16 @@ from dataclasses import replace
 from datetime import timedelta
 from itertools import count
 
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
 from ledger.audit.signals.query import signals
 from ledger.journal.journal import Cut
 from ledger.kernel.events import EnteredInError, standing
 from ledger.kernel.refusals import Unknown
 from ledger.projections.history import units_of
+from ledger.projections.rosters import rosters
+from ledger.questions.awarding.deciding_acts import traits_of
+from ledger.questions.awarding.outcomes import cluster_outcomes
 from ledger.questions.inspecting.history import history
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.opening import open_ledger
@@ -119,12 +123,39 @@ def _is_watched(ledger, wrong, events, counted):
         counted["corrections compared with typing again"] += 1
         if raised := _strong(_signals(ledger), undone):
             typed = {r.position for r in correction if r.corrects and r.corrects.changes}
-            assert _strong(corrected, before, typed) or Excuse.KEPT.covers(
-                _open_findings(ledger, correction[-1].position) - _open_findings(ledger)
+            end = correction[-1].position
+            assert (
+                _strong(corrected, before, typed)
+                or Excuse.KEPT.covers(_open_findings(ledger, end) - _open_findings(ledger))
+                or Excuse.SUPERSEDED.covers(
+                    _is_superseded(ledger, events, head)
+                    and _outcomes(ledger, head) == _outcomes(ledger, end) != _outcomes(ledger)
+                )
             ), f"{what}is not strong; typed again: {raised}"
     elif voiding:
         _declared(ledger, voiding[0].position, wrong.by)
     return True
+
+
+def _is_superseded(ledger, events, head):
+    """Tell whether a valid event up to `head` had said anew what an entry says."""
+
+    def about(r):  # a unit has one rating, from whichever organisation
+        return {r.subject, *(r.facts.concerns() if PartyRating.owns(r.stream) else ())}
+
+    last = events[-1].position
+    later = standing([r for r in ledger.journal.since(last, limit=head) if r.position <= head])
+    return any(about(r) & about(own) for r in later for own in events if r.order > own.order)
+
+
+def _outcomes(ledger, as_of=None):
+    read, today = ledger.reckoning(as_of and Cut(as_of)), ledger.today()
+    return {
+        (season, unit): traits_of(one.outcome)
+        for season in _seasons(ledger, as_of)
+        for cluster in rosters(read, season)
+        for unit, one in cluster_outcomes(read, season, cluster, today).items()
+    }
 
 
 def _declared(ledger, position, by):
