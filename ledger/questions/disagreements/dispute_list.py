@@ -20,6 +20,7 @@ from ledger.aggregates.dispute import (
     DisagreementWithdrawn,
     Dispute,
     DisputeStage,
+    HearingFileFrozen,
 )
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.aggregates.meeting import Meeting, MeetingKind
@@ -284,7 +285,8 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
     fact = outside_fact(state, read.below)
     parties = _parties(clusters, cluster, state, fact)
     since = state.arose.order if state.arose else raised.order
-    heard = {r.entered_for or r.by.body for r in events if r.order >= since}
+    spoken = (r for r in events if type(r.facts) is not HearingFileFrozen)
+    heard = {r.entered_for or r.by.body for r in spoken if r.order >= since}
     return DisputeRow(
         dispute=state.code(2),
         says=matter.words(),
