@@ -233,6 +233,7 @@ REPRIMANDS = declare(
         select unit as scored, max(position) as moved from (
           select unit, position from {{at}}score
           union all select split_part(stream, '/', 3), moved from errors
+          where starts_with(stream, 'scorecard/')
         ) x group by unit
       ) s on scored = r.unit
       left join {sql.objectors("stream")} on o.stream = 'reprimand/' || r.season || '/' || batch
