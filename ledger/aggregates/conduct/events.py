@@ -30,7 +30,7 @@ from ledger.aggregates.conduct.terms import (
     SignsOfViolation,
     WhoReviewed,
 )
-from ledger.kernel.dependence import AT_ITS_MEETING, needs, steps
+from ledger.kernel.dependence import AT_ITS_MEETING, mentions, needs, steps
 from ledger.kernel.events import Erasable, Event, Stated, StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
@@ -169,7 +169,10 @@ class DeferralExceptionApproved(
     """The competent authority approved that this one ground does not defer awards (R-21)."""
 
     identity = ("ground",)
-    rests_on = (_CASE._replace(same=(("ground", "code"),)),)
+    rests_on = (
+        _CASE._replace(same=(("ground", "code"),)),
+        mentions(InspectionConcluded, same=(("ground", "code"),)),
+    )
     asked_as = (("ground", "inspection"),)
 
     ground: Annotated[Code, Called("Căn cứ")]
