@@ -421,10 +421,14 @@ class Now(NamedTuple):
     known: dict[str, KnownFacts]
     position: int
     recorded_at: datetime
+    is_disputed: bool
+    """Whether any disagreement of the season is about one of the units, at present."""
 
 
 _NOW = (
-    "select h.position, coalesce(e.recorded_at, {beginning}), k.* from ledger.head h"
+    "select h.position, coalesce(e.recorded_at, {beginning}),"
+    " exists (select from reading.dispute d where d.season = %(season)s and d.unit {of}),"
+    " k.* from ledger.head h"
     " left join ledger.events e on e.notification_id = h.position left join ("
     " select s.unit, s.figure, s.layer, s.rests_on, s.position as moved, null as facts,"
     "  s.scale, s.zero, s.self"
@@ -459,7 +463,7 @@ def known_now(
     cards: dict[str, tuple[Any, ...]] = {}
     facts: dict[str, list[tuple[str, int]]] = {}
     said: set[str] = set()
-    for _, _, unit, figure, layer, rests_on, moved, contents, scale, zero, own in rows:
+    for _, _, _, unit, figure, layer, rests_on, moved, contents, scale, zero, own in rows:
         if contents is not None:
             facts.setdefault(unit, []).append((contents, moved))
         elif unit is not None:
@@ -473,7 +477,7 @@ def known_now(
             points, layer, at, moved, *more = cards.get(unit, (None, None, 0, 0))
             about = [*facts.get(unit, []), *of_season]
             known[unit] = KnownFacts(points, layer, at, moved, about, *more)
-    return Now(known, *rows[0][:2])
+    return Now(known, *rows[0][:3])
 
 
 def _as_json(facts: Mapping[str, Any]) -> str:

@@ -207,11 +207,11 @@ def eligibility(
 
     Unknown: nothing was recorded of the unit in the season by then.
     """
-    known, at = _known(ledger, season, [unit], as_of, valid_on)
+    known, around = _known(ledger, season, [unit], as_of, valid_on)
     if unit not in known:
-        season_at(ledger, season, Cut(at.position, valid_on))
+        season_at(ledger, season, around.cut)
         raise Unknown(f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}")
-    return _judged(ledger, season, unit, known[unit], _Around(ledger, season, at, valid_on))
+    return _judged(ledger, season, unit, known[unit], around)
 
 
 def eligibilities(
@@ -223,8 +223,7 @@ def eligibilities(
     valid_on: date | None = None,
 ) -> list[Eligibility]:
     """Return the eligibility of several units at one point in time, without those unknown then."""
-    known, at = _known(ledger, season, units, as_of, valid_on)
-    around = _Around(ledger, season, at, valid_on)
+    known, around = _known(ledger, season, units, as_of, valid_on)
     return [_judged(ledger, season, u, known[u], around) for u in units if u in known]
 
 
@@ -249,7 +248,7 @@ def eligibilities_at(
 
 def _known(
     ledger: Ledger, season: str, units: Sequence[str], as_of: Moment, valid_on: date | None
-) -> tuple[Mapping[str, KnownFacts], AsOf]:
+) -> tuple[Mapping[str, KnownFacts], "_Around"]:
     """Return the facts of those units that have any: stored for the present, folded for the past.
 
     Folding the present too would be many times slower (ADR 3).
@@ -257,14 +256,17 @@ def _known(
     if as_of is None and valid_on is None:
         with ledger.glancing() as connection:
             now = known_now(connection, season, units)
-        return now.known, AsOf(now.position, now.recorded_at)
+        around = _Around(ledger, season, AsOf(now.position, now.recorded_at), None)
+        if not now.is_disputed:
+            around.referrals = {}  # to read the disagreements would double the time
+        return now.known, around
     cut, at = ledger.cut(as_of, valid_on)
     known = {}
     for unit in units:
         streams = streams_about(ledger.journal, season, unit, cut)
         if facts := known_in_memory(ledger.journal.histories(streams, cut), season, unit):
             known[unit] = facts
-    return known, at
+    return known, _Around(ledger, season, at, valid_on)
 
 
 class _Around:
