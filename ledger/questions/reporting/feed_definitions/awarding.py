@@ -131,8 +131,9 @@ def _add_progress(
     read = reckoning_on(ledger, connection, among)
     for row in rows:
         why = None
-        if row["status"] == "NOMINATED" and row["rules"]:
-            why = dropped_because(read, row["season"], row["unit"], row["level"], row["rules"])
+        if row["status"] == "NOMINATED":
+            rules = ledger.regulations.by_id(row["rules"])
+            why = dropped_because(read, row["season"], row["unit"], row["level"], rules.id)
         row.update(dropped=bool(why), dropped_because=why)
         row["waiting"] = not why and row["status"] not in _NOT_WAITING
         row["document_number"] = document_number(row["document"])
