@@ -20,9 +20,10 @@ from ledger.acts.correcting.requests import (
     row_model,
     typed_into,
 )
+from ledger.acts.policy import TABLE
 from ledger.acts.rights import LEADS
 from ledger.acts.scope import scope_of
-from ledger.acts.standing_in import OWN_PAPERS, rights_of
+from ledger.acts.standing_in import OWN_PAPERS, entered_rights, rights_of
 from ledger.acts.steps import rights_in
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
@@ -79,17 +80,14 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
         scope = replace(scope_of(ledger, first, first.on), act=action.name)
         then = rights_of(
             ledger,
-            rights_in(scope, action.name),
+            entered_rights(TABLE[action.name], rights_in(scope, action.name)),
             hat.actor.person,
             first.author.body,
             first.on,
             scope,
         )
-        # On the entry's day a unit may have been both head and deputy.
-        if (
-            in_role in represented(ledger, hat.actor, action.name, at)
-            or LEADS.keys() <= then.keys()
-        ):
+        # On the entry's day a unit may have had more roles than today.
+        if in_role in represented(ledger, hat.actor, action.name, at) or len(then) > 1:
             whole["on_behalf_of"] = in_role
     for rated in (whole, *whole.get("ratings", ())) if "as_of" in whole else ():
         covered = ledger.state(PartyOrganisation, rated.get("organisation")).units(whole["as_of"])
