@@ -81,6 +81,8 @@ class Clerk:
         self.near: Sequence[str] = ()
         self.days_off: Sequence[int] = (0, 0, 1, 9, 40)
         """By how many days a typed day lies from today."""
+        self.redates = False
+        """Whether a day that the form proposes for the act is typed anew."""
         self.shares: Sequence[int] = SHARES
         self.usual = {"document"}
         """The kinds of optional fields that are mostly filled in."""
@@ -124,8 +126,8 @@ class Clerk:
     ) -> Iterator[LedgerError | None]:
         """Fill in a form so many times; for each that can be read, yield its refusal or None."""
         self.days_off = (0,)
-        for _ in range(times):
-            self.last_try = None
+        for n in range(times):
+            self.last_try, self.redates = None, n > times / 2
             with suppress(LedgerError):
                 self._filled_in(by, ACTIONS[act], place)
             self.usual.add("checks")  # an act may be possible only for some units
@@ -264,6 +266,7 @@ class _Typing:
         for field in fields:
             needed = (
                 bool(field.faults)
+                or (self.clerk.redates and field.name == "on")
                 or field.name.startswith("approver.")
                 or (wanted and field.required and not field.filled)
             )

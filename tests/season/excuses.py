@@ -27,6 +27,7 @@ class Excuse(Enum):
     UNDONE = "10: a figure that only followed a correction goes when that is undone"
     KEPT = "11: typed again after later facts, the entry loses a finding that its correction keeps"
     SUPERSEDED = "11: a superseded entry moves an outcome if typed again, and none if corrected"
+    ANSWERED = "11: typed again, a nomination comes after the decision that had answered it"
 
     def covers(self, case: object) -> bool:
         """Return whether the case is true, and count it if so."""

@@ -127,6 +127,10 @@ def _is_watched(ledger, wrong, events, counted):
             assert (
                 _strong(corrected, before, typed)
                 or Excuse.KEPT.covers(_open_findings(ledger, end) - _open_findings(ledger))
+                or Excuse.ANSWERED.covers(
+                    _is_answered(ledger, events[0], head)
+                    and _outcomes(ledger, head) == _outcomes(ledger, end)
+                )
                 or Excuse.SUPERSEDED.covers(
                     _is_superseded(ledger, events, head)
                     and _outcomes(ledger, head) == _outcomes(ledger, end) != _outcomes(ledger)
@@ -135,6 +139,13 @@ def _is_watched(ledger, wrong, events, counted):
     elif voiding:
         _declared(ledger, voiding[0].position, wrong.by)
     return True
+
+
+def _is_answered(ledger, entry, head):
+    """Tell whether an entry is a nomination on whose unit a decision had followed by `head`."""
+    past = standing(ledger.journal.history(entry.stream, Cut(head)))
+    later = {r.topic for r in past if r.order > entry.order}
+    return entry.topic == "award.nominated.v1" and "award.decided.v1" in later
 
 
 def _is_superseded(ledger, events, head):
