@@ -18,7 +18,7 @@ from ledger.aggregates.award.terms import (
     ProposedBy,
 )
 from ledger.aggregates.award.wording import SHIPPED_WORDING, EventOnAwards, Wording
-from ledger.kernel.dependence import AT_ITS_MEETING, steps
+from ledger.kernel.dependence import AT_ITS_MEETING, mentions, steps
 from ledger.kernel.events import StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import BecauseOf, Conflicted, DecidedAt, Document, Layer, MeetingNamed
@@ -106,7 +106,7 @@ class AwardNominated(
 
     settles = True
     identity = ("level",)
-    rests_on = (AT_ITS_MEETING,)
+    rests_on = (AT_ITS_MEETING, mentions("award.nominated", same=()))
     as_known = ("verdict", "contradicts", "wording")
 
     level: NominatedLevel
