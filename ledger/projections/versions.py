@@ -23,7 +23,7 @@ from ledger.journal.journal import Cut, Journal
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, viet_stream, voided
 from ledger.kernel.fields import EVENT, fields_with, values_in
-from ledger.kernel.values import LAST_POSITION, VIETNAM
+from ledger.kernel.values import LAST_POSITION, VIETNAM, DocumentRef
 from ledger.projections.history import units_of
 
 GRACE = timedelta(days=14)
@@ -156,7 +156,7 @@ class FactVersions:
                 found.append(Revision(new, f"đã sửa: {'; '.join(new.corrects.changes)}", moves))
             elif old and (said := _differences(old.facts.words(), new.facts.words())):
                 found.append(Revision(new, f"tính lại khi sửa một việc trước đó: {said}", moves))
-            elif old and vars(old.facts).get("document") != vars(new.facts).get("document"):
+            elif old and _documents(old) != _documents(new):
                 found.append(Revision(new, "văn bản được dẫn đã được sửa chi tiết", moves))
         if (later := self.replacement(r)) and later.corrects and is_moved(self.fact(r), later):
             says = f"đã chuyển sang {viet_stream(later.stream)}"
@@ -266,6 +266,10 @@ class FactVersions:
     def _undoes_move(self, r: AnyRecorded) -> bool:
         undone = self.undoing([r])
         return bool(undone and undone.replacement and is_moved(undone.fact, undone.replacement))
+
+
+def _documents(recorded: AnyRecorded) -> list[DocumentRef]:
+    return [value for value in vars(recorded.facts).values() if isinstance(value, DocumentRef)]
 
 
 def carried_from(recorded: AnyRecorded) -> int | None:
