@@ -17,7 +17,8 @@ _OPEN = {ComplaintStage.RECEIVED, ComplaintStage.ACCEPTED, ComplaintStage.DECIDE
 
 def somebody_has_the_turn(season, walk):
     ledger = walk.ledger
-    clerk = standing_bodies(ledger, ledger.today()).get(ledger.state(Season, season).council)
+    council = ledger.state(Season, season).council
+    clerk = standing_bodies(ledger, ledger.today()).get(council)
 
     def listed(body, role):
         return turns(ledger, season, Actor(person="p", body=body, role=Role(role))) if body else ()
@@ -25,9 +26,8 @@ def somebody_has_the_turn(season, walk):
     for row in disputes(ledger, season).disputes:
         owing = [row.turn, row.referred_to, *(row.parties if row.unapplied is not None else ())]
         owed = (turn for one in owing if one for turn in listed(one.code, one.role))
-        has_task = any(
-            turn.dispute == row.dispute for turn in (*owed, *listed(clerk, "STANDING_BODY"))
-        )
+        above = listed(clerk, "STANDING_BODY") if clerk else listed(council, "COUNCIL")
+        has_task = any(turn.dispute == row.dispute for turn in (*owed, *above))
         if row.turn or row.referred_to:
             assert has_task, f"{row.dispute} is {row.stage}, and on no list"
         place = {"season": season, "dispute": row.dispute}

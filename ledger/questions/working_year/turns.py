@@ -326,6 +326,8 @@ def _step_of(row: DisputeRow, by: Actor) -> str | None:
     is_headless = row.turn and row.turn.role == Role.HEAD and row.turn.code is None
     if (row.turn and row.turn.is_owed_by(by)) or (is_headless and by.role is Role.STANDING_BODY):
         return row.next_step
+    if is_headless and by.role is Role.COUNCIL:
+        return "chưa có cụm, khối trưởng để giải quyết; cần phân công"
     if row.referred_to and row.referred_to.is_owed_by(by):
         return "xem xét lại theo quyết định của Hội đồng, rồi trả lời"
     if row.unapplied is not None and any(
