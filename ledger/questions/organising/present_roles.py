@@ -8,6 +8,7 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
@@ -124,6 +125,8 @@ def _at_work(ledger: Ledger, person: str, on: date, asked: str | None) -> AtWork
     seasons = [s for s in known if s.code(1) == asked] or _in_work(known)
     roles: list[PresentRole] = []
     for body, role in held:
+        if role is Role.COUNCIL and not names.get(body) and ledger.state(Council, body).version:
+            continue  # the council was established in error, so all its acts are refused
         granted = PresentRole(body, role, role.viet, names.get(body, body))
         if role is Role.MEMBER:
             roles += _of_unit(ledger, granted, seasons, on)
