@@ -346,7 +346,7 @@ def _complaints(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iter
     if by.role not in {Role.STANDING_BODY, *_AUTHORITIES}:
         return
     for code, state in read.states(Complaint, season).items():
-        if state.matter is None or state.known_on is None or state.stage not in _COMPLAINT_STEPS:
+        if state.matter is None or state.stage not in _COMPLAINT_STEPS:
             continue
         [against], (kind, act, step) = (
             read.chosen([state.matter.against]),
@@ -354,7 +354,8 @@ def _complaints(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iter
         )
         is_first, is_theirs = state.instance == "FIRST", against.author.body == by.body
         if by.role is Role.STANDING_BODY or (is_theirs if is_first else by.role is Role.CITY):
-            running = clocks(state.known_on, state.courses, on=ledger.today())
+            known_on = state.known_on  # none if its receipt was declared an error
+            running = clocks(known_on, state.courses, on=ledger.today()) if known_on else ()
             due = (one.due for one in running if (one.kind, one.instance) == (kind, state.instance))
             yield Turn(
                 says=f"Khiếu nại {INSTANCES[state.instance]} về khen thưởng: {step}", act=act,
