@@ -213,6 +213,7 @@ def _entries(events: Sequence[AnyRecorded]) -> dict[Key, list[int]]:
     """Return the events that register each code, and that make a unit a member in a season.
 
     If a unit is admitted again, an admission that had ended before the season no longer counts.
+    A `newcomer` joins after the last season, and may still be named in that season's late acts.
     """
     seasons = {r.stream: r.facts for r in events if isinstance(r.facts, SeasonOpened)}
     entries: dict[Key, list[int]] = defaultdict(list)
@@ -224,6 +225,8 @@ def _entries(events: Sequence[AnyRecorded]) -> dict[Key, list[int]]:
             ended[admitted.get((recorded.stream, e.unit))] = e.to_day
         if isinstance(e, MemberAdmitted):
             admitted[recorded.stream, e.unit] = recorded.position
+            if all(e.from_day > season.ends_on for season in seasons.values()):
+                entries["newcomer", e.unit].append(recorded.position)
             for stream, season in seasons.items():
                 if (
                     e.from_day <= season.ends_on
@@ -267,8 +270,9 @@ def _leanings(recorded: AnyRecorded, lost: Mapping[Key, int]) -> Iterator[Need]:
     for position in positions_named(recorded.facts):
         yield ("event", position), "dựa vào sự kiện số {}"
     named = codes_named(recorded) if lost else set()
-    for key in lost:
-        if key in named or (key[0] == "member" and ("code", key[-1]) in named):
+    for key, position in lost.items():
+        is_admission = key[0] == "member" or (key[0] == "newcomer" and position < recorded.position)
+        if key in named or (is_admission and ("code", key[-1]) in named):
             yield key, "chỉ nhắc tên, nên không bỏ theo sự kiện số {}"
 
 
