@@ -118,7 +118,9 @@ def _is_watched(ledger, wrong, events, counted):
     assert len(undone) <= len(before) + 1, f"{what}and undone, gives {more}"
 
     voiding = _declared(ledger, at, wrong.by)
-    is_alone = sum(type(r.facts) is EnteredInError for r in voiding) <= len(events)
+    void = {r.facts.position for r in voiding if type(r.facts) is EnteredInError}
+    along = ledger.journal.chosen([*void - {r.position for r in events}])
+    is_alone = all(r.facts.nature == "DERIVED" for r in along)
     if voiding and is_alone and told(ledger, wrong)[0]:
         counted["corrections compared with typing again"] += 1
         if raised := _strong(_signals(ledger), undone):

@@ -228,11 +228,12 @@ class Mending:
         head, at = self.twin.journal.head()[0], self.walk.in_twin[events[0].position]
         void = self._declared(at)
         for act in self._instead(events) if void else ():
-            if (
-                not (moved := self._for_twin(act))
-                or not told(self.twin, _as_seen(self.twin, moved))[0]
-            ):
+            moved = self._for_twin(act)
+            if not (made := moved and told(self.twin, _as_seen(self.twin, moved))[0]):
                 continue
+            if act.name == "cluster.notify-results":  # «all members» are those that it found
+                units = [Scorecard.part(r.stream, "unit") for r in made]
+                act = replace(act, body={"units": units} | act.body)  # noqa: PLW2901
             restored = self._declared(void[0].position)
             self.counted["restorings accepted" if restored else "restorings refused"] += 1
             with suppress(NotRehearsed):

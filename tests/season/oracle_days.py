@@ -81,6 +81,8 @@ def day(fact: Fact) -> date:
 
 def before_its_time(known: list[Fact], made: list[Fact], act: Any) -> bool:
     """Tell whether anything that an act leaves lies before what had to come first."""
+    if any(fact["what"] == "criteria issued" for fact in made):
+        return False  # the exemptions that it keeps follow this very version
     return any(day(fact) < day(first) for fact in made for first in firsts(known, fact, act))
 
 

@@ -329,9 +329,10 @@ def body_may(known: list[Fact], act: Any, scope: Any) -> bool:
         scope.cluster is None or leader(known, scope.cluster, role, act.on, scope.season) != body
     ):
         return False
-    if role not in {"HEAD", "DEPUTY", "MEMBER", "COUNCIL"} and elsewhere(
-        known, body, scope, act.on
-    ):
+    # Whoever established another council can take that back.
+    on_council = scope.target and scope.target["stream"].startswith("council/")
+    is_bound = role not in {"HEAD", "DEPUTY", "MEMBER", "COUNCIL"} and not on_council
+    if is_bound and elsewhere(known, body, scope, act.on):
         return False
     return right_of(known, act, scope) is not None
 

@@ -343,6 +343,7 @@ class Walk:
         kept = re.split("['/]", repr(own))  # whole codes: a season's is also the year of its days
         in_passing = any(code in str(act) and code not in kept for code in begun)
         by_itself = DECLARE not in {mistake.name, act.name} and not in_passing
+        by_itself &= act.name != "person.erase"  # a name stays stored after its mistake
         if left == own and kind not in {0, 403} and by_itself:
             named = staying & {r.position for r in own}
             assert named, f"{act}\nstays without a word, but rests on {mistake}: {says}"
