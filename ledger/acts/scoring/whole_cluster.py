@@ -53,7 +53,7 @@ from ledger.kernel.terms import (
     WithDeputy,
 )
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Text, Value
+from ledger.kernel.values import Text, Value, viet_day
 from ledger.rulebook.leaf import Others
 
 Units = Annotated[
@@ -250,6 +250,9 @@ def submit_scores(
     for paper in (paper for paper in papers if paper.unit in desks):
         on = paper.sent_on or desk.mandate.on
         scope = resolve(desk.ledger, {"season": season, "unit": paper.unit}, on, strict=False)
+        says = f"quy định áp dụng ngày {viet_day(on)} không có bước đơn vị tự chấm điểm"
+        at = "papers", papers.index(paper), "sent_on"
+        desk.faults.check(scope.rules.scoring.self, says, path=at)
         mandate = replace(
             desk.mandate, on=on, dated=True if paper.sent_on else desk.mandate.dated,
             regulation=scope.regulation, rules=scope.rules,
