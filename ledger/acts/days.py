@@ -18,6 +18,7 @@ from ledger.kernel.events import AnyRecorded, Event, State, standing
 from ledger.kernel.refusals import Path, Refused
 from ledger.kernel.values import DayMark, viet_day
 from ledger.ledger import Ledger
+from ledger.questions.plain_words import plainly
 
 S = TypeVar("S", bound=State)
 
@@ -129,7 +130,7 @@ def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
     if before is not None and day < before:
         raise Refused(
             f"ngày {viet_day(day)} đứng trước ngày {viet_day(before)} của việc phải có trước: "
-            f"«{earlier.facts.words()}» (sự kiện số {earlier.position})",
+            f"«{plainly(earlier.facts.words())}» (sự kiện số {earlier.position})",
             under=earlier.clause,
             field=field,
         )
