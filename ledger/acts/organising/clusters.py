@@ -345,17 +345,20 @@ def record_with_departures(
         return desk.record(acts, relies_on=relies_on)
     ledger, (by, on) = desk.ledger, desk.in_office
     clusters = desk.states_below(Cluster, Cluster.stream_prefix())
+    author = desk.mandate.on_behalf_of or desk.mandate.by.body
     departures: dict[str, Act[Cluster]] = {}
     for cluster in clusters:
         if leaving := [unit for unit in units if cluster.memberships.running(unit, to_day)]:
             scope = resolve(ledger, {"cluster": cluster.code(1)}, desk.mandate.on)
             may = holders(scope, "cluster.leave")
             right = require(ledger, LEAVE, clause_about("cluster.members"), may, by, on, scope)
+            above = body_above(ledger) if right == FOR_CITY else None
             departures[cluster.code(1)] = Act(
                 Cluster,
                 cluster.stream,
                 _leaving(leaving, to_day, document),
-                on_behalf_of=body_above(ledger) if right == FOR_CITY else None,
+                # If the mandate names that body already, it has its role too.
+                on_behalf_of=None if above == author else above,
                 caused_by=0,
             )
     reliance = {**(relies_on or {}), **{c.stream: c.version for c in clusters}}
