@@ -203,7 +203,7 @@ def _possible(row: DisputeRow, state: Dispute, council: str) -> Iterator[tuple[O
             yield party, "dispute.state-position"
         if state.may_be_withdrawn and (party.role, party.code) == (Role.MEMBER, state.brought_by):
             yield party, "dispute.withdraw"
-        if row.unapplied is not None and party.role != Role.MEMBER:
+        if row.unapplied is not None and row.settled_at and party.role != Role.MEMBER:
             yield party, "dispute.reopen"
 
 

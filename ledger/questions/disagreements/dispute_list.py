@@ -106,7 +106,7 @@ class DisputeRow:
     """The body that has yet to answer the council's decision, or to change its fact."""
     sent_back: bool = False
     unapplied: Points | None = None
-    """The points that were agreed, while the card does not have them."""
+    """The points that were agreed or decided, while the card does not have them."""
 
     @property
     def is_unresolved(self) -> bool:
@@ -280,7 +280,8 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
     if voted and state.ballot and state.ballot.sends_back:
         voted, step = False, "ghi việc trả lại để làm rõ"
     ends = (r for r in events if r.position == state.result)
-    settled = next(ends) if state.is_closed and not state.is_decided else None
+    ending = next(ends, None) if state.is_closed else None
+    settled = None if state.is_decided else ending
     head, read = clusters.title(Role.HEAD, cluster), clusters.read
     fact = outside_fact(state, read.below)
     parties = _parties(clusters, cluster, state, fact)
@@ -322,7 +323,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
         fact_at=fact.position if fact else None,
         referred_to=_body_of(fact) if fact and is_referred(read, state, fact) else None,
         sent_back=state.sent_back is not None,
-        unapplied=_unapplied(read, state, settled) if settled else None,
+        unapplied=_unapplied(read, state, ending) if ending else None,
     )
 
 
@@ -351,15 +352,22 @@ def _body_of(fact: AnyRecorded) -> OwedBy:
     return OwedBy(role=role.value, role_name=role.viet, code=fact.entered_for or fact.by.body)
 
 
-def _unapplied(read: Reckoning, state: Dispute, settled: AnyRecorded) -> Decimal | None:
-    """Return the agreed points, unless the line has them or was set anew after the agreement."""
-    points, matter = getattr(settled.facts, "points", None), settled.facts.matter
-    if points is None:
-        return None
-    card = read.state(Scorecard, state.code(1), matter.unit)
-    later = (line for r in card.past if r.order > settled.order for line in lines_set(r.facts))
-    has_them = card.figures(Layer.COUNCIL).get(matter.criterion) == points
-    return None if has_them or any(n.criterion == matter.criterion for n in later) else points
+def _unapplied(read: Reckoning, state: Dispute, ending: AnyRecorded) -> Decimal | None:
+    """Return points that were agreed or decided, unless their line has them or was set anew."""
+    e = ending.facts
+    named = [
+        (n.unit, n.criterion, n.after) for n in getattr(e, "effects", ()) if n.before != n.after
+    ]
+    if getattr(e, "points", None) is not None:
+        named.append((e.matter.unit, e.matter.criterion, e.points))
+    for unit, criterion, points in named:
+        card = read.state(Scorecard, state.code(1), unit)
+        later = (
+            n.criterion for r in card.past if r.order > ending.order for n in lines_set(r.facts)
+        )
+        if card.figures(Layer.COUNCIL).get(criterion) != points and criterion not in later:
+            return Decimal(points)
+    return None
 
 
 def _settlement(settled: AnyRecorded, head: str) -> str:
