@@ -11,6 +11,8 @@ from ledger.questions.inspecting.history import history
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.card_page import card_page
 from ledger.questions.working_year.calendar import findings_of_season
+from ledger.questions.working_year.dossier import cluster_dossier
+from ledger.questions.working_year.findings.year import findings_to_seal
 from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import COUNCIL, HEAD, INSPECTORATE, STANDING, A
 from tests.acts.typed_year import TypedYear
@@ -70,6 +72,16 @@ def test_flags_close_when_the_verdict_is_that_of_the_grant_again(office):
         assert open_flags(year.ledger) == flags
     findings = findings_of_season(year.ledger, "2024").findings
     assert sum(f.finding == "MOVED_AFTER_AWARD" for f in findings) == 3
+
+
+def test_a_flag_on_a_void_grant_is_no_finding_but_is_sealed_as_ever(office):
+    year = TypedYear(office).verified().granted()
+    ledger, flag = year.ledger, year.mend("cut", points="70").events[-1]
+    office.put("event.declare-error", COUNCIL, position=flag.facts.decided, reason="nhầm")
+    listed = findings_of_season(ledger, "2024").findings
+    assert "MOVED_AFTER_AWARD" not in {f.finding for f in listed}
+    sealed = findings_to_seal(cluster_dossier(ledger.reckoning(), "2024", "C1", ledger.today()))
+    assert "MOVED_AFTER_AWARD" in {f.code for f in sealed}
 
 
 def test_no_flag_is_left_by_an_undone_correction_or_after_a_void_flag(office):

@@ -56,8 +56,6 @@ def awards(of: Dossier) -> Iterator[Finding]:
     flagged_in = dict.fromkeys(r.stream for r in of.of(AwardReviewFlagged, "award"))
     states = (Award.folded(stream, of.streams[stream]) for stream in flagged_in)
     for flagged, closed_by in (review for award in states for review in award.reviews):
-        if flagged.facts.level not in {r.facts.level for r in of.of(AwardDecided, flagged.stream)}:
-            continue  # its decision was declared an error, so nothing is left to review
         cures = filter(None, (closed_by, *_cancelled(of, flagged)))
         yield Finding(
             code="MOVED_AFTER_AWARD",

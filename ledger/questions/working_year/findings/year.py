@@ -10,7 +10,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 from itertools import pairwise
 
-from ledger.aggregates.award import Award
+from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged
 from ledger.aggregates.cluster import (
     ClusterDissolved,
     LeadershipAssigned,
@@ -90,7 +90,10 @@ _ONE_DAY = timedelta(days=1)
 
 
 def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
-    """Return the findings, without the flags that only bring an award's verdict back."""
+    """Return the findings, without the flags that bring a verdict back or have no decision."""
+    decided = {(r.stream, r.facts.level) for r in of.of(AwardDecided, "award")}
+    flags = of.of(AwardReviewFlagged, "award")
+    idle = {r.position for r in flags if (r.stream, r.facts.level) not in decided}
     never_sealed = (f for f in miscounted(of) if f.arose_on <= of.on)
     found = (
         *findings_to_seal(of, known),
@@ -100,7 +103,7 @@ def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding,
     return tuple(
         one
         for one in sorted(found, key=_order)
-        if one.code != "MOVED_AFTER_AWARD" or {*one.cured_by}.isdisjoint(one.positions)
+        if one.code != "MOVED_AFTER_AWARD" or {*one.cured_by, *idle}.isdisjoint(one.positions)
     )
 
 
