@@ -131,6 +131,7 @@ _CRITERIA = cites(
 )
 
 
+_CHAIR_RAISED = " (nâng điểm của đơn vị chủ trì)"
 ByMeeting = Annotated[Literal[True] | None, Called("Do cuộc họp chấm")]
 THE_MEETING = "Cuộc họp"
 """Begins the sentence of every figure that is `by_meeting`."""
@@ -313,10 +314,8 @@ class CriterionScored(
         first = "dự kiến" if self.no_self_score else "đơn vị tự chấm"
         is_unsent = self.no_self_score and self.self_scored is None
         before = "" if is_unsent else f" ({first} {viet(self.self_scored)})"
-        return (
-            f"{scorer} chấm tiêu chí {self.criterion}: {viet(self.after)} điểm"
-            f"{before}{'' if self.by_meeting else _own(self.conflict, 'chấm')}"
-        )
+        own = _CHAIR_RAISED if self.by_meeting and self.conflict else _own(self.conflict, "chấm")
+        return f"{scorer} chấm tiêu chí {self.criterion}: {viet(self.after)} điểm{before}{own}"
 
 
 class CriterionAdjusted(
@@ -354,7 +353,7 @@ class CriterionAdjusted(
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         if self.by_meeting:
-            own = " (nâng điểm của đơn vị chủ trì)" if self.conflict else ""
+            own = _CHAIR_RAISED if self.conflict else ""
             moved = f"từ {viet(self.before)} thành {viet(self.after)} điểm"
             return f"{THE_MEETING} chấm tiêu chí {self.criterion}: {moved}{own}"
         where = "tại họp trừ bị " if self.layer == "AGREED" else ""
