@@ -5,7 +5,7 @@ Lists hold only what the role may touch, as far as that follows from the role; t
 decides the rest.
 """
 
-from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from datetime import date
 from functools import cached_property
 from itertools import count, islice
@@ -114,6 +114,12 @@ class Choices(KnownPlace):
             groups = (group for kind in wanted for group in self._of(kind) if group.names)
             self._found[kinds] = tuple(groups)
         return self._found[kinds]
+
+    def span_all_clusters(self, named: Collection[str]) -> bool:
+        """Tell whether several clusters have cards, and each has one of some units."""
+        homes = {unit: one.clusters[:1] for unit, one in self._members[1].items()}
+        scored = {cluster for unit in self._stages for cluster in homes.get(unit, ())}
+        return len(scored) > 1 and scored <= {c for unit in named for c in homes.get(unit, ())}
 
     def criteria_for(self, unit: str, *, all_clusters: bool) -> tuple[ChoiceGroup, ...]:
         """Return the criteria for a row: of its unit's cluster, if the act takes outsiders."""

@@ -32,8 +32,8 @@ def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[s
         return {}
     rows = {(row["unit"], row["criterion"]): row for row in _changes(sentences, choices)}.values()
     fields = {f"lines.{n}.{part}": v for n, row in enumerate(rows) for part, v in row.items()}
-    others = {*units_mentioned(". ".join(lines), choices.names("unit"))} - {*choices.names_of_units}
-    return fields | ({"all_clusters": "1"} if others else {})
+    named = units_mentioned(". ".join(lines), choices.names("unit"))
+    return fields | ({"all_clusters": "1"} if choices.span_all_clusters(named) else {})
 
 
 def _criterion(text: str, leaves: Mapping[str, Leaf]) -> str:

@@ -42,7 +42,8 @@ HOLDS[reviews.ACT] = "biên bản, điểm rà soát"
 HOLDS[ratings.ACT] += ", theo tên tổ chức đảng trong sổ"
 _COMPLAINT = (
     # Only the paper's own subject counts: minutes and answers quote that of a complaint.
-    r"^(?:(?!\b(?:v v|ve viec|bien ban|bao cao|thong bao|quyet dinh|tra loi|giai quyet)\b).)*"
+    r"^(?:(?!\b(?:bang (?:tong hop|cham|diem)|"
+    r"v v|ve viec|bien ban|bao cao|thong bao|quyet dinh|tra loi|giai quyet)\b).)*"
     r"\b(?:v v|ve viec|don|ban) (?:kien nghi|khieu nai|khong (?:nhat tri|dong y)"
     r"|(?:de nghi|xin) (?:(?:xem xet|xem|xet|cham|ra soat) lai|(?:xem xet )?dieu chinh)"
     r"|(?:de nghi |xin |(?<=don )|(?=.* de nghi ))phuc (?:tra|khao))"

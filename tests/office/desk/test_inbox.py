@@ -259,6 +259,12 @@ def test_a_complaint_is_known_by_its_own_subject_and_no_letter_is_a_review(subje
     assert (glance.kind, glance.by_hand) == ("", "dispute.raise" if is_complaint else "")
 
 
+def test_a_table_whose_title_mentions_a_complaint_stays_a_table():
+    title = "BẢNG TỔNG HỢP ĐIỂM (sau khi xét đơn kiến nghị về điểm)"
+    text = f"sep=;\n{title}\nTiêu chí;Tự chấm;Khối chấm\nThu;55;53"
+    assert glance_at(open_sheets("a.csv", text.encode()), "1").kind == "cluster.adjust"
+
+
 def test_a_letter_that_names_no_year_is_of_the_season_of_its_day(office, at_desk):
     office.put("season.open-next", STANDING, season="2024")
     office.stand.ledger.today = lambda: date(2025, 12, 1)
