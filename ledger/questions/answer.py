@@ -148,6 +148,8 @@ class EventView:
     def titled(self, role: str) -> str:
         """Return what its author is called, given the role's name: a meeting has only a chair."""
         is_meetings = self.says.startswith(THE_MEETING) and self.topic.startswith("scorecard.")
+        if self.represented and self.topic in {"scorecard.scores-agreed.v1", "award.nominated.v1"}:
+            is_meetings = any(one.printed.startswith("Biên bản") for one in self.documents)
         return f"Cuộc họp, chủ trì là {role[:1].lower()}{role[1:]}" if is_meetings else role
 
     @property

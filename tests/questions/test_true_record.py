@@ -107,6 +107,9 @@ def test_a_meetings_figure_is_a_conflict_only_if_it_raises_the_chair(commune):
     lowered = event_view(adjusted(commune, "THCSTK")[0])
     assert lowered.says == "Cuộc họp chấm tiêu chí 1: từ 49,00 thành 48,00 điểm"
     assert lowered.author.role_name.startswith("Cuộc họp, chủ trì là")
+    act = map(event_view, commune.journal.with_its_act(commune.journal.at(lowered.position)))
+    theirs = {v.topic.split(".")[1] for v in act if v.author.role_name == lowered.author.role_name}
+    assert theirs == {"criterion-adjusted", "scores-agreed", "nominated"}
 
     correct(commune, "scorecard.adjust", lowered.position, seen="49", points="50")
     raised = adjusted(commune, "THCSTK")[0].facts
@@ -140,7 +143,7 @@ def test_every_kind_of_figure_in_minutes_is_the_meetings(stand, monkeypatch):
     views = [event_view(r) for unit in ("TK1", "TK2") for r in card(stand, unit).past]
     assert not any(view.conflict for view in views)
     assert views[0].says.startswith("Đơn vị gửi điểm tự chấm: 5 tiêu chí")
-    told = [v.says.partition(":")[0] for v in views if v.author.role_name.startswith("Cuộc họp")]
+    told = [v.says.partition(":")[0] for v in views if v.says.startswith("Cuộc họp")]
     assert [*map(plainly, told)] == [
         "Cuộc họp chấm tiêu chí 1",
         "Cuộc họp áp dụng Công văn số 214/UBND-VP vào tiêu chí «Điểm trừ theo quy định»",

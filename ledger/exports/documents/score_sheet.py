@@ -30,6 +30,7 @@ from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.organising.directory import short_name
 from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
 from ledger.rulebook.steps import layers_under, with_last_layer
+from ledger.rulebook.total_line import before_name
 
 LAYERS: Mapping[str, str] = {
     "SELF": "Tự chấm", "REVIEW": "{} chấm", "AGREED": "Thống nhất", "COUNCIL": "Hội đồng",
@@ -107,7 +108,11 @@ def in_bold_where_changed(figures: Sequence[Decimal | None]) -> list[Cell]:
 
 
 def _begin(line: LineExplained) -> tuple[Cell, ...]:
-    return Cell(line.criterion, "center"), Cell(line.name), Cell(most(line), "right")
+    return (
+        Cell(before_name(line.criterion, ""), "center"),
+        Cell(line.name),
+        Cell(most(line), "right"),
+    )
 
 
 def _heading(
