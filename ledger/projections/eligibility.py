@@ -421,8 +421,8 @@ class Now(NamedTuple):
     known: dict[str, KnownFacts]
     position: int
     recorded_at: datetime
-    is_disputed: bool
-    """Whether any disagreement of the season is about one of the units, at present."""
+    is_disputed: bool = True
+    """False if no disagreement of the season is about one of the units, at present."""
 
 
 _NOW = (
