@@ -258,7 +258,7 @@ def _known(
             now = known_now(connection, season, units)
         around = _Around(ledger, season, AsOf(now.position, now.recorded_at), None)
         if not now.is_disputed:
-            around.referrals = {}  # to read the disagreements would double the time
+            around.referrals = {}  # spares reading all disagreements of the season
         return now.known, around
     cut, at = ledger.cut(as_of, valid_on)
     known = {}

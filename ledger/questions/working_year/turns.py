@@ -330,13 +330,19 @@ def _step_of(row: DisputeRow, by: Actor) -> str | None:
         return "chưa có cụm, khối trưởng để giải quyết; cần phân công"
     if row.referred_to and row.referred_to.is_owed_by(by):
         return "xem xét lại theo quyết định của Hội đồng, rồi trả lời"
-    how, is_owed = "thống nhất", any(p.is_owed_by(by) for p in row.parties if p.role != "MEMBER")
-    if not row.settled_at:
-        how, is_owed = "quyết định", by.role in {Role.COUNCIL, Role.STANDING_BODY}
-    if row.unapplied is not None and is_owed:
-        return f"phiếu chưa có {viet(row.unapplied)} điểm đã {how}; sửa điểm hoặc mở lại"
+    if row.unapplied is not None and (step := _step_on_card(row, by)):
+        return step
     is_unheard = any(party.is_owed_by(by) for party in row.unheard)
     return "trình bày quan điểm, nếu có" if is_unheard else None
+
+
+def _step_on_card(row: DisputeRow, by: Actor) -> str | None:
+    """Return what a role does if a card lacks an ending's points; a decision may set many lines."""
+    if row.settled_at and any(p.is_owed_by(by) for p in row.parties if p.role != "MEMBER"):
+        return f"phiếu chưa có {viet(row.unapplied)} điểm đã thống nhất; sửa điểm hoặc mở lại"
+    if not row.settled_at and by.role in {Role.COUNCIL, Role.STANDING_BODY}:
+        return "phiếu chưa khớp với quyết định của Hội đồng; cần ghi lại điểm"
+    return None
 
 
 def _complaints(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
