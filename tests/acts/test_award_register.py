@@ -279,3 +279,15 @@ def test_an_award_is_worked_out_again_only_when_something_that_bears_on_it_chang
     assert copy_context().run(request) is first
     guided(office)
     assert copy_context().run(request) == row(office, A) != first
+
+
+def test_the_feed_tells_a_dropped_nomination_in_a_season_that_adopted_no_regulation(office):
+    _opened, adopted = office.stand.journal.history("season/2024")
+    office.put("event.declare-error", STANDING, position=adopted.position, reason="nhầm")
+    office.verified(A)
+    held = {"kind": "YEAREND", "chair": HEAD.body, "present": UNITS}
+    office.put("meeting.hold", HEAD, season="2024", cluster="C1", meeting="TK", **held)
+    office.put("award.nominate", HEAD, level="CITY_FLAG", meeting="TK", **office.of(A))
+    office.rated(A, "COMPLETED")
+    [fed] = feed(office.stand.ledger, "awards").rows
+    assert fed["dropped_because"] == row(office, A).dropped == "đơn vị nay không đủ điều kiện"

@@ -8,6 +8,7 @@ from ledger.acts.correcting.falling import falling
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
 from ledger.questions.disagreements.complaint import complaint
 from ledger.questions.inspecting.history import history
+from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import (
     CITY,
     COUNCIL,
@@ -196,3 +197,15 @@ def test_a_complaint_that_is_not_there_is_unknown(refused):
     office.refused(Unknown, "complaint.accept", DISTRICT, **OF)
     with pytest.raises(Unknown):
         answered(office)
+
+
+def test_a_decided_complaint_stays_on_the_list_of_work_when_its_receipt_is_void(refused):
+    office, against = refused
+    receipt = received(office, against)
+    office.put("complaint.accept", CITY, D("2024-12-27"), document=PAPER, **OF)
+    office.put(
+        "complaint.decide", CITY, D("2024-12-30"), found="WRONG", effect="STANDS", document=PAPER,
+        reasons="đã xem", **OF,
+    )  # fmt: skip
+    office.put("event.declare-error", STANDING, position=receipt.position, reason="nhầm")
+    assert "complaint.send" in {turn.act for turn in turns(office.stand.ledger, "2024", CITY)}

@@ -18,6 +18,7 @@ from tests.acts.conftest import (
     COUNCIL,
     FIRST,
     HEAD,
+    INSPECTORATE,
     PAPER,
     PARTY,
     STANDING,
@@ -335,3 +336,48 @@ def test_a_term_is_not_restored_beside_a_later_departure_or_term(office, act, by
         assert f"(sự kiện số {later}), ghi sau đó" in refused(office, Refused, gone, along="ACT")
     else:
         assert take_back(office, gone, along="ACT").events
+
+
+def staying(office, receipt):
+    return [*falling(office.stand.ledger, receipt.events[0].position, "ACT").staying]
+
+
+def test_an_exception_is_named_as_staying_when_the_conclusion_before_it_is_taken_back(office):
+    case = {"inspection": "TT1", "document": PAPER, **office.of(A)}
+    office.put(
+        "conduct.open-inspection", INSPECTORATE, code="TT1", body="Thanh tra quận",
+        signs_of_violation=False, **office.of(A),
+    )  # fmt: skip
+    concluded = office.put(
+        "conduct.conclude-inspection", INSPECTORATE, outcome="REMEDIATION_REQUIRED", **case
+    )
+    excepted = office.put(
+        "conduct.approve-exception", STANDING, authority="UBND TP", reason="chính đáng",
+        on_behalf_of="TP", **case,
+    )  # fmt: skip
+    assert staying(office, concluded) == [excepted.position]
+
+
+def test_a_nomination_is_named_as_staying_when_the_one_that_it_replaced_is_taken_back(office):
+    office.verified(A)
+    office.rated(A)
+    office.put(
+        "meeting.hold", HEAD, meeting="TK", kind="YEAREND", chair=HEAD.body, present=UNITS, **C1
+    )
+    _first, wrong, again = (
+        office.put("award.nominate", HEAD, level=level, meeting="TK", **office.of(A))
+        for level in ("CITY_FLAG", "CITY_MERIT", "CITY_FLAG")
+    )
+    assert staying(office, wrong) == [again.position]
+
+
+def test_a_pledge_is_named_as_staying_when_a_signers_late_admission_is_taken_back(office):
+    day = date(2025, 1, 1)
+    office.put("unit.register", STANDING, day, code="MOI", name="Phường Mới", from_day=day)
+    admitted = office.put(
+        "cluster.admit", CITY, day, cluster="C1", unit="MOI", from_day=day, document=PAPER
+    )
+    pledged = office.put(
+        "year.adopt-document", HEAD, day, kind="PLEDGE", signers=[A, "MOI"], document=PAPER, **C1
+    )
+    assert staying(office, admitted) == [pledged.position]

@@ -203,3 +203,20 @@ def test_an_explanation_is_not_answered_before_it_was_given(office):
     answer = {"explanation": given, "accepted": True, **office.of(A)}
     office.refused(Refused, "scorecard.answer-explanation", HEAD, on=date(2024, 12, 11), **answer)
     office.put("scorecard.answer-explanation", HEAD, date(2024, 12, 12), **answer)
+
+
+def test_a_refused_day_quotes_the_earlier_step_without_the_code_of_a_stream(office):
+    copied = office.put(
+        "criteria.clone", STANDING, date(2024, 4, 2), season="2024", cluster="C1", group="CHUNG",
+        from_season="2024", reason="ban hành lại", on_behalf_of=HEAD_UNIT, source=PAPER,
+    )  # fmt: skip
+    says = office.refused(
+        Refused,
+        "event.object",
+        member(HEAD_UNIT),
+        on=date(2024, 4, 1),
+        entry=copied.position,
+        reason="sai",
+    ).says
+    assert "chép từ" in says
+    assert "criteria/" not in says

@@ -4,9 +4,11 @@ from decimal import Decimal
 
 import pytest
 
+from ledger.aggregates.cluster import LeadershipAssigned
 from ledger.aggregates.dispute import Dispute
 from ledger.kernel.refusals import NotAllowed, Refused, WrongStage
 from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, PARTY, STANDING, UNITS, A, member
 
@@ -95,3 +97,45 @@ def test_a_ballot_follows_a_corrected_workplace(office):
     assert voted.events[0].facts.flaws == ("OWN_UNIT",)
     office.put("meeting.hold", STANDING, **held, **instead_of(wrong.position))
     assert office.stand.ledger.state(Dispute, "2024", "YK").ballot.flaws == ()
+
+
+def test_a_head_is_unheard_again_once_its_report_is_taken_back(office):
+    def unheard():
+        [row] = disputes(office.stand.ledger, "2024").disputes
+        return [party.code for party in row.unheard]
+
+    office.reviewing(A)
+    disagree(office)
+    reported, _frozen = office.put("dispute.escalate", HEAD, reason="chưa xong", **YK).events
+    assert unheard() == []
+    office.put("event.declare-error", STANDING, position=reported.position, reason="nhầm")
+    assert unheard() == [HEAD.body]
+
+
+def test_a_disagreement_without_a_head_waits_for_the_council_and_its_standing_body(office):
+    office.submitted(A)
+    disagree(office)
+    assert waiting(office, COUNCIL) == waiting(office, STANDING) == []
+    history = office.stand.journal.history("cluster/C1")
+    term = next(r for r in history if isinstance(r.facts, LeadershipAssigned))
+    office.put("event.declare-error", COUNCIL, position=term.position, reason="nhầm")
+    [task] = waiting(office, COUNCIL)
+    assert "chưa có cụm, khối trưởng" in task
+    assert waiting(office, STANDING)
+
+
+def test_the_council_is_told_when_a_card_lacks_the_points_that_it_decided(office):
+    def is_told(by):
+        return any("phiếu chưa khớp với quyết định" in task for task in waiting(office, by))
+
+    office.agreed(A)
+    disagree(office)
+    report(office)
+    effects = [{"unit": A, "criterion": "I.3", "points": "70", "seen": "75"}]
+    _decision, points = office.put(
+        "dispute.decide", COUNCIL, effects=effects, document=PAPER, reasons="đúng", **YK
+    ).events
+    office.put("dispute.notify", HEAD, addressees=[A], document=PAPER, **YK)
+    assert not is_told(COUNCIL)
+    office.put("event.declare-error", COUNCIL, position=points.position, reason="nhầm")
+    assert [by for by in (COUNCIL, STANDING, HEAD) if is_told(by)] == [COUNCIL, STANDING]

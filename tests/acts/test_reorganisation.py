@@ -484,3 +484,9 @@ def test_a_new_unit_or_cluster_that_may_be_a_duplicate_is_recorded_with_a_notice
         for code, name in (("C8", "Cụm thi đua số 8"), ("C9", "Cụm 08"))
     ]
     assert notices == [(), ("«Cụm 08» có thể trùng với «Cụm thi đua số 8»",)]
+
+
+def test_the_departures_that_a_clerk_enters_keep_the_represented_role(office):
+    events = reorganised(office, end_memberships=True, on_behalf_of="TP", source=NQ).events
+    departures = [e for e in events if e.stream == "cluster/C1"]
+    assert [(e.on_behalf_of, e.represented) for e in departures] == [("TP", CITY.role)] * 2

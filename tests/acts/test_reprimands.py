@@ -7,6 +7,8 @@ import pytest
 
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
 from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.inspecting.history import history
+from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.double_effect import double_effect
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.reprimands import reprimands
@@ -535,3 +537,31 @@ def test_papers_are_told_as_they_were_known_and_as_of_a_day(office):
     assert told(office, as_of=before + 1)[0].state == "APPLIED"
     assert told(office, valid_on=date(2024, 12, 1))[0].withdrawal is None
     assert told(office, valid_on=FIRST) == ()
+
+
+def test_an_error_on_a_card_moves_a_reprimand_in_its_feed_and_one_on_an_award_does_not(office):
+    def moved_by_an_error_on(stream):
+        wrong = office.stand.journal.history(stream)[-1].position
+        read, _ = office.stand.journal.head()
+        office.put("event.declare-error", COUNCIL, position=wrong, reason="nhầm")
+        return [row["unit"] for row in feed(office.stand.ledger, "reprimands", after=read).rows]
+
+    forward(office, "2024-11", paper(), on=date(2024, 12, 1))
+    office.verified(A)
+    office.granted(A)
+    assert moved_by_an_error_on(f"award/2024/{A}") == []
+    assert moved_by_an_error_on(f"scorecard/2024/{A}") == [A]
+
+
+def test_a_withdrawal_is_marked_when_a_detail_of_the_withdrawn_paper_is_corrected(office):
+    forwarded = forward(office, "2024-11", paper())
+    withdraw(office)
+    office.put(
+        "reprimand.forward", OFFICE, date(2024, 12, 22), season="2024", batch="2024-11",
+        month="2024-11", documents=[paper(day="2024-11-13")],
+        corrects={"position": forwarded.position, "reason": "gõ nhầm"},
+    )  # fmt: skip
+    [withdrawal] = (
+        e for e in history(office.stand.ledger, "2024", A).entries if "withdrawn" in e.topic
+    )
+    assert [mark.says for mark in withdrawal.revisions] == ["văn bản được dẫn đã được sửa chi tiết"]

@@ -3,6 +3,7 @@
 from datetime import date
 
 from ledger.kernel.actors import Role
+from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.working_year.calendar import calendar, findings_of_cluster
@@ -60,3 +61,15 @@ def test_a_duty_is_owed_by_the_body_as_the_regulation_calls_it(stand):
     duties = calendar(stand.ledger, SEASON, "C1").duties
     raters = {d.owed_by.role_name for d in duties if d.owed_by.role == Role.PARTY_COMMITTEE}
     assert raters == {from_text(WARD).names["PARTY"]}
+
+
+def test_no_self_score_is_dated_under_a_regulation_without_that_step(stand):
+    ward = under(stand, f"{WARD}\n[scoring]\nself = false")
+    change_to(ward, WARD.replace(from_text(WARD).id, "ban-sua"), DECEMBER)
+    act, rows = "cluster.submit-scores", [{"unit": A, **line} for line in lines()]
+    table = {"season": SEASON, "cluster": "C1", "lines": rows, "document": PAPER}
+    refusal = ward.refused(
+        Refused, act, STANDING, papers=[{"unit": A, "sent_on": "2026-11-30"}], **table
+    )
+    assert "không có bước đơn vị tự chấm điểm" in refusal.says
+    ward.put(act, STANDING, papers=[{"unit": A, "sent_on": DECEMBER}], **table)

@@ -4,8 +4,11 @@ from datetime import date
 
 import pytest
 
+from api.desk.correcting.refilling import refilled
+from api.desk.hats import Hat
 from api.pages.offers import offers
-from tests.acts.conftest import ADMIN, FIRST, HEAD, PAPER, STANDING, UNITS, A, member
+from ledger.acts.act import ACTIONS
+from tests.acts.conftest import ADMIN, COUNCIL, FIRST, HEAD, PAPER, STANDING, UNITS, A, member
 from tests.acts.test_corrections import adjusted, first_of, take_back
 from tests.office.desk.mistakes import mend, resent
 from tests.office.desk.test_recording import confirm
@@ -120,3 +123,29 @@ def test_a_body_that_is_not_the_standing_body_has_no_room_with_an_act(office, at
     for person, body, is_offered in ((STANDING.person, "PNV", True), ("q-77", A, False)):
         page = at_desk(person).read(f"/desk/{body}:STANDING_BODY/seasons/2024/work")
         assert ("/acts/award.propose-all" in page.response.text) is is_offered
+
+
+def reopened(office, act, receipt):
+    hat = Hat(receipt.events[0].by)
+    return dict(refilled(office.stand.ledger, hat, ACTIONS[act], receipt.events).typed)
+
+
+def test_an_entry_reopens_in_the_role_that_its_body_had_on_that_day(office):
+    entered = office.put(
+        "year.introduce-model", STANDING, date(2024, 6, 1), season="2024", cluster="C1",
+        title="Tổ tự quản", unit=HEAD.body, on_behalf_of=HEAD.body, represented="HEAD", source=PAPER,
+    )  # fmt: skip
+    office.put(
+        "cluster.hand-over-leadership", COUNCIL, date(2024, 7, 1), cluster="C1", unit=A,
+        role="HEAD", from_day="2024-07-01", season="2024", reason="luân phiên", document=PAPER,
+    )  # fmt: skip
+    assert reopened(office, "year.introduce-model", entered)["on_behalf_of"] == f"{HEAD.body}:HEAD"
+
+
+def test_a_reorganisation_reopens_with_the_transfers_of_every_predecessor(office):
+    merged = office.put(
+        "unit.reorganise", STANDING, to_day="2024-06-30", document=PAPER,
+        transfers=[{"predecessor": unit, "successor": A} for unit in UNITS[3:5]],
+    )  # fmt: skip
+    typed = reopened(office, "unit.reorganise", merged)
+    assert tuple(typed[name] for name in typed if name.endswith(".predecessor")) == UNITS[3:5]

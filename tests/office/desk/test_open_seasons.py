@@ -5,6 +5,7 @@ from datetime import date, datetime
 
 import pytest
 
+from api.pages.offers import open_turns
 from ledger.kernel.values import VIETNAM
 from ledger.office.desk import letters
 from ledger.office.desk.reminders import queue_due
@@ -135,3 +136,22 @@ def test_the_pages_of_a_stored_form_stay_in_its_season(two_seasons, at_desk):
     page = at_desk(member(A).person).send(f"/desk/{A}:MEMBER/acts/dispute.raise", **place)
     years = page.root.one("ul", **{"aria-label": "Năm thi đua"})
     assert years.one("a", **{"aria-current": "true"}).text == "Năm 2025"
+
+
+def test_a_council_that_was_established_in_error_gives_no_role_to_work_in(office):
+    second_council(office)
+    ledger = office.stand.ledger
+    assert [role.body for role in at_work(ledger, "r-1", ledger.today()).roles] == ["HD2"]
+    established = ledger.journal.history("council/HD2")[0]
+    office.put("event.declare-error", CITY, position=established.position, reason="nhầm")
+    assert not at_work(ledger, "r-1", ledger.today()).roles
+
+
+def test_a_closed_season_asks_for_no_review(office):
+    def asked():
+        return {turn.act for turn in open_turns(office.stand.ledger, "2024", HEAD)}
+
+    office.reviewing(A)
+    assert "cluster.adjust" in asked()
+    office.put("season.close", STANDING, season="2024", reason="hết năm")
+    assert "cluster.adjust" not in asked()
