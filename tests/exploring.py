@@ -81,6 +81,8 @@ class Exploring:
             )
             if "hypothesis" in report.keywords:
                 say("   pin: give the test its falsifying example with @example")
+            elif "test_the_laws_hold" in report.nodeid:
+                say("   give the fault a test of its own")
             else:
                 say(f"   pin, in tests/pinned.txt: {report.nodeid}  # the fault")
 

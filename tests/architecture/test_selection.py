@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from tests import seeds
-from tests.conftest import SLOW_MODULES
+from tests.conftest import SLOW_MODULES, WALKS
 
 
 def matrix(module, size, **options):
@@ -55,3 +55,7 @@ def test_the_slow_modules_exist_and_leave_others_in_their_folders():
     for module in SLOW_MODULES:
         assert module.is_file()
         assert {*module.parent.glob("test_*.py")} - SLOW_MODULES, module
+
+
+def test_at_most_eight_walks_are_pinned():
+    assert 0 < sum(f"season/{WALKS.name}::" in pin for pin in seeds.PINNED) <= 8

@@ -1,13 +1,14 @@
 """Seeded walks: seasons with people's mistakes, beside the oracle and under the laws."""
 
 from contextlib import suppress
+from functools import partial
 
 import pytest
 
 from tests.exploring import TimeIsUp
 from tests.season.excuses import FIRED
 from tests.season.starts import Start
-from tests.season.walking import BrokenError, shortest, walk_on
+from tests.season.walking import BrokenError, fails_again, shortest, walk_on
 from tests.seeds import EXCUSED, MENDED, REACHED
 
 ACTS = 150
@@ -15,8 +16,8 @@ MANY = range(100, 300)
 """The seeds of the walks that the oracle follows."""
 SEEDS = {Start.SHIPPED: (1, 2, 3, *MANY), Start.ISSUED: range(24), Start.DEMO: range(12)}
 SHORTER = {Start.DEMO: 80}
-TRIES = 60
-"""How many shorter walks are tried after a failure."""
+SHRINK_SECONDS = 120
+"""For how long shorter walks are tried after a failure."""
 
 
 @pytest.mark.rotates(only_pinned=True)
@@ -31,10 +32,11 @@ def test_the_laws_hold(stands, record_property, start, seed):
     except BrokenError as broken:
         few = way.steps
         with suppress(TimeIsUp):  # the failure is still reported
-            few = shortest(stands, seed, start, few, broken.probe, TRIES)
+            fails = partial(fails_again, stands, seed, start, broken.probe)
+            few = shortest(few, fails, SHRINK_SECONDS)
         where = f"{start} seed {seed}, step {len(way.steps)}"
         raise AssertionError(
-            "\n".join([f"{where}: {broken}", "", "the shortest way:", *map(str, few)])
+            "\n".join([f"{where}: {broken}", "", "the shortest way found:", *map(str, few)])
         ) from broken.__cause__
     record_property(REACHED, sorted(way.accepted))
     record_property(MENDED, dict(way.mending.counted))

@@ -9,14 +9,15 @@ so a seed gives the same acts whoever records them.
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from copy import deepcopy
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from functools import partial
-from itertools import chain
+from itertools import chain, takewhile
 from random import Random
+from time import monotonic
 from typing import Any
 
 from ledger.acts.act import ACTIONS
@@ -466,14 +467,22 @@ def walk_on(stands: Any, seed: int, start: Start) -> Iterator[Walk]:
         yield Walk(stand, seed, start, twin)
 
 
-def shortest(stands: Any, seed: int, start: Start, steps: Sequence[Step], probe: Probe, tries: int):
-    """Return fewer steps after which a probe still fails: drop what can be dropped, in halves."""
-    kept, size = list(steps), max(1, len(steps) // 2)
-    while size and tries > 0:
+def shortest(
+    steps: Sequence[Step],
+    fails: Callable[[Iterable[Step]], bool],
+    seconds: float,
+    clock: Callable[[], float] = monotonic,
+) -> list[Step]:
+    """Return fewer steps that still fail: drop what can be dropped, in halves.
+
+    After `seconds` no further step is played, and the fewest so far are returned.
+    """
+    kept, size, deadline = list(steps), max(1, len(steps) // 2), clock() + seconds
+    while size:
         at = 0
-        while at < len(kept) and tries > 0:
-            fewer, tries = kept[:at] + kept[at + size :], tries - 1
-            if _fails(stands, seed, start, fewer, probe):
+        while at < len(kept) and clock() < deadline:
+            fewer = kept[:at] + kept[at + size :]
+            if fails(takewhile(lambda _: clock() < deadline, fewer)):
                 kept = fewer
             else:
                 at += size
@@ -481,7 +490,7 @@ def shortest(stands: Any, seed: int, start: Start, steps: Sequence[Step], probe:
     return kept
 
 
-def _fails(stands: Any, seed: int, start: Start, steps: Sequence[Step], probe: Probe) -> bool:
+def fails_again(stands: Any, seed: int, start: Start, probe: Probe, steps: Iterable[Step]) -> bool:
     """Tell whether the same probe fails along these steps only."""
     is_a_step = getattr(probe, "func", probe) in {
         Walk.put,
