@@ -23,7 +23,7 @@ def accepted(office, tmp_path):  # noqa: F811
     """Make a bundle, put it to each verifier, and return its parts."""
     log = Log(office.stand, tmp_path / "log")
     handed_out = unpacked(lzma.decompress((TESTS / "format_1/bundle.zip.xz").read_bytes()))
-    kept = [lzma.decompress((TESTS / f"format_{n}/verify.py.xz").read_bytes()) for n in (3, 5)]
+    kept = [lzma.decompress((TESTS / f"format_{n}/verify.py.xz").read_bytes()) for n in (3, 5, 6)]
     kept.append(handed_out["verify.py"])
 
     def verified(**about):
@@ -33,13 +33,14 @@ def accepted(office, tmp_path):  # noqa: F811
         log.publish()
         data = bundle(office.stand.ledger, made.position)
         (tmp_path / "goi.zip").write_bytes(data)
-        for verifier in (unpacked(data)["verify.py"], *kept):
+        for n, verifier in enumerate((unpacked(data)["verify.py"], *kept)):
+            is_kept = n > 0  # today's may have the bytes of a kept one
             (tmp_path / "verify.py").write_bytes(verifier)
             command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
-            command += [] if verifier in kept else ["--account"]
+            command += [] if is_kept else ["--account"]
             ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
             assert ran.returncode == 0, ran.stdout + ran.stderr
-            assert verifier in kept or "SỬA SAI bởi" in ran.stdout
+            assert is_kept or "SỬA SAI bởi" in ran.stdout
         return unpacked(data)
 
     return verified

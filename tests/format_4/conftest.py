@@ -44,6 +44,7 @@ OWN_DRAFT = "/desk/PNV:STANDING_BODY/forms/15a2f3aed56c31d6"
 SHARED_DRAFT = "/desk/PX06:MEMBER/forms/8d7c6ea29ca2eddd"
 PASS = "thidua_d0dbbb4537bbd2e91a5fe9d77730073dddf04389e2539aafca50157c9f7c1aa0"
 INVITATION = "IDnA-_Sbevnlq4o0wLTXguMtTlg_2UWukV-apTSjFB8"
+_FINDINGS = "/v1/seasons/2024/findings"
 
 
 @pytest.fixture(scope="module")
@@ -78,6 +79,12 @@ def changed_answers(ledger, kept_in):
     then = json.loads(kept("answers.json", kept_in))
     client = seated(application(ledger, demo=False), ledger, INSPECTOR.person).client
     now = {address: client.get(address).json() for address in then}
+    if findings := then.get(_FINDINGS):  # the season may gain findings; a verdict may not
+        now[_FINDINGS]["findings"] = [
+            new
+            for new in now[_FINDINGS]["findings"]
+            if any(not any(differences(old, new)) for old in findings["findings"])
+        ]
     return [line for line in differences(then, now) if " witnesses 0 at was " not in line]
 
 

@@ -1,0 +1,79 @@
+"""A ledger of format 6 is whole after an upgrade, and after a restore of its backup or its dump."""
+
+from hashlib import sha256
+
+from ledger.kernel.events import voided
+from ledger.office.case_files.reading import case_file
+from ledger.office.desk import papers
+from ledger.office.desk.letterheads import letterhead
+from tests.acts.conftest import INSPECTOR
+from tests.exports.reporting.reading import copied, fed
+from tests.format_4.conftest import changed_answers, feed_after_signing_in
+from tests.format_6.conftest import (
+    CASE,
+    CUTS,
+    GRANT,
+    GUIDANCE,
+    HEAD,
+    INVITATION,
+    LINE,
+    LOG,
+    PAPER,
+    PASS,
+    RATING,
+    SETTLEMENT,
+    SETTLEMENT_WORD,
+)
+
+
+def test_it_is_verified(stored, ledger, thidua):
+    status, said, complained = thidua(stored, "verify")
+    assert (status, "không có sai lệch nào" in said) == (0, True), said + complained
+    assert ledger.journal.head()[0] == HEAD
+
+
+def test_it_answers_as_its_release_did(stored, ledger, kept_in, log_round, request):
+    assert log_round(stored) == set()
+    # A dump has no checkpoints, so the first to cover an event is the one made after the restore.
+    from_dump = request.node.callspec.params["stored"] == "ledger.sql"
+    expected = [f" /v1/events/{CUTS.last} proof size was 163, is {HEAD}"] if from_dump else []
+    assert changed_answers(ledger, kept_in) == expected
+
+
+def test_its_older_papers_stay_after_the_later_ones(ledger):
+    for pair in GRANT, RATING, LINE, GUIDANCE:
+        first, last = ledger.journal.at(pair.first), ledger.journal.at(pair.last)
+        assert first.stream == last.stream
+        assert last.facts.document.date == last.on < first.on == first.facts.document.date
+
+
+def test_it_keeps_the_void_cut_and_the_text_of_its_settlement(ledger):
+    events = [*ledger.journal.all()]
+    assert {*voided(events)} == {CUTS.first}
+    with_word = [event.position for event in events if SETTLEMENT_WORD in repr(event.facts)]
+    assert with_word == [SETTLEMENT.first, SETTLEMENT.last]
+
+
+def test_it_keeps_its_notice_and_its_files(ledger):
+    notice = papers.issued_paper(ledger, PAPER)
+    assert notice.document.printed == "Thông báo số 08/TB-C1 ngày 13/12/2024"
+    for file in notice.sha256, notice.signed, ledger.journal.at(CUTS.last).facts.documents[0].file:
+        assert sha256(ledger.file(file)[1]).hexdigest() == file
+    assert letterhead(ledger, "C1", notice.version).settings.signer == "Hoàng Văn Mẫu"
+
+
+def test_its_case_keeps_what_was_pinned(ledger):
+    entry, figure = case_file(ledger, CASE, INSPECTOR.person).matters
+    assert [event.position for event in entry.events] == [CUTS.last]
+    assert [note.text for note in entry.notes] == ["Đã xem biên bản."]
+    assert (figure.figure.points, figure.figure.own) == (44, 60)
+
+
+def test_its_password_its_invitation_and_its_reading_pass_are_accepted(ledger):
+    assert "Phường PX04" in feed_after_signing_in(ledger, INVITATION, PASS)
+
+
+def test_its_reports_say_what_its_feeds_say(stored, ledger, thidua):
+    status, said, complained = thidua(stored, "reports", "run")
+    assert status == 0, said + complained
+    assert copied(stored.owner, LOG) == fed(ledger)
