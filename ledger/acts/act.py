@@ -19,7 +19,7 @@ from pydantic import BaseModel, ConfigDict, TypeAdapter, ValidationError, create
 
 from ledger.acts.consequences import consequences
 from ledger.acts.context import ActContext
-from ledger.acts.days import day_fields, in_order
+from ledger.acts.days import day_fields, in_order, overruling_nothing
 from ledger.acts.judging import judged
 from ledger.acts.needed import NeededWhen, Reason, list_needed
 from ledger.acts.offering import ALWAYS, OFFERS, Offering, offer_of
@@ -80,6 +80,8 @@ class Desk(ActContext):
     """Errors found before the decision, reported together with those of the decision."""
     by_meeting: bool | None = None
     """Whether the figures are from a meeting's minutes; None until a table or correction says."""
+    replays: bool = False
+    """Whether the act is decided in a stored entry's place, where old conflicts block nothing."""
 
     def on(self, kind: type[S], *codes: str | None) -> "_OnStream[S]":
         """Return the stream with these codes, to record a decision on it."""
@@ -113,7 +115,8 @@ class Desk(ActContext):
         Stale: the stream whose version the author named has changed, as found under the append
         lock. Moved: another stream that the act relied on has changed; `put` then tries again.
         """
-        in_time = acts if gathered else [self._in_order(act) for act in acts]
+        void = set[int]()
+        in_time = acts if gathered else [self._in_order(act, void) for act in acts]
         if self.faults:
             with self.faults.at():
                 judged(in_time, self.ledger.journal.histories([a.stream for a in acts]))
@@ -139,10 +142,12 @@ class Desk(ActContext):
                 judged(in_time, self.ledger.journal.histories([a.stream for a in acts]))
             raise
 
-    def _in_order(self, act: Act[Any]) -> Act[Any]:
-        """Return the act with a check that no event is dated before the events that it follows."""
+    def _in_order(self, act: Act[Any], void: set[int]) -> Act[Any]:
+        """Return the act with a check that no event is dated before one it follows or replaces."""
         on, dated = act.on or self.mandate.on, bool(self.mandate.dated)
         decision = in_order(act.decision, on, dated=dated)
+        if not self.replays:
+            decision = overruling_nothing(decision, act.under(self.mandate), void)
         return replace(act, decision=decision)
 
 

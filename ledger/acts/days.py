@@ -3,23 +3,28 @@
 Every date that an act takes is a `PastDay` or an `EffectiveDay`; otherwise the program fails at
 import. An event lists in `follows` the kinds of events that cannot happen after it. A date that was
 filled in automatically says when an event was entered, not when it happened, so it is not compared.
+Nor does an event replace what one of a later day has set (ADR 66).
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from datetime import date
+from datetime import UTC, date, datetime
 from functools import cache
 from types import UnionType
 from typing import Annotated, Any, NamedTuple, TypeVar, Union, get_args, get_origin
 
 from pydantic import BaseModel
 
-from ledger.journal.journal import Decided
-from ledger.kernel.events import AnyRecorded, Event, State, standing
+from ledger.acts.judging import events_of
+from ledger.journal.journal import Decided, Mandate
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, State, standing
 from ledger.kernel.refusals import Path, Refused
-from ledger.kernel.values import DayMark, viet_day
+from ledger.kernel.values import LAST_POSITION, DayMark, viet_day
 from ledger.ledger import Ledger
-from ledger.questions.plain_words import plainly
+from ledger.projections.inversions import Inversion, inversions, stated_day
+from ledger.questions.awarding.ground_conflicts import quoted
 
+_NEVER = datetime.max.replace(tzinfo=UTC)
 S = TypeVar("S", bound=State)
 
 
@@ -110,6 +115,48 @@ def in_order(
     return decide
 
 
+def overruling_nothing(
+    decision: Callable[[S], Decided | Sequence[Decided]], under: Mandate, void: set[int]
+) -> Callable[[S], Decided | Sequence[Decided]]:
+    """Return a decision that refuses to replace what an event of a later day has set.
+
+    `void` gathers the positions that the decisions of one record declare errors.
+    """
+
+    def decide(state: S) -> Decided | Sequence[Decided]:
+        decided = decision(state)
+        for event in events_of(decided):
+            if type(event) is EnteredInError:
+                void.add(event.position)
+            elif any(not how.is_line for how in event.sets) and (under.dated or event.happened):
+                new = AnyRecorded(
+                    stream=state.stream, position=LAST_POSITION, topic=event.topic, facts=event,
+                    on=under.on, dated=under.dated, by=under.by, version=0, recorded_at=_NEVER,
+                )  # fmt: skip
+                for one in inversions([*(r for r in state.past if r.position not in void), new]):
+                    if one.older is new and one.is_impossible:
+                        raise overrules(one)
+        return decided
+
+    return decide
+
+
+def overrules(inversion: Inversion) -> Refused:
+    """Return the refusal of an inversion, which says who can take the later events back."""
+    older, (*others, later), (day, its_day) = inversion.older, inversion.later, inversion.days
+    by, above = later.by, Role.STANDING_BODY
+    who = f"{by.body} (nơi đã ghi) hoặc {above.viet}"
+    who = above.viet if by.role is above or later.facts.nature == "DERIVED" else who
+    also = "".join(f" và sự kiện số {r.position}" for r in others)
+    return Refused(
+        f"việc ngày {viet_day(day)} không thay được việc đã ghi của ngày {viet_day(its_day)}: "
+        f"{quoted(later)}. Nếu các ngày đều đúng và cần ghi đủ: {who} bỏ việc đó{also} ở "
+        "«Sửa sai», rồi ghi lại theo thứ tự ngày",
+        under=later.clause,
+        field="on" if day == older.on else older.facts.happened,
+    )
+
+
 def _must_follow(event: Event, past: Sequence[AnyRecorded], on: date, *, dated: bool) -> None:
     """Refuse an event dated before an event that it follows or refers to."""
     if (day := _day(event, on, dated=dated)) is None:
@@ -126,11 +173,11 @@ def _must_follow(event: Event, past: Sequence[AnyRecorded], on: date, *, dated: 
 
 def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
     """Refuse a day before that of an earlier event of any stream, if that day is known."""
-    before = _day(earlier.facts, earlier.on, dated=bool(earlier.dated))
+    before = stated_day(earlier)
     if before is not None and day < before:
         raise Refused(
             f"ngày {viet_day(day)} đứng trước ngày {viet_day(before)} của việc phải có trước: "
-            f"«{plainly(earlier.facts.words())}» (sự kiện số {earlier.position})",
+            f"{quoted(earlier)}",
             under=earlier.clause,
             field=field,
         )

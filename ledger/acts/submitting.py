@@ -22,8 +22,9 @@ from ledger.acts.correcting.in_place import correct
 from ledger.acts.damaged_texts import damaged_texts
 from ledger.acts.days import after, ahead
 from ledger.acts.faults import lacking, placed
-from ledger.acts.judging import Sound, judging
+from ledger.acts.judging import Judging, Sound, judging
 from ledger.acts.kept_files import unkept_files
+from ledger.acts.notices import notices_on
 from ledger.acts.policy import TABLE, Scope
 from ledger.acts.standing_in import authorised, check_paper
 from ledger.acts.steps import holders
@@ -81,12 +82,16 @@ def put(
         return first
     request = _Request(action, action.located(path), body, fields, version)
     try:
-        return _submit(request, Desk(ledger, mandate, Scope(), content))
+        receipt = _submit(request, Desk(ledger, mandate, Scope(), content))
     except LedgerError:
         # The same command may have been recorded in the meantime.
         if first := ledger.journal.first_answer(mandate, content):
             return first
         raise
+    if not ledger.journal.has_read_models:  # the acts of a series have no receipts
+        return receipt
+    more = notices_on(ledger, receipt.events, are_stored=not isinstance(ledger.journal, Judging))
+    return receipt._replace(notices=(*receipt.notices, *more))
 
 
 class _Request(NamedTuple):

@@ -26,6 +26,7 @@ class AccountLinked(Event, topic="account.linked.v1", called="gắn tài khoản
     """The person may sign in with an account from now on."""
 
     identity = ("mark",)
+    sets = ()
     rests_on = ()
 
     mark: Mark
@@ -39,6 +40,7 @@ class AccountUnlinked(Event, topic="account.unlinked.v1", called="gỡ tài kho�
     """The person may no longer sign in with an account, which is erased from the table."""
 
     identity = ("mark",)
+    sets = ()
     rests_on = ()
 
     mark: Mark

@@ -80,6 +80,7 @@ class BodyRegistered(Event, topic="body.registered.v1", called="đăng ký cơ q
 
     named_from = "from_day"
     identity = ()
+    sets = ()
     rests_on = ()
     registers = True
     begins = True
@@ -103,6 +104,7 @@ class BodyRenamed(Renamed, topic="body.renamed.v1", called="đổi tên cơ quan
     """The body was renamed, effective from a date."""
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     document: Document | None = None
@@ -119,6 +121,7 @@ class BodyDissolved(
 
     noun = "Cơ quan"
     identity = ()
+    sets = ()
     rests_on = ()
 
 
@@ -129,6 +132,7 @@ class BodyDivided(
 
     noun = "Cơ quan"
     identity = ()
+    sets = ()
     rests_on = ()
 
 
@@ -137,6 +141,7 @@ class BodyInherited(Inherited, topic="body.inherited.v1", called="cơ quan kế 
 
     noun = "Cơ quan"
     identity = ()
+    sets = ()
     rests_on = ()
 
 
@@ -147,6 +152,7 @@ class BodyBound(Event, topic="body.bound.v1", called="cơ quan phục vụ Hội
     """
 
     identity = ("council",)
+    sets = ()
     rests_on = (mentions("body.binding-ended"),)
 
     name: Name
@@ -167,6 +173,7 @@ class BodyBindingEnded(Event, topic="body.binding-ended.v1", called="thôi phụ
     """The body ceased to serve a council; `to_day` was its last day."""
 
     identity = ("council",)
+    sets = ()
     rests_on = (*steps("body.bound"),)
 
     name: Name

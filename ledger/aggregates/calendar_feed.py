@@ -42,6 +42,7 @@ class CalendarAddressIssued(
     """A body or unit got a secret address; only the hash of the secret is kept."""
 
     identity = ("secret_sha256",)
+    sets = ()
     rests_on = ()
 
     secret_sha256: SecretHash
@@ -60,6 +61,7 @@ class CalendarAddressRevoked(
     """A secret address was revoked."""
 
     identity = ("secret_sha256",)
+    sets = ()
     rests_on = ()
 
     secret_sha256: SecretHash

@@ -17,6 +17,7 @@ from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import BodyCode, Document, FromDay, Name, ToDay
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, PastDay, viet_day
@@ -39,6 +40,7 @@ class CouncilEstablished(
 
     named_from = "from_day"
     identity = ()
+    sets = ()
     rests_on = ()
     registers = True
     begins = True
@@ -68,6 +70,7 @@ class StandingBodyNamed(
     """
 
     identity = ("body",)
+    sets = ()
     rests_on = (mentions("council.standing-body-ended", same=()),)
 
     body: BodyCode
@@ -92,6 +95,7 @@ class StandingBodyEnded(
     """A body ceased to be the standing body; `to_day` was its last day."""
 
     identity = ("body",)
+    sets = ()
     rests_on = (*steps("council.standing-body-named"),)
 
     body: BodyCode
@@ -122,6 +126,7 @@ class LedgerKeptFrom(Event, topic="council.ledger-kept-from.v1", called="bắt �
     """The council keeps its work in this ledger from a day on (dùng sổ từ ngày)."""
 
     identity = ()
+    sets = (Sets("kept from", to="kept_from"),)
     rests_on = ()
 
     kept_from: KeptFrom

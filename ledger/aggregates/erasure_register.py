@@ -43,6 +43,7 @@ class ErasureOrdered(Event, topic="erasure.ordered.v1", called="xóa theo luật
     """
 
     identity = ("positions",)
+    sets = ()
     rests_on = ()
 
     positions: ErasedAt

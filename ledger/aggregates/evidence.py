@@ -30,6 +30,7 @@ class EvidenceProvided(
     """A body (`source`) handed over a document on a unit's results, or on one criterion."""
 
     identity = ("source", "criterion", "document")
+    sets = ()
     rests_on = ()
 
     source: Annotated[Code, Called("Cơ quan cung cấp")]

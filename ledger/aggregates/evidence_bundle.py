@@ -60,6 +60,7 @@ class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1", called="lập g
     """
 
     identity = ()
+    sets = ()
     rests_on = ()
     nature = "DEED"
 

@@ -14,6 +14,7 @@ from ledger.kernel.dependence import AT_ITS_MEETING
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, CodeOf, Link
 from ledger.kernel.refusals import Faults
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import Document, Layer, MeetingNamed
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, Points, Position, Text, Value, viet
@@ -71,6 +72,7 @@ class GradeDecided(
     """A unit's grade was decided, on a document; `replaces` is the decision that it corrects."""
 
     identity = ()
+    sets = (Sets("grade", to="grade"),)
     rests_on = (AT_ITS_MEETING,)
     nature = "DECISION"
     as_known = ("by_rules", "contradicts", "replaces")

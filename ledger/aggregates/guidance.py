@@ -21,6 +21,7 @@ from ledger.kernel.dependence import AT_ITS_MEETING, steps
 from ledger.kernel.events import AnyRecorded, State, StatedText
 from ledger.kernel.fields import NEW_CODE, ORDERED, Called
 from ledger.kernel.refusals import Faults
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import ClusterCode, Document, MeetingNamed, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, EffectiveDay, Position, Text, Value, viet_day
@@ -76,6 +77,7 @@ class AnnualGuidanceIssued(
     """
 
     identity = ()
+    sets = (Sets("guidance", to="quotas dossier_items dossier_deadline"),)
     rests_on = ()
 
     quotas: Quotas = ()
@@ -113,6 +115,7 @@ class QuotaTieDecided(
 
     follows = (AnnualGuidanceIssued,)
     identity = ("cluster", "level")
+    sets = (Sets("tie", of="cluster level", to="units"),)
     rests_on = (AT_ITS_MEETING, *steps(*follows))
     nature = "DECISION"
 

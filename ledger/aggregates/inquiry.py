@@ -53,6 +53,7 @@ class InquiryPut(Event, topic="inquiry.put.v1", called="thanh tra yêu cầu gi�
     """An inspector asked the unit to explain; with `as_head`, as the head of the unit `about`."""
 
     identity = ("events",)
+    sets = ()
     rests_on = ()
     as_known = ("events",)
     asked_as = (("as_head", "of_head"), ("about", "unit"))
@@ -79,6 +80,7 @@ class InquiryAnswered(Event, topic="inquiry.answered.v1", called="giải trình 
 
     goes_back = ("inquiry",)
     identity = ("inquiry",)
+    sets = ()
     rests_on = ()
 
     inquiry: AskedAt
@@ -103,6 +105,7 @@ class ReasonVolunteered(
     """The author of an act said why, on being told that it raises a signal; in the same command."""
 
     identity = ("signal",)
+    sets = ()
     rests_on = ()
 
     signal: Annotated[Text, Called("Mã dấu hiệu"), FOR_PROGRAMS]

@@ -65,6 +65,7 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
     """
 
     identity = ()
+    sets = ()
     rests_on = ()
     registers = True
 

@@ -63,6 +63,7 @@ class EntriesBegun(
     """
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     origin: Origin
@@ -89,6 +90,7 @@ class AppKeyReplaced(Event, topic="log.app-key-replaced.v1", called="thay khóa 
     """
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     app: AppKey
@@ -113,6 +115,7 @@ class AppKeyRecovered(
     """
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     app: AppKey
@@ -149,6 +152,7 @@ class SuccessorBegun(
     """
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     before: Annotated[Text, Called("Nhật ký cũ")]
@@ -190,6 +194,7 @@ class ClockConfirmed(Event, topic="log.clock-confirmed.v1", called="xác nhận 
     """
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     first: FirstDoubtful | None = None

@@ -41,6 +41,7 @@ class MatterOpened(
 
     happened = "opened_on"
     identity = ("code",)
+    sets = ()
     rests_on = ()
 
     code: MatterCode
@@ -67,6 +68,7 @@ class MatterConcluded(
 
     follows = (MatterOpened,)
     identity = ("code",)
+    sets = ()
     rests_on = (needs(MatterOpened, why="kết luận vụ việc nêu tại sự kiện số {}"),)
     asked_as = (("code", "matter"),)
 

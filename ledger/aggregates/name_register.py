@@ -24,6 +24,7 @@ class PersonNamed(Event, topic="name-register.person-named.v1", called="ghi tên
     """A person's name was stored, for the first time or in another spelling."""
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     again: Annotated[bool, Called("Ghi lại")] = False
@@ -39,6 +40,7 @@ class NameErased(Event, topic="name-register.name-erased.v1", called="xóa tên 
     """A person's name was erased by law."""
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     law: LegalBasis

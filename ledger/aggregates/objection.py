@@ -19,6 +19,7 @@ class EntryObjected(Event, topic="objection.raised.v1", called="phản đối vi
     """The body objected to an entry for it, or to an override; `entry` is its first such event."""
 
     identity = ("entry",)
+    sets = ()
     rests_on = ()
     nature = "DEED"
 

@@ -23,6 +23,7 @@ class ReadingOverruled(Event, topic="overruling.noted.v1", called="sửa cách �
     """The sender of a file said what a column or a row is, or gave a cell or day; in the act."""
 
     identity = ()
+    sets = ()
     rests_on = ()
     nature = "DERIVED"
 

@@ -65,6 +65,7 @@ class DocumentReplaced(Event, topic="paper.replaced.v1", called="văn bản đư
     """A document with an error of content was replaced by another of equivalent form."""
 
     identity = ("document",)
+    sets = ()
     rests_on = ()
     asked_as = (("form", "replacement_form"),)
 
@@ -90,6 +91,7 @@ class DocumentCorrected(Event, topic="paper.corrected.v1", called="văn bản đ
     """A document with an error of form was corrected by an official letter (đính chính)."""
 
     identity = ("document",)
+    sets = ()
     rests_on = ()
 
     document: Document
@@ -110,6 +112,7 @@ class DocumentRecalled(Event, topic="paper.recalled.v1", called="văn bản bị
     """A document was recalled (thu hồi) by another."""
 
     identity = ("document",)
+    sets = ()
     rests_on = ()
 
     document: Document
@@ -134,6 +137,28 @@ class Noted(NamedTuple):
     by: DocumentRef
     position: int
 
+    def words(self) -> str:
+        """Return it in plain Vietnamese."""
+        return f"{self.document.printed} {_FATES[self.fate]} {self.by.printed}"
+
+
+_FATES: dict[Fate, str] = {
+    "REPLACED": "được thay thế bằng",
+    "CORRECTED": "được đính chính bằng",
+    "RECALLED": "bị thu hồi theo",
+}
+
+
+def fate_of(document: DocumentRef, known: Iterable[Noted]) -> Noted | None:
+    """Return the recall or replacement of a document; None while it is in force."""
+    ended = (noted for noted in known if noted.fate != "CORRECTED")
+    return next((noted for noted in ended if same_paper(noted.document, document)), None)
+
+
+def same_numbered(one: DocumentRef, other: DocumentRef) -> bool:
+    """Tell whether two references mean the same document, and a number makes that sure."""
+    return bool(_identity(one).number) and same_paper(one, other)
+
 
 def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
     """Tell whether two references mean the same document: by `key()`, if both have one.
@@ -144,6 +169,8 @@ def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
     mine, its = _identity(one), _identity(other)
     if (key := one.key()) and (also := other.key()):
         return key[1:] == also[1:] and mine.issuer == its.issuer
+    if len({mine.when[1], its.when[1]} - {None}) > 1:  # numbers begin anew every year
+        return False
     same_title = one.printed.casefold() == other.printed.casefold()
     if not (mine.number and its.number):  # issued papers share a title until they are numbered
         return same_title and len({one.sha256, other.sha256} - {None}) <= 1
@@ -177,6 +204,12 @@ _AFTER_SYMBOL = re.compile(
 """The place and the year that may follow a symbol: «12/BC-UBND phường Mẫu năm 2024»."""
 
 
+_LONG_NAMES = re.compile(
+    r"\b(?:(?:uy ban|hoi dong) nhan dan|van phong|thanh pho|thi dua khen thuong)\b"
+)
+"""Parts of issuers' names that are as often written by their initials."""
+
+
 @lru_cache(maxsize=4096)  # lists compare each document with all others
 def _identity(document: DocumentRef) -> _Identity:
     title = document.printed
@@ -190,7 +223,7 @@ def _identity(document: DocumentRef) -> _Identity:
     return _Identity(
         fold_marks(f"{number.lstrip('0')}/{symbol}") if number and symbol else "",
         (day, day.year if day else int(year) if year else None),
-        words.replace("uy ban nhan dan", "ubnd"),
+        _LONG_NAMES.sub(lambda name: "".join(word[0] for word in name[0].split()), words),
     )
 
 
@@ -286,13 +319,11 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         return DocumentRecalled(document=document, recall=by, units=tuple(units), reason=reason)
 
     def _in_force(self, document: DocumentRef, *, field: str = "document") -> None:
-        for noted in self.noted:
-            if noted.fate != "CORRECTED" and same_paper(noted.document, document):
-                what = "được thay thế" if noted.fate == "REPLACED" else "bị thu hồi"
-                raise Refused(
-                    f"{document.printed} đã {what} tại sự kiện số {noted.position}",
-                    field=field,
-                )
+        if noted := fate_of(document, self.noted):
+            what = "được thay thế" if noted.fate == "REPLACED" else "bị thu hồi"
+            raise Refused(
+                f"{document.printed} đã {what} tại sự kiện số {noted.position}", field=field
+            )
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Return the register after one more event."""

@@ -46,6 +46,7 @@ class PartyOrganisationRegistered(
 
     named_from = "from_day"
     identity = ()
+    sets = ()
     rests_on = ()
     registers = True
     begins = True
@@ -72,6 +73,7 @@ class UnitCovered(
     """The organisation's rating counts for a unit: its own, or another's by certificate (R-18)."""
 
     identity = ("unit",)
+    sets = ()
     rests_on = (mentions("party-organisation.unit-coverage-ended"),)
 
     unit: UnitCode
@@ -103,6 +105,7 @@ class UnitCoverageEnded(
     """The organisation's rating no longer counts for a unit; `to_day` was the last day it did."""
 
     identity = ("unit",)
+    sets = ()
     rests_on = (*steps("party-organisation.unit-covered"),)
 
     unit: UnitCode

@@ -13,9 +13,10 @@ is what was recorded by then.
 Stream: `party-rating/<season>/<party organisation>`.
 """
 
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import date
+from itertools import takewhile
 from typing import Annotated, Literal, Self
 
 from pydantic import Field
@@ -25,6 +26,7 @@ from ledger.kernel.dependence import needs, steps
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Conflict, Faults, Refused, WrongStage, resting_on
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import AsOfDay, Document
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, OneLine, viet_day
@@ -71,6 +73,7 @@ class PartyRatingRecorded(
     """
 
     identity = ()
+    sets = (Sets("rating", to="level"),)
     rests_on = ()
 
     level: LevelOfParty
@@ -82,6 +85,10 @@ class PartyRatingRecorded(
     covers: Covers
     document: Document
     evaluator: Evaluator | None = None
+
+    def prevails_over(self, other: Event) -> bool:
+        """Tell whether it is official, and the other event is about a provisional rating."""
+        return self.status == "OFFICIAL" and vars(other).get("status") == "PROVISIONAL"
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
@@ -105,6 +112,7 @@ class PartyRatingRevised(
 
     follows = (PartyRatingRecorded,)
     identity = ()
+    sets = (Sets("rating", to="after"),)
     rests_on = (*steps(*follows),)
     asked_as = (("after", "level"),)
 
@@ -143,8 +151,8 @@ class PartyRatingCoverageCertified(
 ):
     """A competent party body certified that the rating also counts for these units (R-18)."""
 
-    follows = (PartyRatingRecorded,)
     identity = ("units",)
+    sets = ()
     rests_on = (_RATING,)
 
     units: Annotated[Covers, Called("Đơn vị")]
@@ -171,6 +179,7 @@ class PartyRatingCancelled(
 
     follows = (PartyRatingRecorded,)
     identity = ()
+    sets = (Sets("rating"),)
     rests_on = (_RATING,)
 
     before: Annotated[PartyLevel, Called("Từ")]
@@ -220,6 +229,19 @@ class PartyRating(
     review_cause = "PARTY_RATING_MOVED"
 
     rating: Rating | None = None
+    certified: Mapping[str, int] = field(default_factory=dict)
+    """By unit, the position of its certificate, until the rating is cancelled."""
+
+    @property
+    def dropped(self) -> list[str]:
+        """Return the certified units that a later rating left out."""
+        return [unit for unit in self.certified if self.rating and unit not in self.rating.covers]
+
+    @property
+    def first_rated(self) -> AnyRecorded | None:
+        """Return the event since which there has been a rating without a break."""
+        since = takewhile(lambda r: type(r.facts) is not PartyRatingCancelled, self.past[::-1])
+        return next(reversed([*since]), None)
 
     def record(  # noqa: PLR0913 — each is a fact of the event
         self,
@@ -250,6 +272,7 @@ class PartyRating(
         with faults.at():
             _units(covers, "covers")
         faults.refuse()
+        rated_by_body, evaluator = self._rater(rated_by, rated_by_body, evaluator)
         return PartyRatingRecorded(
             level=level,
             status=status,
@@ -284,6 +307,7 @@ class PartyRating(
         paper = faults.paper(document, "điều chỉnh xếp loại")
         why = faults.reason(reason, "điều chỉnh xếp loại")
         faults.refuse()
+        rated_by_body, evaluator = self._rater(rated_by, rated_by_body, evaluator)
         return PartyRatingRevised(
             before=standing.level,
             after=level,
@@ -321,6 +345,15 @@ class PartyRating(
             before=standing.level, covers=standing.covers, document=paper, reason=why
         )
 
+    def _rater(
+        self, name: str, body: str | None, evaluator: Rater | None
+    ) -> tuple[str | None, Rater | None]:
+        """Return what is said of a rating body; if nothing is, what its last rating said."""
+        was = self.rating
+        if was and not (body or evaluator) and was.rated_by.casefold() == name.casefold():
+            return was.rated_by_body, was.evaluator
+        return body, evaluator
+
     def _standing(self, act: str) -> Rating:
         if self.rating is None:
             raise WrongStage(f"chưa có xếp loại để {act}", under=PROVIDED)
@@ -348,6 +381,7 @@ class PartyRating(
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Return the rating after one more event."""
+        certified = self.certified
         match recorded.facts:
             case PartyRatingRecorded() as e:
                 rating = _rating(e, e.level)
@@ -355,12 +389,14 @@ class PartyRating(
                 rating = _rating(e, e.after, *(self.rating.positions if self.rating else ()))
             case PartyRatingCoverageCertified(units=units) if self.rating:
                 rating = replace(self.rating, covers=(*self.rating.covers, *units))
+                certified = {**certified, **dict.fromkeys(units, recorded.position)}
             case PartyRatingCancelled():
-                return replace(self, rating=None)
+                return replace(self, rating=None, certified={})
             case _:
                 return self
         positions = (*rating.positions, recorded.position)
-        return replace(self, rating=replace(rating, positions=positions, order=recorded.order))
+        rating = replace(rating, positions=positions, order=recorded.order)
+        return replace(self, rating=rating, certified=certified)
 
 
 def _rating(

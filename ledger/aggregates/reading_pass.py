@@ -43,6 +43,7 @@ class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa đ�
     """A program may read feeds and reports until a day; only the hash of its secret is kept."""
 
     identity = ("number",)
+    sets = ()
     rests_on = ()
 
     number: PassNumber
@@ -59,6 +60,7 @@ class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khó
     """A reading pass was revoked."""
 
     identity = ("number",)
+    sets = ()
     rests_on = ()
 
     number: PassNumber

@@ -10,6 +10,7 @@ from typing import Self
 
 from ledger.kernel.events import AnyRecorded, Event, State
 from ledger.kernel.refusals import WrongStage
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import Document
 from ledger.kernel.values import DocumentRef
 
@@ -20,6 +21,7 @@ class SharingAgreed(Event, topic=AGREED, called="đồng ý gửi số liệu"):
     """The ledger's reporting tables may be copied to the shared reporting database."""
 
     identity = ()
+    sets = (Sets("sharing", by_paper=False),)
     rests_on = ()
 
     document: Document | None = None
@@ -33,6 +35,7 @@ class SharingWithdrawn(Event, topic="report-sharing.withdrawn.v1", called="thôi
     """Nothing more is copied to the shared reporting database, and what is there is removed."""
 
     identity = ()
+    sets = (Sets("sharing", by_paper=False),)
     rests_on = ()
 
     document: Document | None = None

@@ -23,6 +23,7 @@ from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field
 
+from ledger.aggregates.paper import same_numbered
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.dependence import needs
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
@@ -114,6 +115,7 @@ class ReprimandBatchForwarded(
 
     happened = "sent_on"
     identity = ()
+    sets = ()
     rests_on = ()
 
     month: Month
@@ -164,6 +166,7 @@ class ReprimandDocumentWithdrawn(
     """
 
     identity = ("code",)
+    sets = ()
     rests_on = (needs(ReprimandBatchForwarded, why="thu hồi văn bản ghi tại sự kiện số {}"),)
 
     code: PaperCode
@@ -358,15 +361,13 @@ def places_of(
 ) -> tuple[tuple[str, str], ...]:
     """Return every place where a document is, withdrawn or not: the batch's stream and the code.
 
-    Empty if the reference is incomplete, because the document cannot be identified then.
+    Empty if the reference has no number, because the document cannot be identified then.
     """
-    if (key := document.key()) is None:
-        return ()
     return tuple(
         (batch.stream, code)
         for batch in batches
         for code, paper in batch.documents.items()
-        if paper.document.key() == key
+        if same_numbered(document, paper.document)
     )
 
 

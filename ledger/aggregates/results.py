@@ -98,6 +98,7 @@ class ResultRecorded(Event, topic="results.recorded.v1", called="ghi thành tíc
     """A unit's result of one year was taken from a paper; `code` is the regulation's, if any."""
 
     identity = ("year", "kind", "name")
+    sets = ()
     rests_on = (mentions("results.cancelled", same=(("year", "year"),)),)
 
     unit: UnitCode
@@ -125,6 +126,7 @@ class ResultCancelled(Event, topic="results.cancelled.v1", called="hủy thành 
 
     goes_back = ("result",)
     identity = ("result",)
+    sets = ()
     rests_on = ()
 
     result: ResultMeant

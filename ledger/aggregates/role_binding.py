@@ -54,6 +54,7 @@ class RoleGranted(Event, topic="role.granted.v1", called="giao vai trò"):
     """
 
     identity = ("body", "role")
+    sets = ()
     rests_on = (mentions("role.ended"),)
 
     body: BodyOfRole
@@ -79,6 +80,7 @@ class RoleEnded(Event, topic="role.ended.v1", called="thôi vai trò"):
     """The person may no longer act in a role; `to_day` was the last day."""
 
     identity = ("body", "role")
+    sets = ()
     rests_on = (*steps("role.granted"),)
 
     body: BodyOfRole
@@ -101,6 +103,7 @@ class AdministratorAppointed(
     """The owner of the database, and no administrator, gave the role that the next event grants."""
 
     identity = ("body",)
+    sets = ()
     rests_on = ()
 
     body: BodyOfRole

@@ -66,6 +66,7 @@ class SeasonOpened(Event, topic="season.opened.v1", called="mở năm thi đua")
 
     happened = named_from = "starts_on"
     identity = ()
+    sets = ()
     rests_on = ()
     registers = True
     begins = True
@@ -98,6 +99,7 @@ class RegulationAdopted(
     """
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     regulation: RegulationCode
@@ -133,6 +135,7 @@ class SeasonClosed(Event, topic="season.closed.v1", called="kết thúc năm thi
 
     follows = (SeasonOpened,)
     identity = ()
+    sets = ()
     rests_on = (*steps(*follows),)
 
     document: Document | None = None
@@ -153,6 +156,7 @@ class ResultsAggregated(
     """The council, by its standing body, reported the clusters' results to the district (C.2-2)."""
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     clusters: Annotated[tuple[ClusterCode, ...], Field(min_length=1)]

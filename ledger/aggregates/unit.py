@@ -94,6 +94,7 @@ class UnitRegistered(Event, topic="unit.registered.v1", called="đăng ký đơn
 
     named_from = "from_day"
     identity = ()
+    sets = ()
     rests_on = ()
     registers = True
     begins = True
@@ -115,6 +116,7 @@ class UnitRenamed(Renamed, topic="unit.renamed.v1", called="đổi tên đơn v�
     """The unit was renamed by a document, effective from a date."""
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     document: Document
@@ -137,6 +139,7 @@ class UnitDissolved(
 
     noun = "Đơn vị"
     identity = ()
+    sets = ()
     rests_on = ()
 
     def concerns(self) -> tuple[str, ...]:
@@ -154,6 +157,7 @@ class UnitDivided(
 
     noun = "Đơn vị"
     identity = ()
+    sets = ()
     rests_on = ()
 
     def concerns(self) -> tuple[str, ...]:
@@ -168,6 +172,7 @@ class UnitInherited(
 
     noun = "Đơn vị"
     identity = ()
+    sets = ()
     rests_on = ()
 
     def concerns(self) -> tuple[str, ...]:

@@ -257,6 +257,8 @@ def eligibility_command(
         say(before.says + (f"; xếp loại: {before.grade.says}" if before.grade else ""))
         for verdict in before.verdicts:
             _say_verdict(verdict, earlier)
+    for conflict in answer.conflicts:
+        say(f"Căn cứ cần đối chiếu: {conflict.says}")
 
 
 def say_regulation(regulation: str | Regulation, status: str) -> None:

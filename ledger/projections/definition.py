@@ -12,8 +12,8 @@ from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parent.parent
 MAKES_ROWS = (
-    "kernel/values.py", "kernel/events.py", "kernel/actors.py", "aggregates", "projections",
-    "rulebook",
+    "kernel/values.py", "kernel/events.py", "kernel/actors.py", "kernel/setting.py", "aggregates",
+    "projections", "rulebook",
 )  # fmt: skip
 """The parts of the package that the rows depend on."""
 

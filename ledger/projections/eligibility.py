@@ -5,28 +5,35 @@ are computed from both at each query, under the season's regulation, and never s
 always up to date.
 """
 
-import json
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
 from functools import lru_cache
-from typing import Any, ClassVar, NamedTuple, get_args
+from typing import Any, ClassVar, NamedTuple, TypeVar, get_args
 
+from msgspec import Struct, json
 from psycopg import Connection
 
-from ledger.aggregates.conduct import Conduct, counting
+from ledger.aggregates.conduct import (
+    Conduct,
+    DisciplineRecorded,
+    InspectionOpened,
+    ShortcomingFound,
+    counting,
+)
 from ledger.aggregates.grade import UnitGrade, grade_stream
-from ledger.aggregates.matter import Matters
-from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.matter import MatterOpened, Matters
+from ledger.aggregates.party_rating import PartyRating, Status
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.event_rows import BEGINNING
 from ledger.journal.journal import Cut, Journal
-from ledger.journal.mapper import canonical
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.terms import Layer
 from ledger.projections.directory import Contents, StateDraft
+from ledger.projections.inversions import day_on_paper
+from ledger.projections.marks import EVERY
 from ledger.projections.past import NOW, Stood
 from ledger.projections.projection import Projection, RowBuilder, Table, in_memory, kind_of
 from ledger.projections.scores import SCORE, CardDraft
@@ -41,7 +48,8 @@ from ledger.rulebook.case import (
     VerifiedMatter,
 )
 from ledger.rulebook.eligibility import CaseVerdict, assess_each, assess_level
-from ledger.rulebook.regulation import DEFAULT, Regulation, RequestedAward, regulation
+from ledger.rulebook.raters import Rater
+from ledger.rulebook.regulation import DEFAULT, PartyLevel, Regulation, RequestedAward, regulation
 
 FACT = Table(
     "eligibility_fact",
@@ -63,126 +71,204 @@ NOTHING_SAID = "{}"
 """The content of a stream's row for a unit that it no longer concerns."""
 
 
-class ConductFacts(StateDraft[Conduct]):
+class InForce(NamedTuple):
+    """A regulation and the day from which it is in force."""
+
+    since: date
+    regulation: str
+
+
+class RatingFact(NamedTuple):
+    """A party rating that counts for a unit; by the event at `certificate`, if that is given."""
+
+    organisation: str
+    level: PartyLevel
+    status: Status
+    as_of: date
+    rated_by: Rater | None
+    certificate: int | None
+    positions: tuple[int, ...]
+    order: tuple[int, int]
+
+    def precedence(self) -> tuple[bool, tuple[int, int]]:
+        """Return its rank among a unit's ratings: official above provisional, then the latest."""
+        return self.status == "OFFICIAL", self.order
+
+
+class ReplacementFact(NamedTuple):
+    """The assessment that the council accepts instead of a party rating."""
+
+    level: PartyLevel
+    positions: tuple[int, ...]
+
+
+class FactPeriod(NamedTuple):
+    """The first and the last day of the ground that begins at a position."""
+
+    position: int
+    since: date
+    until: date
+
+
+class ConductGrounds(NamedTuple):
+    """The grounds of a conduct record that count."""
+
+    shortcomings: tuple[Shortcoming, ...] = ()
+    inspections: tuple[Inspection, ...] = ()
+    disciplines: tuple[Discipline, ...] = ()
+    prosecutions: tuple[ProsecutionCase, ...] = ()
+    confirmed: tuple[Confirmation, ...] = ()
+    replacement: ReplacementFact | None = None
+
+
+class StreamFacts(Struct, frozen=True, omit_defaults=True):
+    """What one stream says of a unit or a season. SQL reads `grade` and `adopted` from its JSON."""
+
+    rating: RatingFact | None = None
+    conduct: ConductGrounds | None = None
+    matters: tuple[VerifiedMatter, ...] = ()
+    periods: tuple[FactPeriod, ...] = ()
+    grade: str | None = None
+    graded_at: tuple[int, ...] = ()
+    adopted: tuple[InForce, ...] | None = None
+    days: tuple[date, date] | None = None
+
+
+_NOTHING, _NO_CONDUCT = StreamFacts(), ConductGrounds()
+said_in = lru_cache(maxsize=4_096)(json.Decoder(StreamFacts).decode)
+"""Return what a row says; nothing in it may have to be erased."""
+S = TypeVar("S", bound=State)
+
+
+class _FactDraft(StateDraft[S]):
+    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {FACT.name: (NOTHING_SAID,)}
+    tables: ClassVar[tuple[Table, ...]] = (FACT,)
+
+    def __init__(self, stream: str) -> None:
+        super().__init__(stream)
+        self._events: dict[int, AnyRecorded] = {}
+
+    def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
+        self._events[recorded.position] = recorded
+        season, said = self.path[1], self.said().items()
+        return {FACT.name: {(season, u, self.stream): (json.encode(f).decode(),) for u, f in said}}
+
+    def said(self) -> Mapping[str, StreamFacts]:
+        """Return what the state says, by unit."""
+        raise NotImplementedError(type(self).__name__)
+
+    def periods(self, grounds: Iterable[Sequence[int]]) -> tuple[FactPeriod, ...]:
+        """Return the periods of the grounds with these events, as far as anybody gave days."""
+        days = {at[0]: [d for p in at for d in _days(self._events[p]) if d] for at in grounds}
+        return tuple(FactPeriod(at, min(its), max(its)) for at, its in days.items() if its)
+
+
+def _days(recorded: AnyRecorded) -> tuple[date | None, ...]:
+    match recorded.facts:
+        case InspectionOpened(opened_on=day) | MatterOpened(opened_on=day):
+            return (day, date.max) if recorded.dated or day != recorded.on else ()
+        case ShortcomingFound(occurred_on=date() as day):
+            return (day,)
+        case DisciplineRecorded() as e if decided := day_on_paper(recorded):
+            return e.offence_from, e.offence_to, decided
+    return (day_on_paper(recorded),)
+
+
+class ConductFacts(_FactDraft[Conduct]):
     """What a conduct record says."""
 
     kind = Conduct
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {FACT.name: (NOTHING_SAID,)}
-    tables: ClassVar[tuple[Table, ...]] = (FACT,)
 
-    def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return the effective grounds, with the positions of their events.
-
-        What was said of a fact that never was says nothing by itself.
-        """
-        del recorded
+    def said(self) -> Mapping[str, StreamFacts]:
+        """Return the grounds that count, with the positions of their events."""
         c = self.state
         if not (c.codes or c.confirmed):
-            return {FACT.name: {}}
-        replacement = counting(c.replacements)
-        facts: dict[str, Any] = {
-            "shortcomings": [[g.kind, g.positions] for g in counting(c.shortcomings)],
-            "inspections": [
-                [
-                    g.signs_of_violation,
-                    g.status,
-                    [g.exception.authority, g.exception.document, [g.exception.position]]
-                    if g.exception
-                    else None,
-                    g.positions,
-                ]
-                for g in counting(c.inspections)
-            ],
-            "disciplines": [
-                [g.leader, g.form, g.positions, *([g.post == "CHIEF"] if g.post else [])]
-                for g in counting(c.disciplines)
-            ],
-            "prosecutions": [[g.stage, g.ended, g.positions] for g in counting(c.prosecutions)],
-            "replacement": [replacement[-1].level, replacement[-1].positions]
-            if replacement
-            else None,
-        }
-        if c.confirmed:
-            facts["confirmed"] = [[code, *answer] for code, answer in c.confirmed.items()]
-        season, unit = self.path[1], self.path[2]
-        return {FACT.name: {(season, unit, self.stream): (_as_json(facts),)}}
+            return {}
+        inspections = (
+            Inspection(
+                g.signs_of_violation,
+                g.status,
+                DeferralException(e.authority, e.document, (e.position,))
+                if (e := g.exception)
+                else None,
+                g.positions,
+            )
+            for g in counting(c.inspections)
+        )
+        disciplines = (
+            Discipline(g.leader, g.form, g.positions, g.post == "CHIEF" if g.post else None)
+            for g in counting(c.disciplines)
+        )
+        replacements = counting(c.replacements)[-1:]
+        grounds = ConductGrounds(
+            tuple(Shortcoming(g.kind, g.positions) for g in counting(c.shortcomings)),
+            tuple(inspections),
+            tuple(disciplines),
+            tuple(ProsecutionCase(g.stage, g.ended, g.positions) for g in counting(c.prosecutions)),
+            tuple(Confirmation(code, so, (at,)) for code, (so, at) in c.confirmed.items()),
+            next((ReplacementFact(g.level, g.positions) for g in replacements), None),
+        )
+        effective = (
+            *counting(c.shortcomings), *counting(c.disciplines), *replacements,
+            *(g for g in counting(c.prosecutions) if g.ended in {None, "CONVICTED"}),
+            *(g for g in counting(c.inspections) if g.may_be_excepted),
+        )  # fmt: skip
+        periods = self.periods(g.positions for g in effective)
+        return {c.unit: StreamFacts(conduct=grounds, periods=periods)}
 
 
-class MatterFacts(StateDraft[Matters]):
+class MatterFacts(_FactDraft[Matters]):
     """What is or was being verified about a unit."""
 
     kind = Matters
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {FACT.name: (NOTHING_SAID,)}
-    tables: ClassVar[tuple[Table, ...]] = (FACT,)
 
-    def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
+    def said(self) -> Mapping[str, StreamFacts]:
         """Return the matters with the positions of their events."""
-        del recorded
-        if not self.state.matters:
-            return {FACT.name: {}}
-        found = [[m.kind, m.violation, m.positions] for m in self.state.matters.values()]
-        season, unit = self.path[1], self.path[2]
-        return {FACT.name: {(season, unit, self.stream): (_as_json({"matters": found}),)}}
+        matters = tuple(
+            VerifiedMatter(m.kind, m.violation, m.positions) for m in self.state.matters.values()
+        )
+        periods = self.periods(m.positions for m in matters if m.violation is None)
+        return {self.path[2]: StreamFacts(matters=matters, periods=periods)} if matters else {}
 
 
-class GradeFacts(StateDraft[UnitGrade]):
+class GradeFacts(_FactDraft[UnitGrade]):
     """The grade that was decided for a unit."""
 
     kind = UnitGrade
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {FACT.name: (NOTHING_SAID,)}
-    tables: ClassVar[tuple[Table, ...]] = (FACT,)
 
-    def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
+    def said(self) -> Mapping[str, StreamFacts]:
         """Return the grade with the position of its decision."""
-        del recorded
-        if self.state.decided is None:
-            return {FACT.name: {}}
-        facts = {"grade": self.state.decided.grade, "graded_at": [self.state.position]}
-        return {FACT.name: {(self.path[1], self.path[2], self.stream): (_as_json(facts),)}}
+        decided, at = self.state.decided, self.state.position
+        return {self.path[2]: StreamFacts(grade=decided.grade, graded_at=(at,))} if decided else {}
 
 
-class RatingFacts(StateDraft[PartyRating]):
+class RatingFacts(_FactDraft[PartyRating]):
     """What a party rating says of each unit it covers."""
 
     kind = PartyRating
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {FACT.name: (NOTHING_SAID,)}
-    tables: ClassVar[tuple[Table, ...]] = (FACT,)
 
-    def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
+    def said(self) -> Mapping[str, StreamFacts]:
         """Return the rating for each unit."""
-        del recorded
-        rating = self.state.rating
-        if rating is None:
-            return {FACT.name: {}}
-        facts: dict[str, Any] = {
-            "rating": rating.level,
-            "status": rating.status,
-            "positions": rating.positions,
-            "order": rating.order,
-        }
-        if rating.evaluator is not None:
-            facts["rated_by"] = rating.evaluator
-        contents = _as_json(facts)
-        return {
-            FACT.name: {(self.path[1], unit, self.stream): (contents,) for unit in rating.covers}
-        }
+        if (r := self.state.rating) is None:
+            return {}
+        fact = RatingFact(
+            self.path[2], r.level, r.status, r.as_of, r.evaluator, None, r.positions, r.order
+        )
+        certified = self.state.certified
+        return {u: StreamFacts(fact._replace(certificate=certified.get(u))) for u in r.covers}
 
 
-class SeasonFacts(StateDraft[Season]):
+class SeasonFacts(_FactDraft[Season]):
     """Under which regulations the season's verdicts are, each from its day; the season's days."""
 
     kind = Season
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {FACT.name: (NOTHING_SAID,)}
-    tables: ClassVar[tuple[Table, ...]] = (FACT,)
 
-    def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
+    def said(self) -> Mapping[str, StreamFacts]:
         """Return every regulation adopted, each with the day from which it is in force."""
-        del recorded
-        adopted = [[r.from_day.isoformat(), r.regulation] for r in self.state.regulations]
+        adopted = tuple(InForce(r.from_day, r.regulation) for r in self.state.regulations)
         first, last = self.state.starts_on, self.state.ends_on
-        days = [first.isoformat(), last.isoformat()] if first and last else None
-        contents = _as_json({"adopted": adopted, "days": days})
-        return {FACT.name: {(self.path[1], SEASON_ITSELF, self.stream): (contents,)}}
+        days = (first, last) if first and last else None
+        return {SEASON_ITSELF: StreamFacts(adopted=adopted, days=days)}
 
 
 DRAFTS: dict[str, type[RowBuilder]] = {
@@ -193,13 +279,6 @@ DRAFTS: dict[str, type[RowBuilder]] = {
     "season": SeasonFacts,
 }
 ELIGIBILITIES = Projection("eligibility", (FACT,), DRAFTS)
-
-
-class InForce(NamedTuple):
-    """A regulation and the day from which it is in force."""
-
-    since: date
-    regulation: str
 
 
 class UnitCase(NamedTuple):
@@ -235,6 +314,8 @@ class KnownFacts(NamedTuple):
     zero: bool | None = False
     own: Decimal | None = None
     """The total of the self-score."""
+    marks: Sequence[tuple[str, str]] = ()
+    """The streams in which its grounds may conflict, each with its periods as JSON."""
 
 
 NOTHING_KNOWN = KnownFacts(None, None, 0, 0, ())
@@ -246,86 +327,52 @@ def case(known: KnownFacts, on: date | None = None) -> UnitCase:
     Without a day, under the last one adopted, which holds at the season's end. A day before the
     first one's goes by the first.
     """
-    found: dict[str, Any] = {}
-    ratings: list[Mapping[str, Any]] = []
-    position = known.moved
+    rating: RatingFact | None = None
+    conduct, matters, position = _NO_CONDUCT, _NOTHING.matters, known.moved
+    season = graded = _NOTHING
     for text, moved_at in known.facts:
-        said = _said(text)
+        said = said_in(text)
         position = max(position, moved_at)
-        if "rating" in said:
-            ratings.append(said)
-        else:
-            found.update(said)
-    rating, rested_on, rated_by = _rating(ratings, found.get("replacement"))
+        if said.rating and (rating is None or rating.precedence() < said.rating.precedence()):
+            rating = said.rating
+        conduct, matters = said.conduct or conduct, said.matters or matters
+        season, graded = season if said.adopted is None else said, said if said.grade else graded
+    rated = rating or conduct.replacement
     facts = Facts(
         requested="CITY_MERIT",
         points=known.points,
-        party_rating=rating,
-        shortcomings=found.get("shortcomings", ()),
-        inspections=found.get("inspections", ()),
-        disciplines=found.get("disciplines", ()),
-        prosecutions=found.get("prosecutions", ()),
+        party_rating=rated.level if rated else None,
+        shortcomings=conduct.shortcomings,
+        inspections=conduct.inspections,
+        disciplines=conduct.disciplines,
+        prosecutions=conduct.prosecutions,
         points_provisional=known.layer != "COUNCIL",
         points_positions=(known.at,) if known.at else (),
-        party_positions=rested_on,
-        rated_by=rated_by,
-        matters=found.get("matters", ()),
+        party_positions=rated.positions if rated else (),
+        rated_by=rating.rated_by if rating else None,
+        matters=matters,
         scale=known.scale,
         zero=known.zero,
         no_self_score=bool(known.at)
         and (known.layer is None or (known.scale is not None and known.own is None)),
-        confirmed=found.get("confirmed", ()),
+        confirmed=conduct.confirmed,
         must_confirm=True,
-        grade=found.get("grade"),
-        grade_positions=found.get("graded_at", ()),
+        grade=graded.grade,
+        grade_positions=graded.graded_at,
     )
-    adopted: tuple[InForce, ...] = found.get("adopted", ())
+    adopted = season.adopted or ()
     begun = adopted if on is None else [a for a in adopted if a.since <= on]
     last = max(len(begun), min(1, len(adopted)))
     now, previous = (adopted[i] if i >= 0 else None for i in (last - 1, last - 2))
     return UnitCase(
         facts,
         known.layer,
-        now.regulation if now else found.get("regulation") or DEFAULT,
+        now.regulation if now else DEFAULT,
         position,
         now.since if now else None,
         previous,
-        _day_of_season(found.get("days"), on),
+        _day_of_season(season.days, on),
     )
-
-
-def _exception(approved: Sequence[Any] | None) -> DeferralException | None:
-    if approved is None:
-        return None
-    authority, document, positions = approved
-    return DeferralException(authority, document, tuple(positions))
-
-
-_READ: Mapping[str, Callable[[Any], Any]] = {
-    "shortcomings": lambda rows: tuple(Shortcoming(kind, tuple(p)) for kind, p in rows),
-    "inspections": lambda rows: tuple(
-        Inspection(signs, status, _exception(e), tuple(p)) for signs, status, e, p in rows
-    ),
-    "disciplines": lambda rows: tuple(
-        Discipline(leader, f, tuple(p), *chief) for leader, f, p, *chief in rows
-    ),
-    "confirmed": lambda rows: tuple(Confirmation(code, so, (at,)) for code, so, at in rows),
-    "prosecutions": lambda rows: tuple(ProsecutionCase(s, ended, tuple(p)) for s, ended, p in rows),
-    "matters": lambda rows: tuple(VerifiedMatter(kind, v, tuple(p)) for kind, v, p in rows),
-    "graded_at": tuple,
-    "adopted": lambda rows: tuple(InForce(date.fromisoformat(day), r) for day, r in rows),
-    "days": lambda days: days and tuple(map(date.fromisoformat, days)),
-}
-"""How a row's facts become what the rules take; other values stay as they are."""
-
-
-@lru_cache(maxsize=4_096)
-def _said(text: str) -> Mapping[str, Any]:
-    """Return what a row says; nothing in it may have to be erased."""
-    return {
-        name: _READ[name](value) if name in _READ else value
-        for name, value in json.loads(text).items()
-    }
 
 
 def _day_of_season(days: tuple[date, date] | None, on: date | None) -> date | None:
@@ -333,21 +380,6 @@ def _day_of_season(days: tuple[date, date] | None, on: date | None) -> date | No
         return on
     first, last = days
     return last if on is None else min(max(on, first), last)
-
-
-def _rating(
-    ratings: list[Mapping[str, Any]], replacement: list[Any] | None
-) -> tuple[Any, tuple[int, ...], Any]:
-    """Return the effective rating, its events, and who rated.
-
-    An official one before a provisional one, the latest of them.
-    """
-    if ratings:
-        said = max(ratings, key=lambda one: (one["status"] == "OFFICIAL", one["order"]))
-        return said["rating"], tuple(said["positions"]), said.get("rated_by")
-    if replacement:
-        return replacement[0], tuple(replacement[1]), None
-    return None, (), None
 
 
 def verdicts(of: UnitCase, under: Regulation | None = None) -> Iterator[tuple[str, CaseVerdict]]:
@@ -425,6 +457,7 @@ class Now(NamedTuple):
     """False if no disagreement of the season is about one of the units, at present."""
 
 
+_NO_CARD = (None, None, 0, 0, None, False, None)
 _NOW = (
     "select h.position, coalesce(e.recorded_at, {beginning}),"
     " exists (select from reading.dispute d where d.season = %(season)s and d.unit {of}),"
@@ -435,6 +468,9 @@ _NOW = (
     "  from {{at}}score s where s.season = %(season)s and s.unit {of}"
     " union all select f.unit, null, null, null, f.position, f.facts, null, null, null"
     "  from {{at}}eligibility_fact f where f.season = %(season)s and f.unit {about}"
+    " union all select m.unit, null, m.source, null, null, m.periods, null, null, null"
+    "  from {{at}}ground_mark m where m.unit {about} and m.periods is not null"
+    "  and (m.season = '' or m.season = %(season)s)"
     ") k on true"
 )
 # PostgreSQL plans the query for one unit once, but a query with a list every time.
@@ -462,8 +498,12 @@ def known_now(
     rows = cursor.fetchall()
     cards: dict[str, tuple[Any, ...]] = {}
     facts: dict[str, list[tuple[str, int]]] = {}
+    marks: dict[str, list[tuple[str, str]]] = {}
     said: set[str] = set()
     for _, _, _, unit, figure, layer, rests_on, moved, contents, scale, zero, own in rows:
+        if contents and layer:  # a mark has its source in that column
+            marks.setdefault(unit, []).append((layer, contents))
+            continue
         if contents is not None:
             facts.setdefault(unit, []).append((contents, moved))
         elif unit is not None:
@@ -474,11 +514,8 @@ def known_now(
     known: dict[str, KnownFacts] = {}
     for unit in dict.fromkeys([*cards, *facts]):
         if unit in said:
-            points, layer, at, moved, *more = cards.get(unit, (None, None, 0, 0))
+            points, layer, at, moved, scale, zero, own = cards.get(unit, _NO_CARD)
             about = [*facts.get(unit, []), *of_season]
-            known[unit] = KnownFacts(points, layer, at, moved, about, *more)
+            marked = [*marks.get(unit, ()), *marks.get(EVERY, ())]
+            known[unit] = KnownFacts(points, layer, at, moved, about, scale, zero, own, marked)
     return Now(known, *rows[0][:3])
-
-
-def _as_json(facts: Mapping[str, Any]) -> str:
-    return canonical(facts).decode()

@@ -32,6 +32,7 @@ _STREAM_OF = {
     "score": "'scorecard/' || season || '/' || unit",
     "score_line": "'scorecard/' || season || '/' || unit",
     "eligibility_fact": "source",
+    "ground_mark": "source",
     "dispute": "'dispute/' || season || '/' || code",
     "award": "'award/' || season || '/' || unit",
 }

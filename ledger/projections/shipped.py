@@ -9,6 +9,7 @@ from ledger.projections.disputes import DISPUTES
 from ledger.projections.eligibility import ELIGIBILITIES
 from ledger.projections.events import EVENTS
 from ledger.projections.history import HISTORIES
+from ledger.projections.marks import MARKS
 from ledger.projections.projection import Projection
 from ledger.projections.reprimands import REPRIMANDS
 from ledger.projections.scores import SCORES
@@ -25,6 +26,7 @@ PROJECTIONS: tuple[Projection, ...] = (
     SEARCH,
     CRITERIA,
     REPRIMANDS,
+    MARKS,
 )
 
 

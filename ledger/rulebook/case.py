@@ -10,7 +10,6 @@ from ledger.rulebook.raters import Rater
 from ledger.rulebook.regulation import (
     DisciplineForm,
     InspectionStatus,
-    MatterKind,
     PartyLevel,
     ProsecutionOutcome,
     ProsecutionStage,
@@ -68,7 +67,7 @@ class ProsecutionCase(NamedTuple):
 class VerifiedMatter(NamedTuple):
     """A matter that is or was being verified; `violation`: what was concluded, None while open."""
 
-    kind: MatterKind
+    kind: str
     violation: bool | None = None
     positions: Positions = ()
 

@@ -292,10 +292,14 @@ def test_a_term_that_began_after_a_mistaken_ending_stays_and_is_named(office):
 
 def test_a_revision_that_is_taken_back_does_not_make_its_rating_the_later_of_two(office):
     office.rated(A)
-    office.rated(LAST, "NOT_COMPLETED")
+    office.rated(LAST)
     of = {"season": "2024", "document": PAPER}
     certified = {"units": [A], "certified_by": "Quận ủy"}
     office.put("party-rating.certify-coverage", PARTY, organisation=f"DB-{LAST}", **certified, **of)
+    office.put(
+        "party-rating.revise", PARTY, organisation=f"DB-{LAST}", level="NOT_COMPLETED",
+        seen="EXCELLENT", rated_by="Quận ủy", reason="xét lại", **of,
+    )  # fmt: skip
     office.submitted(A)
     before = office.eligibility(A, "CITY_FLAG")
     revised = {"organisation": f"DB-{A}", "level": "GOOD", "seen": "EXCELLENT", "reason": "xét lại"}

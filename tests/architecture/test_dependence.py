@@ -10,7 +10,7 @@ KINDS = {t.rpartition(".")[0]: k for t, k in TOPICS.items() if k.__module__.star
 
 @pytest.mark.parametrize("kind", KINDS.values(), ids=KINDS)
 def test_an_event_says_what_it_is_about_and_what_it_rests_on(kind):
-    assert {"identity", "rests_on"} <= vars(kind).keys()
+    assert {"identity", "sets", "rests_on"} <= vars(kind).keys()
     assert {*kind.identity, *kind.as_known} <= kind.model_fields.keys() - {*kind.erasable}
     for on in kind.rests_on:
         assert "{}" in on.why

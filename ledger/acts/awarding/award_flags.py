@@ -3,12 +3,13 @@
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
+from functools import partial
 from itertools import groupby
 from typing import Any, NamedTuple, cast
 
 from ledger.acts.context import ActContext
 from ledger.acts.scoring.recomputing import Histories, imagined, may_move, versions, with_events
-from ledger.aggregates.award import Award, Level, ReviewCause
+from ledger.aggregates.award import Award, AwardDecided, Level, ReviewCause
 from ledger.aggregates.award import Verdict as Relied
 from ledger.aggregates.award.award import Decision
 from ledger.aggregates.conduct import Conduct
@@ -21,8 +22,14 @@ from ledger.aggregates.season import Season
 from ledger.journal.journal import Act
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event
 from ledger.projections.eligibility import NOTHING_KNOWN, UnitCase, case, known_in_memory
+from ledger.projections.inversions import days_of
 from ledger.projections.projection import kind_of
-from ledger.questions.awarding.award_grounds import corrected_total, relied
+from ledger.questions.awarding.award_grounds import (
+    case_without,
+    corrected_total,
+    facts_after,
+    relied,
+)
 from ledger.rulebook.regulation import Regulation
 
 CAUSES = {k: cast("ReviewCause", s.review_cause) for k, s in STREAMS.items() if s.review_cause}
@@ -55,15 +62,62 @@ def case_of(season: str, unit: str, histories: Histories, on: date) -> UnitCase:
     return case(known_in_memory(histories, season, unit) or NOTHING_KNOWN, on)
 
 
+class StepVerdict(NamedTuple):
+    """The verdict on an act's day, that from everything known, and the versions relied on.
+
+    `cause` is the first fact of a later day that makes them differ.
+    """
+
+    then: Relied
+    now: Relied
+    cause: AnyRecorded | None
+    relies_on: dict[str, int]
+
+
+def step_verdict(desk: ActContext, season: str, unit: str, level: Level) -> StepVerdict:
+    """Return the verdicts for a nomination, proposal or decision."""
+    histories, on = histories_about(desk, season, unit), desk.mandate.on
+    award = desk.ledger.state(Award, season, unit)
+
+    def without(events: Sequence[AnyRecorded]) -> Relied:
+        of = case_without(histories, award, on, events)
+        return relied(of, level, award, desk.ledger.regulations.by_id(of.regulation))
+
+    later = facts_after(histories, unit, on) if desk.mandate.dated else []
+    then = without(later)
+    now = without(()) if later else then
+    causes = (r for n, r in enumerate(later, 1) if without(later[n:]).differs(then))
+    read = {**versions(histories), award.stream: award.version}
+    return StepVerdict(then, now, next(causes) if now.differs(then) else None, read)
+
+
 def verdict_now(
     desk: ActContext, season: str, unit: str, level: Level
 ) -> tuple[Relied, dict[str, int]]:
     """Return the verdict on a unit from everything known, and the versions it relies on."""
-    histories = histories_about(desk, season, unit)
-    of = case_of(season, unit, histories, desk.mandate.on)
-    award = desk.ledger.state(Award, season, unit)
-    rules = desk.ledger.regulations.by_id(of.regulation)
-    return relied(of, level, award, rules), {**versions(histories), award.stream: award.version}
+    judged = step_verdict(desk, season, unit, level)
+    return judged.now, judged.relies_on
+
+
+def flags_on_late_grants(
+    desk: ActContext, acts: Sequence[Act[Any]], verdicts: Mapping[tuple[str, Level], StepVerdict]
+) -> Iterator[Act[Award]]:
+    """Yield the flags that grants would have, had they been entered before facts of later days."""
+
+    def deciding(nth: int, grant: AnyRecorded, cause: AnyRecorded, now: Relied) -> Act[Award]:
+        def flag(award: Award, first: int) -> Event:
+            return award.after(grant.model_copy(update={"position": first + nth})).flag_review(
+                grant.facts.level, because_of=cause.position, cause=CAUSES[kind_of(cause.stream)],
+                now=now, rules=desk.scope.rules,
+            )  # fmt: skip
+
+        return Act(Award, grant.stream, lambda award: partial(flag, award), on=min(days_of(cause)))
+
+    if any(judged.cause for judged in verdicts.values()):
+        for n, made in enumerate(imagined(desk, acts)):
+            _, now, cause, _ = verdicts[Award.part(made.stream, "unit"), made.facts.level]
+            if cause and type(made.facts) is AwardDecided and made.facts.outcome == "GRANTED":
+                yield deciding(n, made, cause, now)
 
 
 def flags_after(

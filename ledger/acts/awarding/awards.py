@@ -1,14 +1,19 @@
 """Acts on a unit's award (khen thưởng): nominated, proposed, decided, flagged, cancelled.
 
 Nominations, proposals and decisions are recorded even if they break the rules; the event contains
-the verdict at that time. The act relies on every stream from which the verdict was computed.
+the verdict of its day. The act relies on every stream from which the verdict was computed.
 """
 
 from collections.abc import Iterable, Sequence
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import histories_about, verdict_now
+from ledger.acts.awarding.award_flags import (
+    flags_on_late_grants,
+    histories_about,
+    step_verdict,
+    verdict_now,
+)
 from ledger.acts.lookups import cluster_meeting, conflict, roster
 from ledger.acts.needed import NeededWhen, Paper, Reason
 from ledger.acts.offering import AT_CONFERENCE, Offering
@@ -38,7 +43,7 @@ from ledger.aggregates.award.terms import (
 )
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.party_rating import PartyRating
-from ledger.journal.journal import Receipt
+from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
@@ -134,7 +139,7 @@ def nominate(
         under=clause_about("cluster.members"),
         field="unit",
     )
-    verdict, relies_on = verdict_now(desk, season, unit, level)
+    verdict, *_, relies_on = step_verdict(desk, season, unit, level)
     return desk.on(Award, season, unit).decide(
         lambda a: a.nominate(
             level,
@@ -171,7 +176,7 @@ def propose(
 ) -> Receipt:
     """Propose a unit, as the council or the district, or as the standing body for either."""
     must_be_award(desk, level)
-    verdict, relies_on = verdict_now(desk, season, unit, level)
+    verdict, *_, relies_on = step_verdict(desk, season, unit, level)
     return desk.on(Award, season, unit).decide(
         lambda a: a.propose(
             level,
@@ -265,19 +270,22 @@ def decide(
     """
     must_be_award(desk, level)
     who = decider(desk, outcome, level, authority)
-    verdict, relies_on = verdict_now(desk, season, unit, level)
-    return desk.on(Award, season, unit).decide(
+    judged = step_verdict(desk, season, unit, level)
+    deciding = Act(
+        Award,
+        Award.stream_id(season, unit),
         lambda a: a.decide(
             outcome,
             level,
             authority=who,
             document=document,
-            verdict=verdict,
+            verdict=judged.then,
             reason=reason,
             rules=desk.scope.rules,
         ),
-        relies_on=relies_on,
     )
+    flags = flags_on_late_grants(desk, [deciding], {(unit, level): judged})
+    return desk.record([deciding, *flags], relies_on=judged.relies_on)
 
 
 def decider(

@@ -3,13 +3,13 @@
 Each does what the act on one award does, for every line that it names.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Annotated, Any, TypeVar
 
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import verdict_now
+from ledger.acts.awarding.award_flags import StepVerdict, flags_on_late_grants, step_verdict
 from ledger.acts.awarding.award_procedure import (
     DOSSIER,
     PublishedFrom,
@@ -31,7 +31,7 @@ from ledger.acts.needed import NeededWhen, Paper
 from ledger.acts.offering import Offering
 from ledger.acts.rights import COUNCIL, DISTRICT, STANDING_BODY
 from ledger.acts.scoring.support import units_by_cluster
-from ledger.aggregates.award import Award, Level, Received, Verdict
+from ledger.aggregates.award import Award, Level, Received
 from ledger.aggregates.award.procedure_events import StandardFound
 from ledger.aggregates.award.terms import AwardOutcome, FileItems, People, Place, Women
 from ledger.journal.journal import Act, Receipt
@@ -253,7 +253,7 @@ def propose_all(
     verdicts, relies_on = _verdicts(desk, season, lines)
 
     def proposing(award: Award, line: ProposalOfUnit) -> Event:
-        verdict = verdicts[line.unit, line.level]
+        verdict = verdicts[line.unit, line.level].then
         return award.propose(
             line.level,
             proposer(desk),
@@ -305,12 +305,12 @@ def decide_all(
             line.level,
             authority=who[line],
             document=document,
-            verdict=verdicts[line.unit, line.level],
+            verdict=verdicts[line.unit, line.level].then,
             reason=line.reason,
             rules=desk.scope.rules,
         )
 
-    return _each(desk, season, lines, deciding, relies_on)
+    return _each(desk, season, lines, deciding, relies_on, verdicts=verdicts)
 
 
 def _of_council(desk: Desk, lines: Sequence[UnitAward]) -> None:
@@ -327,13 +327,12 @@ def _of_council(desk: Desk, lines: Sequence[UnitAward]) -> None:
 
 def _verdicts(
     desk: Desk, season: str, lines: Sequence[UnitAward]
-) -> tuple[dict[tuple[str, Level], Verdict], dict[str, int]]:
+) -> tuple[dict[tuple[str, Level], StepVerdict], dict[str, int]]:
     """Return the verdict on each award, and the versions of the streams that they rest on."""
     verdicts, relies_on = {}, dict[str, int]()
     for line in lines:
-        verdict, versions = verdict_now(desk, season, line.unit, line.level)
-        verdicts[line.unit, line.level] = verdict
-        relies_on = {**versions, **relies_on}  # the version read first is the one relied on
+        verdicts[line.unit, line.level] = judged = step_verdict(desk, season, line.unit, line.level)
+        relies_on = judged.relies_on | relies_on  # the version read first is the one relied on
     return verdicts, relies_on
 
 
@@ -344,6 +343,7 @@ def _each(
     decide: Callable[[Award, L], Event],
     relies_on: dict[str, int] | None = None,
     under: str | None = None,
+    verdicts: Mapping[tuple[str, Level], StepVerdict] | None = None,
 ) -> Receipt:
     """Record one decision for each line; a unit's lines are decided together."""
     desk.faults.once(
@@ -366,4 +366,7 @@ def _each(
         return Act(Award, AWARD.format(season=season, unit=unit), decision)
 
     units = dict.fromkeys(line.unit for line in lines)
-    return desk.record([on(unit) for unit in units], relies_on=relies_on)
+    acts = [on(unit) for unit in units]
+    return desk.record(
+        [*acts, *flags_on_late_grants(desk, acts, verdicts or {})], relies_on=relies_on
+    )

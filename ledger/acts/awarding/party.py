@@ -9,12 +9,13 @@ from pydantic import Field
 
 from ledger.acts.act import Desk, act
 from ledger.acts.combined import Combined
+from ledger.acts.days import must_not_precede
 from ledger.acts.faults import of_part
 from ledger.acts.lookups import named_in_words, registered, registered_units
 from ledger.acts.needed import NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.organising.new_codes import NewCodes
-from ledger.acts.organising.registers import cover, register_organisation
+from ledger.acts.organising.registers import cover, covered_elsewhere, register_organisation
 from ledger.acts.rights import FOR_PARTY, PARTY_COMMITTEE, PARTY_INSPECTION, PARTY_ORG_COMMITTEE
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.party_organisation import PartyOrganisation
@@ -38,7 +39,7 @@ from ledger.kernel.terms import AsOfDay, Name, SeasonCode, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, PastDay, Value, viet_day
 from ledger.rulebook.raters import ANY_RATERS, Evaluator, Rater, rater
-from ledger.rulebook.regulation import LevelOfParty, PartyLevel
+from ledger.rulebook.regulation import PARTY_LEVELS, LevelOfParty, PartyLevel
 
 RATING = PartyRating.stream_template
 OF_ORGANISATION = "seasons/{season}/party-organisations/{organisation}"
@@ -75,6 +76,7 @@ def record(  # noqa: PLR0913 — each is a field of the body
     """Record a rating for the units named, by default all the organisation covers on `as_of`.
 
     Only units that it covers that day can be named; others are certified by a separate act (R-18).
+    Those certified for the provisional rating stay covered, unless units are named without them.
     If the rating body is registered, the registers say what it is to the organisation.
     """
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
@@ -296,6 +298,9 @@ def _rated(
     organised = desk.ledger.state(PartyOrganisation, organisation)
     covered = organised.units(paper.as_of)
     strange = [unit for unit in rated.covers if unit not in covered]
+    if strange:
+        certified = desk.ledger.state(PartyRating, season, organisation).certified
+        strange = [unit for unit in strange if unit not in certified]
     desk.faults.check(
         not strange,
         f"ngày {viet_day(paper.as_of)} tổ chức đảng {organisation} không bao gồm "
@@ -312,7 +317,7 @@ def _rated(
             status=paper.status,
             rated_by=paper.rated_by,
             as_of=paper.as_of,
-            covers=rated.covers or covered,
+            covers=rated.covers or [*dict.fromkeys((*covered, *rating.certified))],
             document=paper.document,
             rated_by_body=paper.rated_by_body,
             seen=rated.seen,
@@ -380,12 +385,34 @@ def certify_coverage(
     certified_by: CertifiedBy,
     document: Paper = None,
 ) -> Receipt:
-    """Record a certificate that the current rating covers further units."""
+    """Record a certificate that the current rating covers further units.
+
+    It is refused for a unit that another organisation covers, and whose rating there is another.
+    """
     registered_units(desk, units, "units")
     named_in_words(desk, certified_by, "certified_by", under=clause_about("party.condition"))
-    return desk.on(PartyRating, season, organisation).decide(
-        lambda r: r.certify_coverage(units, certified_by=certified_by, document=document),
-    )
+    state = desk.ledger.state(PartyRating, season, organisation)
+    if (rating := state.rating) and not desk.replays:
+        known = desk.ledger.states(PartyOrganisation)
+        for n, unit in enumerate(units):
+            home = covered_elsewhere(known, organisation, unit, rating.as_of, rating.as_of)
+            its = desk.ledger.state(PartyRating, season, home).rating if home else None
+            if its and unit in its.covers and its.level != rating.level:
+                says = (
+                    f"ngày {viet_day(rating.as_of)} đơn vị {unit} thuộc tổ chức đảng {home}, đã "
+                    f"xếp loại «{PARTY_LEVELS[its.level]}»; nếu đơn vị đã chuyển đi, "
+                    "hãy ghi việc đó trước"
+                )
+                under = clause_about("party.condition")
+                desk.faults.add(Refused(says, under=under, path=("units", n)))
+
+    def decision(state: PartyRating) -> Event:
+        event = state.certify_coverage(units, certified_by=certified_by, document=document)
+        if desk.mandate.dated and (rated := state.first_rated):
+            must_not_precede(desk.mandate.on, rated, field="on")
+        return event
+
+    return desk.on(PartyRating, season, organisation).decide(decision)
 
 
 @act(

@@ -38,6 +38,7 @@ from ledger.acts.correcting.replaying import (
     valid_from,
 )
 from ledger.acts.correcting.requests import acts_that_record, leading
+from ledger.acts.days import overrules
 from ledger.acts.policy import holds_role, require
 from ledger.acts.rights import RECORDER
 from ledger.acts.scope import named_by_stream, scope_of
@@ -66,6 +67,7 @@ from ledger.kernel.refusals import Conflict, Faults, LedgerError, NotAllowed, Re
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import LAST_POSITION, viet_day
 from ledger.ledger import Ledger
+from ledger.projections.inversions import inversions
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import event_view
 from ledger.questions.inspecting.corrected import copies_from, first_acts
@@ -151,7 +153,7 @@ def correct(
             ledger,
             wrong,
             later,
-            lambda there: decide(Desk(there, then, scope, by_meeting=met)),
+            lambda there: decide(Desk(there, then, scope, by_meeting=met, replays=True)),
             present,
         )
     faults.refuse()
@@ -164,6 +166,7 @@ def correct(
         for step in steps:
             rewriting.take(step, is_wrong=step.position in gone)
         rewriting.recompute()
+    _must_keep_the_order(ledger, past)
     rewriting.flag_new_grants()
     acts = rewriting.acts(corrects.reason)
     relies_on = versions(present.read) | past.relied_on(rewriting.near)
@@ -173,6 +176,15 @@ def correct(
     relies_on = in_one_cluster(desk, acts) | relies_on
     receipt = desk.record(acts, relies_on=relies_on, beside=writes, unflagged=awards)
     return receipt._replace(notices=right.notices)
+
+
+def _must_keep_the_order(ledger: Ledger, past: Past) -> None:
+    """Refuse a correction after which an older event overrules a later one, unless it did so."""
+    for stream, stored in ledger.journal.histories([*past.rewritten]).items():
+        known = {one.older.stands_at for one in inversions(standing(stored))}
+        for one in inversions(past.rewritten[stream]):
+            if one.is_impossible and not one.ended_by and one.older.stands_at not in known:
+                raise overrules(one)
 
 
 def _by_meeting(wrong: Steps, *, whole: bool) -> bool | None:

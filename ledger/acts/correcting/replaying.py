@@ -281,7 +281,11 @@ def _request(
         mandate = replace(mandate, by=step.author, on_behalf_of=None)
     scope = scope_named(action, ledger, where, fields, mandate)
     desk = Desk(
-        ledger, mandate, replace(scope, act=action.name), by_meeting=known.get("by_meeting")
+        ledger,
+        mandate,
+        replace(scope, act=action.name),
+        by_meeting=known.get("by_meeting"),
+        replays=True,
     )
     return desk, where, fields
 

@@ -1,5 +1,7 @@
 """Acts on the registers: councils, bodies, units, and party organisations with what they cover."""
 
+from collections.abc import Mapping
+from datetime import date
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
@@ -414,9 +416,7 @@ def cover(
     stream = ORGANISATION_STREAM.format(organisation=organisation)
     known = desk.ledger.states(PartyOrganisation)
     organisations = [other for code, other in known.items() if code != organisation]
-    elsewhere = next(
-        (o.code(1) for o in organisations if o.coverages.clash(unit, from_day, to_day)), None
-    )
+    elsewhere = covered_elsewhere(known, organisation, unit, from_day, to_day)
 
     def decision(o: PartyOrganisation) -> UnitCovered:
         return o.cover(
@@ -434,6 +434,14 @@ def cover(
         decision,
         relies_on={o.stream: o.version for o in organisations},
     )
+
+
+def covered_elsewhere(
+    known: Mapping[str, PartyOrganisation], but: str, unit: str, first: date, last: date | None
+) -> str | None:
+    """Return another organisation that covers a unit on one of some days."""
+    covering = (code for code, one in known.items() if one.coverages.clash(unit, first, last))
+    return next((code for code in covering if code != but), None)
 
 
 @act(

@@ -1,13 +1,14 @@
 """Find reprimand documents, which may be in several batches (R-28).
 
-Two references with the same issuer, number, symbol and year mean the same document. A document in
-two batches is applied to a card once, and is withdrawn if either batch withdraws it.
+A document in two batches (`same_paper`) is applied to a card once, and is withdrawn if either batch
+withdraws it.
 """
 
 from collections.abc import Sequence
 from typing import NamedTuple
 
 from ledger.acts.act import Desk
+from ledger.aggregates.paper import PaperRegister, fate_of
 from ledger.aggregates.reprimand import (
     ReprimandBatch,
     ReprimandDocumentWithdrawn,
@@ -51,7 +52,7 @@ def paper_for(
 ) -> PaperFound:
     """Return a document of a batch that may change a unit's points.
 
-    Refused: it was withdrawn in this or another batch, is not the district's, does not name the
+    Refused: it was recalled or withdrawn anywhere, is not the district's, does not name the
     unit, or is dated in another season than the act's.
     """
     stream = ReprimandBatch.stream_id(season, batch)
@@ -62,9 +63,19 @@ def paper_for(
         named = "batch" if refused.field == "batch" else field
         raise Refused(refused.says, under=refused.under, field=named) from None
     _of_season(desk, paper.document, field)
+    registers = [] if desk.replays else desk.ledger.states(PaperRegister).values()
+    noted = fate_of(paper.document, (noted for register in registers for noted in register.noted))
+    if noted and noted.fate == "RECALLED":
+        says = f"{noted.words()} (sự kiện số {noted.position}), nên không dùng để trừ điểm"
+        raise Refused(says, under=REPRIMANDS, field=field)
     others = batches_known(desk, stream)
     places = [p for p in places_of(others, paper.document) if p != (stream, code)]
     by_stream = {b.stream: b for b in others}
+    if desk.replays:  # older releases took two spellings for two documents, and deducted twice
+        key = paper.document.key()
+        places = [
+            (s, c) for s, c in places if key and by_stream[s].documents[c].document.key() == key
+        ]
     for other, its_code in places:
         if at := by_stream[other].withdrawn.get(its_code):
             raise Refused(

@@ -11,6 +11,7 @@ from ledger.acts.lookups import registered_units, rules
 from ledger.acts.needed import NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.rights import FOR_OFFICE, OFFICE
+from ledger.aggregates.paper import same_paper
 from ledger.aggregates.reprimand import (
     Month,
     NoPapers,
@@ -71,11 +72,13 @@ def forward(
     )  # fmt: skip
     named = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
     registered_units(desk, [unit for _, unit in named], "documents", [n for n, _ in named])
+    twice = (*_entered_twice(desk, documents),)
     if by_month:
         # As one batch first, so that a fault names its document's place in the request.
         decision(ReprimandBatch(stream=ReprimandBatch.stream_id(season, batch)))
         if documents:
-            return desk.record([*_monthly(desk, season, documents, sent_on, direct=direct)])
+            receipt = desk.record([*_monthly(desk, season, documents, sent_on, direct=direct)])
+            return receipt._replace(notices=twice)
     receipt = desk.on(ReprimandBatch, season, batch).decide(decision)
     elsewhere = (
         f"{paper.document.printed} ban hành trong tháng {day:%m/%Y}, nhưng được ghi vào đợt của "
@@ -83,7 +86,19 @@ def forward(
         for paper in documents
         if (day := paper.document.date) and not in_batch_of(month, day, rules(desk))
     )
-    return receipt._replace(notices=(*receipt.notices, *elsewhere))
+    return receipt._replace(notices=(*twice, *elsewhere))
+
+
+def _entered_twice(desk: Desk, documents: PapersForwarded) -> Iterator[str]:
+    """Yield a notice for each document that this batch or another has already."""
+    batches = desk.ledger.states(ReprimandBatch).values() if documents else ()
+    known = [(one, batch_named(b.code(2))) for b in batches for one in b.documents.values()]
+    for new in documents:
+        for one, batch in known:
+            if {*one.units} & {*new.units} and same_paper(one.document, new.document):
+                yield f"{new.document.printed} đã có trong đợt {batch}, chỉ trừ điểm một lần"
+                break
+        known.append((new, "này"))
 
 
 def _monthly(

@@ -21,6 +21,7 @@ from ledger.aggregates.award.wording import SHIPPED_WORDING, EventOnAwards, Word
 from ledger.kernel.dependence import AT_ITS_MEETING, mentions, steps
 from ledger.kernel.events import StatedText
 from ledger.kernel.fields import Called
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import BecauseOf, Conflicted, DecidedAt, Document, Layer, MeetingNamed
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Points, Position, Text, Value, viet
@@ -106,6 +107,7 @@ class AwardNominated(
 
     settles = True
     identity = ("level",)
+    sets = (Sets("nomination", of="own_title", to="level"),)
     rests_on = (AT_ITS_MEETING, mentions("award.nominated", same=()))
     as_known = ("verdict", "contradicts", "wording")
 
@@ -116,6 +118,11 @@ class AwardNominated(
     document: Document | None = None
     conflict: Conflicted = None
     beside: Annotated[bool | None, Called("Danh hiệu xét riêng")] = None
+
+    @property
+    def own_title(self) -> Level | None:
+        """Return the title, if it is one; nominations for all other awards replace each other."""
+        return self.level if self.beside else None
 
     @property
     def against_rules(self) -> bool:
@@ -145,6 +152,7 @@ class AwardProposed(
     """
 
     identity = ("level", "proposed_by")
+    sets = (Sets("proposal", of="level proposed_by", by_paper=False),)
     rests_on = (*steps("award.proposal-returned"),)
     as_known = ("verdict", "contradicts", "wording")
 
@@ -182,6 +190,7 @@ class AwardDecided(
     """The authority granted, refused or postponed an award; `proposed` is the level proposed."""
 
     identity = ("level",)
+    sets = (Sets("decision", of="level", to="outcome"),)
     rests_on = ()
     nature = "DECISION"
     as_known = ("verdict", "contradicts", "wording")
@@ -223,6 +232,7 @@ class AwardReviewFlagged(
     """
 
     identity = ("level", "because_of")
+    sets = (Sets("review", of="level", by_paper=False),)
     rests_on = ()
     nature = "DERIVED"
 
@@ -263,6 +273,7 @@ class AwardReviewClosed(
 
     follows = (AwardDecided,)
     identity = ("level",)
+    sets = (Sets("review", of="level", by_paper=False),)
     rests_on = (*steps(AwardDecided, AwardReviewFlagged),)
 
     level: AwardLevel
@@ -285,6 +296,7 @@ class AwardCancelled(
 
     follows = (AwardDecided,)
     identity = ("level",)
+    sets = (Sets("decision", of="level"),)
     rests_on = (*steps(*follows),)
 
     level: AwardLevel

@@ -28,6 +28,7 @@ from ledger.aggregates.award.wording import EventOnAwards
 from ledger.kernel.dependence import AT_ITS_MEETING, steps
 from ledger.kernel.events import StatedText
 from ledger.kernel.fields import Called
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import Document, MeetingNamed, ReceivedOn
 from ledger.kernel.values import Code, Day, Position, Text, Value, viet_day
 from ledger.rulebook.ballots import counts_said
@@ -51,6 +52,7 @@ class AwardBallotRecorded(
 
     settles = True
     identity = ("level", "voters")
+    sets = (Sets("ballot", of="level voters", to="members in_favour"),)
     rests_on = (AT_ITS_MEETING,)
     as_known = ("by_default",)
 
@@ -109,6 +111,7 @@ class NominationPublished(
 
     settles = True
     identity = ("level",)
+    sets = (Sets("publication", of="level", to="first_day last_day"),)
     rests_on = ()
 
     level: AwardLevel
@@ -153,6 +156,7 @@ class StandardsFound(
     """It was recorded which standards of the law the unit met for an award, by which document."""
 
     identity = ("level",)
+    sets = (Sets("standards", of="level", to="standards"),)
     rests_on = ()
 
     level: AwardLevel
@@ -185,6 +189,7 @@ class FileReceived(
 
     happened = "received_on"
     identity = ("level",)
+    sets = (Sets("file", of="level", to="missing women people", by_paper=False),)
     rests_on = ()
 
     level: AwardLevel
@@ -221,6 +226,7 @@ class FileFoundIncomplete(
 
     follows = (FileReceived,)
     identity = ("level",)
+    sets = (Sets("file", of="level", to="missing", by_paper=False),)
     rests_on = (*steps(*follows),)
 
     level: AwardLevel
@@ -243,6 +249,7 @@ class FileReturned(
 
     follows = (FileReceived,)
     identity = ("level",)
+    sets = (Sets("file", of="level", by_paper=False),)
     rests_on = (*steps(*follows),)
 
     level: AwardLevel
@@ -263,6 +270,7 @@ class ProposalReturned(
     """A higher authority returned a proposal to the one who made it, who may make it again."""
 
     identity = ("level", "proposed_by")
+    sets = (Sets("proposal", of="level proposed_by"),)
     rests_on = (*steps("award.proposed"),)
 
     level: AwardLevel

@@ -40,6 +40,7 @@ class ClusterEstablished(
 
     named_from = "from_day"
     identity = ()
+    sets = ()
     rests_on = ()
     registers = True
     begins = True
@@ -69,6 +70,7 @@ class ClusterRenamed(
 
     named_from = "from_day"
     identity = ()
+    sets = ()
     rests_on = ()
 
     before: NameBefore
@@ -96,6 +98,7 @@ class ClusterDissolved(
     """
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     to_day: ToDay
@@ -130,6 +133,7 @@ class MemberAdmitted(
     """
 
     identity = ("unit",)
+    sets = ()
     rests_on = (mentions("cluster.member-left"),)
     enrols = True
 
@@ -156,6 +160,7 @@ class MemberLeft(
     """A unit ceased to be a member, by a document of the City; `to_day` was its last day."""
 
     identity = ("unit",)
+    sets = ()
     rests_on = (*steps("cluster.member-admitted"),)
 
     unit: UnitCode
@@ -183,6 +188,7 @@ class LeadershipIntroduced(
     """The members introduced a unit as Head or Deputy of a coming season (A.II.3.3.b)."""
 
     identity = ("unit", "role", "season")
+    sets = ()
     rests_on = (AT_ITS_MEETING, *steps("cluster.member-admitted"))
     asked_as = (("season", "for_season"),)
 
@@ -214,6 +220,7 @@ class LeadershipAssigned(
     """A unit was assigned Head or Deputy for a term (nhiệm kỳ) and, as a rule, for one season."""
 
     identity = ("unit", "role", "season")
+    sets = ()
     rests_on = (
         *steps("cluster.member-admitted"),
         mentions("cluster.leadership-ended", same=(("role", "role"),)),
@@ -249,6 +256,7 @@ class LeadershipEnded(
     """A unit ceased to be Head or Deputy before its term ended; its acts stay valid."""
 
     identity = ("unit", "role")
+    sets = ()
     rests_on = (*steps("cluster.leadership-assigned"),)
 
     unit: UnitCode
@@ -284,6 +292,7 @@ class DelegationGranted(
     """
 
     identity = ("deputy", "season", "scope")
+    sets = ()
     rests_on = ()
 
     head: HeadUnit
@@ -317,6 +326,7 @@ class DelegationEnded(
     """A delegation was ended; `delegation` is the position of the event that granted it."""
 
     identity = ("delegation",)
+    sets = ()
     rests_on = ()
 
     delegation: DelegationAt

@@ -73,6 +73,7 @@ class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1", called="n
 
     happened = "received_on"
     identity = ()
+    sets = ()
     rests_on = ()
     begins = True
 
@@ -95,6 +96,7 @@ class ComplaintAccepted(ComplaintEvent, topic="complaint.accepted.v1", called="t
 
     follows = (ComplaintReceived,)
     identity = ("instance",)
+    sets = ()
     rests_on = (*steps("complaint.received", "complaint.second-received"),)
 
     instance: Round
@@ -114,6 +116,7 @@ class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1", called="khÃ
 
     follows = (ComplaintReceived,)
     identity = ("instance",)
+    sets = ()
     rests_on = (*steps("complaint.received", "complaint.second-received"),)
 
     instance: Round
@@ -142,6 +145,7 @@ class ComplexityDeclared(
 
     follows = (ComplaintReceived,)
     identity = ("instance",)
+    sets = ()
     rests_on = (*steps("complaint.received", "complaint.second-received"),)
 
     instance: Round
@@ -165,6 +169,7 @@ class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1", called="Ä
     follows = (ComplaintReceived,)
     happened = "held_on"
     identity = ("instance",)
+    sets = ()
     rests_on = (*steps("complaint.received", "complaint.second-received"),)
 
     instance: Round
@@ -189,6 +194,7 @@ class ComplaintDecided(
 
     follows = (ComplaintReceived, ComplaintAccepted)
     identity = ("instance",)
+    sets = ()
     rests_on = (*steps(*follows),)
     nature = "DECISION"
 
@@ -214,6 +220,7 @@ class ComplaintDecisionSent(
 
     follows = (ComplaintReceived, ComplaintDecided)
     identity = ("instance",)
+    sets = ()
     rests_on = (*steps(*follows),)
 
     instance: Round
@@ -234,6 +241,7 @@ class ComplaintWithdrawn(ComplaintEvent, topic="complaint.withdrawn.v1", called=
 
     follows = (ComplaintReceived,)
     identity = ()
+    sets = ()
     rests_on = (*steps("complaint.received", "complaint.second-received"),)
 
     document: Document
@@ -252,6 +260,7 @@ class SecondComplaintReceived(
     follows = (ComplaintReceived, ComplaintDecided)
     happened = "received_on"
     identity = ()
+    sets = ()
     rests_on = (*steps(*follows),)
 
     received_on: ReceivedOn

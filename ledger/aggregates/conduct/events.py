@@ -33,6 +33,7 @@ from ledger.aggregates.conduct.terms import (
 from ledger.kernel.dependence import AT_ITS_MEETING, mentions, needs, steps
 from ledger.kernel.events import Erasable, Event, Stated, StatedText
 from ledger.kernel.fields import Called
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import (
     AsOfDay,
     BodyInWords,
@@ -73,6 +74,7 @@ class InspectionOpened(
 
     happened = "opened_on"
     identity = ("code",)
+    sets = ()
     rests_on = ()
 
     code: FactCode
@@ -114,6 +116,7 @@ class InspectionConcluded(
 
     follows = (InspectionOpened,)
     identity = ("code",)
+    sets = ()
     rests_on = (_CASE,)
     asked_as = (("code", "inspection"),)
 
@@ -140,6 +143,7 @@ class RemediationCompleted(
 
     follows = (InspectionOpened, InspectionConcluded)
     identity = ("code",)
+    sets = ()
     rests_on = (
         needs(InspectionConcluded, why="khắc phục kết luận tại sự kiện số {}"),
         _CASE,
@@ -169,6 +173,7 @@ class DeferralExceptionApproved(
     """The competent authority approved that this one ground does not defer awards (R-21)."""
 
     identity = ("ground",)
+    sets = (Sets("exception", of="ground"),)
     rests_on = (
         _CASE._replace(same=(("ground", "code"),)),
         mentions(InspectionConcluded, same=(("ground", "code"),)),
@@ -201,6 +206,7 @@ class DeferralExceptionRevoked(
 
     follows = (DeferralExceptionApproved,)
     identity = ("ground",)
+    sets = (Sets("exception", of="ground"),)
     rests_on = (needs(DeferralExceptionApproved, why="rút chấp thuận tại sự kiện số {}"),)
     asked_as = (("ground", "inspection"),)
 
@@ -229,6 +235,7 @@ class DisciplineRecorded(
     """A person of the unit was disciplined, for an offence at a time and a place."""
 
     identity = ("code",)
+    sets = ()
     rests_on = ()
 
     code: FactCode
@@ -269,6 +276,7 @@ class DisciplineAnnulled(
 
     follows = (DisciplineRecorded,)
     identity = ("code",)
+    sets = ()
     rests_on = (_CASE,)
     asked_as = (("code", "discipline"),)
 
@@ -291,6 +299,7 @@ class ProsecutionRecorded(
     """A person of the unit came under investigation (khởi tố) or was prosecuted (truy tố)."""
 
     identity = ("code",)
+    sets = ()
     rests_on = ()
 
     code: FactCode
@@ -322,6 +331,7 @@ class ProsecutionAdvanced(
 
     follows = (ProsecutionRecorded,)
     identity = ("code",)
+    sets = ()
     rests_on = (_CASE,)
     asked_as = (("code", "prosecution"),)
 
@@ -345,6 +355,7 @@ class ProsecutionEnded(
 
     follows = (ProsecutionRecorded, ProsecutionAdvanced)
     identity = ("code",)
+    sets = ()
     rests_on = (_CASE,)
     asked_as = (("code", "prosecution"),)
 
@@ -370,6 +381,7 @@ class ConductAttributed(
     """The council decided for which unit a discipline or prosecution counts (R-23)."""
 
     identity = ("code",)
+    sets = (Sets("attribution", of="code", to="after"),)
     rests_on = (_CASE, _CASE._replace(is_needed=False))
     nature = "DECISION"
     asked_as = (("after", "to"),)
@@ -406,6 +418,7 @@ class ShortcomingFound(
     """
 
     identity = ("code",)
+    sets = ()
     rests_on = (AT_ITS_MEETING,)
     nature = "DECISION"
     as_known = ("double_effect",)
@@ -445,6 +458,7 @@ class ShortcomingWithdrawn(
 
     follows = (ShortcomingFound,)
     identity = ("code",)
+    sets = ()
     rests_on = (_CASE,)
     asked_as = (("code", "shortcoming"),)
 
@@ -470,6 +484,7 @@ class DeepReviewRecorded(
     """The result of an in-depth review (kiểm điểm sâu) was provided; it has no effect (R-19)."""
 
     identity = ("code",)
+    sets = ()
     rests_on = ()
 
     code: FactCode
@@ -496,6 +511,7 @@ class ConditionReplacedByDecision(
     """The council accepted another assessment for a party rating that a unit cannot have (R-18)."""
 
     identity = ("code",)
+    sets = (Sets("replacement", to="level", until="conduct.condition-replacement-withdrawn.v1"),)
     rests_on = (AT_ITS_MEETING,)
     nature = "DECISION"
 
@@ -526,6 +542,7 @@ class ConditionReplacementWithdrawn(
 
     follows = (ConditionReplacedByDecision,)
     identity = ("code",)
+    sets = ()
     rests_on = (_CASE,)
     asked_as = (("code", "replacement"),)
 
@@ -559,6 +576,7 @@ class ConditionsConfirmed(
     """The person in charge answered what the ledger cannot know; later answers replace these."""
 
     identity = ()
+    sets = (Sets("condition", of="condition", to="applies", rows="answers"),)
     rests_on = ()
 
     answers: Annotated[tuple[ConditionAnswer, ...], Called("Các trường hợp")]

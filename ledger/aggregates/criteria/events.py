@@ -11,6 +11,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.dependence import mentions, needs
 from ledger.kernel.events import Event, StatedText
 from ledger.kernel.fields import Called
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import (
     COUNCIL_OR_DISTRICT,
     CriteriaNamed,
@@ -151,6 +152,7 @@ class CriteriaSetIssued(
     """
 
     identity = ("version",)
+    sets = (Sets("criteria", to="criteria units bonus_inside not_applicable"),)
     rests_on = (mentions("criteria.set-issued", same=()),)
 
     version: SetVersion
@@ -209,6 +211,7 @@ class CriteriaSetReported(
 
     follows = (CriteriaSetIssued,)
     identity = ("version",)
+    sets = ()
     rests_on = (_ISSUED,)
 
     version: SetVersion
@@ -232,6 +235,7 @@ class CriterionMarkedNotApplicable(
 
     follows = (CriteriaSetIssued,)
     identity = ("version", "unit", "criterion")
+    sets = ()
     rests_on = (_ISSUED,)
 
     version: SetVersion

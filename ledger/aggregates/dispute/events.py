@@ -29,6 +29,7 @@ from ledger.aggregates.dispute.terms import (
 from ledger.kernel.dependence import AT_ITS_MEETING, cites, needs, steps
 from ledger.kernel.events import ERASABLE, Event, StatedText
 from ledger.kernel.fields import BLANK_IS_NULL, STATED, Called, CodeOf, Link
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import (
     Addressees,
     Conflicted,
@@ -157,6 +158,7 @@ class DisagreementRaised(
     """
 
     identity = ()
+    sets = ()
     rests_on = (
         cites(
             "meeting.held",
@@ -199,6 +201,7 @@ class PositionStated(
 
     follows = (DisagreementRaised,)
     identity = ("stated_by",)
+    sets = (Sets("offer", of="stated_by", to="points"),)
     rests_on = (IN_ITS_ROUND, *steps(*follows))
 
     stated_by: Annotated[Code, Called("Nơi trình bày"), CodeOf("unit", "body", "council")]
@@ -226,6 +229,7 @@ class DisagreementSettled(
 
     follows = (DisagreementRaised,)
     identity = ()
+    sets = (Sets("ending"),)
     rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(*follows))
 
     meeting: MeetingNamed | None = None
@@ -250,6 +254,7 @@ class DisagreementWithdrawn(
 
     follows = (DisagreementRaised,)
     identity = ()
+    sets = (Sets("ending"),)
     rests_on = (IN_ITS_ROUND, *steps(*follows))
 
     document: Document | None = None
@@ -271,6 +276,7 @@ class OpinionReserved(
 
     follows = (DisagreementRaised,)
     identity = ("unit",)
+    sets = ()
     rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(*follows))
 
     unit: UnitCode
@@ -298,6 +304,7 @@ class DisagreementEscalated(
     settles = True
     follows = (DisagreementRaised,)
     identity = ()
+    sets = (Sets("hearing", by_paper=False),)
     rests_on = (IN_ITS_ROUND, *steps(*follows))
 
     escalated_by: Annotated[Code, Called("Nơi báo cáo")]
@@ -325,6 +332,7 @@ class DisagreementSentBack(
 
     follows = (DisagreementRaised, DisagreementEscalated)
     identity = ()
+    sets = (Sets("hearing"),)
     rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(*follows))
 
     due: ReportBy
@@ -352,6 +360,7 @@ class CouncilDecisionIssued(
 
     follows = (DisagreementRaised, DisagreementEscalated)
     identity = ()
+    sets = (Sets("ending", to="outcome effects"),)
     rests_on = (
         AT_ITS_MEETING,
         needs(DisagreementEscalated, why="trả lời báo cáo xin ý kiến tại sự kiện số {}"),
@@ -402,6 +411,7 @@ class CouncilDecisionNotified(
     settles = True
     follows = (CouncilDecisionIssued,)
     identity = ()
+    sets = ()
     rests_on = (IN_ITS_ROUND, *steps(*follows))
 
     addressees: Addressees
@@ -433,6 +443,7 @@ class DisagreementReopened(
 
     follows = (DisagreementSettled, DisagreementWithdrawn, CouncilDecisionIssued)
     identity = ()
+    sets = (Sets("ending", by_paper=False), Sets("hearing", by_paper=False))
     rests_on = (IN_ITS_ROUND, *steps(*follows))
 
     round: Annotated[int, Called("Vòng"), Field(ge=2)]

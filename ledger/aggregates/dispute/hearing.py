@@ -38,6 +38,7 @@ from ledger.kernel.dependence import AT_ITS_MEETING, steps
 from ledger.kernel.events import ERASABLE
 from ledger.kernel.fields import FOR_PROGRAMS, STREAM, Called, CodeOf, Codes
 from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import (
     LAYERS,
     SCORECARD_STAGES,
@@ -246,6 +247,7 @@ class HearingFileFrozen(
     """
 
     identity = ()
+    sets = ()
     rests_on = (IN_ITS_ROUND,)
     nature = "DERIVED"
     as_known = ("file",)
@@ -351,6 +353,7 @@ class CouncilBallotRecorded(
 
     settles = True
     identity = ()
+    sets = (Sets("ballot", to="motion figure ballot"),)
     rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(DisagreementEscalated))
 
     round: Annotated[int, Called("Vòng"), Field(ge=1)]

@@ -34,6 +34,7 @@ from ledger.aggregates.meeting.terms import (
 from ledger.kernel.dependence import needs
 from ledger.kernel.events import Event, StatedText
 from ledger.kernel.fields import Called
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import ClusterCode, Document, StatedContent, UnitCode
 from ledger.kernel.values import DocumentRef, Value, viet_day
 from ledger.rulebook.sessions import CONTENTS, DELEGATES, PARTICIPATION, VIET_ITEM, VIET_PART, Part
@@ -49,6 +50,7 @@ class MeetingProposed(
 
     planned = "on_day"
     identity = ()
+    sets = (Sets("proposal", to="on_day"),)
     rests_on = ()
 
     kind: KindOfMeeting
@@ -78,6 +80,7 @@ class CouncilConcurrenceGiven(
 
     follows = (MeetingProposed,)
     identity = ()
+    sets = (Sets("concurrence", to="on_day"),)
     rests_on = (_PROPOSAL,)
 
     on_day: PlannedFor
@@ -103,6 +106,7 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
     follows = (MeetingProposed,)
     happened = "held_on"
     identity = ()
+    sets = ()
     rests_on = ()
 
     kind: KindOfMeeting
@@ -167,6 +171,7 @@ class ConcurrenceWithheld(
 
     follows = (MeetingProposed,)
     identity = ()
+    sets = (Sets("concurrence"),)
     rests_on = (_PROPOSAL,)
 
     outcome: CouncilObjection
@@ -190,6 +195,7 @@ class MeetingArranged(
     """A meeting was prepared: which unit hosts it (đơn vị đăng cai), and who else is invited."""
 
     identity = ()
+    sets = (Sets("host", to="host"),)
     rests_on = ()
 
     kind: KindOfMeeting
@@ -248,6 +254,7 @@ class AttendanceDetailed(
 
     follows = (MeetingHeld,)
     identity = ()
+    sets = (Sets("delegates", of="unit", to="came", rows="delegates"),)
     rests_on = (_HELD,)
     asked_as = (("delegates", "attendance"),)
 
@@ -283,6 +290,7 @@ class AbsenceExplained(
     """A member gave the reason why it did not come to a meeting (lý do vắng)."""
 
     identity = ("unit",)
+    sets = ()
     rests_on = (_HELD,)
 
     kind: KindOfMeeting
@@ -314,6 +322,7 @@ class ContentRecorded(
 
     follows = (MeetingHeld,)
     identity = ("items",)
+    sets = ()
     rests_on = (_HELD,)
 
     kind: KindOfMeeting

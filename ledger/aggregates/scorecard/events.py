@@ -28,6 +28,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.dependence import AT_ITS_MEETING, cites, mentions, needs, steps
 from ledger.kernel.events import ERASABLE, Event, StatedText
 from ledger.kernel.fields import STATED, Called, CodeOf, Link
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import (
     BatchNamed,
     ComputablePoints,
@@ -148,6 +149,7 @@ class SelfScoreSubmitted(
     """
 
     identity = ()
+    sets = (Sets("self-score", to="lines"),)
     rests_on = (_CRITERIA, _CRITERIA._replace(is_needed=True, in_scenarios=False))
 
     submission: Submission
@@ -234,6 +236,7 @@ class SelfScoreMissing(
     """The unit sent no self-score; nothing is invented in its place (R-11)."""
 
     identity = ()
+    sets = ()
     rests_on = ()
 
     no_head: NoHead = None
@@ -251,6 +254,7 @@ class ScorecardReturned(
 
     follows = (SelfScoreSubmitted,)
     identity = ()
+    sets = (Sets("self-score"),)
     rests_on = (ON_THE_SELF_SCORE,)
 
     submission: Submission
@@ -273,6 +277,7 @@ class ReviewOpened(
 
     follows = (SelfScoreSubmitted,)
     identity = ()
+    sets = ()
     rests_on = (ON_THE_SELF_SCORE,)
 
     submission: Submission
@@ -292,6 +297,7 @@ class CriterionScored(
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     identity = ("criterion",)
+    sets = (Sets("line", of="criterion", to="after", is_line=True),)
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
     asked_as = (("after", "points"),)
 
@@ -326,6 +332,7 @@ class CriterionAdjusted(
     follows = (SelfScoreSubmitted, ReviewOpened)
     goes_back = ("explanation",)
     identity = ("criterion",)
+    sets = (Sets("line", of="criterion", to="after", is_line=True),)
     rests_on = (AT_ITS_MEETING, ON_THE_SELF_SCORE, *steps(*follows))
     asked_as = (("after", "points"),)
     goes_by_lines = "AGREED"
@@ -380,6 +387,7 @@ class ReprimandApplied(
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     identity = ("reprimand", "reprimand_code")
+    sets = (Sets("line", of="criterion", to="after", by_paper=False, adds=True, is_line=True),)
     rests_on = (
         needs(
             "reprimand.batch-forwarded",
@@ -431,6 +439,7 @@ class ReprimandReversed(
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     identity = ("reprimand", "reprimand_code")
+    sets = (Sets("line", of="criterion", to="after", by_paper=False, adds=True, is_line=True),)
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
     asked_as = (("after", "points"),)
     goes_by_lines = "AGREED"
@@ -471,6 +480,7 @@ class ReviewCompleted(
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     identity = ()
+    sets = ()
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
     goes_by_total = "REVIEW"
 
@@ -519,6 +529,7 @@ class ResultNotified(
     settles = True
     follows = (SelfScoreSubmitted, ReviewCompleted)
     identity = ()
+    sets = ()
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     addressees: ResultAddressees
@@ -542,6 +553,7 @@ class ExplanationRequested(
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     identity = ("criterion",)
+    sets = ()
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     criterion: CriterionCode
@@ -561,6 +573,7 @@ class ExplanationGiven(
     follows = (SelfScoreSubmitted, ReviewOpened)
     goes_back = ("request",)
     identity = ("criterion",)
+    sets = ()
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     criterion: CriterionCode
@@ -587,6 +600,7 @@ class ExplanationAnswered(
     follows = (SelfScoreSubmitted, ReviewOpened)
     goes_back = ("explanation",)
     identity = ("explanation",)
+    sets = ()
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     criterion: CriterionCode
@@ -630,6 +644,7 @@ class ChangesConfirmed(
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     identity = ()
+    sets = ()
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
 
     changes: Annotated[tuple[ConfirmedChange, ...], Called("Các thay đổi"), Field(min_length=1)]
@@ -660,6 +675,7 @@ class ScoresAgreed(
     settles = True
     follows = (SelfScoreSubmitted, ReviewCompleted)
     identity = ()
+    sets = ()
     rests_on = (AT_ITS_MEETING, ON_THE_SELF_SCORE, *steps(*follows))
     goes_by_total = "AGREED"
 
@@ -687,6 +703,7 @@ class ScoreVerified(
     settles = True
     follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
     identity = ()
+    sets = ()
     rests_on = (
         needs(ScoresAgreed, why="thẩm định kết quả thống nhất tại sự kiện số {}"),
         ON_THE_SELF_SCORE,
@@ -728,6 +745,10 @@ class CouncilScoreDetermined(
 
     follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
     identity = ()
+    sets = (
+        Sets("line", of="criterion", to="after", rows="lines", is_line=True),
+        Sets("closure", by_paper=False, is_line=True),
+    )
     rests_on = (
         needs(
             "dispute.council-decision-issued",
@@ -803,6 +824,7 @@ class ScorecardClosed(
 
     follows = (SelfScoreSubmitted,)
     identity = ()
+    sets = (Sets("closure", by_paper=False, is_line=True),)
     rests_on = ()
 
     outcome: ClosedAs

@@ -51,6 +51,7 @@ class LineRecomputed(
     """
 
     identity = ("criterion",)
+    sets = ()
     rests_on = (ON_THE_SELF_SCORE,)
     nature = "DERIVED"
 
@@ -89,6 +90,7 @@ class RecomputationFlagged(
     """
 
     identity = ("criterion",)
+    sets = ()
     rests_on = (ON_THE_SELF_SCORE,)
     nature = "DERIVED"
 

@@ -36,6 +36,7 @@ from ledger.aggregates.year.terms import (
 from ledger.kernel.dependence import AT_ITS_MEETING
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called, CodeOf
+from ledger.kernel.setting import Sets
 from ledger.kernel.terms import CouncilCode, Document, MeetingNamed, SentOn, StatedContent, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, viet_day
@@ -57,6 +58,7 @@ class DocumentAdopted(
     happened = "adopted_on"
     goes_back = ("replaces",)
     identity = ("kind",)
+    sets = (Sets("self-score deadline", to="self_score_due"),)
     rests_on = (AT_ITS_MEETING,)
 
     kind: KindOfPaper
@@ -105,6 +107,7 @@ class ModelRegistered(
 
     happened = "registered_on"
     identity = ("unit", "kind", "title")
+    sets = ()
     rests_on = ()
 
     unit: UnitCode
@@ -141,6 +144,7 @@ class ModelIntroduced(
 
     goes_back = ("model",)
     identity = ("unit", "title")
+    sets = ()
     rests_on = (AT_ITS_MEETING,)
 
     unit: UnitCode
@@ -171,6 +175,7 @@ class ModelSpread(
 
     goes_back = ("model",)
     identity = ("model",)
+    sets = ()
     rests_on = ()
 
     model: ModelAt
@@ -198,6 +203,7 @@ class OpinionGiven(
     """A member took part in drafting the cluster's rules, programme, criteria or scale (góp ý)."""
 
     identity = ("unit", "about")
+    sets = ()
     rests_on = ()
 
     unit: UnitCode
@@ -229,6 +235,7 @@ class ReportSubmitted(
     """
 
     identity = ("unit", "period")
+    sets = ()
     rests_on = ()
 
     of_cluster: Annotated[bool, Called("Của cụm, khối")]
@@ -267,6 +274,7 @@ class AchievementsAppraised(
     """The Head and the council, with other bodies, appraised members' achievements (thẩm định)."""
 
     identity = ("units",)
+    sets = ()
     rests_on = ()
 
     units: Units
@@ -297,6 +305,7 @@ class AgreedScoresReported(
     """The agreed scores were reported to the council's standing members before the year-end."""
 
     identity = ("units",)
+    sets = ()
     rests_on = (AT_ITS_MEETING,)
 
     meeting: MeetingNamed
@@ -330,6 +339,7 @@ class ActivityHeld(
     """
 
     identity = ("title", "held_on")
+    sets = ()
     rests_on = ()
 
     title: Title
@@ -362,6 +372,7 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
     """
 
     identity = ("duty", "units", "sent_on")
+    sets = ()
     rests_on = ()
 
     by_helper: Annotated[bool, Called("Bộ phận giúp việc đôn đốc")]

@@ -5,7 +5,7 @@ same comparison. `Award.reviews` says which flags are open. A total that was mis
 in place has not moved: the step keeps the total that it went by, and readers tell the right one.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
@@ -16,11 +16,20 @@ from ledger.aggregates.award.events import only_lowered
 from ledger.aggregates.award.wording import Wording, recorded_names
 from ledger.aggregates.scorecard import LineRecomputed, SelfScoreSubmitted
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded, EnteredInError, standing
+from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import VIETNAM, Points, viet, viet_day
 from ledger.projections.card_score import scores_of
 from ledger.projections.cluster_result import MemberResult
-from ledger.projections.eligibility import UnitCase, case, verdict_for
+from ledger.projections.eligibility import (
+    NOTHING_KNOWN,
+    UnitCase,
+    case,
+    known_in_memory,
+    verdict_for,
+)
+from ledger.projections.history import units_of
+from ledger.projections.inversions import happened_after
+from ledger.projections.projection import kind_of
 from ledger.rulebook.regulation import Regulation
 
 _FROM_FILES = (SelfScoreSubmitted, LineRecomputed)
@@ -112,6 +121,27 @@ def relied(of: UnitCase, level: Level, award: Award, rules: Regulation | None = 
         positions=tuple(sorted(positions)),
         regulation=verdict.regulation,
     )
+
+
+def facts_after(
+    histories: Mapping[str, Sequence[AnyRecorded]], unit: str, day: date
+) -> list[AnyRecorded]:
+    """Return in order the facts behind a unit's verdicts that had not happened by a day."""
+    of_facts = (h for stream, h in histories.items() if STREAMS[kind_of(stream)].review_cause)
+    valid = (r for h in of_facts if any(unit in units_of(r) for r in h) for r in standing(h))
+    return sorted((r for r in valid if happened_after(r, day)), key=lambda r: r.order)
+
+
+def case_without(
+    histories: Mapping[str, Sequence[AnyRecorded]],
+    award: Award,
+    on: date,
+    events: Sequence[AnyRecorded],
+) -> UnitCase:
+    """Return the case of an award's unit without some events, under the regulation of a day."""
+    gone = {r.position for r in events}
+    left = {**histories, **{s: standing(histories[s], gone) for s in {r.stream for r in events}}}
+    return case(known_in_memory(left, award.code(1), award.code(2)) or NOTHING_KNOWN, on)
 
 
 @dataclass(frozen=True)

@@ -28,6 +28,11 @@ from ledger.projections.eligibility import (
 )
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.awarding import award_words
+from ledger.questions.awarding.ground_conflicts import (
+    GroundConflict,
+    conflicts_in,
+    ground_conflicts,
+)
 from ledger.questions.awarding.party_basis import PartyBases
 from ledger.questions.awarding.place_views import (
     GradeOfUnit,
@@ -198,6 +203,8 @@ class Eligibility(Answer):
     confirmations: tuple[ConfirmationView, ...] = ()
     referred: tuple[Referral, ...] = ()
     """The council's decisions that a body has yet to answer; meanwhile its fact counts."""
+    conflicts: tuple[GroundConflict, ...] = ()
+    """What is unsettled about the grounds; the verdicts go by them all the same."""
 
 
 def eligibility(
@@ -266,7 +273,9 @@ def _known(
         streams = streams_about(ledger.journal, season, unit, cut)
         if facts := known_in_memory(ledger.journal.histories(streams, cut), season, unit):
             known[unit] = facts
-    return known, _Around(ledger, season, at, valid_on)
+    around = _Around(ledger, season, at, valid_on)
+    around.conflicts = conflicts_in(around.read(), season, known)
+    return known, around
 
 
 class _Around:
@@ -276,6 +285,8 @@ class _Around:
         self._ledger, self._season = ledger, season
         self.at, self.cut = at, Cut(at.position, valid_on)
         self._read: Reckoning | None = None
+        self.conflicts: Mapping[str, tuple[GroundConflict, ...]] = {}
+        """By unit, if the facts were folded and so have no marks."""
 
     @cached_property
     def bases(self) -> PartyBases:
@@ -343,6 +354,9 @@ def _judged(
         grade_findings=grade_findings or (),
         confirmations=confirmations,
         referred=around.referrals.get(unit, ()),
+        conflicts=around.conflicts[unit]
+        if around.conflicts
+        else ground_conflicts(around.read, season, unit, known),
     )
 
 

@@ -6,10 +6,13 @@ from datetime import date
 from typing import cast
 
 from ledger.aggregates.grade import GradeByRules, GradeDecided, UnitGrade, grade_stream
+from ledger.aggregates.party_rating import PartyRating
 from ledger.journal.journal import Cut
 from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import OF_A_UNIT
 from ledger.questions.answer import Moment
+from ledger.questions.awarding.award_grounds import facts_after
 from ledger.questions.awarding.placing import placing_of
 from ledger.questions.scoring.standings import standings
 
@@ -41,16 +44,31 @@ def decided_grades(
 
 
 def cluster_grades(
-    ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
+    ledger: Ledger,
+    season: str,
+    cluster: str,
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+    decided_on: date | None = None,
 ) -> dict[str, GradedUnit]:
-    """Return the grades of a cluster by unit, the first first; none under rules without grades."""
+    """Return the grades of a cluster by unit, the first first; none under rules without grades.
+
+    With `decided_on`, the rules leave out the facts that happened after that day.
+    """
     ranked = standings(ledger, season, cluster, as_of=as_of, valid_on=valid_on)
     rules = ledger.regulations.by_id(ranked.regulation)
     if not rules.grades:
         return {}
     cut = Cut(ranked.as_of.position, valid_on)
-    placing = placing_of(ledger, season, cluster, cut)
-    decided = decided_grades(ledger, season, [row.unit for row in ranked.rows], cut)
+    units, later = [row.unit for row in ranked.rows], []
+    if decided_on:
+        read = ledger.reckoning(cut)
+        known = read.histories([kind.stream_id(season, u) for u in units for kind in OF_A_UNIT])
+        known |= read.below(PartyRating.stream_prefix(season))
+        later = [r for unit in units for r in facts_after(known, unit, decided_on)]
+    placing = placing_of(ledger, season, cluster, cut, later)
+    decided = decided_grades(ledger, season, units, cut)
     names = {grade.code: grade.name for grade in rules.grades}
     graded = {}
     for row in ranked.rows:

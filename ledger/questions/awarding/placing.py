@@ -1,17 +1,25 @@
 """Query: the grades and awards that the rules give the units of a cluster, at a point in time."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ledger.journal.journal import Cut
+from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
 from ledger.rulebook.placing import Placing
 
 
-def placing_of(ledger: Ledger, season: str, cluster: str, cut: Cut | None = None) -> Placing:
+def placing_of(
+    ledger: Ledger,
+    season: str,
+    cluster: str,
+    cut: Cut | None = None,
+    without: Sequence[AnyRecorded] = (),
+) -> Placing:
     """Return a cluster's placing, by default now; that of another council's has no units."""
-    read = ledger.reckoning(cut)
+    read = ledger.reckoning(cut).supposing(without=without)
     result = cluster_result(read, season, cluster)
     takes_part = cluster in rosters(read, season, read.valid_on)
     return (result if takes_part else replace(result, members=())).placing

@@ -16,6 +16,7 @@ from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_a
 from ledger.projections.rosters import MemberPlace, bearing_on, rosters
 from ledger.questions.answer import Answer, CutView, Moment
 from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts_in
 from ledger.questions.awarding.obstacles import Contender, Obstacle
 from ledger.questions.awarding.place_views import grades_of_units, is_provisional
 from ledger.questions.awarding.result_steps import ResultStep, result_steps
@@ -63,6 +64,7 @@ class UnitResult(Answer):
     rivals: tuple[Rival, ...] = ()
     taken_by: str | None = None
     steps: tuple[ResultStep, ...] = ()
+    conflicts: tuple[GroundConflict, ...] = ()
 
 
 def unit_result(
@@ -102,6 +104,7 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     fields = {
         "season": season, "unit": unit, "cluster": result.cluster or None, "regulation": rules.id,
         "total": result.scores[unit].figure, "granted": bool(own.granted),
+        "conflicts": conflicts_in(read, season, [unit])[unit],
     }  # fmt: skip
     if not home and any(unit in dict(of) for of in rosters(read, season, read.valid_on).values()):
         says = "đã rời cụm, khối nên không được xếp hạng, bình xét"

@@ -3,17 +3,11 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from ledger.aggregates.paper import Fate, Noted, PaperRegister, same_paper
+from ledger.aggregates.paper import Noted, PaperRegister, same_paper
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
-
-_SAYS: dict[Fate, str] = {
-    "REPLACED": "được thay thế bằng",
-    "CORRECTED": "được đính chính bằng",
-    "RECALLED": "bị thu hồi theo",
-}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -47,7 +41,7 @@ def fates(documents: Iterable[DocumentRef], known: Iterable[Noted]) -> tuple[Pap
             document=n.document.printed,
             fate=n.fate,
             by=n.by.printed,
-            says=f"{n.document.printed} {_SAYS[n.fate]} {n.by.printed}",
+            says=n.words(),
             position=n.position,
         )
         for n in known

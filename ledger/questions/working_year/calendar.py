@@ -22,6 +22,7 @@ from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.findings import Finding, findings
+from ledger.questions.working_year.findings.conflicts import conflicting_grounds
 from ledger.questions.working_year.findings.duties import missed
 from ledger.questions.working_year.findings.impossible import impossible_streams
 from ledger.questions.working_year.findings.signed_papers import of_signed_papers
@@ -290,7 +291,8 @@ def _missed(read: Reckoning, season: str, cluster: str, on: date) -> tuple[Findi
 @reckoned
 def _faults(read: Reckoning, season: str, cluster: str, on: date) -> tuple[FindingView, ...]:
     of = cluster_dossier(read, season, cluster, on)
-    return tuple(_finding_view(f, cluster) for f in (*findings(of, ()), *impossible_streams(of)))
+    found = (*findings(of, ()), *impossible_streams(of), *conflicting_grounds(read, of))
+    return tuple(_finding_view(finding, cluster) for finding in found)
 
 
 def _once(read: Reckoning, season: str, found: Iterable[FindingView]) -> list[FindingView]:

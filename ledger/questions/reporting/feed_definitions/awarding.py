@@ -3,7 +3,7 @@
 # ruff: noqa: S608 — our own text
 
 from collections.abc import Container, Iterator
-from typing import Any
+from typing import Any, get_args
 
 from psycopg import Connection
 
@@ -14,6 +14,7 @@ from ledger.ledger import Ledger
 from ledger.projections.eligibility import case, known_now
 from ledger.projections.past import Stood
 from ledger.questions.awarding.award_register import AwardStatus, dropped_because
+from ledger.questions.awarding.ground_conflicts import ConflictCode, ground_conflicts
 from ledger.questions.awarding.obstacles import AGAINST
 from ledger.questions.reporting.feed_definitions import surroundings as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
@@ -99,9 +100,10 @@ def _add_verdicts(
     for row in rows:
         units.setdefault(row["season"], set()).add(row["unit"])
     found: dict[tuple[str, str, str], Selected] = {}
+    read = reckoning_on(ledger, connection, among)
     for season, named in units.items():
         for unit, known in known_now(connection, season, sorted(named), among).known.items():
-            of = case(known)
+            of, conflicts = case(known), ground_conflicts(lambda: read, season, unit, known)
             grounds = UnitGrounds(of.facts, ledger.regulations.by_id(of.regulation))
             for requested in grounds.rules.requestable:
                 v = grounds.verdict(requested)
@@ -112,6 +114,8 @@ def _add_verdicts(
                     "party_rating": of.facts.party_rating, "regulation": v.regulation,
                     "rules": of.regulation, "by_points": grounds.by_points(requested),
                     "grounds": _grounds(v, AGAINST), "awaits": _grounds(v, {"PENDING"}),
+                    "conflicts": "; ".join(sorted({one.code for one in conflicts})) or None,
+                    "conflicts_says": ". ".join(one.says for one in conflicts) or None,
                 }  # fmt: skip
     for row in rows:
         row.update(found.get((row["season"], row["unit"], row["requested"]), {"headline": None}))
@@ -148,6 +152,30 @@ def _authority(rules: Regulation, code: Any) -> str:  # noqa: ANN401 — a code 
 
 
 _HEADLINE_NAME = name_of("headline", "Tên kết luận", _headline)
+_CITING = " union all ".join(
+    f"""select {season}, {unit}, notification_id from {sql.events_of(kind)}
+      and notification_id > (select min(notification_id) from {sql.events_of("paper")})"""
+    for kind, season, unit in (
+        ("scorecard", "split_part(originator_id, '/', 2)", "split_part(originator_id, '/', 3)"),
+        ("award", "split_part(originator_id, '/', 2)", "split_part(originator_id, '/', 3)"),
+        ("guidance", "split_part(originator_id, '/', 2)", "''"),
+        ("reprimand", "''", "''"),
+    )
+)
+"""Once a document was recalled, these events may cite it, or end that."""
+_MARKED = f"""marked as materialized (
+    select season, unit, max(position) as moved from (
+      select season, unit, position from {{at}}ground_mark
+      union all select f.season, m.unit, f.position from {{at}}ground_mark m
+        join {{at}}eligibility_fact f on starts_with(f.source, 'party-rating/')
+          and m.source = 'party-organisation/' || split_part(f.source, '/', 3)
+      union all select '', m.unit, f.position from {{at}}ground_mark m
+        join {{at}}eligibility_fact f on f.unit = m.unit and m.season = ''
+          and split_part(f.source, '/', 1) = split_part(m.source, '/', 1)
+      union all {_CITING}
+    ) x group by 1, 2
+  )"""
+"""When the conflicts of a unit may last have changed; an empty season or unit stands for all."""
 
 ELIGIBILITY = declare(
     "Điều kiện khen thưởng",
@@ -188,11 +216,18 @@ ELIGIBILITY = declare(
     ),
     name_of("grounds", "Tên những điều đó", _ground_names),
     text("awaits", "Mã những điều còn chờ thông tin, viết như grounds"),
+    text(
+        "conflicts",
+        "Mã những căn cứ cần đối chiếu trước khi dùng kết luận, viết như grounds: "
+        + ", ".join(get_args(ConflictCode)),
+    ),
+    FeedColumn("conflicts_says", "text", "Những căn cứ đó, và cách xử lý", personal=True),
     DELETED,
     present="headline",
     # Awards of a regulation that the season had before stay as deleted rows.
-    select=f"""{sql.PLACED}
-      select x.season, x.unit, r.requested, greatest(x.moved, n.position, p.moved) as position,
+    select=f"""{sql.PLACED}, {_MARKED}
+      select x.season, x.unit, r.requested,
+        greatest(x.moved, n.position, p.moved, own.moved, always.moved, shared.moved) as position,
         {sql.OF_UNIT}
       from (
         select season, unit, max(position) as moved from (
@@ -207,6 +242,12 @@ ELIGIBILITY = declare(
         where unit = '' and {sql.in_season("f")}
         union select * from unnest(%(seasons)s::text[], %(former)s::text[])
       ) r on r.season = x.season
+      left join marked own on own.season = x.season and own.unit = x.unit
+      left join marked always on always.season = '' and always.unit = x.unit
+      left join (
+        select n.season, max(moved) as moved from {{at}}season n
+        join marked m on m.unit = '' and m.season in ('', n.season) group by 1
+      ) shared on shared.season = x.season
       left join placed p on p.season = x.season and p.unit = x.unit where {sql.WANTED}""",
     fill=_add_verdicts,
 )

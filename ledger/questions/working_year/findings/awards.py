@@ -5,7 +5,8 @@ that breaks a rule, and is cured by the event after which the rule is met again 
 """
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 
 from ledger.aggregates.award import (
     Award,
@@ -15,14 +16,15 @@ from ledger.aggregates.award import (
     AwardProposed,
     AwardReviewFlagged,
     Level,
+    contradicts,
 )
 from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.guidance import Guidance, QuotaTieDecided
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import viet
-from ledger.questions.awarding.award_grounds import AwardGrounds
+from ledger.kernel.values import viet, viet_day
+from ledger.questions.awarding.award_grounds import AwardGrounds, case_without, facts_after, relied
 from ledger.questions.awarding.award_register import case_of_award
 from ledger.questions.awarding.nominations import why_dropped
 from ledger.questions.awarding.place_views import outside_places
@@ -64,6 +66,36 @@ def awards(of: Dossier) -> Iterator[Finding]:
             positions=(flagged.facts.decided, flagged.facts.because_of, flagged.position),
             arose_on=flagged.on, **cured(cures),
         )  # fmt: skip
+
+
+def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
+    """Yield findings, but no step is against the rules for facts that happened after its day.
+
+    Older releases recorded such verdicts. A grant then has to be reviewed instead.
+    """
+    for one in found:
+        if one.code != "AGAINST_RULES" or not one.unit:
+            yield one
+            continue
+        stream = Award.stream_id(of.code, one.unit)
+        step = next(r for r in of.streams[stream] if r.position == one.positions[0])
+        later = facts_after(of.streams, one.unit, step.on) if step.dated else []
+        if not (later := [r for r in later if r.order < step.order]):
+            yield one
+            continue
+        known = {s: [r for r in h if r.order < step.order] for s, h in of.streams.items()}
+        award, e = Award.folded(stream, known[stream]), step.facts
+        rules = of.by_id(e.verdict.regulation) if e.verdict.regulation else of.rules
+        then = relied(case_without(known, award, step.on, later), e.level, award, rules)
+        judged = {"verdict": then, "contradicts": contradicts(e.level, then, rules)}
+        if e.model_copy(update=judged).against_rules or of.void & {*one.positions}:
+            yield one
+        elif type(e) is AwardDecided:
+            says = (
+                f"{one.unit}, {e.said.award(e.level)}: khi tặng ngày {viet_day(step.on)} "
+                f"{then.words(e.said)}; theo việc xảy ra sau đó thì {e.verdict.words(e.said)}"
+            )
+            yield replace(one, code="MOVED_AFTER_AWARD", rule=one.rule and "R-27", says=says)
 
 
 def unflagged(of: Dossier) -> Iterator[Finding]:

@@ -21,6 +21,11 @@ KINDS = (
     FindingKind("AWARDS", "Khen thưởng chưa đúng", {
         "MOVED_AFTER_AWARD": "Đã tặng, cần xem xét lại",
         "AGAINST_RULES": "Chưa đủ điều kiện khi xét",
+        "OUT_OF_ORDER": "Việc cũ ghi đè việc mới hơn",
+        "RATING_CONFLICT": "Xếp loại tổ chức đảng không khớp",
+        "RECALLED_GROUND": "Còn tính theo văn bản đã thu hồi, thay thế",
+        "OTHER_YEAR": "Căn cứ thuộc năm khác",
+        "OPEN_FROM_EARLIER_YEAR": "Việc của năm trước chưa kết thúc",
         "BALLOT_UNMET": "Không đủ phiếu của Hội đồng",
         "BALLOT_OTHER_SIZE": "Số thành viên khi bỏ phiếu không khớp",
         "BALLOT_NO_QUORUM": "Bỏ phiếu khi thiếu người dự",

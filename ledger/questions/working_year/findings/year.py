@@ -60,6 +60,7 @@ from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import CONFERENCES, Duty, duties
 from ledger.questions.working_year.findings.awards import (
     awards,
+    by_their_days,
     over_quota,
     steps_left_out,
     unequal_ties,
@@ -96,7 +97,7 @@ def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding,
     idle = {r.position for r in flags if (r.stream, r.facts.level) not in decided}
     never_sealed = (f for f in miscounted(of) if f.arose_on <= of.on)
     found = (
-        *findings_to_seal(of, known),
+        *by_their_days(of, findings_to_seal(of, known)),
         *never_sealed,
         *as_of_its_day(of, [*unflagged(of), *corrected_notices(of)]),
     )

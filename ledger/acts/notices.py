@@ -1,0 +1,109 @@
+"""Tell an act's author which conflicts it brings or meets, and which paper it enters twice."""
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache
+
+from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
+from ledger.aggregates.grade import GradeDecided
+from ledger.aggregates.paper import same_numbered
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.season import Season, SeasonOpened
+from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
+from ledger.projections.eligibility import known_now
+from ledger.projections.history import units_of
+from ledger.projections.inversions import days_of, inversions
+from ledger.projections.marks import MARKING
+from ledger.projections.projection import kind_of
+from ledger.projections.rosters import rosters
+from ledger.questions.answer import documents_of
+from ledger.questions.awarding.ground_conflicts import (
+    GroundConflict,
+    conflicts_in,
+    ground_conflicts,
+    out_of_order,
+    quoted,
+)
+
+_OF_ANY_SEASON = {"party-organisation", "paper", "conduct", "matter", "reprimand"}
+_TOLD_ALL = {AwardNominated, AwardProposed, AwardDecided, GradeDecided, EnteredInError}
+"""Their authors hear of all open conflicts of their units."""
+
+
+def notices_on(ledger: Ledger, events: Sequence[AnyRecorded], *, are_stored: bool) -> list[str]:
+    """Return the notices on the events of one act, which are stored or only rehearsed."""
+
+    @cache
+    def read() -> Reckoning:
+        if are_stored:
+            return ledger.reckoning()
+        return ledger.reckoning(Cut(events[0].position - 1)).supposing(events)
+
+    new, bearing = {r.position for r in events}, [r for r in events if _may_conflict(r)]
+    notices = list[str]()
+    streams = {r.stream for r in bearing if not Scorecard.owns(r.stream)}
+    for history in read().histories(sorted(streams)).values() if streams else ():
+        notices += _in_stream(standing(history), events[0].position)
+    told_all = {unit for r in events if type(r.facts) in _TOLD_ALL for unit in units_of(r)}
+    for season, units in _units_by_season(read, bearing).items():
+        found = dict[str, tuple[GroundConflict, ...]]()
+        if are_stored:
+            with ledger.glancing() as connection:
+                now = known_now(connection, season, [*units])
+            found = {u: ground_conflicts(read, season, u, known) for u, known in now.known.items()}
+        if unread := units - found.keys():
+            found |= conflicts_in(read(), season, unread)
+        for unit, conflicts in sorted(found.items()):
+            notices += (c.says for c in conflicts if unit in told_all or new & {*c.positions})
+    return [*dict.fromkeys(notices)]
+
+
+def _units_by_season(
+    read: Callable[[], Reckoning], bearing: Sequence[AnyRecorded]
+) -> dict[str, set[str]]:
+    """Return the units whose grounds some events bear on."""
+    asked = defaultdict[str, set[str]](set)
+    for r in bearing:
+        kind, own, *_ = r.stream.split("/")
+        if kind in MARKING or kind in _OF_ANY_SEASON or type(r.facts) is SeasonOpened:
+            for season in read().states(Season) if kind in _OF_ANY_SEASON else [own]:
+                asked[season].update(units_of(r))
+                if kind in {"paper", "season", "guidance"}:
+                    asked[season].update(
+                        u for of in rosters(read(), season).values() for u, _ in of
+                    )
+    return asked
+
+
+def _may_conflict(r: AnyRecorded) -> bool:
+    if type(r.facts) in {EnteredInError, SeasonOpened}:
+        return True
+    if Scorecard.owns(r.stream):
+        return bool(r.facts.sets and (r.dated or r.source or documents_of(r.facts)))
+    return bool(r.facts.sets) or kind_of(r.stream) in {*MARKING, *_OF_ANY_SEASON}
+
+
+def _in_stream(valid: Sequence[AnyRecorded], first: int) -> Iterator[str]:
+    """Yield new inversions, a replaced event whose day nobody gave, and a paper entered twice."""
+    for one in inversions(valid):
+        if one.older.position >= first and not one.ended_by:
+            yield out_of_order(one).says
+    earlier = [r for r in valid if r.position < first and r.facts.nature != "DERIVED"]
+    last = {thing: (r, value) for r in earlier for thing, value in r.facts.settings().items()}
+    for new in (r for r in valid if r.position >= first and not r.corrects):
+        values, paper = new.facts.settings(), vars(new.facts).get("document")
+        for was in (last[t][0] for t, value in values.items() if t in last and last[t][1] != value):
+            if not days_of(was) and min(days_of(new), default=was.on) < was.on:
+                yield (
+                    f"Việc này thay cho {quoted(was)}, được ghi ngày {viet_day(was.on)} mà không "
+                    "nêu ngày làm. Hãy xem việc nào có sau"
+                )
+        for was in (r for r in earlier if paper and r.topic == new.topic and r.facts.document):
+            if was.facts.settings() == values and same_numbered(
+                new.facts.document, was.facts.document
+            ):
+                yield f"Văn bản này đã được ghi: {quoted(was)}. Hãy xem có ghi trùng không"

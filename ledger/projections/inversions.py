@@ -1,0 +1,122 @@
+"""Inversions: events that set a thing after another event of a later day had set it (ADR 66).
+
+Folds go by the stored order, so the older paper then overrules the later one. Acts refuse that
+where it is certain, and findings name the rest.
+"""
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import NamedTuple
+
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.setting import Sets, Thing
+from ledger.kernel.values import DocumentRef, printed_day
+
+
+def stated_day(recorded: AnyRecorded) -> date | None:
+    """Return the day that an event's author gave; None if the ledger filled it in."""
+    facts = recorded.facts
+    own: date | None = getattr(facts, facts.happened) if facts.happened else None
+    if own and own != recorded.on:
+        return own
+    return recorded.on if recorded.dated else None
+
+
+def day_on_paper(recorded: AnyRecorded) -> date | None:
+    """Return the date of an event's own document, or else its stated day."""
+    facts = recorded.facts
+    paper: DocumentRef | None = facts.__dict__.get("document") or recorded.source
+    if paper is None or (facts.sets and not facts.sets[0].by_paper):
+        return stated_day(recorded)
+    return paper.date or printed_day(paper.printed) or stated_day(recorded)
+
+
+def days_of(recorded: AnyRecorded) -> tuple[date, ...]:
+    """Return those of the two days that are known."""
+    return (*filter(None, (stated_day(recorded), day_on_paper(recorded))),)
+
+
+def happened_after(recorded: AnyRecorded, day: date) -> bool:
+    """Tell whether an event is known not to have happened by a day."""
+    return min(days_of(recorded), default=day) > day
+
+
+@dataclass
+class Inversion:
+    """An `older` event that overrules `later` ones, the latest last.
+
+    `is_impossible`: both days were stated, and it is no change of a card. `ended_by` set it anew.
+    """
+
+    older: AnyRecorded
+    later: Sequence[AnyRecorded]
+    thing: Thing
+    is_line: bool
+    is_impossible: bool
+    ended_by: AnyRecorded | None = None
+
+    @property
+    def days(self) -> tuple[date, date]:
+        """The two days that are out of order."""
+        pairs = ((day(self.older), day(self.later[-1])) for day in (stated_day, day_on_paper))
+        return next((one, other) for one, other in pairs if one and other and one < other)
+
+
+class _Setting(NamedTuple):
+    event: AnyRecorded
+    how: Sets
+    value: object
+    stated: date | None
+    on_paper: date | None
+
+
+def inversions(valid: Sequence[AnyRecorded]) -> list[Inversion]:
+    """Return the inversions among the valid events of one stream, with those that have ended."""
+    days = [day for r in valid if r.facts.sets for day in sorted(days_of(r))]
+    if days == sorted(days):
+        return []
+    found, settings = list[Inversion](), defaultdict[Thing, list[_Setting]](list)
+    for recorded in _not_withdrawn(valid):
+        for how in recorded.facts.sets:
+            stated = stated_day(recorded)
+            for thing, value in how.values(recorded.facts):
+                on_paper = day_on_paper(recorded) if how.by_paper else stated
+                new, earlier = _Setting(recorded, how, value, stated, on_paper), settings[thing]
+                later, is_stated = _overruled(new, earlier)
+                if later and value != earlier[-1].value:
+                    is_impossible = is_stated and not how.is_line
+                    found.append(Inversion(recorded, later, thing, how.is_line, is_impossible))
+                # A line that is confirmed as it stands may cite the older paper again.
+                elif not how.adds and (not later or (how.is_line and not is_stated)):
+                    for inversion in (one for one in found if one.thing == thing):
+                        inversion.ended_by = inversion.ended_by or recorded
+                earlier.append(new)
+    return found
+
+
+def _overruled(new: _Setting, earlier: Sequence[_Setting]) -> tuple[list[AnyRecorded], bool]:
+    """Return the events of later days unless the latest agrees, and whether stated days tell so."""
+    rivals = [
+        one
+        for one in earlier
+        if not (new.how.adds and one.how.adds)
+        and not new.event.facts.prevails_over(one.event.facts)
+    ]
+    for by in ("stated", "on_paper"):
+        day = getattr(new, by) or date.max
+        later = sorted(
+            (its, n) for n, one in enumerate(rivals) if (its := getattr(one, by) or day) > day
+        )
+        if later and rivals[later[-1][1]].value != new.value:
+            return [rivals[n].event for _, n in later], by == "stated"
+    return [], False
+
+
+def _not_withdrawn(valid: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+    ends = {
+        r.position: (how.until, *r.subject[2:]) for r in valid for how in r.facts.sets if how.until
+    }
+    recorded = [r.subject[1:] for r in valid] if ends else []
+    return [r for r in valid if ends.get(r.position) not in recorded]

@@ -1,0 +1,127 @@
+"""Read model of the streams in which a unit's grounds may conflict (ADR 66).
+
+The question on eligibility reads events only where such a mark says so. A mark has periods: those
+in which a party organisation covers the unit, or the time until the last recall of a document.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
+from functools import lru_cache
+from typing import ClassVar
+
+from msgspec import json
+
+from ledger.aggregates.conduct import Conduct, InspectionOpened
+from ledger.aggregates.matter import MatterOpened, Matters
+from ledger.aggregates.paper import DocumentCorrected
+from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.party_rating import PartyRating
+from ledger.kernel.events import AnyRecorded
+from ledger.projections.history import units_of
+from ledger.projections.inversions import days_of, inversions
+from ledger.projections.projection import Projection, RowBuilder, Table
+
+MARK = Table(
+    "ground_mark",
+    (
+        ("unit", "text"),
+        ("season", "text"),
+        ("source", "text"),
+        ("periods", "text"),
+        ("position", "int8"),
+    ),
+    key=3,
+)
+"""A mark that has ended keeps its row, without periods, so that feeds notice."""
+EVERY = ""
+"""The unit or season of a mark that is on all of them."""
+
+Periods = Sequence[tuple[date, date]]
+_Marked = dict[tuple[str, str], Periods]
+
+
+@lru_cache(maxsize=4_096)
+def periods_in(text: str) -> Periods:
+    """Return the periods of a mark."""
+    return json.decode(text, type=list[tuple[date, date]])
+
+
+def still_open(valid: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
+    """Yield the openings of one stream's inspections that defer awards, or of its open matters."""
+    for r in valid:
+        if type(r.facts) is InspectionOpened:
+            inspection = Conduct.folded(r.stream, valid).inspections[r.facts.code]
+            yield from [r] if inspection.may_be_excepted else ()
+        elif type(r.facts) is MatterOpened:
+            matter = Matters.folded(r.stream, valid).matters[r.facts.code]
+            yield from [r] if matter.violation is None else ()
+
+
+class _Marks(RowBuilder):
+    """Marks the units of an open inversion. A mark moves with each event of its stream."""
+
+    tables: ClassVar[tuple[Table, ...]] = (MARK,)
+
+    def __init__(self, stream: str) -> None:
+        super().__init__(stream)
+        self.past: list[AnyRecorded] = []
+        self._last_day, self._inverted = date.min, list[str]()
+
+    def fold(self, recorded: AnyRecorded) -> None:
+        self.past.append(recorded)
+        days = days_of(recorded) if recorded.facts.sets else ()
+        if self._inverted or (days and min(days) < self._last_day):
+            pairs = ((i.older, *i.later) for i in inversions(self.past) if not i.ended_by)
+            self._inverted = [u for pair in pairs for r in pair for u in units_of(r) or [EVERY]]
+        if days:
+            self._last_day = max(self._last_day, *days)
+        marked, rows = self.marked(), self.rows[MARK.name]
+        for row in rows.values():
+            row[:] = (None, recorded.position) if row[0] else row
+        for key, periods in marked.items():
+            rows[*key, self.stream] = [json.encode(periods).decode(), recorded.position]
+
+    def succeed(self, before: RowBuilder, position: int) -> None:
+        rows = self.rows[MARK.name]
+        for key in (*before.rows[MARK.name], *rows):
+            rows.setdefault(key, [None, 0])[1] = position
+
+    def marked(self) -> _Marked:
+        """Return the marks as they are now, by unit and season."""
+        return {(unit, self.path[1]): () for unit in self._inverted} if self._inverted else {}
+
+
+class _CaseMarks(_Marks):
+    def marked(self) -> _Marked:
+        return super().marked() | ({(self.path[2], EVERY): ()} if [*still_open(self.past)] else {})
+
+
+class _RatingMarks(_Marks):
+    def marked(self) -> _Marked:
+        dropped = PartyRating.folded(self.stream, self.past).dropped
+        return super().marked() | {(unit, self.path[1]): () for unit in dropped}
+
+
+class _CoverageMarks(_Marks):
+    def marked(self) -> _Marked:
+        periods = defaultdict(list)
+        for one in PartyOrganisation.folded(self.stream, self.past).coverages:
+            periods[one.what, EVERY].append((one.from_day, one.to_day or date.max))
+        return {**periods}
+
+
+class _RecallMarks(_Marks):
+    def marked(self) -> _Marked:
+        days = [r.on for r in self.past if type(r.facts) is not DocumentCorrected]
+        return {(EVERY, EVERY): [(date.min, max(days))]} if days else {}
+
+
+MARKING: Mapping[str, type[RowBuilder]] = {
+    **dict.fromkeys(("scorecard", "award", "grade", "guidance"), _Marks),
+    **dict.fromkeys(("conduct", "matter"), _CaseMarks),
+    "party-rating": _RatingMarks,
+    "party-organisation": _CoverageMarks,
+    "paper": _RecallMarks,
+}
+MARKS = Projection("marks", (MARK,), MARKING)

@@ -1,0 +1,373 @@
+"""Query: which grounds of a unit's verdict must somebody look at (căn cứ cần đối chiếu)? ADR 66.
+
+They conflict, are out of order, rest on a recalled document, or belong to another year. The verdict
+stays what the stored events give. Each conflict names the act that ends it.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Literal
+
+from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.matter import Matters
+from ledger.aggregates.paper import Noted, PaperRegister, fate_of, same_paper
+from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.values import viet_day
+from ledger.projections.cluster_result import OF_A_UNIT
+from ledger.projections.eligibility import (
+    NOTHING_KNOWN,
+    KnownFacts,
+    RatingFact,
+    StreamFacts,
+    facts_by_unit,
+    said_in,
+)
+from ledger.projections.history import units_of
+from ledger.projections.inversions import Inversion, inversions
+from ledger.projections.marks import EVERY, MARK, MARKING, Periods, periods_in, still_open
+from ledger.projections.projection import in_memory, kind_of
+from ledger.questions.answer import documents_of
+from ledger.questions.inspecting.papers import noted_in
+from ledger.questions.plain_words import plainly
+from ledger.rulebook.binding import years_later
+from ledger.rulebook.regulation import PARTY_LEVELS
+
+ConflictCode = Literal[
+    "OUT_OF_ORDER", "RATING_CONFLICT", "RECALLED_GROUND", "OTHER_YEAR", "OPEN_FROM_EARLIER_YEAR"
+]
+_Read = Callable[[], Reckoning]
+_VOID = "event.declare-error"
+_CERTIFY = "Hãy ghi «Xác nhận xếp loại áp dụng cho đơn vị khác»", "party-rating.certify-coverage"
+_TAKE_BACK = "Hãy sửa hoặc bỏ việc ghi nhầm ở «Sửa sai»", _VOID
+_SET_LINE = (
+    "Hãy ghi lại điểm đúng của tiêu chí, kể cả khi giữ nguyên",
+    "scorecard.adjust",
+    "scorecard.determine",
+)
+_RATE_ANEW = "Hãy hủy xếp loại đó, rồi ghi lại cho đúng nếu cần", "party-rating.cancel"
+_AFTER_RECALL: Mapping[object, tuple[str, ...]] = {"line": _SET_LINE, "rating": _RATE_ANEW}
+_STATE_ANEW = "Hãy ghi lại theo văn bản còn hiệu lực, ghi việc hủy, hoặc bỏ ở «Sửa sai»", _VOID
+
+
+@dataclass(frozen=True, kw_only=True)
+class GroundConflict:
+    """What is unsettled about a ground, since a day. `says` ends with what to do about it.
+
+    `ended_by` are the acts that do so. The first of `positions` is the entry to act on.
+    """
+
+    code: ConflictCode
+    says: str
+    ended_by: tuple[str, ...]
+    positions: tuple[int, ...]
+    arose_on: date
+
+
+def ground_conflicts(
+    read: _Read, season: str, unit: str, known: KnownFacts
+) -> tuple[GroundConflict, ...]:
+    """Return a unit's open conflicts. Events are read only if its facts and marks call for it."""
+    facts = [said_in(text) for text, _ in known.facts]
+    ratings = [one.rating for one in facts if one.rating]
+    first, last = next((one.days for one in facts if one.days), (date.min, date.max))
+    found, covering, has_recalls = [*_of_other_years(read, facts, first, last)], {}, False
+    for source, periods in sorted(known.marks):
+        kind, _, code = source.partition("/")
+        if kind == PartyOrganisation.stream_kind:
+            covering[code] = periods_in(periods)
+        elif kind == PaperRegister.stream_kind:
+            has_recalls |= code == season or first <= periods_in(periods)[0][1]
+        elif code.partition("/")[0] == season:
+            found += _in_stream(read(), source, unit)
+        else:
+            found += _left_open(read(), source, season)
+    found += _of_ratings(read, season, unit, ratings, covering)
+    if has_recalls:
+        rated = (one.organisation for one in ratings)
+        found += _on_recalled(read(), season, unit, (*sorted({*covering, *rated}),))
+    return (*dict.fromkeys(found),)
+
+
+def conflicts_in(
+    read: Reckoning, season: str, units: Collection[str]
+) -> dict[str, tuple[GroundConflict, ...]]:
+    """Return the same for some units from events alone."""
+    own = [kind.stream_id(season, unit) for unit in units for kind in OF_A_UNIT]
+    seasons = [Season.part(stream, "season") for stream in read.streams(Season.stream_prefix())]
+    own += [k.stream_id(s, unit) for s in seasons for unit in units for k in (Conduct, Matters)]
+    shared, of_units = _shared(read, season), _rows(read.histories([*dict.fromkeys(own)]), season)
+    found = {}
+    for unit in units:
+        parts = [rows[key] for rows in (shared, of_units) for key in (EVERY, unit) if key in rows]
+        facts, marks = [f for p in parts for f in p.facts], [m for p in parts for m in p.marks]
+        known = NOTHING_KNOWN._replace(facts=facts, marks=marks)
+        found[unit] = ground_conflicts(lambda: read, season, unit, known)
+    return found
+
+
+@reckoned
+def _shared(read: Reckoning, season: str) -> Mapping[str, KnownFacts]:
+    prefixes = (
+        PartyRating.stream_prefix(season),
+        PartyOrganisation.stream_prefix(),
+        PaperRegister.stream_prefix(),
+    )
+    listed = (stream for prefix in prefixes for stream in read.streams(prefix))
+    return _rows(
+        read.histories([Season.stream_id(season), Guidance.stream_id(season), *listed]), season
+    )
+
+
+def _rows(histories: Mapping[str, Sequence[AnyRecorded]], season: str) -> dict[str, KnownFacts]:
+    """Return by unit the facts and marks that the read models have of some streams."""
+    facts, marks = facts_by_unit(histories, season), defaultdict[str, list[tuple[str, str]]](list)
+    for stream, history in histories.items():
+        if history and (draft := MARKING.get(kind_of(stream))):
+            for (unit, of, _), (periods, _) in in_memory(draft, stream, history)[MARK.name].items():
+                marks[unit] += [(stream, periods)] if periods and of in {season, EVERY} else []
+    return {u: NOTHING_KNOWN._replace(facts=facts[u], marks=marks[u]) for u in {*facts, *marks}}
+
+
+def quoted(recorded: AnyRecorded) -> str:
+    """Return an event's sentence with its number."""
+    return f"«{plainly(recorded.facts.words())}» (sự kiện số {recorded.position})"
+
+
+def _conflict(
+    code: ConflictCode, says: str, way: tuple[str, ...], *events: AnyRecorded
+) -> GroundConflict:
+    return GroundConflict(
+        code=code, says=f"{says}. {way[0]}", ended_by=way[1:],
+        positions=(*dict.fromkeys(r.position for r in events),),
+        arose_on=max(min(r.on, r.recorded_at.date()) for r in events),
+    )  # fmt: skip
+
+
+def _valid(read: Reckoning, *streams: str) -> list[AnyRecorded]:
+    return [r for history in read.histories(streams).values() for r in standing(history)]
+
+
+# Out of order
+
+
+def out_of_order(inversion: Inversion) -> GroundConflict:
+    """Return an inversion in words."""
+    older, later, (day, its_day) = inversion.older, inversion.later[-1], inversion.days
+    says = (
+        f"Việc ngày {viet_day(day)} được ghi sau, nên sổ tính theo {quoted(older)}, dù đã có việc "
+        f"ngày {viet_day(its_day)}: {quoted(later)}"
+    )
+    way = "Hãy ghi lại theo văn bản mới hơn, hoặc sửa, bỏ việc ghi nhầm ở «Sửa sai»", _VOID
+    return _conflict(
+        "OUT_OF_ORDER", says, _SET_LINE if inversion.thing[0] == "line" else way, older, later
+    )
+
+
+def _in_stream(read: Reckoning, stream: str, unit: str) -> Iterator[GroundConflict]:
+    """Yield a stream's open inversions, and a certificate that a later rating did not keep."""
+    valid = _valid(read, stream)
+    for one in inversions(valid):
+        units = {u for r in (one.older, *one.later) for u in units_of(r)}
+        if not one.ended_by and (unit in units or not units):
+            yield out_of_order(one)
+    if PartyRating.owns(stream):
+        state = PartyRating.folded(stream, valid)
+        if state.rating and unit in state.dropped:
+            certificate, rating = read.chosen([state.certified[unit], state.rating.positions[0]])
+            says = f"{quoted(rating)} không nêu {unit}, dù trước đó đã có {quoted(certificate)}"
+            way = f"{_CERTIFY[0]} lần nữa, hoặc bỏ xác nhận cũ ở «Sửa sai»", _CERTIFY[1], _VOID
+            yield _conflict("RATING_CONFLICT", says, way, certificate, rating)
+
+
+# Party ratings
+
+
+def _of_ratings(
+    read: _Read,
+    season: str,
+    unit: str,
+    ratings: Sequence[RatingFact],
+    covering: Mapping[str, Periods],
+) -> Iterator[GroundConflict]:
+    """Yield where a unit's ratings differ from each other, or from who covers it and when."""
+    for rating in ratings:
+        homes = [o for o, of in covering.items() for a, b in of if a <= rating.as_of <= b]
+        if homes != [rating.organisation] and (homes or not rating.certificate):
+            yield _uncovered(read(), unit, rating, [*covering])
+    if ratings[1:] and len({(one.level, one.rated_by == "OTHER") for one in ratings}) > 1:
+        yield _two_ratings(read(), unit, ratings)
+    rated = [one.organisation for one in ratings]
+    for organisation in covering:
+        if organisation not in rated:
+            yield from _left_out(read(), season, organisation, unit)
+
+
+def _name(read: Reckoning, organisation: str) -> str:
+    return read.state(PartyOrganisation, organisation, undated=True).name or organisation
+
+
+def _entry(read: Reckoning, rating: RatingFact) -> AnyRecorded:
+    """Return the event by which a rating counts for its unit."""
+    return read.chosen([rating.certificate or rating.positions[0]])[0]
+
+
+def _uncovered(
+    read: Reckoning, unit: str, rating: RatingFact, others: Sequence[str]
+) -> GroundConflict:
+    """Return that a rating counts for a unit which was not in its organisation on its day."""
+    states = [read.state(PartyOrganisation, code) for code in others]
+    home = next((one.name for one in states if unit in one.units(rating.as_of)), None)
+    says = (
+        f"Xếp loại «{PARTY_LEVELS[rating.level]}» của {_name(read, rating.organisation)} đang tính "
+        f"cho {unit}, nhưng ngày {viet_day(rating.as_of)} đơn vị "
+        f"{f'thuộc {home}' if home else 'không thuộc tổ chức đảng này'}"
+    )
+    moves = (r for one in states for r in one.past if unit in r.facts.concerns())
+    way = _TAKE_BACK if rating.certificate else _RATE_ANEW
+    return _conflict("RATING_CONFLICT", says, way, _entry(read, rating), *moves)
+
+
+def _two_ratings(read: Reckoning, unit: str, ratings: Sequence[RatingFact]) -> GroundConflict:
+    ranked = sorted(ratings, key=RatingFact.precedence, reverse=True)
+    named = (f"«{PARTY_LEVELS[one.level]}» của {_name(read, one.organisation)}" for one in ranked)
+    says = f"{unit} có xếp loại khác nhau: sổ tính {', không tính '.join(named)}"
+    way = "Hãy hủy xếp loại không đúng, hoặc bỏ xác nhận nhầm ở «Sửa sai»", _RATE_ANEW[1], _VOID
+    entries = (_entry(read, one) for one in sorted(ranked, key=lambda one: not one.certificate))
+    latest = read.chosen([one.positions[-1] for one in ranked])
+    return _conflict("RATING_CONFLICT", says, way, *entries, *latest)
+
+
+def _left_out(
+    read: Reckoning, season: str, organisation: str, unit: str
+) -> Iterator[GroundConflict]:
+    """Yield that a rating lacks a unit whose coverage was entered after it."""
+    if (rating := read.state(PartyRating, season, organisation).rating) is None:
+        return
+    home, [rated] = read.state(PartyOrganisation, organisation), read.chosen(rating.positions[:1])
+    then = PartyOrganisation.folded(home.stream, [r for r in home.past if r.order < rated.order])
+    if unit in home.units(rating.as_of) and unit not in then.units(rating.as_of):
+        says = (
+            f"Ngày {viet_day(rating.as_of)} {unit} thuộc {home.name}, nhưng xếp loại "
+            f"«{PARTY_LEVELS[rating.level]}» của tổ chức này chưa tính cho đơn vị"
+        )
+        moves = (r for r in home.past if unit in r.facts.concerns())
+        yield _conflict("RATING_CONFLICT", says, _CERTIFY, rated, *moves)
+
+
+# Other years
+
+
+def _of_other_years(
+    read: _Read, facts: Sequence[StreamFacts], first: date, last: date
+) -> Iterator[GroundConflict]:
+    """Yield ratings as of a day outside the season, and conduct from before it or long after it.
+
+    Conduct counts until awards are decided, which is in the following year (R-20, R-23).
+    """
+    outside = []
+    for one in facts:
+        if one.rating and not first <= one.rating.as_of <= last:
+            outside.append((one.rating.positions[0], one.rating.as_of))
+        for position, since, until in one.periods:
+            if until < first or (since > last and since > years_later(last, 1)):
+                outside.append((position, until if until < first else since))
+    for position, day in sorted(outside):
+        [event] = read().chosen([position])
+        says = f"Sổ đang tính một việc ngoài năm thi đua, của ngày {viet_day(day)}: {quoted(event)}"
+        yield _conflict("OTHER_YEAR", says, _TAKE_BACK, event)
+
+
+def _left_open(read: Reckoning, stream: str, season: str) -> Iterator[GroundConflict]:
+    """Yield what is open in an earlier season, unless a season since has its own record of it."""
+    kind, of, unit = stream.split("/")
+    years = read.states(Season, undated=True)
+    starts = {code: year.starts_on for code, year in years.items() if year.starts_on}
+    begun, begins = starts.get(of, date.max), starts.get(season, date.min)
+    since = [f"{kind}/{code}/{unit}" for code, day in starts.items() if begun < day <= begins]
+    for opened in still_open(_valid(read, stream)) if since else ():
+        day = opened.facts.opened_on
+        if not any(
+            r.topic == opened.topic and r.facts.opened_on == day for r in _valid(read, *since)
+        ):
+            says = (
+                f"{quoted(opened)} của {years[of].name} chưa kết thúc, nhưng năm này chưa tính đến"
+            )
+            way = (
+                "Hãy ghi kết luận, khắc phục ở năm đó, hoặc ghi việc này vào năm này "
+                f"với ngày bắt đầu {viet_day(day)}"
+            )
+            act = "conduct.open-inspection" if Conduct.owns(stream) else "matter.open"
+            yield _conflict(
+                "OPEN_FROM_EARLIER_YEAR", says, (way, act), opened, years[season].past[0]
+            )
+
+
+# Recalled documents
+
+
+@reckoned
+def _on_recalled(
+    read: Reckoning, season: str, unit: str, organisations: tuple[str, ...]
+) -> tuple[GroundConflict, ...]:
+    """Return the reprimands and other grounds in force whose document was recalled or replaced."""
+    found, reprimands = [], set[Noted]()
+    for noted, batch, code in _recalled_reprimands(read, season):
+        reprimands |= {noted} if unit in batch.documents[code].units else set()
+        if unit in batch.documents[code].units and code not in batch.withdrawn:
+            says = f"{noted.words()}, nhưng vẫn còn trong danh sách phê bình, nhắc nhở {unit}"
+            way: tuple[str, ...] = (
+                "Hãy ghi «Thu hồi văn bản phê bình, nhắc nhở», rồi trả lại điểm nếu đã trừ",
+                "reprimand.withdraw",
+            )
+            found.append(
+                _conflict(
+                    "RECALLED_GROUND", says, way, batch.past[0], *read.chosen([noted.position])
+                )
+            )
+    for name, event in _in_force(read, season, unit, organisations):
+        cited = [*documents_of(event.facts), *filter(None, [event.source])]
+        for noted in filter(None, (fate_of(paper, noted_in(read)) for paper in cited)):
+            is_answered = any(same_paper(paper, noted.by) for paper in cited)
+            if not is_answered and not (name == "line" and noted in reprimands):
+                says = f"{noted.words()}, nhưng sổ vẫn tính {quoted(event)}"
+                way = _AFTER_RECALL.get(name, _STATE_ANEW)
+                found.append(
+                    _conflict("RECALLED_GROUND", says, way, event, *read.chosen([noted.position]))
+                )
+    return (*found,)
+
+
+@reckoned
+def _recalled_reprimands(read: Reckoning, season: str) -> list[tuple[Noted, ReprimandBatch, str]]:
+    year = read.state(Season, season, undated=True)
+    return [
+        (noted, batch, code)
+        for batch in read.states(ReprimandBatch).values()
+        for code, paper in batch.documents.items()
+        if paper.issued_by_district and (day := paper.document.date) and year.within(day) == day
+        if (noted := fate_of(paper.document, noted_in(read)))
+    ]
+
+
+def _in_force(
+    read: Reckoning, season: str, unit: str, organisations: Sequence[str]
+) -> list[tuple[object, AnyRecorded]]:
+    """Return the last event on each thing or case that bears on a unit, with the thing's name."""
+    streams = [kind.stream_id(season, unit) for kind in OF_A_UNIT] + [Guidance.stream_id(season)]
+    streams += [PartyRating.stream_id(season, code) for code in organisations]
+    last: dict[tuple[object, ...], AnyRecorded] = {}
+    for r in _valid(read, *streams, *map(PartyOrganisation.stream_id, organisations)):
+        sets = [how for how in r.facts.sets if not (how.adds or how.until or how.name == "closure")]
+        things = [thing for how in sets for thing, _ in how.values(r.facts)]
+        if not things and {"code", "unit", "units"} & {*r.facts.identity}:
+            things = [("case", *r.subject[2:])]
+        last |= {(*thing, r.stream): r for thing in things}
+    return [(thing[0], r) for thing, r in last.items() if unit in (units_of(r) or [unit])]

@@ -1,0 +1,33 @@
+"""Findings on grounds that conflict (ADR 66). No hearing file freezes them."""
+
+from collections.abc import Iterator
+
+from ledger.journal.reckoning import Reckoning
+from ledger.projections.events import cluster_of
+from ledger.projections.history import units_of
+from ledger.projections.inversions import inversions
+from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts_in, out_of_order
+from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.findings.finding import Cure, Finding, cured
+
+
+def conflicting_grounds(read: Reckoning, of: Dossier) -> Iterator[Finding]:
+    """Yield the members' open conflicts, and all inversions of the year, also the ended ones."""
+    members = [member.unit for member in of.members]
+
+    def finding(one: GroundConflict, unit: str | None, cure: Cure) -> Finding:
+        return Finding(
+            code=one.code, clause=None, rule="", says=one.says, unit=unit, positions=one.positions,
+            arose_on=min(one.arose_on, of.on), **cure,
+        )  # fmt: skip
+
+    for unit, conflicts in conflicts_in(read, of.code, members).items():
+        yield from (finding(one, unit, {}) for one in conflicts if one.code != "OUT_OF_ORDER")
+    for valid in of.streams.values():
+        # Of two events that share several lines, one that is still open is told.
+        for one in sorted(inversions(valid), key=lambda one: bool(one.ended_by)):
+            named = {unit for r in (one.older, *one.later) for unit in units_of(r)}
+            conflict, cure = out_of_order(one), cured(filter(None, [one.ended_by]))
+            yield from (finding(conflict, unit, cure) for unit in members if unit in named)
+            if not named and cluster_of(valid[0]) in {None, of.cluster.code(1)}:
+                yield finding(conflict, None, cure)
