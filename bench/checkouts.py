@@ -45,7 +45,10 @@ _SCENES = {
         _Work("act-usual", "điều chỉnh một dòng điểm", 1.1, 30),
         _Work("act-long", "điều chỉnh mọi dòng của một cụm trong một lần ghi", 1.1, 4),
     ),
-    "verifying": (_Work("verification", "kiểm tra trọn sổ, không kiểm chữ ký", 0.9),),
+    "verifying": (
+        _Work("verification", "kiểm tra trọn sổ, không kiểm chữ ký", 0.9),
+        _Work("eligibility", "điều kiện khen thưởng của các đơn vị trong một cụm", 1.1, 100),
+    ),
 }
 NAMES = tuple(work.figure for works in _SCENES.values() for work in works)
 

@@ -12,6 +12,7 @@ from bench.cards import REGULATION, Life, Turn, actor, leaves, paper, whole_life
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaDraft, CriteriaSet, Criterion
+from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
@@ -61,6 +62,7 @@ def founding(size: Size) -> Iterator[Life]:
         roster = size.roster(n)
         for unit in roster:
             yield _life(Unit, f"unit/{unit}", _registered(unit))
+            yield _life(PartyOrganisation, f"party-organisation/TCD-{unit}", *_covering(unit))
         yield _life(
             Cluster, f"cluster/C{n:02d}",
             _established(f"Cụm thi đua số {n}"),
@@ -107,6 +109,13 @@ def _registered(unit: str) -> Callable[[Any], Event]:
     return lambda u: u.register(f"Phường {unit}", from_day=_BEGIN)
 
 
+def _covering(unit: str) -> Sequence[Callable[[Any], Event]]:
+    return (
+        lambda o: o.register(f"Đảng bộ {unit}", managed_by=COUNCIL, from_day=_BEGIN),
+        lambda o: o.cover(unit, from_day=_BEGIN),
+    )
+
+
 def _established(name: str) -> Callable[[Any], Event]:
     return lambda c: c.establish(
         name, kind="CUM", council=COUNCIL, from_day=_BEGIN, document=paper(1, "QĐ")
@@ -124,7 +133,7 @@ def _rated(unit: str, year: int, status: str, rng: Random) -> Callable[[Any], Ev
         rated_by="Đảng ủy cấp trên",
         as_of=date(year, 12, 1),
         covers=(unit,),
-        document=paper(4, "QĐ"),
+        document=paper(4, "QĐ").model_copy(update={"date": date(year, 12, 1)}),
         seen=r.rating.level if r.rating else None,
     )
 

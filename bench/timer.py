@@ -26,6 +26,9 @@ from bench.ground import ground, journal, run_directory
 from bench.history import in_order
 from bench.office import CLUSTER_OF, Size
 from bench.serving import expect, self_scores
+from bench.signing import KEYS
+from ledger.operations.bootstrap import open_ledger
+from ledger.questions.awarding.eligibility import eligibility
 
 # ruff: noqa: SLF001 — the other checkout's modules have these names
 
@@ -133,7 +136,19 @@ def _writing(rng: Random) -> Iterator[Works]:
 def _verifying(size: Size, rng: Random) -> Iterator[Works]:
     with ground() as on:
         verifying._filled(on, size, rng)
-        yield {"verification": lambda: verifying._verification(on, signatures=False)[0]}
+        with closing(open_ledger(on.service, KEYS)) as ledger:
+
+            def verdicts() -> float:
+                year, units = (
+                    str(rng.choice(size.years)),
+                    size.roster(rng.randint(1, size.clusters)),
+                )
+                return _took(lambda: [eligibility(ledger, year, unit) for unit in units])
+
+            yield {
+                "verification": lambda: verifying._verification(on, signatures=False)[0],
+                "eligibility": verdicts,
+            }
 
 
 def _work(scene: str, clusters: str, seasons: str) -> None:

@@ -18,7 +18,7 @@ from ledger.acts.judging import events_of
 from ledger.journal.journal import Decided, Mandate
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, State, standing
-from ledger.kernel.refusals import Path, Refused
+from ledger.kernel.refusals import LedgerError, Path, Refused
 from ledger.kernel.values import LAST_POSITION, DayMark, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.inversions import Inversion, inversions, stated_day
@@ -124,7 +124,13 @@ def overruling_nothing(
     """
 
     def decide(state: S) -> Decided | Sequence[Decided]:
-        decided = decision(state)
+        try:
+            decided = decision(state)
+        except Refused as refused:
+            if under.dated and (later := _in_the_way(decision, state, under.on)):
+                *others, last = refused.errors
+                refused.tell([*others, last._replace(says=f"{last.says}. {_way_round(later)}")])
+            raise
         for event in events_of(decided):
             if type(event) is EnteredInError:
                 void.add(event.position)
@@ -142,18 +148,38 @@ def overruling_nothing(
 
 
 def overrules(inversion: Inversion) -> Refused:
-    """Return the refusal of an inversion, which says who can take the later events back."""
-    older, (*others, later), (day, its_day) = inversion.older, inversion.later, inversion.days
-    by, above = later.by, Role.STANDING_BODY
-    who = f"{by.body} (nơi đã ghi) hoặc {above.viet}"
-    who = above.viet if by.role is above or later.facts.nature == "DERIVED" else who
-    also = "".join(f" và sự kiện số {r.position}" for r in others)
+    """Return the refusal of an inversion."""
+    older, later, (day, its_day) = inversion.older, inversion.later, inversion.days
     return Refused(
         f"việc ngày {viet_day(day)} không thay được việc đã ghi của ngày {viet_day(its_day)}: "
-        f"{quoted(later)}. Nếu các ngày đều đúng và cần ghi đủ: {who} bỏ việc đó{also} ở "
-        "«Sửa sai», rồi ghi lại theo thứ tự ngày",
-        under=later.clause,
+        f"{quoted(later[-1])}. {_way_round(later)}",
+        under=later[-1].clause,
         field="on" if day == older.on else older.facts.happened,
+    )
+
+
+def _in_the_way(decision: Callable[[S], object], state: S, day: date) -> list[AnyRecorded]:
+    """Return a stream's events of later days, if a refused decision could be made without them."""
+    later = [r for r in state.past if (stated_day(r) or day) > day]
+    try:
+        if later and "season" in state.stream_key:  # registers go by periods
+            decision(state.folded(state.stream, state.past, [r.position for r in later]))
+            return later
+    except LedgerError:
+        pass
+    return []
+
+
+def _way_round(later: Sequence[AnyRecorded]) -> str:
+    """Return who can take back some events of later days, so that all are entered in order."""
+    by, above = later[0].by, Role.STANDING_BODY
+    are_own = all(r.by.body == by.body and r.facts.nature != "DERIVED" for r in later)
+    is_locked = any(r.facts.goes_by_total for r in later)
+    also = f" hoặc {by.body}" if are_own and by.role is not above and not is_locked else ""
+    numbers = ", ".join(str(r.position) for r in later)
+    return (
+        f"Nếu các ngày đều đúng và cần ghi đủ, {above.viet}{also} bỏ việc có ngày muộn hơn (sự "
+        f"kiện số {numbers}) ở «Sửa sai», rồi ghi lại theo thứ tự ngày"
     )
 
 

@@ -4,10 +4,12 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 
+from ledger.acts.judging import Judging
 from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
+from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.paper import same_numbered
-from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
@@ -25,6 +27,7 @@ from ledger.questions.awarding.ground_conflicts import (
     GroundConflict,
     conflicts_in,
     ground_conflicts,
+    on_other_criteria,
     out_of_order,
     quoted,
 )
@@ -34,8 +37,9 @@ _TOLD_ALL = {AwardNominated, AwardProposed, AwardDecided, GradeDecided, EnteredI
 """Their authors hear of all open conflicts of their units."""
 
 
-def notices_on(ledger: Ledger, events: Sequence[AnyRecorded], *, are_stored: bool) -> list[str]:
+def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     """Return the notices on the events of one act, which are stored or only rehearsed."""
+    are_stored = not isinstance(ledger.journal, Judging)
 
     @cache
     def read() -> Reckoning:
@@ -48,6 +52,8 @@ def notices_on(ledger: Ledger, events: Sequence[AnyRecorded], *, are_stored: boo
     streams = {r.stream for r in bearing if not Scorecard.owns(r.stream)}
     for history in read().histories(sorted(streams)).values() if streams else ():
         notices += _in_stream(standing(history), events[0].position)
+    for r in (r for r in events if r.dated):
+        notices += (one.says for one in _of_criteria(read, r) if r.position in one.positions)
     told_all = {unit for r in events if type(r.facts) in _TOLD_ALL for unit in units_of(r)}
     for season, units in _units_by_season(read, bearing).items():
         found = dict[str, tuple[GroundConflict, ...]]()
@@ -77,6 +83,15 @@ def _units_by_season(
                         u for of in rosters(read(), season).values() for u, _ in of
                     )
     return asked
+
+
+def _of_criteria(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[GroundConflict]:
+    if type(r.facts) is SelfScoreSubmitted and r.facts.criteria_version > 1:
+        yield from on_other_criteria(read(), [r])
+    elif type(r.facts) is CriteriaSetIssued and r.facts.version > 1:
+        cards = read().below(Scorecard.stream_prefix(CriteriaSet.part(r.stream, "season")))
+        for card in cards.values():
+            yield from on_other_criteria(read(), standing(card))
 
 
 def _may_conflict(r: AnyRecorded) -> bool:

@@ -22,7 +22,7 @@ from ledger.acts.correcting.in_place import correct
 from ledger.acts.damaged_texts import damaged_texts
 from ledger.acts.days import after, ahead
 from ledger.acts.faults import lacking, placed
-from ledger.acts.judging import Judging, Sound, judging
+from ledger.acts.judging import Sound, judging
 from ledger.acts.kept_files import unkept_files
 from ledger.acts.notices import notices_on
 from ledger.acts.policy import TABLE, Scope
@@ -90,8 +90,7 @@ def put(
         raise
     if not ledger.journal.has_read_models:  # the acts of a series have no receipts
         return receipt
-    more = notices_on(ledger, receipt.events, are_stored=not isinstance(ledger.journal, Judging))
-    return receipt._replace(notices=(*receipt.notices, *more))
+    return receipt._replace(notices=(*receipt.notices, *notices_on(ledger, receipt.events)))
 
 
 class _Request(NamedTuple):

@@ -136,6 +136,7 @@ class Noted(NamedTuple):
     fate: Fate
     by: DocumentRef
     position: int
+    season: str = ""
 
     def words(self) -> str:
         """Return it in plain Vietnamese."""
@@ -149,34 +150,47 @@ _FATES: dict[Fate, str] = {
 }
 
 
-def fate_of(document: DocumentRef, known: Iterable[Noted]) -> Noted | None:
-    """Return the recall or replacement of a document; None while it is in force."""
-    ended = (noted for noted in known if noted.fate != "CORRECTED")
-    return next((noted for noted in ended if same_paper(noted.document, document)), None)
+def fate_of(document: DocumentRef, known: Iterable[Noted], season: str) -> Noted | None:
+    """Return the recall or replacement of a document of a season; None while it is in force.
+
+    Numbers begin anew every year, so without both years only that season's register counts.
+    """
+    for noted in known:
+        has_years = _identity(document).when[1] and _identity(noted.document).when[1]
+        is_near = has_years or noted.season == season
+        if is_near and noted.fate != "CORRECTED" and same_paper(noted.document, document):
+            return noted
+    return None
+
+
+def number_of(document: DocumentRef) -> str:
+    """Return a document's number and symbol in a plain form; empty if it has none."""
+    return _identity(document).number
 
 
 def same_numbered(one: DocumentRef, other: DocumentRef) -> bool:
     """Tell whether two references mean the same document, and a number makes that sure."""
-    return bool(_identity(one).number) and same_paper(one, other)
+    return number_of(one) == number_of(other) != "" and same_paper(one, other)
 
 
 def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
-    """Tell whether two references mean the same document: by `key()`, if both have one.
+    """Tell whether two references mean the same document.
 
-    Forms read no issuer, so many have none. Number and symbol then decide, unless the two name
-    other days or issuers. Without a number, only the same title means the same document.
+    They do if issuer, number, symbol and year agree. Many give less. Number and symbol then decide,
+    or else the title, unless the two name other days or issuers; «UBND quận» may go on.
     """
     mine, its = _identity(one), _identity(other)
-    if (key := one.key()) and (also := other.key()):
-        return key[1:] == also[1:] and mine.issuer == its.issuer
-    if len({mine.when[1], its.when[1]} - {None}) > 1:  # numbers begin anew every year
+    key, also = one.key(), other.key()
+    if key and also and (key[1:] != also[1:] or mine.issuer == its.issuer):
+        return key[1:] == also[1:]
+    short, long = sorted((mine.issuer, its.issuer), key=len)
+    same_day = all(len({*both} - {None}) <= 1 for both in zip(mine.when, its.when, strict=True))
+    if not (same_day and f" {short}" in f" {long}"):
         return False
     same_title = one.printed.casefold() == other.printed.casefold()
     if not (mine.number and its.number):  # issued papers share a title until they are numbered
         return same_title and len({one.sha256, other.sha256} - {None}) <= 1
-    short, long = sorted((mine.issuer, its.issuer), key=len)
-    same_day = all(len({*both} - {None}) <= 1 for both in zip(mine.when, its.when, strict=True))
-    return same_title or (mine.number == its.number and same_day and f" {short}" in f" {long}")
+    return same_title or mine.number == its.number
 
 
 def distinct_papers(documents: Iterable[DocumentRef]) -> list[DocumentRef]:
@@ -204,6 +218,8 @@ _AFTER_SYMBOL = re.compile(
 """The place and the year that may follow a symbol: «12/BC-UBND phường Mẫu năm 2024»."""
 
 
+_SPACED = re.compile(r"(?<=[\dA-ZĐ]) ?([/-]) ?(?=[A-ZĐ]{2,}(?: ?[/-]|,| ngày| của|$))")
+"""A stroke or hyphen inside a number and symbol, with spaces around it: «204 - TB/QU»."""
 _LONG_NAMES = re.compile(
     r"\b(?:(?:uy ban|hoi dong) nhan dan|van phong|thanh pho|thi dua khen thuong)\b"
 )
@@ -212,7 +228,7 @@ _LONG_NAMES = re.compile(
 
 @lru_cache(maxsize=4096)  # lists compare each document with all others
 def _identity(document: DocumentRef) -> _Identity:
-    title = document.printed
+    title = _SPACED.sub(r"\1", document.printed)
     read = printed_number(title)
     number, symbol = document.number or read.get("number"), document.symbol or read.get("symbol")
     bare = PRINTED_DAY.sub("", PRINTED_SUBJECT.sub("", title))
@@ -221,7 +237,7 @@ def _identity(document: DocumentRef) -> _Identity:
     day = document.date or printed_day(title)
     words = "".join(f"{word} " for word in re.findall(r"\w+", fold_marks(issuer)))
     return _Identity(
-        fold_marks(f"{number.lstrip('0')}/{symbol}") if number and symbol else "",
+        fold_marks(f"{number.lstrip('0')}/{symbol}").replace(" ", "") if number and symbol else "",
         (day, day.year if day else int(year) if year else None),
         _LONG_NAMES.sub(lambda name: "".join(word[0] for word in name[0].split()), words),
     )
@@ -319,7 +335,7 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         return DocumentRecalled(document=document, recall=by, units=tuple(units), reason=reason)
 
     def _in_force(self, document: DocumentRef, *, field: str = "document") -> None:
-        if noted := fate_of(document, self.noted):
+        if noted := fate_of(document, self.noted, self.code(1)):
             what = "được thay thế" if noted.fate == "REPLACED" else "bị thu hồi"
             raise Refused(
                 f"{document.printed} đã {what} tại sự kiện số {noted.position}", field=field
@@ -327,13 +343,13 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Return the register after one more event."""
-        at = recorded.position
+        at = recorded.position, self.code(1)
         match recorded.facts:
             case DocumentReplaced(document=document, replacement=by):
-                return replace(self, noted=(*self.noted, Noted(document, "REPLACED", by, at)))
+                return replace(self, noted=(*self.noted, Noted(document, "REPLACED", by, *at)))
             case DocumentCorrected(document=document, letter=by):
-                return replace(self, noted=(*self.noted, Noted(document, "CORRECTED", by, at)))
+                return replace(self, noted=(*self.noted, Noted(document, "CORRECTED", by, *at)))
             case DocumentRecalled(document=document, recall=by):
-                return replace(self, noted=(*self.noted, Noted(document, "RECALLED", by, at)))
+                return replace(self, noted=(*self.noted, Noted(document, "RECALLED", by, *at)))
             case _:
                 return self

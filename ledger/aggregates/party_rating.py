@@ -86,9 +86,10 @@ class PartyRatingRecorded(
     document: Document
     evaluator: Evaluator | None = None
 
-    def prevails_over(self, other: Event) -> bool:
+    def prevails_over(self, other: Event, replaced: Event | None) -> bool:
         """Tell whether it is official, and the other event is about a provisional rating."""
-        return self.status == "OFFICIAL" and vars(other).get("status") == "PROVISIONAL"
+        rated = replaced if type(other) is PartyRatingCancelled else other
+        return self.status == "OFFICIAL" and getattr(rated, "status", None) == "PROVISIONAL"
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""

@@ -254,8 +254,11 @@ class RatingFacts(_FactDraft[PartyRating]):
         fact = RatingFact(
             self.path[2], r.level, r.status, r.as_of, r.evaluator, None, r.positions, r.order
         )
-        certified = self.state.certified
-        return {u: StreamFacts(fact._replace(certificate=certified.get(u))) for u in r.covers}
+        certified, periods = self.state.certified, self.periods([r.positions])
+        return {
+            u: StreamFacts(fact._replace(certificate=certified.get(u)), periods=periods)
+            for u in r.covers
+        }
 
 
 class SeasonFacts(_FactDraft[Season]):

@@ -98,11 +98,12 @@ def inversions(valid: Sequence[AnyRecorded]) -> list[Inversion]:
 
 def _overruled(new: _Setting, earlier: Sequence[_Setting]) -> tuple[list[AnyRecorded], bool]:
     """Return the events of later days unless the latest agrees, and whether stated days tell so."""
+    facts = [one.event.facts for one in earlier]
     rivals = [
         one
-        for one in earlier
+        for one, replaced in zip(earlier, (None, *facts), strict=False)
         if not (new.how.adds and one.how.adds)
-        and not new.event.facts.prevails_over(one.event.facts)
+        if not new.event.facts.prevails_over(one.event.facts, replaced)
     ]
     for by in ("stated", "on_paper"):
         day = getattr(new, by) or date.max

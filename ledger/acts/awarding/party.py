@@ -1,7 +1,7 @@
 """Acts on party ratings (xếp loại tổ chức cơ sở đảng), provided by the party bodies (C.4)."""
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from datetime import date
 from typing import Annotated, NamedTuple
 
@@ -297,10 +297,11 @@ def _rated(
     organisation = rated.organisation
     organised = desk.ledger.state(PartyOrganisation, organisation)
     covered = organised.units(paper.as_of)
-    strange = [unit for unit in rated.covers if unit not in covered]
-    if strange:
+    if rated.seen:  # it replaces a provisional rating
         certified = desk.ledger.state(PartyRating, season, organisation).certified
-        strange = [unit for unit in strange if unit not in certified]
+        own = _rated_otherwise(desk, (season, organisation), certified, rated.level, paper.as_of)
+        covered += tuple(unit for unit in certified if unit not in {*covered, *own})
+    strange = [unit for unit in rated.covers if unit not in covered]
     desk.faults.check(
         not strange,
         f"ngày {viet_day(paper.as_of)} tổ chức đảng {organisation} không bao gồm "
@@ -317,7 +318,7 @@ def _rated(
             status=paper.status,
             rated_by=paper.rated_by,
             as_of=paper.as_of,
-            covers=rated.covers or [*dict.fromkeys((*covered, *rating.certified))],
+            covers=rated.covers or covered,
             document=paper.document,
             rated_by_body=paper.rated_by_body,
             seen=rated.seen,
@@ -391,20 +392,15 @@ def certify_coverage(
     """
     registered_units(desk, units, "units")
     named_in_words(desk, certified_by, "certified_by", under=clause_about("party.condition"))
-    state = desk.ledger.state(PartyRating, season, organisation)
-    if (rating := state.rating) and not desk.replays:
-        known = desk.ledger.states(PartyOrganisation)
-        for n, unit in enumerate(units):
-            home = covered_elsewhere(known, organisation, unit, rating.as_of, rating.as_of)
-            its = desk.ledger.state(PartyRating, season, home).rating if home else None
-            if its and unit in its.covers and its.level != rating.level:
-                says = (
-                    f"ngày {viet_day(rating.as_of)} đơn vị {unit} thuộc tổ chức đảng {home}, đã "
-                    f"xếp loại «{PARTY_LEVELS[its.level]}»; nếu đơn vị đã chuyển đi, "
-                    "hãy ghi việc đó trước"
-                )
-                under = clause_about("party.condition")
-                desk.faults.add(Refused(says, under=under, path=("units", n)))
+    if (rating := desk.ledger.state(PartyRating, season, organisation).rating) and not desk.replays:
+        own = _rated_otherwise(desk, (season, organisation), units, rating.level, rating.as_of)
+        for unit, (home, level) in own.items():
+            says = (
+                f"ngày {viet_day(rating.as_of)} đơn vị {unit} thuộc {home}, đã xếp loại "
+                f"«{PARTY_LEVELS[level]}»; nếu đơn vị đã chuyển đi, hãy ghi việc đó trước"
+            )
+            path = ("units", units.index(unit))
+            desk.faults.add(Refused(says, under=clause_about("party.condition"), path=path))
 
     def decision(state: PartyRating) -> Event:
         event = state.certify_coverage(units, certified_by=certified_by, document=document)
@@ -436,6 +432,20 @@ def cancel(
     return desk.on(PartyRating, season, organisation).decide(
         lambda r: r.cancel(document=document, reason=reason),
     )
+
+
+def _rated_otherwise(
+    desk: Desk, rating: tuple[str, str], units: Collection[str], level: PartyLevel, as_of: date
+) -> dict[str, tuple[str, PartyLevel]]:
+    """Return by unit the name and level of another organisation that covers it at another level."""
+    (season, organisation), found = rating, {}
+    known = desk.ledger.states(PartyOrganisation) if units else {}
+    for unit in units:
+        if home := covered_elsewhere(known, organisation, unit, as_of, as_of):
+            its = desk.ledger.state(PartyRating, season, home).rating
+            if its and unit in its.covers and its.level != level:
+                found[unit] = known[home].name, its.level
+    return found
 
 
 def _evaluator(

@@ -64,7 +64,7 @@ def paper_for(
         raise Refused(refused.says, under=refused.under, field=named) from None
     _of_season(desk, paper.document, field)
     registers = [] if desk.replays else desk.ledger.states(PaperRegister).values()
-    noted = fate_of(paper.document, (noted for register in registers for noted in register.noted))
+    noted = fate_of(paper.document, (one for of in registers for one in of.noted), season)
     if noted and noted.fate == "RECALLED":
         says = f"{noted.words()} (sự kiện số {noted.position}), nên không dùng để trừ điểm"
         raise Refused(says, under=REPRIMANDS, field=field)

@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.acts.act import Desk
+from ledger.acts.notices import notices_on
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.policy import SEASON_LOAD, Scope, require
 from ledger.aggregates.body import BodyKind
@@ -176,6 +177,7 @@ def season_load(
     acts += noting_rulings(by, rulings_said(answers.preview) if answers.preview else ())
     desk = Desk(ledger, replace(mandate, rules=rules), Scope(), content)
     receipt = desk.record(acts, relies_on=relies_on)
+    remarks += (*notices_on(ledger, receipt.events),)
     return Loaded(season, receipt.events, receipt.again, remarks, totals)
 
 

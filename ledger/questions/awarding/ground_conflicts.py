@@ -11,12 +11,14 @@ from datetime import date
 from typing import Literal
 
 from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.matter import Matters
 from ledger.aggregates.paper import Noted, PaperRegister, fate_of, same_paper
 from ledger.aggregates.party_organisation import PartyOrganisation
-from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
@@ -52,9 +54,10 @@ _SET_LINE = (
     "scorecard.adjust",
     "scorecard.determine",
 )
-_RATE_ANEW = "Hãy hủy xếp loại đó, rồi ghi lại cho đúng nếu cần", "party-rating.cancel"
-_AFTER_RECALL: Mapping[object, tuple[str, ...]] = {"line": _SET_LINE, "rating": _RATE_ANEW}
-_STATE_ANEW = "Hãy ghi lại theo văn bản còn hiệu lực, ghi việc hủy, hoặc bỏ ở «Sửa sai»", _VOID
+_RATE_ANEW = "Hãy bỏ xếp loại đó ở «Sửa sai», rồi ghi lại cho những đơn vị còn lại", _VOID
+_CANCEL = "Hãy ghi «Hủy xếp loại tổ chức đảng» theo văn bản thu hồi", "party-rating.cancel"
+_WITHDRAW = "Hãy dùng «Ghi nhận thu hồi văn bản phê bình, nhắc nhở»", "reprimand.withdraw"
+_STATE_ANEW = "Hãy bỏ việc đó ở «Sửa sai», hoặc sửa theo văn bản còn hiệu lực", _VOID
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -171,6 +174,23 @@ def out_of_order(inversion: Inversion) -> GroundConflict:
     )
 
 
+def on_other_criteria(read: Reckoning, card: Sequence[AnyRecorded]) -> Iterator[GroundConflict]:
+    """Yield that a card's self-score is on other criteria than were in force on its stated day."""
+    sent = next((r for r in reversed(card) if type(r.facts) is SelfScoreSubmitted), None)
+    if sent is None or not sent.dated:
+        return
+    issues = [r for r in _valid(read, sent.facts.criteria) if type(r.facts) is CriteriaSetIssued]
+    own = next((r for r in issues if r.facts.version == sent.facts.criteria_version), None)
+    due = [r for r in issues if r.dated and (r.on < sent.on or (r is own and r.on == sent.on))]
+    if own and own.dated and due and due[-1].facts.criteria != own.facts.criteria:
+        says = (
+            f"{units_of(sent)[0]} chấm ngày {viet_day(sent.on)} theo bộ tiêu chí ngày "
+            f"{viet_day(own.on)}, nhưng khi đó áp dụng bộ tiêu chí ngày {viet_day(due[-1].on)}"
+        )
+        way = "Hãy sửa ngày ghi nhầm ở «Sửa sai», hoặc bỏ rồi ghi lại theo thứ tự ngày", _VOID
+        yield _conflict("OUT_OF_ORDER", says, way, sent, own, due[-1])
+
+
 def _in_stream(read: Reckoning, stream: str, unit: str) -> Iterator[GroundConflict]:
     """Yield a stream's open inversions, and a certificate that a later rating did not keep."""
     valid = _valid(read, stream)
@@ -239,7 +259,7 @@ def _two_ratings(read: Reckoning, unit: str, ratings: Sequence[RatingFact]) -> G
     ranked = sorted(ratings, key=RatingFact.precedence, reverse=True)
     named = (f"«{PARTY_LEVELS[one.level]}» của {_name(read, one.organisation)}" for one in ranked)
     says = f"{unit} có xếp loại khác nhau: sổ tính {', không tính '.join(named)}"
-    way = "Hãy hủy xếp loại không đúng, hoặc bỏ xác nhận nhầm ở «Sửa sai»", _RATE_ANEW[1], _VOID
+    way = "Hãy bỏ xếp loại hoặc xác nhận không đúng ở «Sửa sai»", _VOID
     entries = (_entry(read, one) for one in sorted(ranked, key=lambda one: not one.certificate))
     latest = read.chosen([one.positions[-1] for one in ranked])
     return _conflict("RATING_CONFLICT", says, way, *entries, *latest)
@@ -272,14 +292,14 @@ def _of_other_years(
 
     Conduct counts until awards are decided, which is in the following year (R-20, R-23).
     """
-    outside = []
+    outside = {}
     for one in facts:
-        if one.rating and not first <= one.rating.as_of <= last:
-            outside.append((one.rating.positions[0], one.rating.as_of))
         for position, since, until in one.periods:
             if until < first or (since > last and since > years_later(last, 1)):
-                outside.append((position, until if until < first else since))
-    for position, day in sorted(outside):
+                outside[position] = until if until < first else since
+        if one.rating and not first <= one.rating.as_of <= last:
+            outside[one.rating.positions[0]] = one.rating.as_of
+    for position, day in sorted(outside.items()):
         [event] = read().chosen([position])
         says = f"Sổ đang tính một việc ngoài năm thi đua, của ngày {viet_day(day)}: {quoted(event)}"
         yield _conflict("OTHER_YEAR", says, _TAKE_BACK, event)
@@ -297,11 +317,9 @@ def _left_open(read: Reckoning, stream: str, season: str) -> Iterator[GroundConf
         if not any(
             r.topic == opened.topic and r.facts.opened_on == day for r in _valid(read, *since)
         ):
-            says = (
-                f"{quoted(opened)} của {years[of].name} chưa kết thúc, nhưng năm này chưa tính đến"
-            )
+            says = f"{quoted(opened)} của {years[of].name} chưa kết thúc, {years[season].name} chưa tính đến"
             way = (
-                "Hãy ghi kết luận, khắc phục ở năm đó, hoặc ghi việc này vào năm này "
+                "Hãy ghi kết luận, khắc phục ở năm đó, hoặc ghi việc này vào năm đang xét "
                 f"với ngày bắt đầu {viet_day(day)}"
             )
             act = "conduct.open-inspection" if Conduct.owns(stream) else "matter.open"
@@ -318,30 +336,30 @@ def _on_recalled(
     read: Reckoning, season: str, unit: str, organisations: tuple[str, ...]
 ) -> tuple[GroundConflict, ...]:
     """Return the reprimands and other grounds in force whose document was recalled or replaced."""
-    found, reprimands = [], set[Noted]()
-    for noted, batch, code in _recalled_reprimands(read, season):
-        reprimands |= {noted} if unit in batch.documents[code].units else set()
-        if unit in batch.documents[code].units and code not in batch.withdrawn:
-            says = f"{noted.words()}, nhưng vẫn còn trong danh sách phê bình, nhắc nhở {unit}"
-            way: tuple[str, ...] = (
-                "Hãy ghi «Thu hồi văn bản phê bình, nhắc nhở», rồi trả lại điểm nếu đã trừ",
-                "reprimand.withdraw",
-            )
-            found.append(
-                _conflict(
-                    "RECALLED_GROUND", says, way, batch.past[0], *read.chosen([noted.position])
-                )
-            )
+    citing = defaultdict[Noted, list[tuple[object, AnyRecorded]]](list)
     for name, event in _in_force(read, season, unit, organisations):
         cited = [*documents_of(event.facts), *filter(None, [event.source])]
-        for noted in filter(None, (fate_of(paper, noted_in(read)) for paper in cited)):
-            is_answered = any(same_paper(paper, noted.by) for paper in cited)
-            if not is_answered and not (name == "line" and noted in reprimands):
-                says = f"{noted.words()}, nhưng sổ vẫn tính {quoted(event)}"
-                way = _AFTER_RECALL.get(name, _STATE_ANEW)
-                found.append(
-                    _conflict("RECALLED_GROUND", says, way, event, *read.chosen([noted.position]))
-                )
+        for noted in filter(None, (fate_of(paper, noted_in(read), season) for paper in cited)):
+            if not any(same_paper(paper, noted.by) for paper in cited):
+                citing[noted].append((name, event))
+    found = []
+    for noted, batch, code in _recalled_reprimands(read, season):
+        if unit in batch.documents[code].units:  # its withdrawal makes the points owed
+            cuts = [event for name, event in citing[noted] if name == "line"]
+            citing[noted] = [one for one in citing[noted] if one[0] != "line"]
+            if code not in batch.withdrawn:
+                says = f"{noted.words()}, nhưng vẫn còn trong danh sách phê bình, nhắc nhở {unit}"
+                events = batch.past[0], *cuts, *read.chosen([noted.position])
+                found.append(_conflict("RECALLED_GROUND", says, _WITHDRAW, *events))
+    for noted, grounds in citing.items():
+        for name, event in grounds:
+            says = f"{noted.words()}, nhưng sổ vẫn tính {quoted(event)}"
+            is_rating = type(event.facts) is PartyRatingRecorded and noted.fate == "RECALLED"
+            way = _CANCEL if is_rating else _STATE_ANEW
+            events = event, *read.chosen([noted.position])
+            found.append(
+                _conflict("RECALLED_GROUND", says, _SET_LINE if name == "line" else way, *events)
+            )
     return (*found,)
 
 
@@ -353,7 +371,7 @@ def _recalled_reprimands(read: Reckoning, season: str) -> list[tuple[Noted, Repr
         for batch in read.states(ReprimandBatch).values()
         for code, paper in batch.documents.items()
         if paper.issued_by_district and (day := paper.document.date) and year.within(day) == day
-        if (noted := fate_of(paper.document, noted_in(read)))
+        if (noted := fate_of(paper.document, noted_in(read), season))
     ]
 
 

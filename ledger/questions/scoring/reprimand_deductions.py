@@ -12,6 +12,7 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Literal, NamedTuple
 
+from ledger.aggregates.paper import same_numbered
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     CriterionAdjusted,
@@ -106,7 +107,7 @@ def cites(cited: DocumentRef, paper: DocumentRef) -> bool:
     >>> [cites(DocumentRef(printed=printed), paper) for printed in others]
     [False, False, False, False]
     """
-    if cited.file and cited.file == paper.file:
+    if (cited.file and cited.file == paper.file) or same_numbered(cited, paper):
         return True
     own, its = _numbers(paper)[:1], _numbers(cited) + _NUMBERED.findall(_plain(cited.subject or ""))
     if own and own[0] in its:

@@ -11,6 +11,7 @@ from datetime import date
 from decimal import Decimal
 from typing import Literal, NamedTuple
 
+from ledger.aggregates.paper import number_of, same_numbered
 from ledger.aggregates.reprimand import (
     ReprimandBatch,
     ReprimandDocument,
@@ -171,9 +172,9 @@ def reprimand_states(
     ]
     papers.sort(key=lambda p: (p.batch.past[0].order, p.paper.code))
     wanted = [p for p in papers if units is None or not units.isdisjoint(p.paper.units)]
-    same: dict[tuple[object, ...], list[_Standing]] = {}
+    by_number: dict[str, list[_Standing]] = {}
     for standing in papers:
-        same.setdefault(_identity(standing, known), []).append(standing)
+        by_number.setdefault(number_of(standing.paper.document), []).append(standing)
     # What a batch entered in error had brought no longer stands, but points may rest on it.
     lost = _of_lost_batches(batches)
     withdrawals = _withdrawals(batches)
@@ -181,8 +182,8 @@ def reprimand_states(
     states = {s: Scorecard.folded(s, h) for s, h in cards.items() if s.split("/")[2] in named}
     found: list[ReprimandView] = []
     for standing in wanted:
-        group = same[_identity(standing, known)]
-        gone = [p for key, p in lost if key and key == standing.paper.document.key()]
+        group = _copies(standing, by_number[number_of(standing.paper.document)], known)
+        gone = [p for document, p in lost if same_numbered(standing.paper.document, document)]
         at = [p.place for p in group] + gone
         ever = [p for place in at for p in withdrawals.get(place, ())]
         belongs = attributed(standing, known)
@@ -221,18 +222,23 @@ def _covers(season: Season, day: date) -> bool:
     )
 
 
-def _identity(standing: _Standing, seasons: Mapping[str, Season]) -> tuple[object, ...]:
-    """Return the key by which two documents of a council are the same; else the place itself."""
-    key = standing.paper.document.key()
-    if key is None:
-        return standing.place
-    season = seasons.get(standing.batch.code(1))
-    return (season.council if season else None, *key)
+def _copies(
+    standing: _Standing, papers: Sequence[_Standing], seasons: Mapping[str, Season]
+) -> list[_Standing]:
+    """Return in order all entries of a document in its council's batches, with the given one."""
+
+    def council(one: _Standing) -> str | None:
+        season = seasons.get(one.batch.code(1))
+        return season.council if season else None
+
+    own = standing.paper.document
+    same = (one for one in papers if one is standing or same_numbered(own, one.paper.document))
+    return [one for one in same if council(one) == council(standing)]
 
 
-def _of_lost_batches(batches: Histories) -> list[tuple[object, Paper]]:
+def _of_lost_batches(batches: Histories) -> list[tuple[DocumentRef, Paper]]:
     return [
-        (paper.document.key(), (stream, paper.code))
+        (paper.document, (stream, paper.code))
         for stream, history in batches.items()
         if not ReprimandBatch.folded(stream, history).position
         for paper in batch_known(stream, history).documents.values()

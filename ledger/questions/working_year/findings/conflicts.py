@@ -2,11 +2,17 @@
 
 from collections.abc import Iterator
 
+from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.reckoning import Reckoning
 from ledger.projections.events import cluster_of
 from ledger.projections.history import units_of
 from ledger.projections.inversions import inversions
-from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts_in, out_of_order
+from ledger.questions.awarding.ground_conflicts import (
+    GroundConflict,
+    conflicts_in,
+    on_other_criteria,
+    out_of_order,
+)
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Cure, Finding, cured
 
@@ -23,6 +29,8 @@ def conflicting_grounds(read: Reckoning, of: Dossier) -> Iterator[Finding]:
 
     for unit, conflicts in conflicts_in(read, of.code, members).items():
         yield from (finding(one, unit, {}) for one in conflicts if one.code != "OUT_OF_ORDER")
+        card = of.streams.get(Scorecard.stream_id(of.code, unit), ())
+        yield from (finding(one, unit, {}) for one in on_other_criteria(read, card))
     for valid in of.streams.values():
         # Of two events that share several lines, one that is still open is told.
         for one in sorted(inversions(valid), key=lambda one: bool(one.ended_by)):
