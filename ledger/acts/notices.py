@@ -33,6 +33,8 @@ from ledger.questions.awarding.ground_conflicts import (
 )
 
 _OF_ANY_SEASON = {"party-organisation", "paper", "conduct", "matter", "reprimand"}
+_MOST = 5
+"""How many notices an act gets on what it brings: one recall can touch every unit."""
 _TOLD_ALL = {AwardNominated, AwardProposed, AwardDecided, GradeDecided, EnteredInError}
 """Their authors hear of all open conflicts of their units."""
 
@@ -65,7 +67,10 @@ def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
             found |= conflicts_in(read(), season, unread)
         for unit, conflicts in sorted(found.items()):
             notices += (c.says for c in conflicts if unit in told_all or new & {*c.positions})
-    return [*dict.fromkeys(notices)]
+    notices = [*dict.fromkeys(notices)]
+    if not told_all and (more := notices[_MOST:]):
+        notices[_MOST:] = [f"Còn {len(more)} điều tương tự; xem ở «Cần xem» sau khi ghi"]
+    return notices
 
 
 def _units_by_season(
@@ -104,12 +109,14 @@ def _may_conflict(r: AnyRecorded) -> bool:
 
 def _in_stream(valid: Sequence[AnyRecorded], first: int) -> Iterator[str]:
     """Yield new inversions, a replaced event whose day nobody gave, and a paper entered twice."""
-    for one in inversions(valid):
+    found = inversions(valid)
+    for one in found:
         if one.older.position >= first and not one.ended_by:
             yield out_of_order(one).says
     earlier = [r for r in valid if r.position < first and r.facts.nature != "DERIVED"]
     last = {thing: (r, value) for r in earlier for thing, value in r.facts.settings().items()}
-    for new in (r for r in valid if r.position >= first and not r.corrects):
+    restating = [one.ended_by for one in found]
+    for new in (r for r in valid if r.position >= first and not (r.corrects or r in restating)):
         values, paper = new.facts.settings(), vars(new.facts).get("document")
         for was in (last[t][0] for t, value in values.items() if t in last and last[t][1] != value):
             if not days_of(was) and min(days_of(new), default=was.on) < was.on:

@@ -25,6 +25,8 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.falling import DERIVED, Along, Falling, falling
 from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.spellings import name_given
+from ledger.acts.judging import rehearsing
+from ledger.acts.notices import notices_on
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scope import named_by_stream
 from ledger.aggregates.award import AwardReviewFlagged
@@ -311,7 +313,8 @@ def _page(
         in_its_act=len(whole_act),
         preview=_preview(ledger, of, events, names),
         hindrances=[says for one in hindrances.values() for says in one],
-        notices=seen.notices if seen else (),
+        conflicts=(conflicts := notices_on(rehearsing(ledger), seen.events) if seen else []),
+        notices=[says for says in seen.notices if says not in conflicts] if seen else (),
         totals=_totals_moved_by(ledger, events),
         awards=[one for one in awards_moved(ledger, events) if one.before or one.after],
         flags=described(ledger, [r for r in flags if r.facts.after.differs(r.facts.before)], names),

@@ -62,7 +62,7 @@ def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Ma
             f"{one.says} ({'; '.join(map(rules.cited, one.clauses or (None,)))})"
             for one in result.obstacles
         ],
-        "Lưu ý:": [*result.remarks, *result.open],
+        "Lưu ý:": [*result.remarks, *result.open, *(one.says for one in result.conflicts)],
         "Các đơn vị cùng xét:": ["; ".join(rivals)],
     }
     return {

@@ -168,7 +168,7 @@ def out_of_order(inversion: Inversion) -> GroundConflict:
         f"Việc ngày {viet_day(day)} được ghi sau, nên sổ tính theo {quoted(older)}, dù đã có việc "
         f"ngày {viet_day(its_day)}: {quoted(later)}"
     )
-    way = "Hãy ghi lại theo văn bản mới hơn, hoặc sửa, bỏ việc ghi nhầm ở «Sửa sai»", _VOID
+    way = "Hãy bỏ hoặc sửa việc cũ ở «Sửa sai», hoặc ghi lại việc mới với ngày hôm nay", _VOID
     return _conflict(
         "OUT_OF_ORDER", says, _SET_LINE if inversion.thing[0] == "line" else way, older, later
     )
@@ -317,14 +317,18 @@ def _left_open(read: Reckoning, stream: str, season: str) -> Iterator[GroundConf
         if not any(
             r.topic == opened.topic and r.facts.opened_on == day for r in _valid(read, *since)
         ):
-            says = f"{quoted(opened)} của {years[of].name} chưa kết thúc, {years[season].name} chưa tính đến"
+            says = f"{years[season].name} chưa tính việc còn mở của {years[of].name}: "
             way = (
                 "Hãy ghi kết luận, khắc phục ở năm đó, hoặc ghi việc này vào năm đang xét "
                 f"với ngày bắt đầu {viet_day(day)}"
             )
             act = "conduct.open-inspection" if Conduct.owns(stream) else "matter.open"
             yield _conflict(
-                "OPEN_FROM_EARLIER_YEAR", says, (way, act), opened, years[season].past[0]
+                "OPEN_FROM_EARLIER_YEAR",
+                says + quoted(opened),
+                (way, act),
+                opened,
+                years[season].past[0],
             )
 
 
