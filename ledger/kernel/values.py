@@ -92,6 +92,19 @@ class Value(BaseModel):
         return described
 
 
+def _by_source(
+    handler: GetCoreSchemaHandler, stored: CoreSchema, checked: CoreSchema
+) -> CoreSchema:
+    """Return a schema that trusts JSON only in a field of a record.
+
+    A bare value is never stored. It may be a route's parameter, which FastAPI reads with
+    `validate_strings`; pydantic treats that as JSON.
+    """
+    if handler.field_name is None:
+        return checked
+    return core_schema.json_or_python_schema(json_schema=stored, python_schema=checked)
+
+
 class _From:
     """Makes a type use `judged` for Python values, and only check the type for canonical JSON."""
 
@@ -103,7 +116,7 @@ class _From:
         self._example = example
 
     def __get_pydantic_core_schema__(
-        self, _source: object, _handler: GetCoreSchemaHandler
+        self, _source: object, handler: GetCoreSchemaHandler
     ) -> CoreSchema:
         def enter(given: object) -> object:
             try:
@@ -111,10 +124,7 @@ class _From:
             except Invalid as invalid:
                 raise PydanticCustomError("invalid", "{says}", {"says": invalid.says}) from None
 
-        return core_schema.json_or_python_schema(
-            json_schema=self._typed,
-            python_schema=core_schema.no_info_plain_validator_function(enter),
-        )
+        return _by_source(handler, self._typed, core_schema.no_info_plain_validator_function(enter))
 
     def __get_pydantic_json_schema__(self, *_: object) -> dict[str, Any]:
         return dict(self._example)  # pydantic writes defaults and titles into what it is given
@@ -130,10 +140,8 @@ class _Judged:
         self, source: object, handler: GetCoreSchemaHandler
     ) -> CoreSchema:
         typed = handler(source)
-        return core_schema.json_or_python_schema(
-            json_schema=typed,
-            python_schema=core_schema.no_info_after_validator_function(self._judge, typed),
-        )
+        checked = core_schema.no_info_after_validator_function(self._judge, typed)
+        return _by_source(handler, typed, checked)
 
 
 class WholeNumber(int):
