@@ -1,0 +1,193 @@
+"""The private parts of dependencies that we use work as we expect, and have caps (ADR 6)."""
+
+import ast
+import asyncio
+import inspect
+import re
+import tomllib
+import zlib
+from pathlib import Path
+
+import docx
+import jinja2
+import pydantic.main
+import pytest
+import typer
+import uvicorn
+from eventsourcing.application import Repository
+from eventsourcing.persistence import Subscription
+from eventsourcing.postgres import PostgresTrackingRecorder
+from fastapi import FastAPI
+from pypdf.generic import StreamObject
+from starlette.requests import Request
+from starlette.testclient import TestClient
+from typer.core import TyperCommand, TyperGroup
+
+from api import bodies
+from api.connections import Connections, PatientProtocol, Waiting
+from api.pages.rendering import ENVIRONMENT, escaped
+from api.problems import NotServed
+from tests.architecture.parsed import tree_of
+
+ROOT = Path(__file__).parents[2]
+OF_PYTHON = {"_asdict", "_exit", "_field_defaults", "_fields", "_make", "_replace", "_value_"}
+USED = {
+    "eventsourcing": {"_reconstruct_aggregate", "_insert_tracking", "_recorder", "_topics"},
+    "jinja2": {"_get_default_module", "_loop_vars", "_block_vars", "root_render_func"},
+    "pydantic": {"_rebuild_lock"},
+    "pypdf": {"_data"},
+    "python-docx": {"_Cell", "_p", "_tr", "_sectPr"},
+    "starlette": {"_get_form", "_json"},
+    "typer": {"_click"},
+    "uvicorn": {"H11Protocol", "ServerState", "Server"},
+}
+
+
+def test_each_of_these_dependencies_has_a_cap():
+    required = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"][
+        "dependencies"
+    ]
+    capped = {re.split("[<>=]", line)[0] for line in required if re.search("<|==", line)}
+    assert USED.keys() <= capped
+
+
+def test_a_private_name_that_we_use_and_do_not_define_is_listed():
+    used, defined = set(), {*OF_PYTHON}
+    for file in (*ROOT.glob("ledger/**/*.py"), *ROOT.glob("api/**/*.py")):
+        for node in ast.walk(tree_of(file)):
+            match node:
+                case (
+                    ast.FunctionDef(name)
+                    | ast.AsyncFunctionDef(name)
+                    | ast.Name(name, ast.Store())
+                    | ast.Attribute(ast.Name("self"), name, ast.Store())
+                ):
+                    defined.add(name)
+                case ast.Attribute(_, name) | ast.alias(name) | ast.ImportFrom(str(name)):
+                    used.update(re.findall(r"\b_[a-zA-Z]\w*", name))
+    assert used.difference(defined, *USED.values()) == set()
+
+
+@pytest.mark.parametrize("entered", [True, False])
+def test_starlette_reads_every_form_through_our_guard(entered):
+    async def receive():
+        return {"type": "http.request", "body": b"name=a%00b"}
+
+    async def read():
+        headers = [(b"content-type", b"application/x-www-form-urlencoded")]
+        request = bodies.LimitedRequest(Request({"type": "http", "headers": headers}, receive), 100)
+        await (request.form().__aenter__() if entered else request.form())
+
+    with pytest.raises(NotServed):
+        asyncio.run(read())
+
+
+def test_a_route_gets_the_json_that_we_left_in_starlettes_request(monkeypatch):
+    class Sent(pydantic.BaseModel):
+        reader: str
+
+    def echo(sent: Sent):
+        return sent.reader
+
+    monkeypatch.setattr(bodies, "strict_json", lambda *_: {"reader": "ours"})
+    app = FastAPI()
+    app.router.routes.append(bodies.Route("/", echo, methods=["POST"]))
+    assert TestClient(app).post("/", json={"reader": "theirs"}).json() == "ours"
+
+
+def test_pydantic_builds_a_record_under_the_lock_that_a_fork_waits_for():
+    held = []
+
+    class Deferred(pydantic.BaseModel, defer_build=True):
+        @classmethod
+        def __get_pydantic_core_schema__(cls, source, handler):
+            held.append(pydantic.main._rebuild_lock._is_owned())
+            return handler(source)
+
+    Deferred()
+    assert held == [True]
+
+
+def test_jinja_imports_macros_and_escapes_through_what_we_replace():
+    source = '{% import "macros" as macros %}{{ text }}'
+    assert "._get_default_module(context)" in ENVIRONMENT.compile(source, raw=True)
+    assert [*inspect.signature(jinja2.Template._get_default_module).parameters] == ["self", "ctx"]
+    render = ENVIRONMENT.from_string(source).root_render_func
+    assert escaped in map(render.__globals__.get, render.__code__.co_names)
+
+
+def test_jinja_adds_only_the_arguments_that_we_drop():
+    source = "{% block b %}{{ dict() }}{% for n in [1] %}{{ dict() }}{% endfor %}{% endblock %}"
+    assert ENVIRONMENT.from_string(source).render() == "{}{}"
+
+
+def test_pypdf_keeps_the_bytes_of_a_stream_as_they_are_packed():
+    stream = StreamObject()
+    stream.set_data(b"scan")
+    packed = stream.flate_encode()
+    assert packed.get_data() == zlib.decompress(packed._data) == b"scan"
+
+
+def test_python_docx_gives_the_elements_of_paragraphs_rows_and_sections():
+    document = docx.Document()
+    paragraph, row = document.add_paragraph(), document.add_table(1, 1).rows[0]
+    assert isinstance(row.cells[0], docx.table._Cell)
+    paragraph._p.style = "Heading1"
+    assert paragraph.style.name == "Heading 1"
+    assert [row._tr.get_or_add_trPr()] == document.element.xpath("//w:trPr")
+    assert [document.add_section()._sectPr] == document.element.xpath("w:body/w:sectPr")
+
+
+def test_typers_classes_have_the_bases_that_we_change_and_catch():
+    context, command = typer.Context.__base__, TyperCommand.__base__
+    for kind in TyperCommand, TyperGroup:
+        assert kind.get_short_help_str is command.get_short_help_str
+        assert (
+            type(kind(name="x").make_context("x", []).make_formatter()) is context.formatter_class
+        )
+    with pytest.raises(typer.BadParameter.__base__):
+        TyperCommand("x").make_context("x", ["--unknown"])
+
+
+def test_eventsourcing_has_what_our_subclasses_override_and_read():
+    class Folding(Repository):
+        def _reconstruct_aggregate(self, aggregate_id, version, projector_func):
+            return aggregate_id, version
+
+    class Following(Subscription):
+        def __next__(self):
+            return self._recorder, self._topics
+
+    assert Folding(None).get("unit/PA", version=2) == ("unit/PA", 2)
+    assert next(Following("recorder", 0, ["topic"])) == ("recorder", ["topic"])
+    tracking = inspect.signature(PostgresTrackingRecorder._insert_tracking)
+    assert [*tracking.parameters] == ["self", "curs", "tracking"]
+
+
+def test_uvicorns_protocol_shows_what_a_connection_waits_for():
+    class Open(asyncio.Transport):
+        def is_closing(self):
+            return False
+
+    async def app(scope, receive, send): ...
+
+    async def follow():
+        connections, config = Connections(1, print), uvicorn.Config(app, log_config=None)
+        protocol = PatientProtocol(config=config, server_state=connections, app_state={})
+        protocol.connection_made(Open())
+        assert (connections.connections, protocol.stage()) == ({protocol}, Waiting.HEAD)
+        protocol.data_received(b"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\n")
+        assert protocol.stage() is Waiting.BODY
+        protocol.data_received(b"x")
+        assert protocol.stage() is Waiting.WORK
+        protocol.pause_writing()
+        assert protocol.stage() is Waiting.READER
+        for task in connections.tasks:
+            task.cancel()
+
+    asyncio.run(follow())
+
+
+def test_uvicorns_server_uses_what_ours_replaces():
+    used = {*re.findall(r"self\.(\w+)", inspect.getsource(uvicorn.Server))}
+    assert used >= {"capture_signals", "lifespan", "on_tick", "server_state", "shutdown", "startup"}
