@@ -2,15 +2,24 @@
 
 from hashlib import sha256
 
-from ledger.kernel.events import voided
+import pytest
+
+from ledger.aggregates.award import Award
+from ledger.aggregates.guidance import Guidance
+from ledger.kernel.events import standing, voided
 from ledger.office.case_files.reading import case_file
 from ledger.office.desk import papers
 from ledger.office.desk.letterheads import letterhead
-from tests.acts.conftest import INSPECTOR
+from ledger.questions.awarding.eligibility import eligibility
+from tests.acts.conftest import INSPECTOR, STANDING
+from tests.acts.dated_papers import open_findings
 from tests.exports.reporting.reading import copied, fed
+from tests.format_2.conftest import opened, own  # noqa: F401 — a fixture
 from tests.format_4.conftest import changed_answers, feed_after_signing_in
 from tests.format_6.conftest import (
+    BEFORE_CONFLICTS,
     CASE,
+    CERTIFICATE,
     CUTS,
     GRANT,
     GUIDANCE,
@@ -23,7 +32,9 @@ from tests.format_6.conftest import (
     RATING,
     SETTLEMENT,
     SETTLEMENT_WORD,
+    TODAY,
 )
+from tests.mistyping import correct, void
 
 
 def test_it_is_verified(stored, ledger, thidua):
@@ -77,3 +88,55 @@ def test_its_reports_say_what_its_feeds_say(stored, ledger, thidua):
     status, said, complained = thidua(stored, "reports", "run")
     assert status == 0, said + complained
     assert copied(stored.owner, LOG) == fed(ledger)
+
+
+CONFLICTS = GRANT, RATING, LINE, GUIDANCE, CERTIFICATE
+AS_TYPED = ["GRANTED", "GOOD", 893, 1, "EXCELLENT"]
+BY_DAYS = ["CANCELLED", "COMPLETED", 957, 3, "COMPLETED"]
+
+
+def figures(ledger):
+    """Return what each of the conflicts is about."""
+    return [
+        ledger.state(Award, "2024", GRANT.unit).status("CITY_FLAG"),
+        eligibility(ledger, "2024", RATING.unit).party_rating,
+        eligibility(ledger, "2024", LINE.unit).points,
+        ledger.state(Guidance, "2024").quotas["C2", "CITY_MERIT"],
+        eligibility(ledger, "2024", CERTIFICATE.unit).party_rating,
+    ]
+
+
+def test_its_conflicts_keep_their_figures_and_are_found(ledger):
+    assert figures(ledger) == AS_TYPED
+    assert open_findings(ledger, as_of=BEFORE_CONFLICTS) == []
+    found = {f.positions: f for f in open_findings(ledger)}
+    assert {positions[0] for positions in found} == {pair.last for pair in CONFLICTS}
+    for pair in CONFLICTS:
+        finding = found[pair.last, pair.first]
+        assert finding.finding == ("RATING_CONFLICT" if pair is CERTIFICATE else "OUT_OF_ORDER")
+        assert finding.says in [c.says for c in eligibility(ledger, "2024", pair.unit).conflicts]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("pair", CONFLICTS, ids=lambda pair: pair.unit)
+def test_a_conflict_blocks_no_correction_or_restoring(own, pair):  # noqa: F811
+    by, nth = (STANDING.person, STANDING.body, STANDING.role.value), CONFLICTS.index(pair)
+    with opened(own, TODAY) as ledger:
+        found = len(open_findings(ledger))
+
+        def now(position):
+            """Return the valid event in the place of a stored one."""
+            history = ledger.journal.history(ledger.journal.at(position).stream)
+            return next(r for r in standing(history) if r.stands_at == position)
+
+        declared = void(ledger, pair.last, by)
+        assert figures(ledger)[nth] == BY_DAYS[nth]
+        assert pair.last not in [f.positions[0] for f in open_findings(ledger)]
+        void(ledger, declared[0].position, by)
+        assert (figures(ledger), len(open_findings(ledger))) == (AS_TYPED, found)
+        for wrong in map(now, (pair.last, pair.first)):
+            document = wrong.facts.document.model_dump(mode="json") | {"subject": "Về thi đua"}
+            seen = {"seen": wrong.facts.before} if pair is RATING else {}
+            line = {"seen": str(wrong.facts.lines[0].before)} if pair is LINE else None
+            correct(ledger, wrong.position, line, document=document, **seen)
+            assert (figures(ledger), len(open_findings(ledger))) == (AS_TYPED, found)
