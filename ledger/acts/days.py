@@ -17,11 +17,12 @@ from pydantic import BaseModel
 from ledger.acts.judging import events_of
 from ledger.journal.journal import Decided, Mandate
 from ledger.kernel.actors import Role
-from ledger.kernel.events import AnyRecorded, EnteredInError, Event, State, standing
+from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event, State, standing
 from ledger.kernel.refusals import LedgerError, Path, Refused
 from ledger.kernel.values import LAST_POSITION, DayMark, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.inversions import Inversion, inversions, stated_day
+from ledger.projections.projection import kind_of
 from ledger.questions.awarding.ground_conflicts import quoted
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
@@ -172,6 +173,8 @@ def _in_the_way(decision: Callable[[S], object], state: S, day: date) -> list[An
 
 def _way_round(later: Sequence[AnyRecorded]) -> str:
     """Return who can take back some events of later days, so that all are entered in order."""
+    if STREAMS[kind_of(later[0].stream)].final:
+        return "Muốn đổi thì ghi việc này với ngày hôm nay"
     by, above = later[0].by, Role.STANDING_BODY
     are_own = all(r.by.body == by.body and r.facts.nature != "DERIVED" for r in later)
     is_locked = any(r.facts.goes_by_total for r in later)

@@ -9,6 +9,7 @@ from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
 from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.paper import same_numbered
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
@@ -79,10 +80,12 @@ def _units_by_season(
     """Return the units whose grounds some events bear on."""
     asked = defaultdict[str, set[str]](set)
     for r in bearing:
-        kind, own, *_ = r.stream.split("/")
+        kind, own, *codes = r.stream.split("/")
         if kind in MARKING or kind in _OF_ANY_SEASON or type(r.facts) is SeasonOpened:
             for season in read().states(Season) if kind in _OF_ANY_SEASON else [own]:
                 asked[season].update(units_of(r))
+                if PartyRating.owns(r.stream):
+                    asked[season].update(read().state(PartyRating, own, *codes).dropped)
                 if kind in {"paper", "season", "guidance"}:
                     asked[season].update(
                         u for of in rosters(read(), season).values() for u, _ in of

@@ -88,7 +88,8 @@ def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
         rules = of.by_id(e.verdict.regulation) if e.verdict.regulation else of.rules
         then = relied(case_without(known, award, step.on, later), e.level, award, rules)
         judged = {"verdict": then, "contradicts": contradicts(e.level, then, rules)}
-        if e.model_copy(update=judged).against_rules or of.void & {*one.positions}:
+        grounds = {*one.positions} - {r.stands_at for r in later}  # those were only corrected
+        if e.model_copy(update=judged).against_rules or of.void & grounds:
             yield one
         elif type(e) is AwardDecided:
             says = (
