@@ -11,6 +11,7 @@ from api.pages.awarding.pipeline import marks_of, pipeline_of
 from api.pages.working_year.harm import TITLES, by_harm, first_to_see, serious
 from ledger.proofs.paper_signatures.verdicts import FAULTY
 from ledger.questions.awarding.award_register import AwardProgress, AwardRegister, ContradictionView
+from ledger.questions.awarding.ground_conflicts import ConflictCode
 from ledger.questions.organising import council_size
 from ledger.questions.working_year import findings
 from ledger.questions.working_year.calendar import FindingView
@@ -35,6 +36,7 @@ def test_every_finding_that_is_not_about_a_duty_has_a_kind_and_a_title():
     codes = {*re.findall(r'code="(\w+)"', source), *re.findall(r'yield "(PAPER_\w+)"', source)}
     counts = re.findall(r'CountFault\(f"{of}(\w+)"', Path(council_size.__file__).read_text("utf-8"))
     codes |= {of + fault for of in ("BALLOT", "COUNCIL") for fault in counts}
+    codes |= {*get_args(ConflictCode)}
     assert {*codes, *get_args(ContradictionCode), *(f"PAPER_{v}" for v in FAULTY)} == set(TITLES)
 
 
