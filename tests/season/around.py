@@ -86,12 +86,13 @@ def reprimand(s: Any) -> Put:
     if s.rng.random() < 0.15:
         body["nil"] = True
     else:
+        spelt = {"issuer": "Ủy ban nhân dân quận"} if len(s.history) % 2 else {}
         body["documents"] = [
             {
                 "code": f"VB{n}", "kind": s.one("PHE_BINH", "NHAC_NHO"),
                 "document": s.paper(
                     date=s.day - timedelta(days=s.rng.randint(-1, 20)),
-                    **(keyed(s) if s.coin() else {}),
+                    **(keyed(s) | spelt if s.coin() else {}),
                 ),
                 "units": s.rng.sample(s.units, s.one(1, 1, 2)),
                 "issued_by_district": s.rng.random() > 0.15,

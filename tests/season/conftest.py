@@ -1,5 +1,6 @@
 """Ledgers that have just been founded, each on a database of its own."""
 
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
@@ -17,9 +18,17 @@ from tests.demo.whole import with_demo
 from tests.opening import check_ledger, open_ledger
 from tests.season.oracle_facts import TODAY
 from tests.season.playing import told
+from tests.season.reordering import REORDERED
 from tests.season.starts import LATE_IN_2026, Start
 from tests.season.story import Story
 from tests.season.world import FOUNDED, setting_up
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    passed = terminalreporter.stats.get("passed", ())
+    counts = (Counter(dict(report.user_properties).get(REORDERED)) for report in passed)
+    for ending, times in sorted(sum(counts, Counter()).items()):
+        terminalreporter.write_line(f"{times:6}  papers in another order: {ending}")
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,7 @@ from enum import Enum
 
 
 class Excuse(Enum):
-    """The value begins with the number of the law in `laws.py` or `histories.py`."""
+    """The value begins with the number of the law in docs/programmer/changing.md."""
 
     FLAG = "2: a flag on an award stays after its cause is taken back"
     TOLD = "2: a notified total that a correction changed stays a finding"
@@ -28,6 +28,7 @@ class Excuse(Enum):
     KEPT = "11: typed again after later facts, the entry loses a finding that its correction keeps"
     SUPERSEDED = "11: a superseded entry moves an outcome if typed again, and none if corrected"
     ANSWERED = "11: typed again, a nomination comes after the decision that had answered it"
+    OVERTAKEN = "15: a paper is refused for the state that another left, without its number"
 
     def covers(self, case: object) -> bool:
         """Return whether the case is true, and count it if so."""

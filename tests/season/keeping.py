@@ -36,6 +36,9 @@ def known_paper(s: Any) -> dict[str, Any]:
 def papers(s: Any) -> Put:
     what, other = s.one(("replace", "replacement"), ("correct", "letter"), ("recall", "recall"))
     body: dict[str, Any] = {"document": known_paper(s), "reason": "có sai sót"}
+    reprimands = [p["document"] for f in of(s.known, "batch forwarded") for p in f["papers"]]
+    if what == "recall" and reprimands and len(s.history) % 3:
+        body["document"] = dict(reprimands[-1])
     if s.rng.random() > 0.06:
         body[other] = known_paper(s)
     if what == "replace":

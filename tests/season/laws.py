@@ -52,7 +52,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
 from ledger.questions.awarding.award_register import AWARD_STATUSES, award_register
 from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
-from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.awarding.eligibility import eligibilities, eligibility
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.awarding.outcomes import AwardOutcome
 from ledger.questions.disagreements.dispute import dispute
@@ -316,6 +316,27 @@ def followers_are_fresh(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> 
         yield is_verified
     if whole and walk.twin:  # which has the corrections in place
         yield lambda walk: walk.twin.check()
+
+
+@law
+def conflicts_are_fresh(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
+    yield conflicts_are_as_folded
+
+
+def conflicts_are_as_folded(walk: Any) -> None:
+    seasons = [*dict(clusters_of(walk.ledger))]
+    for season in seasons if walk.is_over else seasons[:1]:
+        same_conflicts(walk.ledger, season)
+
+
+def same_conflicts(ledger: Ledger, season: str) -> None:
+    """The conflicts beside each verdict are the same from the read models and from events."""
+    units = [Unit.part(stream, "unit") for stream in ledger.journal.streams("unit/")]
+    both = (
+        [(case.unit, case.conflicts) for case in eligibilities(ledger, season, units, as_of=at)]
+        for at in (None, ledger.journal.head()[0])
+    )
+    alike(f"conflicts in {season} from read models, and from events", *both)
 
 
 def follows(feed: str, walk: Any) -> None:

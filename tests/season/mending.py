@@ -103,7 +103,7 @@ class Mending:
     def _goes_on(self, act: Put, events: Events) -> bool:
         """Put an act after the slip; tell whether it did the same things there."""
         head, moved = self.twin.journal.head()[0], self._for_twin(act)
-        there = told(self.twin, _as_seen(self.twin, moved))[0] if moved else []
+        there = told(self.twin, as_seen(self.twin, moved))[0] if moved else []
         if _things(there) != _things(events):
             rewind(self.twin, head)
             return False
@@ -207,7 +207,7 @@ class Mending:
             if places := [at for at in _places(typed) if _kind(*at, units) == kind]:
                 within, name = self.rng.choice(places)
                 within[name] = self._other(kind, within[name], units)
-                yield _as_seen(ledger, replace(act, **typed))
+                yield as_seen(ledger, replace(act, **typed))
 
     def _other(self, kind: str, value: Any, units: Sequence[str]) -> Any:
         if kind == "figure":
@@ -229,7 +229,7 @@ class Mending:
         void = self._declared(at)
         for act in self._instead(events) if void else ():
             moved = self._for_twin(act)
-            if not (made := moved and told(self.twin, _as_seen(self.twin, moved))[0]):
+            if not (made := moved and told(self.twin, as_seen(self.twin, moved))[0]):
                 continue
             if act.name == "cluster.notify-results":  # «all members» are those that it found
                 units = [Scorecard.part(r.stream, "unit") for r in made]
@@ -238,7 +238,7 @@ class Mending:
             self.counted["restorings accepted" if restored else "restorings refused"] += 1
             with suppress(NotRehearsed):
                 ledger = self.walk.ledger
-                says = restored and told(rehearsing(ledger), _as_seen(ledger, act))[3]
+                says = restored and told(rehearsing(ledger), as_seen(ledger, act))[3]
                 assert not says, f"«{events[0].facts.words()}» is restored under\n{act}\n{says}"
             break
         rewind(self.twin, head)
@@ -302,7 +302,7 @@ def _kind(within: Any, name: Any, units: Sequence[str]) -> str | None:
     return "paper" if name == "printed" else "unit" if value in units else None
 
 
-def _as_seen(ledger: Ledger, act: Put) -> Put:
+def as_seen(ledger: Ledger, act: Put) -> Put:
     """Return an act whose author has seen the points that a ledger shows."""
     act = deepcopy(act)
     for line, name in _places(act.body):

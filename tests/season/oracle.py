@@ -26,10 +26,11 @@ from tests.season import (
     oracle_succession,
     oracle_year,
 )
-from tests.season.oracle_answers import moved_awards
+from tests.season.oracle_answers import late_grant, moved_awards
 from tests.season.oracle_computing import recomputed
 from tests.season.oracle_days import before_its_meeting, before_its_time
 from tests.season.oracle_facts import SEASON, Fact, counting, error_target
+from tests.season.oracle_order import overrules
 from tests.season.oracle_rights import stood_in, unknown, who_may
 
 RULES = {
@@ -131,13 +132,14 @@ def judge(history: list[Fact], act: Put) -> Judged:  # noqa: C901, PLR0911, PLR0
     assert made or answer.objections, f"{act.name} leaves nothing"
     for n, fact in enumerate(made):
         fact.update(at=len(history) + 1 + n, on=act.on, by=act.by, put=act)
-    if before_its_time(known, made, act):
+    left = counting([*history, *made])
+    if before_its_time(known, made, act) or any(overrules(left, fact) for fact in made):
         no(422)
     if answer.objections:
         return answer
     for fact in recomputed(history, made):
         made.append({**fact, "at": len(history) + 1 + len(made), "on": act.on, "by": act.by})
-    answer.facts = [*made, *moved_awards(history, made, act)]
+    answer.facts = [*made, *moved_awards(history, made, act), *late_grant(history, made[0])]
     for fact in answer.facts if theirs else ():
         fact["clerk"] = clerk
     return answer

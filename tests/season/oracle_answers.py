@@ -215,6 +215,35 @@ def moved_awards(history: list[Fact], made: list[Fact], act: Any) -> list[Fact]:
     return flags
 
 
+def yet_to_happen(history: list[Fact], step: Fact) -> list[int]:
+    """Return the positions of the grounds that were entered before a step, but are of later days."""
+    return [
+        f["at"]
+        for f in counting(history, step["at"] - 1)
+        if f["on"] > step["on"] and may_speak_of(f["stream"], step["awarded"])
+    ]
+
+
+def case_for(history: list[Fact], step: Fact, without: list[int]) -> Any:
+    """Return the eligibility of a step's unit when it was entered, without some facts."""
+    return eligibility([f for f in history if f["at"] not in without], step["awarded"], step["at"])
+
+
+def late_grant(history: list[Fact], step: Fact) -> list[Fact]:
+    """Return the flag on a grant that is entered after later facts have changed its verdict."""
+    if step["what"] != "award decided" or step["outcome"] != "GRANTED":
+        return []
+    later = yet_to_happen(history, step)
+    asked = step["level"], award_of(counting(history), step["awarded"])["asked"]
+    then, *since = (seen(case_for(history, step, later[n:]), *asked) for n in range(len(later) + 1))
+    if not since or since[-1] == then:
+        return []
+    because = next(at for at, verdict in zip(later, since, strict=True) if verdict != then)
+    flag = {k: step[k] for k in ("stream", "awarded", "level", "by")}
+    flag |= {"at": step["at"] + 1, "on": history[because - 1]["on"], "verdict": since[-1]}
+    return [{"what": "award flagged", "because": because, **flag}]
+
+
 def may_speak_of(stream: str, unit: str) -> bool:
     """Tell whether a stream may speak of what a unit's award rests on."""
     kind, *codes = stream.split("/")

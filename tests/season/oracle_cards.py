@@ -20,6 +20,7 @@ from tests.season.oracle_facts import (
 )
 from tests.season.oracle_figures import LOCKED, card_of, in_range, point
 from tests.season.oracle_formulas import CannotError, exact_of, two_places
+from tests.season.oracle_registers import same_paper
 
 
 def fact(act: Any, what: str, **fields: Any) -> Fact:
@@ -238,7 +239,7 @@ def apply_reprimand(history: Any, known: list[Fact], act: Any, _s: Any, no: Any)
 
 def may_move(history: list[Fact], known: list[Fact], c: Any, unit: str, place: Any) -> bool:
     """Tell whether a paper may move a unit's points: the district's, of this year, naming the unit,
-    nowhere withdrawn, and not applied before, whatever batch brought it (R-28)."""
+    not withdrawn, recalled or applied before, whatever batch brought it (R-28)."""
     batch, code = place
     papers = [p for f in of(known, "batch forwarded", batch=batch) for p in f["papers"]]
     paper = next((p for p in papers if p["code"] == code), None)
@@ -247,6 +248,7 @@ def may_move(history: list[Fact], known: list[Fact], c: Any, unit: str, place: A
         and paper["district"]
         and unit in paper["units"]
         and STARTS <= paper["date"] <= ENDS
+        and not any(same_paper(f["paper"], paper["document"]) for f in of(known, "paper recalled"))
         and not any(
             withdrawals(known, batch=b, code=k) for b, k in everywhere(history, known, place)
         )
@@ -257,14 +259,14 @@ def may_move(history: list[Fact], known: list[Fact], c: Any, unit: str, place: A
 def everywhere(history: list[Fact], known: list[Fact], place: Any) -> list[Any]:
     """Return every place of a paper: (batch, code), this one first.
 
-    Same issuer, number, symbol and year are the same paper. A batch entered in error is remembered.
+    A batch entered in error is remembered.
     """
     brought = {
         f["batch"]: f for f in [*of(history, "batch forwarded"), *of(known, "batch forwarded")]
     }
-    papers = {(b, p["code"]): p["key"] for b, f in brought.items() for p in f["papers"]}
-    key = papers.get(place)
-    return [place, *(at for at, k in papers.items() if key and k == key and at != place)]
+    papers = {(b, p["code"]): p["document"] for b, f in brought.items() for p in f["papers"]}
+    own = papers.pop(place, None)
+    return [place, *(at for at, other in papers.items() if own and same_paper(own, other))]
 
 
 def withdrawn_at(history: list[Fact], known: list[Fact], position: int) -> Any:

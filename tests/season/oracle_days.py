@@ -42,7 +42,7 @@ FIRST: dict[str, tuple[str, ...]] = {
     "withheld": ("meeting proposed",),
     "content told": ("meeting held",),
     "delegates told": ("meeting held",),
-    **dict.fromkeys(("rating revised", "coverage certified", "rating cancelled"), ("rated",)),
+    **dict.fromkeys(("rating revised", "rating cancelled"), ("rated",)),
     "criteria reported": ("criteria issued",),
     "criterion spared": ("criteria issued",),
     "tie decided": ("guidance issued",),
@@ -76,7 +76,7 @@ def day(fact: Fact) -> date:
         return fact["day"]
     if fact["what"] == "season opened":
         return date(2024, 1, 1)
-    return fact.get("came") or fact["on"]
+    return fact["came"] if isinstance(fact.get("came"), date) else fact["on"]
 
 
 def before_its_time(known: list[Fact], made: list[Fact], act: Any) -> bool:
@@ -100,6 +100,9 @@ def firsts(known: list[Fact], fact: Fact, act: Any) -> list[Fact]:
     for kind in kinds:
         alike = [f for f in here if f["what"] == kind and (not same or f[same] == fact[same])]
         found += alike[-1:]
+    if fact["what"] == "coverage certified":  # it may be for the provisional rating
+        ended = max((f["at"] for f in here if f["what"] == "rating cancelled"), default=0)
+        found += [f for f in here if f["at"] > ended][:1]
     named = {act.body.get(name) for name in NAMED} - {None}
     found += [f for f in here if f["at"] in named]
     late = [f for f in found if f["what"] == "meeting proposed" and f["day"] < f["on"]]

@@ -1,6 +1,7 @@
 """What the guidance says of papers from outside the cluster: reprimands (C.3-2), party ratings
 (C.4)."""
 
+from datetime import date
 from typing import Any
 
 from tests.season.oracle_cluster import covered, fact
@@ -29,7 +30,7 @@ def forward(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[F
     told = [
         {
             "code": p["code"], "units": p["units"], "date": p["document"].get("date"),
-            "district": p.get("issued_by_district", True), "key": key_of(p["document"]),
+            "district": p.get("issued_by_district", True), "document": p["document"],
         }
         for p in papers
     ]  # fmt: skip
@@ -41,10 +42,8 @@ def key_of(document: dict[str, Any]) -> Any:
     year (NĐ 30/2020 Đ.15.1)."""
     if not all(document.get(k) for k in ("issuer", "number", "symbol", "date")):
         return None
-    return (
-        document["issuer"], document["symbol"], document["number"].lstrip("0"),
-        document["date"].year,
-    )  # fmt: skip
+    issuer = document["issuer"].replace("Ủy ban nhân dân", "UBND")
+    return issuer, document["symbol"], document["number"].lstrip("0"), document["date"].year
 
 
 def withdraw(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
@@ -63,6 +62,9 @@ def withdraw(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[
     return [fact(f"reprimand/{SEASON}/{batch}", "paper withdrawn", batch=batch, code=b["code"])]
 
 
+RATING = ("level", "status", "covers", "rater", "signed", "as_of")
+
+
 def rating_of(known: list[Fact], organisation: str) -> Any:
     """Return an organisation's rating as it stands, with what it rests on; None once cancelled."""
     rating: Any = None
@@ -70,11 +72,11 @@ def rating_of(known: list[Fact], organisation: str) -> Any:
         if f.get("rated") != organisation:
             continue
         if f["what"] == "rated":
-            rating = {k: f[k] for k in ("level", "status", "covers", "rater")}
+            rating = {k: f[k] for k in RATING}
             rating["positions"] = [f["at"]]
         elif f["what"] == "rating revised":
             rested = rating["positions"] if rating else []
-            rating = {k: f[k] for k in ("level", "status", "covers", "rater")}
+            rating = {k: f[k] for k in RATING}
             rating["positions"] = [*rested, f["at"]]
         elif f["what"] == "coverage certified" and rating:
             rating = {
@@ -100,18 +102,45 @@ def about(act: Any, what: str, **fields: Any) -> Fact:
     return fact(f"party-rating/{SEASON}/{code}", what, rated=code, **fields)
 
 
-def rated_by(act: Any) -> Any:
+def certified(known: list[Fact], organisation: str) -> list[str]:
+    """Return the units with a certificate; it lasts until the rating is cancelled (R-18)."""
+    units: list[str] = []
+    for f in of(known, "coverage certified", "rating cancelled", rated=organisation):
+        if f["what"] == "rating cancelled":
+            units = []
+        elif rating_of(known[: known.index(f)], organisation):
+            units += f["certified"]
+    return units
+
+
+def rated_otherwise(known: list[Fact], level: str, day: date) -> set[str]:
+    """Return the units that have another level from the organisation that covers them on a day."""
+    return {
+        unit
+        for home in {f["rated"] for f in known if "rated" in f}
+        if (own := rating_of(known, home)) and own["level"] != level
+        for unit in covered(known, home, day)
+        if unit in own["covers"]
+    }
+
+
+def rated_by(act: Any, standing: Any) -> dict[str, Any]:
     """Return who rated, as far as the paper says: Quận ủy has QU for its code in the registers, and
-    none of the other bodies there is the party committee of an office (B.III.1.2-2)."""
-    told = act.body.get("rated_by_body")
-    return told and ("QUAN_UY" if told == "QU" else "OTHER")
+    none of the other bodies there is the party committee of an office (B.III.1.2-2). A paper under
+    the same name that says no more is by whoever gave the standing rating."""
+    told, name = act.body.get("rated_by_body"), act.body["rated_by"]
+    if not told and standing and standing["signed"] == name:
+        return {"signed": name, "rater": standing["rater"]}
+    return {"signed": name, "rater": told and ("QUAN_UY" if told == "QU" else "OTHER")}
 
 
 def rate(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
     stead(known, act, scope, no)
     b, code = act.body, act.path["organisation"]
     standing = rating_of(known, code)
-    may_cover = covered(known, code, b["as_of"])
+    others = rated_otherwise(known, b["level"], b["as_of"])
+    carried = [unit for unit in certified(known, code) if b.get("seen") and unit not in others]
+    may_cover = dict.fromkeys([*covered(known, code, b["as_of"]), *carried])
     covers = list(b.get("covers") or may_cover)
     if set(covers) - set(may_cover) or not covers or len(set(covers)) < len(covers):
         no(422, "B.III.1.2-2")  # a unit without its own is certified by an act of its own (R-18)
@@ -121,7 +150,12 @@ def rate(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact
         no(409 if b.get("seen") else 422)
     if not b.get("document"):
         no(422, "C.4")
-    told = {"level": b["level"], "status": b["status"], "rater": rated_by(act)}
+    told = {
+        "level": b["level"],
+        "status": b["status"],
+        "as_of": b["as_of"],
+        **rated_by(act, standing),
+    }
     return [about(act, "rated", covers=covers, **told)]
 
 
@@ -137,8 +171,8 @@ def revise(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
         no(409)
     if standing["level"] == b["level"]:
         no(422, "C.4")
-    kept = {k: standing[k] for k in ("status", "covers")}
-    return [about(act, "rating revised", level=b["level"], rater=rated_by(act), **kept)]
+    kept = {k: standing[k] for k in ("status", "covers", "as_of")}
+    return [about(act, "rating revised", level=b["level"], **rated_by(act, standing), **kept)]
 
 
 def certify(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
@@ -149,6 +183,8 @@ def certify(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[F
         no(422, "C.4")
         return []
     if not act.body.get("document") or not units or set(units) & set(standing["covers"]):
+        no(422, "B.III.1.2-2")
+    if {*units} & rated_otherwise(known, standing["level"], standing["as_of"]):
         no(422, "B.III.1.2-2")
     return [about(act, "coverage certified", certified=units)]
 

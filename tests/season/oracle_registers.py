@@ -29,6 +29,8 @@ def same_paper(one: dict[str, Any], other: dict[str, Any]) -> bool:
     number and symbol, or as printed."""
     if key_of(one) and key_of(other):
         return bool(key_of(one) == key_of(other))
+    if len({paper["date"] for paper in (one, other) if paper.get("date")}) > 1:
+        return False
     numbers = [
         f"{paper['number']}/{paper['symbol']}" if key_of(paper) else paper["printed"].split()[-1]
         for paper in (one, other)

@@ -254,7 +254,8 @@ def recounted(history: list[Fact], fact: Fact) -> Any:  # noqa: C901, PLR0911, P
         return fact["level"], fact["because"]
     if what in JUDGED:
         level = fact["level"]
-        case = oracle_answers.eligibility(history, fact["awarded"], upto) or NOTHING
+        later = oracle_answers.yet_to_happen(history, fact)
+        case = oracle_answers.case_for(history, fact, later) or NOTHING
         before = counting(history, upto - 1)
         asked = oracle_awards.award_of(before, fact["awarded"])["asked"]
         asked, v = oracle_answers.for_award(case, level, asked)

@@ -7,6 +7,7 @@ import pytest
 
 from tests.exploring import TimeIsUp
 from tests.season.excuses import FIRED
+from tests.season.reordering import REORDERED
 from tests.season.starts import Start
 from tests.season.walking import BrokenError, fails_again, shortest, walk_on
 from tests.seeds import EXCUSED, MENDED, REACHED
@@ -40,4 +41,5 @@ def test_the_laws_hold(stands, record_property, start, seed):
         ) from broken.__cause__
     record_property(REACHED, sorted(way.accepted))
     record_property(MENDED, dict(way.mending.counted))
+    record_property(REORDERED, dict(way.reordered))
     record_property(EXCUSED, dict(FIRED))

@@ -9,6 +9,7 @@ so a seed gives the same acts whoever records them.
 """
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from copy import deepcopy
@@ -48,12 +49,14 @@ from tests.season.mistakes import a_list, another_unit, spoilt
 from tests.season.oracle import Put
 from tests.season.playing import UNIT_LIST, follow_correction, renumbered, set_up, to_both, told
 from tests.season.readers import Readers
+from tests.season.reordering import reorder
 from tests.season.starts import Start, under_an_issued_one
 from tests.season.world import setting_up
 
 DECLARE, OBJECT, CLOSE = "event.declare-error", "event.object", "award.close-review"
 ERR, MEND = "a mistake begins", "the mistake is taken back"
 LATE, WATCH = "old entries are corrected", "corrections are made under watch"
+REORDER = "papers are typed in other orders"
 MISTAKES = 0.06
 """How often a mistake is made in place of the next act."""
 ENTRIES = 0.3
@@ -97,6 +100,8 @@ class Walk:
         self.held: list[tuple[Put, list[AnyRecorded]]] | None = None
         """The acts since a mistake began, which the twin has not got."""
         self.mending = Mending(self, seed)
+        self.spare, self.seed, self.reordered = twin, seed, Counter[str]()
+        """`spare` is the twin, also after it has ceased to follow."""
         self.mended, self.is_over = 0, False
         self.history = set_up(self.ledger, seed) if start is Start.SHIPPED else None
         for act in setting_up(Random(seed)) if twin and self.history else ():  # noqa: S311 — likewise
@@ -147,6 +152,7 @@ class Walk:
         self.is_over = True
         self.check(whole=whole)
         self.take(WATCH)
+        self.take(REORDER)
 
     def _steps(self, length: int) -> Iterator[Step]:
         while sum(isinstance(step, Taken) for step in self.steps) < length:
@@ -241,6 +247,8 @@ class Walk:
             self.probe(partial(Walk.correct, late=True))
         elif step == WATCH:
             self.probe(Walk.watch)
+        elif step == REORDER:
+            self.probe(Walk.reorder)
         elif step == MEND:
             self.probe(Walk.mend)
         else:
@@ -288,6 +296,10 @@ class Walk:
     def watch(self) -> None:
         if self.lawful and roles_today(self.ledger):
             self.mending.correct_under_watch()
+
+    def reorder(self) -> None:
+        if self.lawful:
+            self.reordered = reorder(self.spare.ledger, Random(f"order {self.seed}"))  # noqa: S311 — no secret
 
     def mend(self) -> None:
         """Take the mistake back, and whatever else went on from it that the twin would not take."""
@@ -497,6 +509,7 @@ def fails_again(stands: Any, seed: int, start: Start, probe: Probe, steps: Itera
         Walk.mend,
         Walk.correct,
         Walk.watch,
+        Walk.reorder,
         opens_as_it_was,
     }
     with walk_on(stands, seed, start) as walk:

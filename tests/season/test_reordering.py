@@ -1,0 +1,55 @@
+"""Papers out of order: the law on them can fail, and ledger and oracle judge them alike."""
+
+from datetime import date, timedelta
+from random import Random
+
+import pytest
+
+from ledger.acts import days
+from ledger.questions.working_year.findings import conflicts
+from tests.season import around, rewarding
+from tests.season.acts import Season
+from tests.season.comparing import compare
+from tests.season.oracle import Put
+from tests.season.oracle_facts import SEASON
+from tests.season.playing import set_up, step
+from tests.season.reordering import in_any_order
+from tests.season.story import UNIT
+from tests.season.world import actor, paper
+from tests.seeds import rotating
+
+
+def revision(level, day):
+    path, on = {"season": SEASON, "organisation": f"TCD-{UNIT}"}, date(2024, 12, day)
+    body = {"level": level, "rated_by": "Quận ủy", "reason": "xét lại", "document": paper(day)}
+    return Put("party-rating.revise", path, body, actor("BTC"), on)
+
+
+def test_the_law_fails_once_neither_guard_nor_finding_names_an_inversion(story, monkeypatch):
+    story.rated("EXCELLENT", "OFFICIAL", date(2024, 12, 1))
+    papers = revision("GOOD", 10), revision("COMPLETED", 20)
+    trial = story.ledger, papers, [papers[::-1]]
+    assert in_any_order(*trial) == {"a refusal names the other paper": 1}
+
+    monkeypatch.setattr(days, "inversions", lambda _: [])
+    assert in_any_order(*trial) == {"a finding names both papers": 1}
+
+    monkeypatch.setattr(conflicts, "inversions", lambda _: [])
+    with pytest.raises(AssertionError, match="typed in this order, and by their days"):
+        in_any_order(*trial)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", rotating(range(4)))
+def test_ledger_and_oracle_agree_when_a_third_of_the_papers_come_late(stands, seed):
+    with stands() as stand:
+        history, rng = set_up(stand.ledger, seed), Random(seed)  # noqa: S311 — no secret
+        season = Season(rng, history)
+        season.units = season.units[:3]
+        for _ in range(400):
+            act = season.next()
+            if rng.random() < 0.4:
+                act = rng.choice((around.rating, rewarding.award, rewarding.way))(season)
+            act.on -= timedelta(rng.choice((0, 0, rng.randrange(40))))
+            step(stand.ledger, history, act)
+        compare(stand.ledger, history)
