@@ -12,7 +12,21 @@ from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.ground_conflicts import ConflictCode
 from ledger.questions.reporting.feeds import feed
-from tests.acts.conftest import CITY, COUNCIL, FIRST, INSPECTORATE, PARTY, STANDING, A, Office
+from tests.acts.conftest import (
+    CITY,
+    COUNCIL,
+    CRITERIA,
+    FIRST,
+    HEAD,
+    INSPECTORATE,
+    PARTY,
+    STANDING,
+    UNITS,
+    A,
+    Office,
+    lines,
+    member,
+)
 from tests.acts.dated_papers import (
     CANCEL,
     CONFERENCE,
@@ -432,3 +446,44 @@ def test_a_stored_second_deduction_stays_and_blocks_no_correction(office):
     )
     correct(office.stand.ledger, first.position, seen="75", reason="phê bình")
     assert figure(office) == 65
+
+
+@pytest.mark.parametrize(("day", "told"), [(4, 0), (5, 0), (6, 1)])
+def test_criteria_entered_late_name_a_self_score_sent_after_them(office, day, told):
+    send = entry("scorecard.submit", member(A), lines=lines())
+    send.put(office, dec(day))
+    renamed = [row | {"name": f"{row['name']} mới"} for row in CRITERIA]
+    reissue = entry("criteria.issue", HEAD, group="CHUNG", criteria=renamed, bonus_inside=True)
+    notices = reissue.put(office, dec(5)).notices
+    assert sum("khi đó áp dụng bộ tiêu chí" in says for says in notices) == told
+    assert len(open_findings(office.stand.ledger)) == told
+    send.put(office, dec(6))
+    assert not open_findings(office.stand.ledger)
+
+
+@pytest.mark.parametrize(("day", "is_late"), [(8, True), (9, False)])
+def test_a_paper_that_a_later_stage_refuses_is_told_the_way(office, day, is_late):
+    send = entry("scorecard.submit", member(A), lines=lines())
+    send.put(office, dec(6))
+    opened = entry("scorecard.open-review", HEAD).put(office, dec(9)).position
+    with pytest.raises(Refused) as refused:
+        send.put(office, dec(day))
+    assert (f"muộn hơn (sự kiện số {opened})" in refused.value.says) == is_late
+
+
+def test_a_recall_for_many_units_is_told_in_a_few_notices(office):
+    for unit in UNITS:
+        rate("GOOD", unit).put(office, dec(1))
+    spaced = {"printed": "QĐ 11201 - QĐ ngày 1 tháng 12 năm 2024"}
+    recall = entry("paper.recall", CITY, document=spaced, recall=paper(dec(9)))
+    *first, last = recall.put(office, dec(9)).notices
+    assert (len(first), last[:10], len(open_findings(office.stand.ledger))) == (5, "Còn 2 điều", 7)
+
+
+def test_a_grant_whose_day_is_corrected_past_a_prosecution_is_against_the_rules(office):
+    enter(office, *ELIGIBLE, (PROSECUTE, JUNE))
+    grant = GRANT.put(office, date(2025, 1, 10)).events[0]
+    GRANT.but(corrects={"position": grant.position, "reason": "nhầm ngày"}).put(
+        office, date(2025, 6, 20)
+    )
+    assert "AGAINST_RULES" in on_awards(office)
