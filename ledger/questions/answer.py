@@ -13,7 +13,15 @@ from ledger.aggregates.scorecard.events import THE_MEETING
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
-from ledger.kernel.events import AnyRecorded, EnteredInError, Event, InPlace, standing
+from ledger.kernel.events import (
+    TOPICS,
+    AnyRecorded,
+    EnteredInError,
+    Event,
+    InPlace,
+    standing,
+    whose_act,
+)
 from ledger.kernel.fields import BASIS, STATED, fields_with
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code, DocumentRef, Value, viet_day, viet_moment
@@ -153,8 +161,14 @@ class EventView:
         return f"Cuộc họp, chủ trì là {role[:1].lower()}{role[1:]}" if is_meetings else role
 
     @property
+    def whose(self) -> str | None:
+        """Return the body whose act it is, as `Recorded.whose` does."""
+        by = self.by
+        return whose_act(TOPICS[self.topic], by.body, by.role, self.on_behalf_of, self.represented)
+
+    @property
     def author(self) -> By:
-        """Return the body and role whose act it is, with the person who recorded it."""
+        """Return `Recorded.author` with its title; `attribution` gives the words that follow it."""
         if not (self.on_behalf_of and self.represented and self.represented_name):
             called = self.titled(self.by.role_name)
             return (
