@@ -1,22 +1,24 @@
 """Query: why does a scorecard have these points? Every figure is traced to its events.
 
 Each line lists the steps that changed it, in order. A step names the layer, the old and new points,
-who acted in what role, the document, the clause, and the event that caused it. The steps of the
-total are the same steps, added up.
+who acted in what role, the document, the clause, and the event that caused it. The postings are
+the card's statement, and the steps of the total are those postings by event and line.
 """
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
-from decimal import Decimal
-from itertools import pairwise
-from typing import Any
+from itertools import groupby, pairwise
 
 from ledger.aggregates.dispute import CouncilDecisionIssued
 from ledger.aggregates.evidence import EvidenceProvided
-from ledger.aggregates.reprimand import ReprimandBatchForwarded, ReprimandDocumentWithdrawn
+from ledger.aggregates.reprimand import (
+    ReprimandBatch,
+    ReprimandBatchForwarded,
+    ReprimandDocumentWithdrawn,
+)
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     CriterionAdjusted,
@@ -28,22 +30,27 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import LineMovement, lines_set, movements
+from ledger.aggregates.scorecard.movements import lines_set, movements
+from ledger.aggregates.scorecard.statement import POSTING_KINDS, Posting, PostingKind, statement
 from ledger.journal.journal import Cut
-from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing, voided
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import DocumentRef, Points
+from ledger.kernel.values import VIETNAM, DocumentRef, Points
 from ledger.ledger import Ledger
-from ledger.projections.versions import FactVersions, as_corrected
+from ledger.projections.versions import GRACE, FactVersions, as_corrected
 from ledger.questions.answer import (
     Answer,
+    By,
     EventView,
     Moment,
     cut_view,
+    event_view,
     version_fields,
     version_view,
 )
 from ledger.questions.inspecting.proof import ProofView, proof_view
+from ledger.questions.scoring.reprimand_deductions import rests_on
 from ledger.questions.scoring.scorecard import (
     CardHistory,
     LayerPoints,
@@ -55,7 +62,7 @@ from ledger.questions.scoring.scorecard import (
     with_scale,
 )
 from ledger.rulebook.formulas import Computed
-from ledger.rulebook.scale import NOTHING, Scale, Summing
+from ledger.rulebook.scale import NOTHING, Scale
 
 MOVED_BY_OTHERS = (LineRecomputed, RecomputationFlagged)
 """The events by which another unit's result changes a card."""
@@ -119,7 +126,10 @@ class LineExplained(LineView):
 
 @dataclass(unsafe_hash=True, kw_only=True)
 class TotalStep:
-    """A step of the total: which event moved it, by how much, to what."""
+    """A step of the total: which event moved it, by how much, to what.
+
+    `amount` is the size that its author recorded, and `remainder` what the line moved besides.
+    """
 
     position: int
     criterion: str | None = None
@@ -127,6 +137,40 @@ class TotalStep:
     says: str
     delta: Points
     total: Points
+    amount: Points = NOTHING
+    remainder: Points = NOTHING
+
+
+@dataclass(unsafe_hash=True, kw_only=True)
+class PostingView:
+    """A row of a card's statement. The `effect` of all rows adds up to the last `total`.
+
+    `amount` is the size that its author recorded. A self-score has no `criterion`, and its `before`
+    and `after` are totals. A recomputation has no author. A remainder has no author, reason or
+    paper: its `position` and day are those of the act beside which it shows.
+    """
+
+    position: int
+    kind: PostingKind
+    kind_name: str
+    on: date
+    layer: str
+    criterion: str | None = None
+    criterion_name: str | None = None
+    before: Points
+    after: Points
+    amount: Points
+    effect: Points
+    total: Points
+    author: By | None = None
+    reason: str | None = None
+    documents: tuple[DocumentRef, ...] = ()
+    reprimands: tuple[str, ...] = ()
+    """The reprimands that it deducts for, unless they are among its `documents`."""
+    entered_on: date | None = None
+    """The day on which it was first entered, if that was more than two weeks after its own."""
+    withdrawals: tuple[EventView, ...] = ()
+    """The withdrawals of reprimands that it rests on."""
 
 
 class Explanation(Answer):
@@ -152,6 +196,12 @@ class Explanation(Answer):
     other: tuple[EventView, ...] = ()
     """The card's events that changed no points, in order."""
     proof: ProofView
+    postings: tuple[PostingView, ...] = ()
+    """The statement of the whole card, with the steps that changed nothing."""
+
+    def events(self) -> dict[int, FigureStep]:
+        """Return by position the events that set its lines."""
+        return {step.position: step for line in self.lines for step in line.steps}
 
 
 def explanation(
@@ -188,30 +238,28 @@ def explained(
     """
     plain = with_scale(ledger, scorecard_view(of, season, unit, valid_on))
     versions = FactVersions(of.history, ledger.journal)
-    of, by = of._replace(history=(*versions.listed(),)), versions.voiders
+    of = of._replace(history=(*versions.listed(),))
     causes = _causes(ledger, of, around or {})
     handed = _evidence(FactVersions(of.evidence, ledger.journal))
     papers, notes = _named_by_unit(of.history)
     steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
     other: list[EventView] = []
-    counted: list[_Counted] = []
+    views: dict[int, FigureStep] = {}
     for recorded, moves in movements(Scorecard.stream_id(season, unit), of.history):
         position = recorded.position
         shown = version_fields(recorded, versions)
         if not moves:
             other.append(EventView(**shown))
             continue
-        if position not in by:
-            counted.append((recorded.facts, shown, moves))
         caused = causes.get(position, ())
         numbers = vars(recorded.facts).get("cited_numbers") or ()
         for layer, code, before, after, how in moves:
-            if criterion is None or code == criterion:
-                step = FigureStep(
+            if criterion is None or code == criterion or position not in views:
+                views[position] = FigureStep(
                     layer=layer, criterion=code, before=before, after=after, computed=how,
                     causes=caused, cited_numbers=numbers, **shown,
                 )  # fmt: skip
-                steps[code].append(step)
+                steps[code].append(views[position])
     lines = tuple(
         LineExplained(
             **vars(line),
@@ -225,12 +273,18 @@ def explained(
     )
     if criterion is not None and not lines:
         raise Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
+    postings = [*statement([r for r in of.history if r.position not in versions.voiders])]
+    names = {line.criterion: line.name for line in plain.lines}
+    withdrawn: Sequence[AnyRecorded] = ()
+    if papers or any(views[p.event.position].documents for p in postings[1:]):
+        withdrawn = _withdrawals(ledger.reckoning(of.cut)).get(unit, ())
     return Explanation(
         as_of=cut_view(of.at),
         valid_on=valid_on,
         **{name: getattr(plain, name) for name in _SHARED},
         lines=lines,
-        way=tuple(_way(counted)),
+        way=tuple(_way(postings, lambda r: views[r.position].says)),
+        postings=tuple(_posted(p, views[p.event.position], names, withdrawn) for p in postings),
         other=tuple(other),
         proof=proof_view(ledger, of.cut.position),
     )
@@ -249,35 +303,57 @@ def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
     return tuple(document for document, times in named.items() if times > most)
 
 
-_Counted = tuple[Event, Mapping[str, Any], Sequence[LineMovement]]
-"""A valid event, the fields of its view, and the lines that it sets."""
+def entered_late(event: EventView) -> date | None:
+    """Return the day on which an event was first entered, if that was long after its own."""
+    entered = event.first_recorded_at.astimezone(VIETNAM).date()
+    return entered if entered - event.on > GRACE else None
 
 
-def _way(counted: Iterable[_Counted]) -> Iterator[TotalStep]:
-    """Return how the total came about: the self-score, then each move of a line that counts.
+def _posted(
+    posting: Posting, step: FigureStep, names: Mapping[str, str], withdrawn: Sequence[AnyRecorded]
+) -> PostingView:
+    event, kind, layer, code, before, after, effect, total = posting
+    row = PostingView(
+        position=event.position, kind=kind, kind_name=POSTING_KINDS[kind], on=event.on, layer=layer,
+        criterion=code, criterion_name=names.get(code or ""), before=before, after=after,
+        amount=posting.amount, effect=effect, total=total,
+    )  # fmt: skip
+    if kind == "REMAINDER":
+        return row
+    row.author = None if kind == "RECOMPUTATION" else step.author
+    row.reason, row.documents, row.reprimands = step.reason, step.documents, step.reprimands
+    row.entered_on = entered_late(step)
+    row.withdrawals = tuple(
+        event_view(r)
+        for r in withdrawn
+        if type(r.facts) is ReprimandDocumentWithdrawn and (kind != "CHANGE" or after <= before)
+        if rests_on(event, r.facts.withdrawn) or r.facts.withdrawn.printed in row.reprimands
+    )
+    return row
 
-    Until a line has the figure of its scorer, the unit's own figure counts. Without a valid
-    self-score there is no total.
-    """
-    lines: dict[str, Decimal] = {}
-    exact = shown = NOTHING
-    summing = Summing()
-    for facts, event, moves in counted:
-        if isinstance(facts, SelfScoreSubmitted):
-            summing = facts.totalling()
-            plain, cut = summing.is_plain, summing.scale.cut
-            lines = {m.criterion: m.after for m in moves}
-            exact = sum(lines.values(), NOTHING)
-            was, shown = shown, summing.total(lines)
-            yield _step(event, None, facts.layer, was, shown)
-            continue
-        if not lines:
-            continue
-        for layer, criterion, _, after, _ in moves:
-            exact += after - lines.get(criterion, NOTHING)
-            lines[criterion] = after
-            was, shown = shown, cut(exact) if plain else summing.total(lines)
-            yield _step(event, criterion, layer, was, shown)
+
+@reckoned
+def _withdrawals(read: Reckoning) -> dict[str, list[AnyRecorded]]:
+    """Return the withdrawals of reprimands by unit. A batch may bring another season's document."""
+    by_unit: dict[str, list[AnyRecorded]] = {}
+    for history in read.below(ReprimandBatch.stream_prefix()).values():
+        for recorded in standing(history):
+            if type(recorded.facts) is ReprimandDocumentWithdrawn:
+                for unit in recorded.facts.units:
+                    by_unit.setdefault(unit, []).append(recorded)
+    return by_unit
+
+
+def _way(postings: Iterable[Posting], says: Callable[[AnyRecorded], str]) -> Iterator[TotalStep]:
+    """Yield a step for each event and line: its posting, with the remainders beside it."""
+    for (position, code), (*rows,) in groupby(postings, lambda p: (p.event.position, p.criterion)):
+        first, last = rows[0], rows[-1]
+        amount = next(p.amount for p in rows if p.kind != "REMAINDER")
+        yield TotalStep(
+            position=position, criterion=code, layer=last.layer, says=says(last.event),
+            delta=last.total - first.total + first.effect, total=last.total, amount=amount,
+            remainder=last.after - first.before - amount,
+        )  # fmt: skip
 
 
 def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
@@ -288,45 +364,30 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
     """
     history = FactVersions(history).listed(with_undone=False)
     recorded = {r.position: r for r in history}
-
-    def known(events: Sequence[AnyRecorded]) -> list[TotalStep]:
-        gone = voided(events)
-        return [
-            *_way(
-                (r.facts, {"position": r.position, "says": r.facts.words()}, moves)
-                for r, moves in movements(history[0].stream, events)
-                if moves and r.position not in gone
-            )
-        ]
-
     steps: list[TotalStep] = []
     declared = [n for n, r in enumerate(history) if isinstance(r.facts, EnteredInError)]
     for begin, end in pairwise([-1, *declared, len(history)]):
-        way, since = known(history[:end]), history[begin].position if begin >= 0 else 0
+        way = [*_way(statement(history[:end]), lambda r: r.facts.words())]
+        since = history[begin].position if begin >= 0 else 0
         meant = recorded[since].facts if since else None
         while isinstance(meant, EnteredInError):
             meant = recorded[meant.position].facts
         lines = lines_set(meant) if meant else ()
         left = [step.total for step in way if recorded[step.position].stands_at < since]
         if steps and (lines or (left and left[-1] != steps[-1].total)):
-            of = {"position": since, "says": recorded[since].facts.words()}
             of_one = len(lines) == 1 and not isinstance(meant, SelfScoreSubmitted)
             was, layer = steps[-1].total, lines[0].layer if lines else steps[-1].layer
             criterion = lines[0].criterion if of_one else None
-            steps.append(_step(of, criterion, layer, was, left[-1] if left else was))
+            now, says = left[-1] if left else was, recorded[since].facts.words()
+            declaration = TotalStep(
+                position=since, criterion=criterion, layer=layer, says=says, delta=now - was,
+                total=now,
+            )  # fmt: skip
+            steps.append(declaration)
         for step in way:
             if recorded[step.position].stands_at > since:
                 steps.append(replace(step, delta=step.total - steps[-1].total) if steps else step)
     return steps
-
-
-def _step(
-    of: Mapping[str, Any], criterion: str | None, layer: str, was: Decimal, now: Decimal
-) -> TotalStep:
-    return TotalStep(
-        position=of["position"], criterion=criterion, layer=layer, says=of["says"],
-        delta=now - was, total=now,
-    )  # fmt: skip
 
 
 def _evidence(versions: FactVersions) -> dict[str, list[EventView]]:
