@@ -3,10 +3,10 @@
 import typer
 
 from ledger.aggregates.award.procedure import FILE_STATES
-from ledger.cli.console import end_with_json, say
+from ledger.cli.console import say, say_json
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.cli.reading import say_regulation
-from ledger.cli.screen import All, is_brief
+from ledger.cli.screen import All
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_register import (
     AWARD_STATUSES,
@@ -34,12 +34,13 @@ def awards_command(
     with opened() as ledger:
         answer = award_register(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
         rules = ledger.regulations.by_id(answer.regulation)
-        if is_brief(whole=whole or json):
-            from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
-
-            briefs.show_awards(ledger, answer, moment(as_of))
+        if json:
+            say_json(answer)
             return
-    end_with_json(answer, wanted=json)
+        from ledger.cli import briefs  # noqa: PLC0415 — slow to load
+
+        short = briefs.short_awards(ledger, answer, moment(as_of))
+    short.end_on_a_terminal(whole=whole)
     say(f"Sổ khen thưởng năm {season}, đến sự kiện số {answer.as_of.position}")
     say_regulation(rules, answer.regulation_status)
     if answer.guidance:
@@ -53,6 +54,7 @@ def awards_command(
         for found in award.faults:
             where = ", ".join(map(str, found.positions)) or "—"
             say(f"    {found.says} ({rules.cited(found.clause)}; sự kiện {where})")
+    short.say()
 
 
 def _name(row: QuotaView | AwardProgress) -> str:

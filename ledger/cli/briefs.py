@@ -5,7 +5,6 @@ Names are looked up on the way, so the ledger must still be open.
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from textwrap import shorten
 
 from api.pages.awarding.faults import FAULT_TITLES, awards_at_fault, awards_said, open_ends
 from api.pages.scrutiny.overview import signals_said
@@ -13,7 +12,7 @@ from api.pages.working_year.harm import findings_said, first_to_see, kind_of, to
 from ledger.audit.signals.query import SignalsView
 from ledger.audit.signals.view import STRENGTHS
 from ledger.cli.score_brief import source_said
-from ledger.cli.screen import show
+from ledger.cli.screen import ShortAnswer
 from ledger.kernel.values import counted
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment
@@ -31,8 +30,10 @@ _FEW_FINDINGS = 5
 """Up to so many findings are told one by one."""
 
 
-def show_signals(ledger: Ledger, answer: SignalsView, as_of: Moment, cluster: str | None) -> None:
-    """Print how many signals to check, and the first of them."""
+def short_signals(
+    ledger: Ledger, answer: SignalsView, as_of: Moment, cluster: str | None
+) -> ShortAnswer:
+    """Return how many signals to check, and the first of them."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
     rows = [
         f"{rank}. {signal.title} ({STRENGTHS[signal.strength]}): "
@@ -43,13 +44,13 @@ def show_signals(ledger: Ledger, answer: SignalsView, as_of: Moment, cluster: st
         "Dấu hiệu chưa phải là kết luận vi phạm." if rows else "Sổ chỉ xét được những gì đã ghi."
     )
     head = [signals_said(answer.signals, {}), _scope(ledger, answer, _places([cluster], names))]
-    show(head, rows, [caveat], noun="dấu hiệu", abridged=bool(rows))
+    return ShortAnswer(head, rows, [caveat], noun="dấu hiệu", abridged=bool(rows))
 
 
-def show_outcomes(
+def short_outcomes(
     ledger: Ledger, asked: SeasonOutcomes, as_of: Moment, since: BaselineKind
-) -> None:
-    """Print who gained and who lost: before, now, the deciding acts and their authors."""
+) -> ShortAnswer:
+    """Return who gained and who lost: before, now, the deciding acts and their authors."""
     names, rows = names_in_season(ledger, asked.season, as_of, asked.answer.valid_on), []
     objections = with_objections(ledger, asked.answer).contested
     for rank, row in enumerate(asked.rows(asked.moved(since)), start=1):
@@ -57,16 +58,16 @@ def show_outcomes(
         for act in row.deciding:
             event = act.telling[0]
             about = f"{names[rival]}: " if (rival := act.rival(event)) else ""
-            says = shorten(
-                for_officials(event.says, names, about=[row.cluster]), 110, placeholder="…"
-            )
+            says = for_officials(event.says, names, about=[row.cluster])
             lines.append(f"   · {about}{says} — {source_said(ledger, names, event, objections)}")
         rows.append("\n".join(lines))
-    show([moved_said(len(rows), since)], rows, noun="đơn vị")
+    return ShortAnswer([moved_said(len(rows), since)], rows, noun="đơn vị")
 
 
-def show_findings(ledger: Ledger, answer: FindingsView, as_of: Moment, place: str | None) -> None:
-    """Print the most harmful findings by topic, and how many there are of each kind."""
+def short_findings(
+    ledger: Ledger, answer: FindingsView, as_of: Moment, place: str | None
+) -> ShortAnswer:
+    """Return the most harmful findings by topic, and how many there are of each kind."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
     topics, rows = first_to_see(answer.findings), []
     are_few = sum(map(len, topics.values())) <= _FEW_FINDINGS
@@ -83,11 +84,11 @@ def show_findings(ledger: Ledger, answer: FindingsView, as_of: Moment, place: st
     whole = f"Tất cả {counted(counts.total())} phát hiện, đã khắc phục {counted(mended)}."
     head = [findings_said(answer.findings), _scope(ledger, answer, _places([place], names))]
     foot = [f"{whole} Theo loại: {kinds}."] if rows else []
-    show(head, rows, foot, noun="nhóm phát hiện", abridged=bool(rows))
+    return ShortAnswer(head, rows, foot, noun="nhóm phát hiện", abridged=bool(rows))
 
 
-def show_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> None:
-    """Print how far the awards of each level are, and those against the rules, the worst first."""
+def short_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> ShortAnswer:
+    """Return how far the awards of each level are, and those against the rules, the worst first."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
     ends = loose_ends(ledger, answer.season, as_of=as_of, valid_on=answer.valid_on)
     faults = awards_at_fault(answer.awards, open_ends(answer.awards, ends))
@@ -100,7 +101,9 @@ def show_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> None:
         counts = Counter(AWARD_STATUSES[a.status] for a in answer.awards if a.level_name == level)
         foot.append(f"{level}: {', '.join(f'{n} {status}' for status, n in counts.most_common())}.")
     head = [awards_said(answer.awards, faults), _scope(ledger, answer)]
-    show(head, rows, foot, noun="loại sai sót", abridged=bool(foot or answer.structure))
+    return ShortAnswer(
+        head, rows, foot, noun="loại sai sót", abridged=bool(foot or answer.structure)
+    )
 
 
 def _scope(

@@ -141,5 +141,10 @@ def end_with_json(answer: BaseModel, *, wanted: bool) -> None:
     if wanted:
         say_json(answer)
         raise typer.Exit
+    say_objections(answer)
+
+
+def say_objections(answer: BaseModel) -> None:
+    """Print the objections to an answer's events."""
     for objection in getattr(answer, "contested", ()):
         say(objection.words({}))

@@ -6,7 +6,7 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.console import end_with_json, say
+from ledger.cli.console import say, say_json, say_objections
 from ledger.cli.event_lines import (
     layer_said,
     say_corrections,
@@ -14,7 +14,7 @@ from ledger.cli.event_lines import (
     void_mark,
 )
 from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
-from ledger.cli.screen import All, is_brief
+from ledger.cli.screen import All
 from ledger.kernel.values import viet
 from ledger.office.desk.corrected import corrections_of
 from ledger.questions.inspecting.attribution import with_objections
@@ -44,18 +44,21 @@ def explain_command(
             ledger, season, unit, criterion, as_of=moment(as_of), valid_on=day(valid_on)
         )
         answer = with_objections(ledger, answer)
+        if json:
+            say_json(answer)
+            return
         clauses = event_clauses(ledger, [step for line in answer.lines for step in line.steps])
         mended = corrections_of(ledger, (step for line in answer.lines for step in line.steps))
         rules = rules_at_hand(ledger, season, answer.valid_on)
-        if is_brief(whole=whole or json):
-            from ledger.cli import score_brief  # noqa: PLC0415 — only a terminal needs it
+        from ledger.cli import score_brief  # noqa: PLC0415 — slow to load
 
-            score_brief.show_explanation(
-                ledger, answer, moment(as_of), clauses, rules, of_criterion=bool(criterion)
-            )
-            return
-    end_with_json(answer, wanted=json)
+        short = score_brief.short_explanation(
+            ledger, answer, moment(as_of), clauses, rules, of_criterion=bool(criterion)
+        )
+    short.end_on_a_terminal(whole=whole)
+    say_objections(answer)
     _say_explanation(answer, clauses, rules, mended)
+    short.say()
 
 
 def _say_explanation(
@@ -84,8 +87,9 @@ def _say_explanation(
                 say(f"             do sự kiện số {cause.position} ({cause.stream}): {cause.says}")
     if len(answer.lines) > 1:
         say("\nĐường đi của tổng điểm")
-        for part in answer.way:
-            so_far = f"{viet(part.delta):>10}  {viet(part.total):>10}"
-            say(f"  {so_far}  {part.says} (số {part.position})")
-            say_corrections(mended.get(part.position, ()) if part.criterion is None else ())
+        said = {step.position: step.says for step in answer.way}
+        for row in answer.postings:
+            says = row.kind_name if row.kind == "REMAINDER" else said[row.position]
+            say(f"  {viet(row.effect):>10}  {viet(row.total):>10}  {says} (số {row.position})")
+            say_corrections(mended.get(row.position, ()) if row.criterion is None else ())
     say(f"\nChứng thực đến sự kiện số {answer.proof.position}: {answer.proof.says}")

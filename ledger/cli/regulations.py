@@ -92,6 +92,8 @@ def check_command(file: _File, json: Json = False, *, whole: All = False) -> Non
         _say_faults([RegulationFault(**dict(fault)) for fault in checked.faults])
         if checked.sound:
             say("Tệp không có lỗi. Hãy đối chiếu bản tóm tắt với văn bản trước khi ban hành.")
+        if checked.sound and checked.cases:
+            say(f"Cả {len(checked.cases)} trường hợp tính thử ra đúng.")
     if not checked.sound:
         raise typer.Exit(1)
 

@@ -3,28 +3,26 @@
 from collections.abc import Mapping, Sequence
 from functools import partial
 
-from api.pages.scoring.moves import moves_of
 from api.pages.scoring.waterfall import signed
 from api.pages.words import proof_line
 from ledger.aggregates.award.terms import Authority
 from ledger.cli.event_lines import layer_said, why_erased
-from ledger.cli.screen import show
+from ledger.cli.screen import ShortAnswer
 from ledger.exports.documents.result_statement import result_sentences
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk.corrected import corrections_of, corrections_said
+from ledger.office.desk.corrected import corrections_said
 from ledger.questions.answer import EventView, Moment, ObjectionView
 from ledger.questions.awarding.unit_result import result_on_card
 from ledger.questions.inspecting.attribution import attribution
-from ledger.questions.inspecting.history import history
 from ledger.questions.organising.directory import NamesView, names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials, role_at, with_titles
-from ledger.questions.scoring.explanation import Explanation
+from ledger.questions.scoring.explanation import Explanation, PostingView
 from ledger.rulebook.regulation import Regulation
 
 
-def show_explanation(
+def short_explanation(
     ledger: Ledger,
     answer: Explanation,
     as_of: Moment,
@@ -32,8 +30,8 @@ def show_explanation(
     rules: Regulation,
     *,
     of_criterion: bool,
-) -> None:
-    """Print a criterion's points with every step, or the total with what changed it."""
+) -> ShortAnswer:
+    """Return a criterion's points with every step, or the total with what changed it."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
     source = partial(source_said, ledger, names, objections=answer.contested)
 
@@ -48,25 +46,23 @@ def show_explanation(
             answer.parts.says if answer.parts else "",
             answer.scale.says if answer.scale else "",
         ]
-        told = history(ledger, answer.season, answer.unit, as_of=as_of, valid_on=answer.valid_on)
-        mended = corrections_of(ledger, told.entries)
-        rows = [
-            f"{viet(first.total):>8}  "
-            + "; ".join([for_officials(first.says, names), *mended.get(first.position, ())])
-            for first in answer.way[:1]
-        ]
-        so_far = [last.total for last in answer.way[-1:] if last.total != answer.figure]
+        so_far = [last.total for last in answer.postings[-1:] if last.total != answer.figure]
         head += [f"Tính cả phần đang chấm dở: {viet(points)} điểm" for points in so_far]
-        for move in moves_of(answer, others=told.entries):
-            what = for_officials(move.total.says, names, move.event.on)
-            what = f"{move.line.criterion} {move.name}" if move.line else what
-            rows.append(f"{signed(move.total.delta):>8}  {what}\n{'':10}{source(move.event)}")
-        show(head, rows, foot, noun="lần đổi điểm")
-        return
+        events = answer.events()
+        rows = [
+            _posting_said(row, source(events[row.position]) if row.position in events else "")
+            for row in answer.postings
+            if row.amount or row.kind == "FIRST"
+        ]
+        if quiet := len(answer.postings) - len(rows):
+            foot.insert(0, f"{quiet} lần chấm giữ nguyên điểm.")
+        return ShortAnswer(head, rows, foot, noun="lần đổi điểm")
     line, rows = answer.lines[0], []
     reached = [p for p in (line.own, line.review, line.agreed, line.council) if p is not None]
     points = f"{viet(reached[-1])} điểm" if reached else "chưa có điểm"
     points = "nhóm tiêu chí" if line.heading else points
+    left = [p for p in answer.postings if p.kind == "REMAINDER" and p.criterion == line.criterion]
+    foot[:0] = (f"{row.kind_name}: {signed(row.amount)} điểm." for row in left)
     for step in line.steps:
         was = "" if step.before is None else f"{viet(step.before)} → "
         rows.append(f"· {was}{viet(step.after)}: {source(step)}")
@@ -77,7 +73,25 @@ def show_explanation(
         grounds = [*(paper.printed for paper in step.documents), clauses.get(step.position)]
         if any(grounds):
             rows.append(f"  Căn cứ: {'; '.join(filter(None, grounds))}")
-    show([f"{line.criterion} {line.name}: {points} (tối đa {viet(line.max)})", *head], rows, foot)
+    return ShortAnswer(
+        [f"{line.criterion} {line.name}: {points} (tối đa {viet(line.max)})", *head], rows, foot
+    )
+
+
+def _posting_said(row: PostingView, source: str) -> str:
+    """Return its size, line and running total; below them its author, reason and papers."""
+    what = f"{row.criterion} {row.criterion_name or ''}" if row.criterion else row.kind_name
+    size = viet(row.amount) if row.kind == "FIRST" else signed(row.amount)
+    effect = "" if row.effect == row.amount else f" (tính vào tổng {signed(row.effect)})"
+    said = [
+        (row.author and source) or f"{row.kind_name}, {viet_day(row.on)}",
+        row.entered_on and f"ghi sổ ngày {viet_day(row.entered_on)}",
+        row.reason and f"«{row.reason}»",
+        *(paper.printed for paper in row.documents),
+        *row.reprimands,
+        *(f"văn bản phê bình đã thu hồi ngày {viet_day(one.on)}" for one in row.withdrawals),
+    ]
+    return f"{size:>8}  {what}{effect} → {viet(row.total)}\n{'':10}{'; '.join(filter(None, said))}"
 
 
 def source_said(

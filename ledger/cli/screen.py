@@ -5,7 +5,7 @@ import sys
 from collections.abc import Sequence
 from shutil import get_terminal_size
 from textwrap import wrap
-from typing import Annotated
+from typing import Annotated, NamedTuple
 
 import typer
 
@@ -18,6 +18,26 @@ _TO_COPY = re.compile(r"\bthidua |(?:^|[\s«'(=])[.~]*/\S|^— ")
 """Finds a command, a path or a note's signature. Its line is left for the terminal to fold."""
 _MARGIN = re.compile(r" *(?:(?:[+−]?\d[\d.,]*  |\d+\. |· ) *)?")
 _LEAST_ROWS = 3
+
+
+class ShortAnswer(NamedTuple):
+    """What a terminal says, as `show` takes it. A pipe gets it uncut, after the long answer."""
+
+    head: Sequence[str]
+    rows: Sequence[str]
+    foot: Sequence[str] = ()
+    noun: str | None = None
+    abridged: bool = True
+
+    def end_on_a_terminal(self, *, whole: bool) -> None:
+        """Print it and end the command, unless the long answer is wanted."""
+        if is_brief(whole=whole):
+            show(self.head, self.rows, self.foot, noun=self.noun, abridged=self.abridged)
+            raise typer.Exit
+
+    def say(self, title: str = "\nTóm tắt") -> None:
+        """Print every row, unwrapped."""
+        say("\n".join(filter(None, (title, *self.head, *self.rows, *self.foot))))
 
 
 def is_brief(*, whole: bool = False) -> bool:

@@ -150,6 +150,8 @@ def _say(found: VerificationResult, *, json: bool) -> None:
         say("sổ cái đúng: không có sai lệch nào")
     if found.code != SOUND:
         say(f"KẾT LUẬN {found.code}: {VERDICTS[found.code]}")
+    if found.findings:
+        say(f"Có {counted(len(found.findings))} sai lệch.")
 
 
 class _Progress:

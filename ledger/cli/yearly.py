@@ -10,7 +10,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.audit.signals.query import signals
 from ledger.audit.signals.view import STRENGTHS
-from ledger.cli.console import end_with_json, say, say_file
+from ledger.cli.console import end_with_json, say, say_file, say_json
 from ledger.cli.opening import (
     As,
     AsOf,
@@ -25,7 +25,7 @@ from ledger.cli.opening import (
     recording,
 )
 from ledger.cli.reading import say_regulation
-from ledger.cli.screen import All, is_brief
+from ledger.cli.screen import All
 from ledger.kernel.values import viet_day
 from ledger.questions.answer import EventView
 from ledger.questions.awarding.outcome_changes import BASELINES, SeasonOutcomes, outcome_changes
@@ -115,16 +115,18 @@ def findings_command(
         else:
             answer = calendars.findings_of_season(ledger, season, as_of=at, valid_on=on)
         rules = ledger.regulations.by_id(answer.regulation)
-        if is_brief(whole=whole or json):
-            from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
-
-            briefs.show_findings(ledger, answer, at, cluster or unit)
+        if json:
+            say_json(answer)
             return
-    end_with_json(answer, wanted=json)
+        from ledger.cli import briefs  # noqa: PLC0415 — slow to load
+
+        short = briefs.short_findings(ledger, answer, at, cluster or unit)
+    short.end_on_a_terminal(whole=whole)
     say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(answer.findings)} phát hiện")
     say_regulation(rules, answer.regulation_status)
     for finding in answer.findings:
         say(_finding(finding, rules))
+    short.say()
 
 
 def _finding(finding: FindingView, rules: Regulation) -> str:
@@ -157,12 +159,13 @@ def signals_command(
     with opened() as ledger:
         answer = signals(ledger, season, as_of=at, valid_on=on, cluster=cluster)
         rules = ledger.regulations.by_id(answer.regulation)
-        if is_brief(whole=whole or json):
-            from ledger.cli import briefs  # noqa: PLC0415 — only a terminal needs it
-
-            briefs.show_signals(ledger, answer, at, cluster)
+        if json:
+            say_json(answer)
             return
-    end_with_json(answer, wanted=json)
+        from ledger.cli import briefs  # noqa: PLC0415 — slow to load
+
+        short = briefs.short_signals(ledger, answer, at, cluster)
+    short.end_on_a_terminal(whole=whole)
     say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(answer.signals)} dấu hiệu")
     say_regulation(rules, answer.regulation_status)
     for number, signal in enumerate(answer.signals, start=1):
@@ -171,6 +174,7 @@ def signals_command(
         say(f"   {stake}Sự kiện: {', '.join(map(str, signal.positions))}")
         say(f"   Có thể có lý do chính đáng: {signal.rule_out}")
     say("Dấu hiệu không phải là kết luận; không có dấu hiệu cũng chưa chắc là không có sai sót.")
+    short.say()
 
 
 def outcomes_command(
@@ -194,12 +198,15 @@ def outcomes_command(
     """Ai được, ai mất khen thưởng, xếp loại, do việc nào."""
     at, on = moment(as_of), day(valid_on)
     with opened() as ledger:
-        if is_brief(whole=whole or json) or (since and not (whole or json)):
-            from ledger.cli import briefs  # noqa: PLC0415 — seldom needed without a terminal
+        if not json:
+            from ledger.cli import briefs  # noqa: PLC0415 — slow to load
 
             asked = SeasonOutcomes(ledger, season, at, on, cluster)
-            briefs.show_outcomes(ledger, asked, at, since or "FIRST_SCORE")
-            return
+            short = briefs.short_outcomes(ledger, asked, at, since or "FIRST_SCORE")
+            short.end_on_a_terminal(whole=whole)
+            if since and not whole:
+                short.say(title="")
+                return
         answer = outcome_changes(ledger, season, as_of=at, valid_on=on, cluster=cluster)
     end_with_json(answer, wanted=json)
     say(f"Năm {season}: {len(answer.units)} đơn vị có kết quả khác trước")
@@ -218,6 +225,7 @@ def outcomes_command(
             for reason in dict.fromkeys(event.reason for event in act.telling if event.reason):
                 say(f"      Lý do: {reason}")
             say(f"      Hệ quả: {act.effect}")
+    short.say()
 
 
 def _act_said(event: EventView, rival: str) -> str:

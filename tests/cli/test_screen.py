@@ -37,8 +37,8 @@ def terminal(monkeypatch):
         ("awards 2024", "Chưa có đơn vị nào được suy tôn"),
     ],
 )
-def test_a_terminal_gets_one_screen_unless_all_or_json_is_asked_for(
-    thidua, reviewed, terminal, command, conclusion
+def test_a_terminal_gets_one_screen_and_a_pipe_ends_with_all_of_it(
+    thidua, reviewed, terminal, monkeypatch, command, conclusion
 ):
     words = [*command.split(), "--valid-on", "2024-12-31"]
     piped = thidua(reviewed, *words)
@@ -51,6 +51,9 @@ def test_a_terminal_gets_one_screen_unless_all_or_json_is_asked_for(
     assert len(lines) < 24
     assert max(map(len, lines)) <= 80
     assert thidua(reviewed, *words, "--all") == piped
+    monkeypatch.setenv("LINES", "10000")
+    every_row = thidua(reviewed, *words)[1].removesuffix("Xem đầy đủ: thêm --all\n")
+    assert piped[1].partition("\nTóm tắt\n")[2].split() == every_row.split()
     assert thidua(reviewed, *words, "--json")[1].startswith("{")
 
 

@@ -68,4 +68,6 @@ def test_guide(open_page, name):
 @pytest.mark.parametrize("ledger", [None], indirect=True)
 def test_readme(open_page):
     page = open_page(person="p-giam-sat", scripts=True)
-    photograph(page, "/seasons/2024", ".top", (1280, 780), "docs/pictures/season.png")
+    photograph(
+        page, "/seasons/2024/units/PA/scorecard", ".top", (1280, 1340), "docs/pictures/unit.png"
+    )

@@ -125,12 +125,19 @@ _SHOW = """async html => {
     document.title = next.title;
     document.body.replaceWith(next.body);
     const count = node => (node.innerText.match(/\\S*[\\p{L}\\p{N}]\\S*/gu) || []).length;
+    await document.fonts.ready;
+    const data = [...document.querySelectorAll("tbody, q, .to-see, .entry, .turns, .obstacles, .days, .plot")];
+    data.forEach(node => node.style.display = "none");
     const unseen = [...document.querySelectorAll("select, .unseen")].filter(n => n.checkVisibility());
     const words = unseen.reduce((left, node) => left - count(node), count(document.body));
-    await document.fonts.ready;
-    return [words, document.documentElement.scrollHeight];
+    const pixels = document.documentElement.scrollHeight;
+    data.forEach(node => node.style.display = "");
+    return [words, pixels];
 }"""
-"""All pages have one stylesheet, so each is shown in place of the last, and axe is loaded once."""
+"""Measures a page without its rows of data and quoted text, which have no limit.
+
+All pages have one stylesheet, so each is shown in place of the last, and axe is loaded once.
+"""
 
 
 def _is_for_entering_scores(main: Node) -> bool:

@@ -67,9 +67,9 @@ def test_a_unit_goes_from_its_own_card_to_a_disagreement(open_page, ledger):
     page.click("main >> text=Phiếu của đơn vị")
     assert page.evaluate("document.documentElement.scrollWidth") <= 320
     assert violations(page) == []
-    told = page.inner_text(".entry.change:has-text('II.4')")
+    told = page.inner_text(".posting:has-text('II.4')")
     assert "Hai báo cáo gửi chậm" in told  # who lowered it says why
-    page.click(".entry.change:has-text('II.4') >> text=Nêu ý kiến khác")
+    page.click(".posting:has-text('II.4') >> text=Nêu ý kiến khác")
     assert page.input_value("#criterion") == "II.4"
     assert page.input_value("#claimed") == "20,00"  # its own points, unless it asks for others
     page.fill("#reason", "Hai báo cáo đã gửi đúng hạn, có dấu bưu điện")
@@ -79,7 +79,7 @@ def test_a_unit_goes_from_its_own_card_to_a_disagreement(open_page, ledger):
     page.click(".bar >> text=Ghi vào sổ")
     assert [r.topic for r in ledger.journal.since(before)] == ["dispute.disagreement-raised.v1"]
     page.goto("/desk/PA:MEMBER/own-card")
-    assert "Đã nêu ý kiến" in page.inner_text(".entry.change:has-text('II.4')")
+    assert "Đã nêu ý kiến" in page.inner_text(".posting:has-text('II.4')")
     assert "thay cho 18,00. Đang chờ Cụm trưởng" in page.inner_text(".objections")
 
 

@@ -132,8 +132,7 @@ def test_from_the_door_to_an_event_by_clicks_and_without_scripts(open_page):
     assert page.url.endswith(STANDINGS)
     page.click("table.standings >> text=Phường An Bình")
     assert page.url.endswith(CARD)
-    page.click("text=Toàn bộ diễn biến")
-    page.click(".entry .delta >> text=−10,75")
+    page.click(".posting .amount >> text=−10,75")
     assert page.url.endswith("/events/49")
     assert "84,25" in page.inner_text("main")
     page.click("text=Việc tiếp theo")
@@ -261,7 +260,6 @@ def test_an_inspector_finds_a_unit_and_its_document_with_the_keyboard_alone(open
 def test_the_days_stand_under_their_totals_at_any_width(open_page):
     page = open_page(scripts=True)
     page.goto(CARD)
-    page.click("text=Điểm theo ngày")
     for width in (1100, 320):
         page.set_viewport_size({"width": width, "height": 900})
         dot = page.locator(".course .dot").last.bounding_box()

@@ -19,6 +19,19 @@ def test_a_card_begins_with_the_total_and_what_changed_it(visit):
         assert part in told
 
 
+def test_statement_and_chart_come_first_and_unfolded(visit):
+    main = visit.read(CARD).main
+    statement, chart, *_ = main.all("section")
+    assert chart is main.one(class_="course")
+    assert not any(f.all(class_="posting") or f.all(class_="course") for f in main.all("details"))
+    first, *changes = statement.all(class_="posting")
+    assert "Đơn vị tự chấm" in first.text
+    assert (len(changes), changes[-1].one(class_="running").text) == (5, "926,75")
+    told = next(row.text for row in changes if "84,25 lên 88,75" in row.text)
+    for part in ("+4,50", "I.3", "Hội đồng", "23/12/2024", "Văn bản số 210/UBND-TĐKT"):
+        assert part in told
+
+
 def test_a_criterion_that_was_only_confirmed_is_folded_away(visit):
     page = visit.read("/seasons/2024/units/PC/scorecard").main
     assert [n.text for n in page.all("h3") if n.text.startswith("I.2")] == []

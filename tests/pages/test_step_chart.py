@@ -61,10 +61,10 @@ def test_quiet_days_go_and_the_changes_still_add_up():
 
 
 def test_the_largest_changes_are_shown_and_quiet_months_are_counted_together():
-    listed = rows("900", "-40", *["-1"] * 7)
+    listed = rows("900", "-40", *["-1"] * 27)
     routine = [event(1, date(2024, 1, 5)), event(2, date(2024, 7, 5)), event(3, FIRST)]
     december, before = months_of(listed, routine + [row.event for row in listed])
     assert listed[1] in december.rows
-    assert (len(december.rows), len(december.smaller)) == (MOST_CHANGES + 1, 8 - MOST_CHANGES)
+    assert (len(december.rows), len(december.smaller)) == (MOST_CHANGES + 1, 28 - MOST_CHANGES)
     assert (december.routine, before.routine) == (1, 2)
     assert (before.first.month, before.last.month) == (1, 7)

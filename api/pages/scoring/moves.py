@@ -1,4 +1,4 @@
-"""Moves (thay đổi): what changed a scorecard's total, with who did it and on which document."""
+"""Moves (thay đổi): the changes of a total as they were known, for a unit's timeline."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
@@ -27,8 +27,7 @@ class Move(NamedTuple):
 
 def events_of(explained: Explanation, others: Iterable[EventView] = ()) -> dict[int, EventView]:
     """Return a card's events by position; `others` supply those of lines that it no longer has."""
-    steps = (step for line in explained.lines for step in line.steps)
-    return {event.position: event for event in (*others, *explained.other, *steps)}
+    return {event.position: event for event in (*others, *explained.other)} | explained.events()
 
 
 def moves_of(
@@ -54,7 +53,7 @@ def moves_of(
         on = max(event.on, *(declared.get(of, event.on) for of in (None, total.criterion)))
         if event.topic == EnteredInError.topic and (total.delta or total.layer == "SELF"):
             declared[total.criterion] = on
-        if total.delta:
+        if total.delta or (total.criterion and total.amount):
             moves.append(
                 Move(
                     total=total,

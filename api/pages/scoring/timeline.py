@@ -1,6 +1,6 @@
 """Timeline (diễn biến): a unit's season by month and by day, the changes of its total first.
 
-Routine events are counted. What is shown is limited, so that every unit's page is short.
+Routine events are counted.
 """
 
 import re
@@ -16,7 +16,7 @@ from ledger.questions.answer import EventView
 from ledger.questions.inspecting.history import HistoryEntry
 from ledger.questions.scoring.explanation import Explanation, TotalStep
 
-MOST_CHANGES, MOST_MARKS, MOST_DAYS = 5, 3, 10
+MOST_CHANGES, MOST_MARKS, MOST_DAYS = 25, 25, 10
 """How many changes and other events stand unfolded, and how many days the chart has."""
 
 

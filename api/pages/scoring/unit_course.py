@@ -44,7 +44,7 @@ T = TypeVar("T")
 _BUT_CARDS = frozenset(KINDS.keys() - {"scorecard"})
 Drawn = Callable[[str, Callable[[], str]], str]
 
-_MOST_PARTS = 64
+_MOST_PARTS = 128
 
 
 class Rank(NamedTuple):
@@ -95,7 +95,7 @@ def drawn_once(
     about the present are kept, until an event that is not a card's, or until the card or what is
     `around` it reads otherwise: what was removed behind the ledger's back must not be shown.
     """
-    read = (card.lines, card.way, card.other, around)
+    read = (card.lines, card.postings, card.other, around)
     parts: dict[Hashable, tuple[object, str]] = {}
     if cut == (None, None):
         parts = ledger.kept.answer(_BUT_CARDS, "drawn parts", dict, at=card.as_of.position)

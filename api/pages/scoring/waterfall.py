@@ -105,25 +105,21 @@ def way_of(explained: Explanation, begun: str = "Tự chấm") -> Waterfall | No
     self-score and the figure that stands; "Tạm tính" is the last sum while the card still lacks a
     figure. `begun` is what the first row is called.
     """
-    if not explained.way:
+    if not explained.postings:
         return None
-    topics = {step.position: step.topic for line in explained.lines for step in line.steps}
-    names = {at: _SHORT.get(topic, "Thay đổi") for at, topic in topics.items()}
-    verifying = (step for line in explained.lines for step in line.steps if step.is_verifying)
-    names |= {step.position: "Thẩm định" for step in verifying}
-    first, *moves = explained.way
+    first, *later = explained.postings
     steps = [WaterfallRow(begun, first.total, f"/events/{first.position}", whole=True)]
     steps += [
         WaterfallRow(
-            f"{names.get(m.position, 'Thay đổi')} {m.criterion or ''}".strip(),
-            m.delta,
-            f"/events/{m.position}",
-            council=m.layer == "COUNCIL",
+            f"{row.kind_name} {row.criterion or ''}".strip(),
+            row.effect,
+            f"/events/{row.position}",
+            council=row.layer == "COUNCIL",
         )
-        for m in moves
-        if m.delta
+        for row in later
+        if row.effect
     ]
-    last = explained.way[-1]
+    last = explained.postings[-1]
     label = "Kết quả" if explained.figure is not None else "Tạm tính"
     figure = last.total if explained.figure is None else explained.figure
     return waterfall([*steps, WaterfallRow(label, figure, f"/events/{last.position}", whole=True)])
@@ -136,16 +132,6 @@ def signed(value: Decimal) -> str:
     ('+4,50', '−20,00', '0,00')
     """
     return f"+{viet(value)}" if value > 0 else viet(value)
-
-
-_SHORT = {
-    "scorecard.self-score-submitted.v1": "Gửi lại",
-    "scorecard.criterion-scored.v1": "Chấm",
-    "scorecard.criterion-adjusted.v1": "Điều chỉnh",
-    "scorecard.reprimand-applied.v1": "Phê bình",
-    "scorecard.reprimand-reversed.v1": "Trả lại điểm",
-    "scorecard.council-score-determined.v1": "Hội đồng",
-}
 
 
 def _kind(value: Decimal) -> Kind:

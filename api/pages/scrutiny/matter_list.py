@@ -21,7 +21,7 @@ from api.pages.scrutiny.matters import (
     override_remark,
 )
 from api.pages.scrutiny.overview import other_seasons
-from api.pages.working_year.narrowing import ROWS, Narrowed, NarrowedTo, findings_shown, page_of
+from api.pages.working_year.narrowing import Narrowed, NarrowedTo, findings_shown, page_of
 from ledger.audit.signals.override_list import OverrideFilter, bodies_concerned, ranked_overrides
 from ledger.audit.signals.query import read_record, signals
 from ledger.kernel.refusals import Unknown
@@ -36,7 +36,6 @@ from ledger.questions.working_year.calendar import findings_of_season
 
 router = page_router()
 
-_AT_A_GLANCE = 5
 _Short = Annotated[str, Query(max_length=200)]
 
 
@@ -138,8 +137,7 @@ def matters_page(
         if not wanted.why or any(tag in matter.sources for tag in wanted.why):
             parts["" if unfolds else matter.part].append(matter)
     listed, is_now = parts.pop(""), cut == (None, None)
-    size = ROWS if unfolds or asked.paged else _AT_A_GLANCE
-    shown = page_of(listed, asked._replace(cluster=cluster), {}, size)
+    shown = page_of(listed, asked._replace(cluster=cluster), {})
     read = outcomes.read if outcomes else ledger.reckoning(ledger.cut(*cut)[0])
     return render(
         request, "scrutiny/matter_list.html", page, answer=answer, season=season, names=names,

@@ -9,7 +9,7 @@ from api.pages.starting.tours import RESTS_ON, TOURS, Cast, Tour, cast_for, step
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.directory import SeasonListed, directory, people
-from ledger.questions.scoring.explanation import Explanation, FigureStep, explanation
+from ledger.questions.scoring.explanation import Explanation, explanation
 from ledger.questions.scoring.own_card import own_disagreements
 
 _TOP, _DEPTH = 26, 30
@@ -48,12 +48,10 @@ class Door(NamedTuple):
 
 
 class Showcase(NamedTuple):
-    """The first season, a card of it with the events that moved its total, and the doors."""
+    """The first season, a card of it, and the doors."""
 
     season: SeasonListed
     card: Explanation
-    events: dict[int, tuple[str, FigureStep]]
-    """By position: the name of the criterion, and what happened to it."""
     doors: Sequence[Door]
 
 
@@ -67,8 +65,7 @@ def _showcase(ledger: Ledger) -> Showcase | None:
         for row in sorted(disputes(ledger, season.season).disputes, key=lambda row: row.raised_on):
             if row.unit and row.decided is not None:
                 card = explanation(ledger, season.season, row.unit)
-                events = {s.position: (line.name, s) for line in card.lines for s in line.steps}
-                return Showcase(season, card, events, tuple(_doors(ledger)))
+                return Showcase(season, card, tuple(_doors(ledger)))
     return None
 
 
@@ -97,5 +94,5 @@ def _figures(ledger: Ledger, cast: Cast) -> list[Decimal]:
         return sorted(points for points in (row.figure, row.claimed) if points is not None)
     if "event" in cast:
         return [Decimal(cast[part]) for part in ("before", "after", "mark") if part in cast]
-    first, *moves = explanation(ledger, season, cast["unit"]).way
-    return [first.total, *(move.total for move in moves if move.delta)]
+    first, *moves = explanation(ledger, season, cast["unit"]).postings
+    return [first.total, *(move.total for move in moves if move.effect)]

@@ -17,7 +17,7 @@ from ledger.questions.working_year.season_duties import DutyOfMany
 
 T = TypeVar("T")
 
-ROWS = 20
+ROWS = 25
 """So many rows a page shows at most."""
 WAITING = frozenset({"MISSING", "NOT_YET_DUE", "OPEN"})
 """The states of duties that somebody still has to carry out."""

@@ -137,8 +137,7 @@ def test_a_name_is_mended_from_any_card(page, unit):
 
 def test_the_pages_of_a_correction_are_accessible(office, page):
     page.goto(f"/seasons/2024/units/{A}/scorecard")
-    page.click("text=Toàn bộ diễn biến")
-    page.click(f".story a.mend[href*='/{step(office, CARD, 'adjusted').position}/']")
+    page.click(f".statement a.mend[href*='/{step(office, CARD, 'adjusted').position}/']")
     page.fill("#points", "8,5")
     page.get_by_label("Nhầm ở chỗ nào?").fill("Gõ nhầm")
     for onward in (".bar button", ".bar button", "text=Trở lại như trước", ".bar button"):

@@ -27,10 +27,10 @@ def read(office, at_desk):
     return lambda path=CARD: at_desk(STANDING.person).read(path).main
 
 
-def cut(office, points: str, on: int) -> int:
+def cut(office, points: str, on: int, seen: str = "380") -> int:
     office.stand.ledger.today = lambda: december(20)
     return office.put(
-        "scorecard.adjust", HEAD, december(on), criterion="I.1", points=points, seen="380",
+        "scorecard.adjust", HEAD, december(on), criterion="I.1", points=points, seen=seen,
         reason="Báo cáo chậm", documents=[PAPER], **office.of(A),
     ).position  # fmt: skip
 
@@ -49,6 +49,20 @@ def test_a_cut_shows_its_reason_beside_its_paper(office, read):
     office.reviewing(A)
     cut(office, "372", on=5)
     assert "Báo cáo chậm" in read().all("li", class_="change")[0].text
+
+
+def test_the_statement_gives_a_cut_its_own_size_and_the_remainder_no_author(office, read):
+    office.reviewing(A)
+    first = cut(office, "370", on=5)
+    cut(office, "364", on=6, seen="370")
+    void(office, first)
+    for page in (read(), read(f"{CARD}?valid_on=2024-12-10")):
+        assert [n.text for n in page.all(class_="amount")] == ["−10,00", "−6,00"]
+        assert [n.text for n in page.all(class_="running")] == ["947,50", "937,50", "931,50"]
+        assert page.all(class_="delta")[0].text == "−6,00"
+        _, remainder, second = page.all(class_="posting")
+        for part in ("Cụm trưởng", "Báo cáo chậm"):
+            assert (part in remainder.text, part in second.text) == (False, True)
 
 
 def test_a_void_cut_stays_in_chart_and_list_and_its_disagreement_says_so(office, read):
