@@ -6,7 +6,13 @@ from typing import Final
 from api.pages.awarding.place_words import place_gist
 from api.pages.scoring.timeline import gist, paper_number
 from ledger.aggregates.award.procedure import FILE_STATES
-from ledger.aggregates.scorecard import SCORERS, ReviewCompleted, SelfScoreMissing
+from ledger.aggregates.scorecard import (
+    SCORERS,
+    ExplanationAnswered,
+    ReviewCompleted,
+    ScorecardReturned,
+    SelfScoreMissing,
+)
 from ledger.aggregates.scorecard.stages import CardStage, Layer
 from ledger.kernel.code_names import names_of
 from ledger.kernel.terms import Conflict
@@ -57,10 +63,10 @@ def is_own_decision(event: EventView) -> bool:
 
 def attributed(event: EventView) -> str:
     """Return an event's sentence, without naming the head for what others did."""
-    if event.topic == SelfScoreMissing.topic and event.author.role == "STANDING_BODY":
-        return event.says.replace("Cụm trưởng", event.author.role_name)
-    if event.says.startswith("Cụm trưởng "):  # `for_officials` chooses between the two titles
-        return event.says.replace("Cụm trưởng", "Cụm, khối trưởng", 1)
+    if event.topic in {SelfScoreMissing.topic, ScorecardReturned.topic, ExplanationAnswered.topic}:
+        by = event.author  # `for_officials` chooses between a head's two titles
+        title = by.role_name if by.role == "STANDING_BODY" else "Cụm, khối trưởng"
+        return event.says.replace("Cụm trưởng", title, 1)
     return as_nominated(event)
 
 

@@ -1,7 +1,7 @@
 """What all answers of queries share: their point in time, and the view of an event."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 from functools import cache, lru_cache
 from operator import not_
@@ -9,7 +9,8 @@ from typing import Any, NamedTuple, get_args
 
 from pydantic import Field
 
-from ledger.aggregates.scorecard.events import THE_MEETING
+from ledger.aggregates.award.events import AwardNominated
+from ledger.aggregates.scorecard import ScoresAgreed, SelfScoreSubmitted
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
@@ -113,6 +114,8 @@ class EventView:
     represented: Code | None = None
     """The role in which that body acted, if the event says so."""
     represented_name: str | None = None
+    by_meeting: bool = False
+    """Whether a cluster's meeting scored, agreed or nominated; the author then only chaired it."""
     says: str
     reason: str | None = None
     erased: bool = False
@@ -155,10 +158,7 @@ class EventView:
 
     def titled(self, role: str) -> str:
         """Return what its author is called, given the role's name: a meeting has only a chair."""
-        is_meetings = self.says.startswith(THE_MEETING) and self.topic.startswith("scorecard.")
-        if self.represented and self.topic in {"scorecard.scores-agreed.v1", "award.nominated.v1"}:
-            is_meetings = any(one.printed.startswith("Biên bản") for one in self.documents)
-        return f"Cuộc họp, chủ trì là {role[:1].lower()}{role[1:]}" if is_meetings else role
+        return f"Cuộc họp, chủ trì là {role[:1].lower()}{role[1:]}" if self.by_meeting else role
 
     @property
     def whose(self) -> str | None:
@@ -168,16 +168,17 @@ class EventView:
 
     @property
     def author(self) -> By:
-        """Return `Recorded.author` with its title; `attribution` gives the words that follow it."""
-        if not (self.on_behalf_of and self.represented and self.represented_name):
-            called = self.titled(self.by.role_name)
-            return (
-                self.by
-                if called == self.by.role_name
-                else By(**vars(self.by) | {"role_name": called})
-            )
-        body, role, called = self.on_behalf_of, self.represented, self.represented_name
-        return By(person=self.by.person, body=body, role=role, role_name=self.titled(called))
+        """Return `whose` act it is, with its title; `attribution` gives the words that follow.
+
+        Where there is no such body, or its role is not known, this is the recorder.
+        """
+        by, body = self.by, self.whose
+        if body and self.represented and self.represented_name:
+            by = replace(by, body=body, role=self.represented, role_name=self.represented_name)
+        elif self.topic == SelfScoreSubmitted.topic and self.on_behalf_of == body:
+            is_own = body == self.stream.rpartition("/")[2]
+            by = _by(by.person, body, Role.MEMBER, self.regulation) if is_own else by
+        return replace(by, role_name=self.titled(by.role_name)) if self.by_meeting else by
 
 
 def season_at(ledger: Ledger, season: str, cut: Cut) -> Season:
@@ -222,7 +223,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
     facts: Event = fields.pop("facts")
     own, by = facts.__dict__, fields["by"].__dict__  # the attributes of a model are slow to read
     del fields["command"], fields["commitment"], fields["act_from"]
-    reason, papers, conflict = _shape(type(facts))
+    reason, papers, conflict, meeting = _shape(type(facts))
     fields["by"] = _by(by["person"], by["body"], by["role"], fields["regulation"])
     fields["says"] = facts.words()
     fields["reason"] = own[reason] if reason else None
@@ -233,6 +234,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
         author = _by(by["person"], fields["on_behalf_of"], role, fields["regulation"])
         fields["represented"], fields["represented_name"] = author.role, author.role_name
     fields["conflict"] = own["conflict"] if conflict else None
+    fields["by_meeting"] = bool(own.get(meeting))
     fields["voided_by"] = voided_by
     return fields
 
@@ -277,6 +279,8 @@ class _Shape(NamedTuple):
     reason: str | None
     papers: tuple[str, ...]
     conflict: bool
+    meeting: str
+    """The field that is set if a meeting acted. Other kinds name a meeting only as the place."""
 
 
 @cache
@@ -286,6 +290,7 @@ def _shape(kind: type[Event]) -> _Shape:
         next(iter(fields_with(kind, STATED)), None),
         tuple(dict.fromkeys([*fields_with(kind, BASIS), *papers])),
         "conflict" in kind.model_fields,
+        "meeting" if kind in {ScoresAgreed, AwardNominated} else "by_meeting",
     )
 
 

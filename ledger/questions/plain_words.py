@@ -197,7 +197,7 @@ def role_at(title: str, place: str) -> str:
 def is_clusters_choice(event: EventView) -> bool:
     """Tell whether an event is a nomination that cites a meeting or a paper."""
     is_nomination = event.topic.startswith("award.nominated.")
-    return is_nomination and (bool(event.documents) or "tại cuộc họp" in event.says)
+    return is_nomination and (bool(event.documents) or event.by_meeting)
 
 
 def as_nominated(event: EventView) -> str:

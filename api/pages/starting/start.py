@@ -32,7 +32,7 @@ from ledger.acts.scope import Scope
 from ledger.acts.standing_in import REPRESENTABLE
 from ledger.acts.steps import rights_in
 from ledger.audit.signals.override_list import overrides_of_body, seasons_in_use
-from ledger.audit.signals.overriding import override_said
+from ledger.audit.signals.overriding import override_deed
 from ledger.audit.signals.query import signals as season_signals
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
@@ -162,7 +162,7 @@ def start(request: Request, ledger: Asked) -> Response:
             for body in objecting
             for roles in [{r.role for r in at.roles if r.body == body} & OBJECTING]
         },
-        override_said=override_said,
+        override_deed=override_deed,
         outdated=[
             (place.season, place.role.body, told)
             for place in own

@@ -674,7 +674,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
             meeting=held.stream if held else None,
             voters_from=voters_from,
             needs_report=asks_for_report(desk.scope.rules),
-            fact_of=fact.entered_for or fact.by.body if fact else None,
+            fact_of=fact.whose if fact else None,
         ),
     )
 

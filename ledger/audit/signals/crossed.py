@@ -323,7 +323,7 @@ def _in_review(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
     near, stakes = unit.scaled(NEAR), cluster.stakes
     pending = _at_meeting(unit) if unit.notice is None or unit.card.stage not in LOCKED else []
     if pending and (stake := stakes.of_changes(unit, pending)).is_award:
-        leads = unit.code in {cluster.head, *(change.event.author.body for change in pending)}
+        leads = unit.code in {cluster.head, *(change.event.whose for change in pending)}
         strong = leads and unit.lasting(pending)[1] > 0
         return _of_changes(unit, pending, stake, _WHEN["MEETING"], strong=strong)
 
@@ -332,7 +332,7 @@ def _in_review(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
     raises = [change for change in unprompted if net.get(change.criterion, 0) > 0]
     if raises and (stake := stakes.of_changes(unit, raises)).is_award:
         just_above = stake.mark is not None and unit.total - stake.mark <= near
-        by_itself = any(change.event.author.body == unit.code for change in raises)
+        by_itself = any(change.event.whose == unit.code for change in raises)
         strong = just_above and (by_itself or unit.lasting(raises)[1] >= unit.scaled(LEAST_RAISE))
         return _of_changes(unit, raises, stake, "khi rà soát, không qua giải trình", strong=strong)
 

@@ -12,7 +12,9 @@ from ledger.audit.signals.overriding import (
     EffectKind,
     effects_of,
     is_harmless,
+    is_of_others,
     is_strong,
+    override_deed,
     override_said,
 )
 from ledger.journal.reckoning import Reckoning
@@ -69,13 +71,21 @@ class OverrideView(Value):
     steps: tuple[OverrideStep, ...]
     effects: tuple[OverrideChange, ...]
     objections: tuple[EventView, ...]
+    deed: str = ""
+    """`says`, without whose act was changed."""
+    of_others: bool = False
+    """Whether `deed` ends with an act of the bodies in `over`."""
 
     @property
     def on_pages(self) -> str:
-        """Its sentence, which tells a typist's own entry from what another body recorded."""
+        """Its sentence, in which the other bodies have no name."""
+        return self.naming("nơi khác")
+
+    def naming(self, others: str) -> str:
+        """Return its sentence, which tells a typist's own entry from what `others` recorded."""
         is_own = all(s.earlier.by.body == self.by.body for s in self.steps if s.earlier)
-        says = without_meeting(self.says)
-        return says.replace("của nơi khác", "mình đã ghi thay nơi khác") if is_own else says
+        whose = f" {'mình đã ghi thay' if is_own else 'của'} {others}" if self.of_others else ""
+        return without_meeting(self.deed) + whose
 
 
 class OverridesView(Answer):
@@ -156,6 +166,7 @@ def override_views(
             season=one.season, position=one.event.position, strong=is_strong(read, one, on),
             by=one.by, says=override_said(one), over=one.over, units=one.units,
             clusters=one.clusters, objections=tuple(map(view, one.objections)),
+            deed=override_deed(one), of_others=is_of_others(one),
             steps=tuple(
                 OverrideStep(
                     kind=n.kind, event=view(n.event), earlier=fact(n.earlier), rested=fact(n.rested)

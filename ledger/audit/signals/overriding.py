@@ -174,6 +174,19 @@ def override_signals(
 
 def override_said(override: Override) -> str:
     """Return in Vietnamese what was done, as the end of a sentence about who did it."""
+    return override_deed(override) + (" của nơi khác" if is_of_others(override) else "")
+
+
+def is_of_others(override: Override) -> bool:
+    """Tell whether `override_deed` ends with an act of another body, whose name may follow."""
+    kind, event, earlier, _ = override.links[0]
+    restores = override.undoes or (earlier and type(earlier.facts) is EnteredInError)
+    renames = NameRegister.owns(event.stream) and not earlier
+    return kind == "OTHERS" and not (restores or renames)
+
+
+def override_deed(override: Override) -> str:
+    """Return what was done, without saying to whose act."""
     kind, event, earlier, rested = override.links[0]
     new, old = (f"việc «{r.facts.called_in_short}»" for r in (event, earlier or event))
     if undone := override.undoes:
@@ -187,7 +200,7 @@ def override_said(override: Override) -> str:
         return f"sửa hoặc xóa họ tên một {'thành viên đã biểu quyết' if rested else 'người'}"
     did = _did(override.links[0], new, old)
     if kind == "OTHERS":
-        return f"{did} của nơi khác"
+        return did
     is_itself = rested == earlier or (
         rested and replaces(override.links[0]) and rested.topic == event.topic
     )

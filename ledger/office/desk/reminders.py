@@ -9,7 +9,7 @@ from datetime import date, datetime, time, timedelta
 
 from ledger.aggregates.season import Season
 from ledger.audit.signals.override_list import bodies_concerned
-from ledger.audit.signals.overriding import override_said
+from ledger.audit.signals.overriding import override_deed
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import VIETNAM, counted, viet, viet_day
@@ -158,7 +158,7 @@ def _overridden(ledger: Ledger, address: str, since: int, upto: int) -> dict[str
     for one in (one for season in seasons for one in changes_in(read, season)):
         is_news = one.event.position > since and not (one.is_plain and one.is_clerical)
         for body in bodies_concerned(one) if is_news else ():
-            says = override_said(one).replace(" của nơi khác", "")
+            says = override_deed(one)
             lines[body][one.event.act] = f"{names.get(one.by.body, one.by.body)} {says}"
     return {
         body: "\n".join((

@@ -75,7 +75,7 @@ class Proceedings:
 
     def last_acts(self) -> dict[str, int]:
         """Return by body the position of its last event, whoever entered that."""
-        return {r.on_behalf_of or r.by.body: r.position for r in self._events}
+        return {r.whose: r.position for r in self._events if r.whose}
 
     def last_ballot(self, level: str) -> list[Recorded[AwardBallotRecorded]]:
         """Return the council's last ballot on an award, with the same voters for each unit."""

@@ -287,7 +287,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
     parties = _parties(clusters, cluster, state, fact)
     since = state.arose.order if state.arose else raised.order
     spoken = (r for r in events if type(r.facts) is not HearingFileFrozen)
-    heard = {r.entered_for or r.by.body for r in spoken if r.order >= since}
+    heard = {r.whose for r in spoken if r.order >= since}
     return DisputeRow(
         dispute=state.code(2),
         says=matter.words(),
@@ -349,7 +349,7 @@ def _parties(
 
 def _body_of(fact: AnyRecorded) -> OwedBy:
     role = fact.author.role
-    return OwedBy(role=role.value, role_name=role.viet, code=fact.entered_for or fact.by.body)
+    return OwedBy(role=role.value, role_name=role.viet, code=fact.whose or fact.by.body)
 
 
 def _unapplied(read: Reckoning, state: Dispute, ending: AnyRecorded) -> Decimal | None:

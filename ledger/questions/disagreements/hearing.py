@@ -107,6 +107,7 @@ def prepared(
     histories.update(read(_sessions(histories[stream], histories[card], matter)))
     file = _file(stream, matter, histories, all_rounds=all_rounds)
     events = {r.position: r for h in histories.values() for r in h}
+    # Not `whose`: sealed files have the objections of a head for whom its deputy acted.
     bodies = {*matter.parties, *(r.on_behalf_of or r.by.body for r in events.values())}
     histories.update(objected := read([*map(Objections.stream_id, sorted(bodies))]))
     objections = [r for history in objected.values() for r in standing(history)]
@@ -355,8 +356,8 @@ def _sides(dispute: Sequence[AnyRecorded]) -> Iterator[SideHeard]:
                 side = matter.raised_by
             case PositionStated(stated_by=side) | OpinionReserved(unit=side):
                 pass
-            case _ if type(r.facts) in COURSE:
-                side = r.entered_for or r.by.body
+            case _ if type(r.facts) in COURSE and r.whose:
+                side = r.whose
             case _:
                 continue
         yield SideHeard(position=r.position, topic=r.topic, side=side, commitment=r.commitment)

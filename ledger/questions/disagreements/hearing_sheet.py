@@ -277,7 +277,7 @@ def _side_of(recorded: AnyRecorded, head: str | None) -> tuple[str, Role]:
         return head, Role.HEAD
     if recorded.on_behalf_of and recorded.by.role is Role.DEPUTY:
         return recorded.on_behalf_of, Role.HEAD
-    return recorded.on_behalf_of or recorded.by.body, recorded.author.role
+    return recorded.whose or recorded.author.body, recorded.author.role
 
 
 def _sides(

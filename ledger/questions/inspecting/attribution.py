@@ -43,9 +43,10 @@ def attribution(
 ) -> Attribution:
     """Return an event's attribution; `behalf` is the name of the body for which it was recorded."""
     typed = f"ghi thay {behalf or event.on_behalf_of}" if event.on_behalf_of else ""
+    is_entered = event.represented or (event.on_behalf_of and event.author.role != event.by.role)
     against = ", ".join(str(one.position) for one in objections if event.position in one.events)
     return Attribution(
-        typed="Thường trực ghi thay" if event.represented else typed,
+        typed="Thường trực ghi thay" if is_entered else typed,
         corrected="đã sửa"
         if event.revisions or (event.corrects and event.corrects.changes)
         else "",

@@ -106,9 +106,9 @@ def file_citations(ledger: Ledger, files: Collection[str], upto: int) -> tuple[F
     void = voiders(ledger.journal.errors(sorted({event.stream for event in events}), Cut(upto)))
     first: dict[tuple[str, str], FileCitation] = {}
     for event in (event for event in events if event.position not in void):
-        by = event.on_behalf_of or event.by.body
+        by = event.whose
         for code, paper in papers_of(event.facts, event.source).items():
-            if paper.document.file in files:
+            if by and paper.document.file in files:
                 cited = FileCitation(by=by, document=paper.document, position=event.position)
                 first.setdefault((by, code), cited)
     return tuple(first.values())

@@ -142,8 +142,8 @@ class Override:
     def over(self) -> tuple[str, ...]:
         """The other bodies whose acts it goes over. The council's votes are its own, always."""
         events = (n.earlier or n.rested or n.event for n in self.links)
-        whose = (self.council if self.council and head_count(r) else _whose(r) for r in events)
-        return tuple(body for body in dict.fromkeys(whose) if body != self.by.body)
+        whose = (self.council if self.council and head_count(r) else r.whose for r in events)
+        return tuple(body for body in dict.fromkeys(whose) if body and body != self.by.body)
 
     @property
     def units(self) -> tuple[str, ...]:
@@ -255,7 +255,7 @@ def _of_texts(read: Reckoning, season: str) -> list[Override]:
     for order in (r for state in read.states(ErasureRegister).values() for r in state.past):
         latest, erased = _latest_season(read, order), read.chosen(order.facts.positions)
         erased = [r for r in erased if (season_about(r) or latest) == season]
-        others = [OverrideLink("OTHERS", order, r) for r in erased if _whose(r) != order.by.body]
+        others = [OverrideLink("OTHERS", order, r) for r in erased if r.whose != order.by.body]
         found.append(others or [OverrideLink("OWN", order, r) for r in erased])
     registers = read.states(NameRegister).values()
     changes = [r.position for one in registers for r in one.past if getattr(r.facts, "again", True)]
@@ -432,7 +432,7 @@ class _Settled:
         """Tell whether a body only undoes the act by which another voided its event."""
         voids = [n.earlier for n in links if n.earlier and n.kind == "OTHERS"]
         voids = [r for r in voids if type(r.facts) is EnteredInError]
-        whose = (_whose(r) for r in map(self.versions.meant, voids) if r)
+        whose = (r.whose for r in map(self.versions.meant, voids) if r)
         return len(voids) == len(links) and links[0].event.by.body in whose
 
     def _link(self, r: AnyRecorded, earlier: AnyRecorded | None) -> OverrideLink | None:
@@ -445,7 +445,7 @@ class _Settled:
 
     def _over(self, r: AnyRecorded, earlier: AnyRecorded) -> OverrideLink | None:
         rested = _weightiest(self._relied(r, earlier, self._since(earlier)))
-        if _whose(earlier) != typist(r).body:
+        if earlier.whose != typist(r).body:
             return OverrideLink("OTHERS", r, earlier, rested)
         is_anew = rested or earlier.position in self.overriding
         return OverrideLink("ANEW", r, earlier, rested) if is_anew else None
@@ -454,9 +454,9 @@ class _Settled:
         """Return what went by a version, or by the place that it is moved to; and who answered."""
         sides = [earlier, r] if r.corrects and is_moved(earlier, r) else [earlier]
         found = [one for s in sides if s.position in self.at for one in self._rested(s, since)]
-        line, whose = vars(earlier.facts).get("criterion"), _whose(earlier)
+        line, whose = vars(earlier.facts).get("criterion"), earlier.whose
         later = self.exchanges[earlier.stream] if is_statement(earlier) else ()
-        answers = (one for one in later if one.position > since and _whose(one) != whose)
+        answers = (one for one in later if one.position > since and one.whose != whose)
         return found + [one for one in answers if line in {None, vars(one.facts).get("criterion")}]
 
     def _restating(self, r: AnyRecorded) -> OverrideLink | None:
@@ -535,8 +535,8 @@ def _is_open_to_change(r: AnyRecorded) -> bool:
 def _displaces(r: AnyRecorded, earlier: AnyRecorded) -> bool:
     """Tell whether an event takes the place of another body's word; a review is there for that."""
     is_review = Scorecard.owns(r.stream) and type(r.facts) is not SelfScoreSubmitted
-    is_own = r.by.body == _whose(earlier)
-    next_paper = (r.by.body, _whose(r)) == (earlier.by.body, _whose(earlier))
+    is_own = r.by.body == earlier.whose
+    next_paper = (r.by.body, r.whose) == (earlier.by.body, earlier.whose)
     return bool(season_of(r.stream)) and not (is_review or is_own or next_paper)
 
 
@@ -547,7 +547,3 @@ def _day(r: AnyRecorded) -> date:
         fields.get("from_day") or fields.get("to_day") or fields.get(r.facts.happened) or r.on
     )
     return min(named, r.on) if season_of(r.stream) else named
-
-
-def _whose(r: AnyRecorded) -> str:
-    return r.entered_for or r.by.body

@@ -315,18 +315,27 @@ def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
                 says=says, cluster=row.cluster, dispute=row.dispute,
                 units=tuple(dict.fromkeys((row.raised_by, row.unit or row.raised_by))),
                 voted=row.voted and by.role in {Role.COUNCIL, Role.STANDING_BODY},
-                due=row.due if row.sent_back and step == row.next_step else None,
+                due=row.due if row.sent_back and _has_turn(row, by) else None,
             )  # fmt: skip
+
+
+def _is_headless(row: DisputeRow) -> bool:
+    return row.turn is not None and row.turn.role == Role.HEAD and row.turn.code is None
+
+
+def _has_turn(row: DisputeRow, by: Actor) -> bool:
+    """Tell whether a role owes the next step; the standing body stands in for a missing head."""
+    stands_in = by.role is Role.STANDING_BODY and _is_headless(row)
+    return stands_in or bool(row.turn and row.turn.is_owed_by(by))
 
 
 def _step_of(row: DisputeRow, by: Actor) -> str | None:
     """Return what a role has to do. After the vote, the standing body has the decision signed."""
     if row.voted and by.role is Role.STANDING_BODY:
         return "trình ký và ghi quyết định"
-    is_headless = row.turn and row.turn.role == Role.HEAD and row.turn.code is None
-    if (row.turn and row.turn.is_owed_by(by)) or (is_headless and by.role is Role.STANDING_BODY):
+    if _has_turn(row, by):
         return row.next_step
-    if is_headless and by.role is Role.COUNCIL:
+    if _is_headless(row) and by.role is Role.COUNCIL:
         return "chưa có cụm, khối trưởng để giải quyết; cần phân công"
     if row.referred_to and row.referred_to.is_owed_by(by):
         return "xem xét lại theo quyết định của Hội đồng, rồi trả lời"
@@ -359,7 +368,7 @@ def _complaints(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iter
             read.chosen([state.matter.against]),
             _COMPLAINT_STEPS[state.stage],
         )
-        is_first, is_theirs = state.instance == "FIRST", against.author.body == by.body
+        is_first, is_theirs = state.instance == "FIRST", against.whose == by.body
         if by.role is Role.STANDING_BODY or (is_theirs if is_first else by.role is Role.CITY):
             known_on = state.known_on  # none if its receipt was declared an error
             running = clocks(known_on, state.courses, on=ledger.today()) if known_on else ()

@@ -50,7 +50,7 @@ def test_a_head_is_not_named_for_what_others_did(office):
     assert not is_own_decision(completed)
     for at in ("", " tại cuộc họp TK"):
         says = f"Cụm, khối suy tôn Cờ{at} (đơn vị cụm trưởng, khối trưởng tự suy tôn)"
-        view = replace(completed, topic="award.nominated.v1", says=says)
+        view = replace(completed, topic="award.nominated.v1", says=says, by_meeting=bool(at))
         assert is_own_decision(view) == ("tự suy tôn" in attributed(view)) == (not at)
         assert "tự suy tôn" not in attributed(replace(view, documents=(PAPER,)))
 
