@@ -18,8 +18,8 @@ select count(*), round(avg(self), 2), round(avg(figure), 2), count(*) filter (wh
 from standings where season = '2024' and self is not null and left_on is null;
 
 -- 5. How often and how much did heads cut?
-select cluster, count(*), -sum(difference) from changes
-where season = '2024' and author_role = 'HEAD' and difference < 0 group by cluster;
+select cluster, count(*), -sum(amount) from changes
+where season = '2024' and author_role = 'HEAD' and amount < 0 group by cluster;
 
 -- 6. How many disagreements were there, and how did they end?
 select ending, count(*) from disagreements where season = '2024' group by ending;

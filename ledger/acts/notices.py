@@ -11,11 +11,12 @@ from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.paper import same_numbered
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
-from ledger.kernel.values import viet_day
+from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import known_now
 from ledger.projections.history import units_of
@@ -55,6 +56,9 @@ def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     streams = {r.stream for r in bearing if not Scorecard.owns(r.stream)}
     for history in read().histories(sorted(streams)).values() if streams else ():
         notices += _in_stream(standing(history), events[0].position)
+    cards = {r.stream for r in events if type(r.facts) is EnteredInError} - streams
+    histories = read().histories(sorted(cards)).values() if cards else ()
+    notices += (says for card in histories for says in _remainders(card, events[0].position))
     for r in (r for r in events if r.dated):
         notices += (one.says for one in _of_criteria(read, r) if r.position in one.positions)
     told_all = {unit for r in events if type(r.facts) in _TOLD_ALL for unit in units_of(r)}
@@ -72,6 +76,21 @@ def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     if not told_all and (more := notices[_MOST:]):
         notices[_MOST:] = [f"Còn {len(more)} điều tương tự; xem ở «Cần xem» sau khi ghi"]
     return notices
+
+
+def _remainders(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:
+    """Yield the remainders that the events from a position on leave on a card."""
+    known, left = (
+        [(p.criterion, p.before, p.after) for p in statement(events) if p.kind == "REMAINDER"]
+        for events in ([r for r in card if r.position < first], card)
+    )
+    for criterion, before, after in (one for one in left if one not in known):
+        yield (
+            f"Tiêu chí {criterion} của đơn vị {Scorecard.part(card[0].stream, 'unit')} vẫn "
+            f"{'tăng' if after > before else 'giảm'} {viet(abs(after - before))} điểm không thuộc "
+            "việc nào còn hiệu lực, vì lần chấm khác giữ nguyên điểm đã ghi. Nếu điểm đó không "
+            "đúng, hãy điều chỉnh lại tiêu chí"
+        )
 
 
 def _units_by_season(

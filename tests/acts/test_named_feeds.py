@@ -263,7 +263,9 @@ def test_a_cut_counts_once_for_its_author_and_from_the_points_that_are_left(offi
         **cut,
     )
     office.put("event.declare-error", STANDING, position=first, reason="nhầm")
-    assert said(office, "changes", "difference author_role") == [("-7.00", "HEAD")]
+    assert said(office, "changes", "difference amount remainder author_role") == [
+        ("-7.00", "-2.00", "-5.00", "HEAD")
+    ]
     assert said(office, "facts", "kind author typist replaces") == [
         ("SELF_SCORE", A, A, None),
         ("ADJUSTMENT", HEAD_UNIT, STANDING.body, slip),

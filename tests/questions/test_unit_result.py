@@ -22,6 +22,7 @@ from ledger.rulebook.regulation import from_text, regulation
 from tests import tan_khe
 from tests.conftest import standing
 from tests.season.answers import answers_hold, obstacles_decide
+from tests.season.statements import deciding_steps_decided, paper_rows
 from tests.tan_khe import SEASON
 
 EXAMPLES = sorted((Path(rulebook.__file__).parent / "examples").glob("*.toml"))
@@ -74,6 +75,32 @@ def test_a_decision_against_the_places_is_told_to_both_units(postgres, template)
         assert "không đạt Cờ thi đua: kém suất cuối 0,50 điểm" in holder.remarks[0]
         for block in tan_khe.BLOCKS:
             answers_hold(SEASON, block, stand)
+
+
+def test_a_cut_after_which_the_unit_kept_its_place_is_not_blamed(postgres, template):
+    with standing(postgres, tan_khe.year(postgres, template, decided=False)) as stand:
+        deciding_steps_decided(SEASON, "TRUONG", stand)
+        for unit, seen, points in (("THCSTK", "0", "-0.25"), ("TK1", "-2", "-1.6")):
+            tan_khe.enter(
+                stand, "scorecard.determine", "12-19", "HD", unit=unit, reason="xét lại",
+                lines=[{"criterion": tan_khe.TARIFF_LINE, "seen": seen, "points": points}],
+                document=tan_khe.paper("Quyết định", "9/QĐ-HĐ", "12-19"),
+            )  # fmt: skip
+        answer = public.unit_result(stand.ledger, SEASON, "THCSTK")
+        assert [one.needed for one in answer.obstacles] == [Decimal("94.91")]
+        assert [step.says for step in answer.steps if step.decisive] == []
+        assert "TK1" in [step.rival for step in answer.steps]
+
+
+def test_the_paper_tells_a_withdrawal_and_that_it_was_entered_after_the_grant(postgres, template):
+    with standing(postgres, tan_khe.year(postgres, template)) as stand:
+        tan_khe.enter(
+            stand, "reprimand.withdraw", "12-20", batch=f"{SEASON}-06", code="VB214",
+            document=tan_khe.paper("Công văn", "500/UBND-VP", "12-20"), reason="ban hành nhầm",
+        )  # fmt: skip
+        [says] = (text for _, text, _ in paper_rows(stand.ledger, SEASON, "TK1") if "500/" in text)
+        assert says.startswith("Thu hồi")
+        assert f"vào sổ sau khi đã có quyết định ngày 25/12/{SEASON}" in says
 
 
 def generated(rules, rng):

@@ -44,7 +44,7 @@ from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.season_reports.query import REPORTS, season_report
 from ledger.exports.workbooks.results import STANDINGS
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded, standing, voided
 from ledger.kernel.fields import EVENT, fields_with
 from ledger.kernel.refusals import LedgerError, NotAllowed, WrongStage
 from ledger.kernel.values import DocumentRef, Value, viet
@@ -86,6 +86,7 @@ from tests.season.oracle_facts import SEASON
 from tests.season.outcomes import moved, outcome_without, outcomes_of
 from tests.season.playing import told
 from tests.season.readers import Addresses
+from tests.season.statements import deciding_steps_decided, postings_agree
 from tests.season.turns import somebody_has_the_turn
 
 Probe = Callable[[Any], None]
@@ -645,6 +646,21 @@ def names_both(entry: Entry, events: Sequence[AnyRecorded]) -> None:
 def answers_are_true(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
     if whole or walk.is_over:
         yield from (partial(answers_hold, *cluster) for cluster in clusters_of(walk.ledger))
+
+
+@law
+def a_score_is_told_once(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
+    """Of many cards, those with a declaration of error come first, then the longest."""
+    if whole or walk.is_over:
+        cards = walk.ledger.journal.below("scorecard/")
+        by_interest = sorted(cards, key=lambda s: (not voided(cards[s]), -len(cards[s]), s))
+        yield from (partial(postings_agree, *s.split("/")[1:]) for s in by_interest[:6])
+
+
+@law
+def deciding_steps_are_true(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
+    if whole or walk.is_over:
+        yield from (partial(deciding_steps_decided, *one) for one in clusters_of(walk.ledger))
 
 
 # 7. No outcome moves unseen

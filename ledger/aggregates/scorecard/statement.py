@@ -37,7 +37,8 @@ class Posting(NamedTuple):
     """A line's points before and after; for a self-score, which has no `criterion`, the total's.
 
     `effect` on the running `total` differs from `amount` under a cap or a rescaling. The `event` of
-    a remainder is the act beside which it shows, not its cause.
+    a remainder is the act beside which it shows, not its cause. `is_first`: its author saw no
+    points on the line, so `before` is the self-score's.
     """
 
     event: AnyRecorded
@@ -48,6 +49,7 @@ class Posting(NamedTuple):
     after: Decimal
     effect: Decimal
     total: Decimal
+    is_first: bool = False
 
     @property
     def amount(self) -> Decimal:
@@ -91,4 +93,6 @@ def statement(history: Sequence[AnyRecorded]) -> Iterator[Posting]:
                     continue
                 before, lines[code] = lines[code], points
                 was, total = total, card.summing.total(lines)
-                yield Posting(recorded, kind, layer, code, before, points, total - was, total)
+                yield Posting(
+                    recorded, kind, layer, code, before, points, total - was, total, seen is None
+                )

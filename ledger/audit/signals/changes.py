@@ -13,13 +13,12 @@ from ledger.aggregates.scorecard import (
     CriterionScored,
     ExplanationGiven,
     Layer,
-    LineRecomputed,
     Paper,
     ResultNotified,
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.statement import Posting, statement
 from ledger.audit.signals.view import NO_POINTS, SignalFigure
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Recorded
@@ -113,6 +112,7 @@ class UnitRecord:
     changes: tuple[ScoreChange, ...]
     papers: tuple[UnitPaper, ...]
     facts: Facts
+    postings: tuple[Posting, ...]
 
     @property
     def judged(self) -> list[ScoreChange]:
@@ -143,16 +143,16 @@ class UnitRecord:
 
     def total_at(self, order: tuple[int, int]) -> Decimal:
         """Return the total that its lines had at a place in the order, from the self-score on."""
-        lines = {line.criterion: line.points for line in self.self_score.facts.lines}
-        for r in self.card.past:
-            if self.self_score.order < r.order <= order:
-                lines |= {criterion: after for _, criterion, _, after, _ in lines_set(r.facts)}
-        return self.card.summing.total(lines)
+        until = (row for row in reversed(self.postings) if row.event.order <= order)
+        return next(until, self.postings[0]).total
 
     def around(self, changes: Sequence[ScoreChange]) -> tuple[Decimal, Decimal]:
         """Return its totals before the first and after the last of some changes."""
-        place, position = changes[0].event.order
-        return self.total_at((place, position - 1)), self.total_at(changes[-1].event.order)
+        first = next(
+            row for row in self.postings
+            if row.event.position == changes[0].position and row.kind != "REMAINDER"
+        )  # fmt: skip
+        return first.total - first.effect, self.total_at(changes[-1].event.order)
 
     def scaled(self, points: int) -> Decimal:
         """Return on this card's scale what so many points are of 1000."""
@@ -213,7 +213,8 @@ def unit_record(
     facts = member.facts._replace(points=None, zero=False)
     self_score, *since = (r for r in card.past if r.position >= card.submitted_at)
     notice = next((r for r in since if type(r.facts) is ResultNotified), None)
-    moves = list(_moves(self_score, since))
+    postings = tuple(statement([self_score, *since]))
+    moves = list(_moves(postings))
     moved = {(r.position, criterion): after - before for r, criterion, before, after in moves}
     charged = tuple(_paper(card, paper, places, moved) for paper, places in papers)
     deducted = {(d.position, c) for p in charged for d in p.deductions for c in d.criteria}
@@ -244,32 +245,25 @@ def unit_record(
     lines = {**first, **card.figures(Layer.COUNCIL)}
     return UnitRecord(
         code=member.unit, name=name, cluster=cluster, left=left, card=card, self_score=self_score,
-        notice=notice, lines=lines, total=card.summing.total(lines), changes=tuple(changes),
+        notice=notice, lines=lines, total=postings[-1].total, changes=tuple(changes),
         net=points_of(change for change in changes if change.judged), papers=charged, facts=facts,
+        postings=postings,
     )  # fmt: skip
 
 
-def _moves(
-    self_score: Recorded[SelfScoreSubmitted], since: Sequence[AnyRecorded]
-) -> Iterator[tuple[AnyRecorded, str, Decimal, Decimal]]:
+def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Decimal, Decimal]]:
     """Yield each line that somebody moved, with its points before and after.
 
     A formula's recomputation is nobody's change. Neither are a line's first points where units do
     not score themselves.
     """
-    now = {line.criterion: line.points for line in self_score.facts.lines}
     scored = set()
-    for r in since:
-        for _, criterion, stated, after, _ in lines_set(r.facts):
-            first = type(r.facts) is CriterionScored
-            before = now.get(criterion) if first or stated is None else stated
-            now[criterion] = after
-            provisional = first and r.facts.no_self_score and criterion not in scored
-            scored.add(criterion)
-            if type(r.facts) is LineRecomputed or provisional:
-                continue
-            if before is not None and before != after:
-                yield r, criterion, before, after
+    for row in postings:
+        facts, line = row.event.facts, row.criterion
+        provisional = type(facts) is CriterionScored and facts.no_self_score and line not in scored
+        scored.add(line)
+        if line and row.amount and row.kind in {"SCORING", "CHANGE"} and not provisional:
+            yield row.event, line, row.before, row.after
 
 
 def _paper(

@@ -18,7 +18,15 @@ from ledger.exports.documents.parts import (
     head,
 )
 from ledger.exports.documents.review_notice import unchanged
-from ledger.exports.documents.scores import ClusterScores, changes, most, own_total, sentence, why
+from ledger.exports.documents.scores import (
+    ClusterScores,
+    changes,
+    most,
+    own_total,
+    remainders,
+    sentence,
+    why,
+)
 from ledger.exports.documents.summary import without_score
 from ledger.kernel.values import DocumentRef, viet
 from ledger.questions.disagreements.dispute_list import DisputeRow
@@ -177,6 +185,7 @@ def _differing(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph
                 f"{scores.places.kind} chấm {viet(line.review)}; {ends}. "
                 f"{' '.join(why(step, besides=own) for step in steps)}"
             )
+            says = " ".join([says, *remainders(scores.cards[row.unit], line, ["REVIEW", "AGREED"])])
             found.append(Paragraph(says, f"{scores.unit(row.unit)}, tiêu chí {line.criterion}"))
     return found
 

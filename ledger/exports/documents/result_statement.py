@@ -1,4 +1,4 @@
-"""The statement of a unit's result (bản giải trình kết quả thi đua): one sheet for its head."""
+"""The statement of a unit's result (bản giải trình kết quả thi đua): a sheet for its head."""
 
 from collections.abc import Iterator, Mapping
 
@@ -23,7 +23,6 @@ from ledger.questions.organising.clauses import event_clause
 from ledger.questions.organising.directory import NamesView
 from ledger.questions.plain_words import for_officials, with_titles
 
-_LONGEST_REASON = 160
 _NAMED_RIVALS = 6
 
 
@@ -49,6 +48,12 @@ def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Ma
     """Return the answer without its steps, as paragraphs by their first words."""
     rules = ledger.regulations.by_id(result.regulation)
     facts = [f"đạt {viet(result.total)} điểm"] if result.total is not None else []
+    running = [step.total for step in result.steps if step.postings]
+    if facts and running and running[-1] != result.total:
+        facts = [
+            f"đang được chấm, tạm tính {viet(running[-1])} điểm",
+            f"vẫn xếp hạng theo {viet(result.total)} điểm của bước đã chấm xong",
+        ]
     facts += [f"đứng thứ {result.rank}"] if result.rank else []
     rivals = [f"{one.unit}, {viet(one.total)} điểm, {one.says}" for one in result.rivals]
     if more := len(rivals[:-_NAMED_RIVALS]):
@@ -82,12 +87,14 @@ def steps_table(
         says = f"{step.rival}: {step.says}" if step.rival else step.says
         says = sentence(for_officials(says, names, event.on, about=about))
         reason = event.reason if step.total is not None or Award.owns(event.stream) else None
-        if reason and len(reason) > _LONGEST_REASON:
-            reason = f"{reason[:_LONGEST_REASON].rpartition(' ')[0]}…"
         who = with_titles(ledger, event.author.role_name, about, event.on)
         who += str(attribution(event, names.get(event.on_behalf_of or "")))
-        source = filter(None, (who, papers(event.documents), event_clause(ledger, event)))
-        text = f"{says}{f' Lý do: «{reason}».' if reason else ''} {sentence('; '.join(source))}"
+        cited = papers([one for one in event.documents if one.printed not in step.says])
+        late = f"ghi sổ ngày {viet_day(step.entered_on)}" if step.entered_on else ""
+        source = filter(None, (who, cited, event_clause(ledger, event), late))
+        text = f"{says}{f' Lý do: «{reason}».' if reason else ''}"
+        if all(row.author for row in step.postings):
+            text += f" {sentence('; '.join(source))}"
         total = "" if step.total is None else viet(step.total)
         cells = Cell(viet_day(event.on)), Cell(text, bold=step.decisive), Cell(total, "right")
         rows.append(PrintedRow(cells))

@@ -13,7 +13,7 @@ from ledger.exports.documents.parts import (
     PrintedTable,
     head,
 )
-from ledger.exports.documents.scores import ClusterScores, changes, own_total, why
+from ledger.exports.documents.scores import ClusterScores, changes, own_total, remainders, why
 from ledger.exports.documents.summary import without_score
 from ledger.kernel.values import viet
 from ledger.questions.scoring.standings import Standing
@@ -105,7 +105,8 @@ def _moved(scores: ClusterScores) -> Iterator[PrintedRow]:
         card = scores.cards.get(row.unit)
         lines = [line for line in (card.lines if card else ()) if changes(line, ["REVIEW"])]
         for n, line in enumerate(lines):
-            reasons = "\n".join(why(step) for step in changes(line, ["REVIEW"]))
+            left = remainders(scores.cards[row.unit], line, ["REVIEW"])
+            reasons = "\n".join([*map(why, changes(line, ["REVIEW"])), *left])
             yield PrintedRow(
                 (
                     *([Cell(scores.unit(row.unit), down=len(lines))] if n == 0 else []),

@@ -21,6 +21,7 @@ from ledger.exports.documents.scores import (
     papers,
     reached,
     reasons,
+    remainders,
     sums,
     whole,
 )
@@ -71,7 +72,7 @@ def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> P
             continue
         figures = [getattr(line, LAYER_FIELDS[layer]) for layer in layers]
         cells = (*_begin(line), *in_bold_where_changed(figures))
-        rows.append(PrintedRow(cells, under=reasons(line, known)))
+        rows.append(PrintedRow(cells, under=(*reasons(line, known), *remainders(card, line))))
     top = [Cell(name, "center", bold=True, down=2) for name in ("Mục", "Tiêu chí", "Điểm tối đa")]
     table = PrintedTable(
         widths=(12, None, 15, *[16] * len(layers)),

@@ -208,6 +208,17 @@ def reasons(line: LineExplained, known: ClusterNames) -> tuple[str, ...]:
     )
 
 
+def remainders(
+    card: Explanation, line: LineExplained, layers: Collection[str] = LATER_LAYERS
+) -> list[str]:
+    """Return a sentence for each move of a figure that no valid act bears."""
+    return [
+        f"{row.kind_name}: từ {viet(row.before)} thành {viet(row.after)} điểm."
+        for row in card.postings
+        if row.kind == "REMAINDER" and row.criterion == line.criterion and row.layer in layers
+    ]
+
+
 def most(line: LineView) -> str:
     """Return the most points of a criterion.
 

@@ -1,41 +1,43 @@
-"""The few steps that led to a unit's result (các bước dẫn đến kết quả)."""
+"""The steps that led to a unit's result (các bước dẫn đến kết quả)."""
 
-import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
+from heapq import merge
 from itertools import groupby
 
 from ledger.aggregates.award import Award, AwardCancelled, AwardDecided, AwardNominated
 from ledger.aggregates.award.procedure_events import AwardBallotRecorded
-from ledger.aggregates.grade import UnitGrade
+from ledger.aggregates.award.terms import VOTERS
+from ledger.aggregates.grade import GradeDecided, UnitGrade
 from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import EnteredInError, standing
-from ledger.kernel.values import Points, viet_whole
+from ledger.kernel.events import EnteredInError, Event, standing
+from ledger.kernel.values import VIETNAM, Points, viet_day, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.answer import EventView, views_at
 from ledger.questions.awarding.deciding_acts import is_about
 from ledger.questions.awarding.obstacles import AGAINST, Obstacle
-from ledger.questions.awarding.outcomes import cluster_outcomes
-from ledger.questions.plain_words import as_nominated
-from ledger.questions.scoring.explanation import Explanation, FigureStep, TotalStep
+from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
+from ledger.questions.scoring.explanation import Explanation, PostingView, entered_late
 from ledger.rulebook.placing import Placing
+from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.rulebook.total_line import before_name
 
-_DETAILS = re.compile(r" tại cuộc họp [^\s:,]+| \(xét theo quy định: .*|, (thay mức|tính đến) .*")
-_MOST_MOVES = 4
-"""Of the changes of points, the deciding ones and the largest are told, up to this number."""
+_DECISIONS = {AwardDecided.topic, GradeDecided.topic}
+_OUTCOMES = {"GRANTED": "tặng", "REFUSED": "không tặng", "DEFERRED": "chưa xét tặng"}
 
 
 @dataclass(frozen=True, kw_only=True)
 class ResultStep:
     """A step with its first event, and the unit's total after it if it set points.
 
-    `decisive`: it brought an obstacle about. `rival` is the other unit that it is about.
+    `decisive`: it brought an obstacle about. `rival` is the other unit that it is about. `postings`
+    are the rows of the card's statement that it tells. `entered_on` is given if it came late.
     """
 
     says: str
@@ -43,6 +45,8 @@ class ResultStep:
     total: Points | None = None
     decisive: bool = False
     rival: str | None = None
+    postings: tuple[PostingView, ...] = ()
+    entered_on: date | None = None
 
 
 def result_steps(
@@ -52,79 +56,154 @@ def result_steps(
     cluster: str | None,
     obstacles: Sequence[Obstacle],
 ) -> tuple[ResultStep, ...]:
-    """Return by day the main changes of points, the facts behind obstacles, and the decisions."""
+    """Return the changes of points, the facts behind obstacles, and the decisions.
+
+    Changes keep the order of the statement, in which they add up. The rest joins them by day.
+    """
     bars = {position for one in obstacles for position in one.positions[-1:]}
     others: dict[int, str | None] = {}
     if cluster:
         others |= _barred_above(cluster_result(read, card.season, cluster).placing, card.unit)
         others |= _moved_by_others(read, card.season, cluster, card.unit)
-    steps = [*_moves(card, obstacles)]
+    moves = [*_moves(card, dict(_deciding(read, card, cluster, obstacles)))]
     positions = {*bars, *others, *_decisions(read, card.season, card.unit)}
-    positions -= {step.event.position for step in steps}
-    for event in views_at(ledger, read.chosen(positions), read.cut) if positions else ():
-        says, at = _DETAILS.sub("", as_nominated(event)), event.position
-        for paper in event.documents:
-            says = re.sub(f",? theo {re.escape(paper.printed)}", "", says)
-        steps.append(ResultStep(says=says, event=event, decisive=at in bars, rival=others.get(at)))
-    return tuple(sorted(steps, key=lambda step: (step.event.on, step.event.order)))
-
-
-def _moves(card: Explanation, obstacles: Sequence[Obstacle]) -> Iterator[ResultStep]:
-    """Yield the first points, and changes by paper. The last fall below a mark is decisive."""
-    names = {line.criterion: line.name for line in card.lines}
-    lines: dict[tuple[int, str | None], FigureStep] = {
-        (step.position, of): step
-        for line in card.lines
-        for step in line.steps
-        for of in (line.criterion, None)
-    }
-
-    def paper(move: TotalStep) -> object:
-        step = lines[move.position, move.criterion]
-        return step.on, step.author, step.documents, step.reprimands, move.criterion is None
-
-    way = [
-        m for m in card.way if (m.delta or not m.criterion) and (m.position, m.criterion) in lines
-    ]
-    moves: list[tuple[Decimal, Decimal, ResultStep]] = []
-    for _, (*group,) in groupby(way, paper):
-        first, total = lines[group[0].position, group[0].criterion], group[-1].total
-        delta = sum((move.delta for move in group), Decimal(0))
-        codes = [*dict.fromkeys(move.criterion for move in group if move.criterion)]
-        if not codes:
-            says = "Gửi lại điểm" if moves else "Điểm ban đầu"
-        else:
-            what = f"{before_name(codes[0], '. ')}{names[codes[0]]}"
-            what = f"các tiêu chí {', '.join(codes)}" if codes[1:] else f"«{what}»"
-            what = f"vì {'; '.join(first.reprimands)}" if first.reprimands else f"ở {what}"
-            says = f"{'Cộng' if delta > 0 else 'Trừ'} {viet_whole(abs(delta))} điểm {what}"
-        if len({lines[move.position, move.criterion].reason for move in group}) > 1:
-            first = replace(first, reason=None)
-        if delta or not moves:
-            moves.append((total - delta, total, ResultStep(says=says, event=first, total=total)))
-
-    steps = [step for _, _, step in moves]
-    for mark, called in _marks(obstacles):
-        fell = [n for n, (was, now, _) in enumerate(moves) if was >= mark > max(now, way[-1].total)]
-        for n in fell[-1:]:
-            steps[n] = replace(steps[n], says=f"{moves[n][2].says}, {called}", decisive=True)
-    later = sorted(
-        range(1, len(moves)), key=lambda n: (not steps[n].decisive, -abs(moves[n][0] - moves[n][1]))
-    )
-    shown = {0, *later[:_MOST_MOVES], len(moves) - 1}
+    positions |= {e.position for p in card.postings for e in (*p.withdrawals, *p.amendments)}
+    positions -= {step.event.position for step in moves}
+    chosen = sorted(read.chosen(positions) if positions else (), key=lambda r: (r.on, r.order))
+    decisions, steps = [r for r in chosen if r.topic in _DECISIONS], []
+    for r, event in zip(chosen, views_at(ledger, chosen, read.cut), strict=True):
+        steps.append(
+            ResultStep(
+                says=_in_brief(r.facts) or event.says, event=event, decisive=r.position in bars,
+                rival=others.get(r.position), entered_on=entered_late(event),
+            )
+        )  # fmt: skip
+    steps = [*merge(moves, steps, key=lambda step: (step.event.on, step.event.order))]
     for n, step in enumerate(steps):
-        if n in shown:
-            since = f" (sau các thay đổi nhỏ hơn, từ {viet_whole(moves[n][0])} điểm)"
-            yield replace(step, says=step.says + since) if n and n - 1 not in shown else step
+        event = step.event
+        if unaware := [r for r in decisions if r.on > event.on and r.order < event.order]:
+            says = f"{step.says} (vào sổ sau khi đã có quyết định ngày {viet_day(unaware[0].on)})"
+            entered = event.first_recorded_at.astimezone(VIETNAM).date()
+            steps[n] = replace(step, says=says, entered_on=entered)
+    return tuple(steps)
 
 
-def _marks(obstacles: Sequence[Obstacle]) -> Iterator[tuple[Decimal, str]]:
-    """Yield the totals that the unit misses, the highest first, and what a fall below means."""
-    for one in obstacles:
-        if one.needed and one.needed != one.threshold:
-            yield one.needed, "nên không còn đủ điểm vào suất"
-        if one.threshold:
-            yield one.threshold, f"nên xuống dưới mốc\u00a0{viet_whole(one.threshold)}"
+def _in_brief(facts: Event) -> str | None:
+    """Return a short wording, for the events whose own sentence is long."""
+    match facts:
+        case AwardNominated():
+            return f"Cụm, khối suy tôn {facts.said.award(facts.level)}"
+        case AwardDecided():
+            who = facts.said.body(facts.authority)
+            return f"{who} quyết định {_OUTCOMES[facts.outcome]} {facts.said.award(facts.level)}"
+        case AwardBallotRecorded(met=False) if not facts.short_of:
+            return (
+                f"{VOTERS[facts.voters]} bỏ phiếu về {facts.said.award(facts.level)}: "
+                f"{facts.in_favour} phiếu đồng ý trên {facts.members} thành viên; "
+                f"cần {facts.needed} phiếu, KHÔNG ĐẠT"
+            )
+        case GradeDecided():
+            return f"Xếp loại {facts.name}"
+        case PartyRatingRecorded():
+            status = "chính thức" if facts.status == "OFFICIAL" else "dự kiến"
+            return f"Ghi nhận xếp loại {status} của tổ chức đảng: «{PARTY_LEVELS[facts.level]}»"
+        case _:
+            return None
+
+
+def _moves(card: Explanation, deciding: Mapping[int, str]) -> Iterator[ResultStep]:
+    """Yield the postings that changed anything; those of one day, author and paper are one step."""
+
+    def paper(row: PostingView) -> object:
+        stands_alone = row.position in deciding or not row.criterion
+        basis = row.author or row.kind, row.documents, row.reprimands
+        return row.on, row.entered_on, basis, stands_alone and row.position
+
+    events = card.events()
+    for _, (*rows,) in groupby((p for p in card.postings if p.amount or p.kind == "FIRST"), paper):
+        first, says = rows[0], _moved(rows)
+        reason = first.reason if len({row.reason for row in rows}) == 1 else None
+        so = first.kind != "REMAINDER" and deciding.get(first.position)
+        yield ResultStep(
+            says=f"{says}, {so}" if so else says, total=rows[-1].total, decisive=bool(so),
+            event=replace(events[first.position], reason=reason, documents=first.documents),
+            postings=tuple(rows), entered_on=first.entered_on,
+        )  # fmt: skip
+
+
+def _moved(rows: Sequence[PostingView]) -> str:
+    """Return in words the recorded sizes of some postings, and their effect if it is another."""
+
+    def size(points: Decimal) -> str:
+        return f"{'cộng' if points > 0 else 'trừ'} {viet_whole(abs(points))} điểm"
+
+    first, effect = rows[0], sum((row.effect for row in rows), Decimal(0))
+    if not first.criterion:
+        return first.kind_name + ("" if first.kind == "FIRST" else f": {size(first.amount)}")
+    name = f"«{before_name(first.criterion, '. ')}{first.criterion_name or ''}»"
+    says = ", ".join(f"{size(row.amount)} ở {row.criterion if rows[1:] else name}" for row in rows)
+    if first.reprimands:
+        says += f" vì {'; '.join(first.reprimands)}"
+    if effect != sum(row.amount for row in rows):
+        says += f" (tính vào tổng: {size(effect) if effect else 'không đổi'})"
+    return says[0].upper() + says[1:] if first.author else f"{first.kind_name}: {says}"
+
+
+def _deciding(
+    read: Reckoning, card: Explanation, cluster: str | None, obstacles: Sequence[Obstacle]
+) -> Iterator[tuple[int, str]]:
+    """Yield the events by which the unit lost its place and its threshold, and that in words."""
+    events, falls = card.events(), []
+    for (at, is_act), (*rows,) in groupby(
+        card.postings, lambda p: (p.position, p.kind != "REMAINDER")
+    ):
+        was, now = rows[0].total - rows[0].effect, rows[-1].total
+        falls += [(at, was, now)] if is_act and was > now else []
+    for one in obstacles if falls else ():
+        lost = (
+            cluster and one.needed != one.threshold and _lost(read, card.season, cluster, card.unit)
+        )
+        if lost:
+            mark, counted = lost
+            fell = [
+                at for at, was, now in falls
+                if was >= mark >= now and any(place in counted for place in events[at].order)
+            ]  # fmt: skip
+            yield from ((at, "nên không còn đủ điểm vào suất") for at in fell[-1:])
+        if one.threshold and card.postings[-1].total < one.threshold:
+            fell = [at for at, was, now in falls if was >= one.threshold > now]
+            says = f"nên xuống dưới mốc\u00a0{viet_whole(one.threshold)}"
+            yield from ((at, says) for at in fell[-1:])
+
+
+@reckoned
+def _lost(read: Reckoning, season: str, cluster: str, unit: str) -> tuple[Decimal, range] | None:
+    """Return how the unit last lost its place, if that was by a fall of its own total.
+
+    That is the total which the rival who passed it had then, and the positions of the changes that
+    came to count then: those of a review count together, once every line is scored.
+    """
+    has_awards = bool(cluster_result(read, season, cluster).rules.awards)
+
+    def place(outcome: AwardOutcome) -> object:
+        return (outcome.inside, outcome.tied) if has_awards else outcome.grade
+
+    on = read.valid_on or read.state(Season, season).ends_on or date.max
+    histories = cluster_outcomes(read, season, cluster, on)
+    own = histories[unit].steps if unit in histories else []
+    last = next((s for s in reversed(own) if place(s.before) != place(s.after)), None)
+    if not last or (was := last.total_before or 0) <= (now := last.total_after or 0):
+        return None
+    marks = [
+        its.total_after
+        for other, history in histories.items()
+        for its in history.steps
+        if other != unit and its.position == last.position and place(its.before) != place(its.after)
+        if its.total_after is not None and was >= its.total_after >= now
+    ]
+    moved = (s.position for s in own if s.total_before != s.total_after)
+    since = max((at for at in moved if at < last.position), default=0)
+    return (min(marks), range(since + 1, last.position + 1)) if marks else None
 
 
 @reckoned

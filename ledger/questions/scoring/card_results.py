@@ -5,8 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import NamedTuple
 
-from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
-from ledger.aggregates.scorecard.movements import movements
+from ledger.aggregates.scorecard.statement import statement
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
@@ -49,29 +48,24 @@ def card_results(
         unit: CardResult(
             scorecard_view(of, season, unit, valid_on),
             of.rescaling,
-            _changes(FactVersions(of.history, ledger.journal), Scorecard.stream_id(season, unit)),
+            _changes(FactVersions(of.history, ledger.journal)),
             of.summing,
         )
         for unit, of in found.items()
     }
 
 
-def _changes(versions: FactVersions, stream: str) -> tuple[PointsChange, ...]:
+def _changes(versions: FactVersions) -> tuple[PointsChange, ...]:
     """Return the changes that count: a self-score that is sent again begins the card anew."""
     found: list[PointsChange] = []
-    for recorded, moves in movements(stream, [*versions.events.values()]):
-        if recorded.position in versions.voiders or not moves:
-            continue
-        if isinstance(recorded.facts, SelfScoreSubmitted):
+    for row in statement([*versions.events.values()]):
+        if row.criterion is None:
             found.clear()
-            continue
-        event = version_view(recorded, versions)
-        found += [
-            PointsChange(
-                criterion=move.criterion, layer=move.layer, before=move.before, after=move.after,
-                event=event,
-            )
-            for move in moves
-            if move.before != move.after
-        ]  # fmt: skip
+        elif row.kind != "REMAINDER" and (row.amount or row.is_first):
+            change = PointsChange(
+                criterion=row.criterion, layer=row.layer, after=row.after,
+                before=None if row.is_first else row.before,
+                event=version_view(row.event, versions),
+            )  # fmt: skip
+            found.append(change)
     return tuple(found)

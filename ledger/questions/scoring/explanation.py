@@ -14,6 +14,13 @@ from itertools import groupby, pairwise
 
 from ledger.aggregates.dispute import CouncilDecisionIssued
 from ledger.aggregates.evidence import EvidenceProvided
+from ledger.aggregates.paper import (
+    DocumentCorrected,
+    DocumentRecalled,
+    DocumentReplaced,
+    PaperRegister,
+    same_paper,
+)
 from ledger.aggregates.reprimand import (
     ReprimandBatch,
     ReprimandBatchForwarded,
@@ -171,6 +178,8 @@ class PostingView:
     """The day on which it was first entered, if that was more than two weeks after its own."""
     withdrawals: tuple[EventView, ...] = ()
     """The withdrawals of reprimands that it rests on."""
+    amendments: tuple[EventView, ...] = ()
+    """The recalls, replacements and corrections of its papers, from the register of documents."""
 
 
 class Explanation(Answer):
@@ -275,16 +284,15 @@ def explained(
         raise Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
     postings = [*statement([r for r in of.history if r.position not in versions.voiders])]
     names = {line.criterion: line.name for line in plain.lines}
-    withdrawn: Sequence[AnyRecorded] = ()
-    if papers or any(views[p.event.position].documents for p in postings[1:]):
-        withdrawn = _withdrawals(ledger.reckoning(of.cut)).get(unit, ())
+    cites = papers or any(step.documents for step in views.values())
+    fates = _fates(ledger.reckoning(of.cut), unit) if cites else ()
     return Explanation(
         as_of=cut_view(of.at),
         valid_on=valid_on,
         **{name: getattr(plain, name) for name in _SHARED},
         lines=lines,
         way=tuple(_way(postings, lambda r: views[r.position].says)),
-        postings=tuple(_posted(p, views[p.event.position], names, withdrawn) for p in postings),
+        postings=tuple(_posted(p, views[p.event.position], names, fates) for p in postings),
         other=tuple(other),
         proof=proof_view(ledger, of.cut.position),
     )
@@ -310,9 +318,9 @@ def entered_late(event: EventView) -> date | None:
 
 
 def _posted(
-    posting: Posting, step: FigureStep, names: Mapping[str, str], withdrawn: Sequence[AnyRecorded]
+    posting: Posting, step: FigureStep, names: Mapping[str, str], fates: Sequence[AnyRecorded]
 ) -> PostingView:
-    event, kind, layer, code, before, after, effect, total = posting
+    event, kind, layer, code, before, after, effect, total, _ = posting
     row = PostingView(
         position=event.position, kind=kind, kind_name=POSTING_KINDS[kind], on=event.on, layer=layer,
         criterion=code, criterion_name=names.get(code or ""), before=before, after=after,
@@ -323,25 +331,34 @@ def _posted(
     row.author = None if kind == "RECOMPUTATION" else step.author
     row.reason, row.documents, row.reprimands = step.reason, step.documents, step.reprimands
     row.entered_on = entered_late(step)
+    named = [DocumentRef(printed=printed) for printed in row.reprimands]
     row.withdrawals = tuple(
         event_view(r)
-        for r in withdrawn
+        for r in fates
         if type(r.facts) is ReprimandDocumentWithdrawn and (kind != "CHANGE" or after <= before)
-        if rests_on(event, r.facts.withdrawn) or r.facts.withdrawn.printed in row.reprimands
+        if rests_on(event, r.facts.withdrawn)
+        or any(same_paper(paper, r.facts.withdrawn) for paper in named)
+    )
+    row.amendments = tuple(
+        event_view(r)
+        for r in fates
+        if isinstance(r.facts, DocumentRecalled | DocumentReplaced | DocumentCorrected)
+        if any(same_paper(paper, r.facts.document) for paper in (*row.documents, *named))
     )
     return row
 
 
 @reckoned
-def _withdrawals(read: Reckoning) -> dict[str, list[AnyRecorded]]:
-    """Return the withdrawals of reprimands by unit. A batch may bring another season's document."""
-    by_unit: dict[str, list[AnyRecorded]] = {}
-    for history in read.below(ReprimandBatch.stream_prefix()).values():
-        for recorded in standing(history):
-            if type(recorded.facts) is ReprimandDocumentWithdrawn:
-                for unit in recorded.facts.units:
-                    by_unit.setdefault(unit, []).append(recorded)
-    return by_unit
+def _fates(read: Reckoning, unit: str) -> list[AnyRecorded]:
+    """Return what became of any papers, and of a unit's reprimands; any season may record it."""
+    return [
+        r
+        for kind in (ReprimandBatch, PaperRegister)
+        for history in read.below(kind.stream_prefix()).values()
+        for r in standing(history)
+        if kind is PaperRegister
+        or (type(r.facts) is ReprimandDocumentWithdrawn and unit in r.facts.units)
+    ]
 
 
 def _way(postings: Iterable[Posting], says: Callable[[AnyRecorded], str]) -> Iterator[TotalStep]:

@@ -9,17 +9,19 @@ because it can take a change away, bring one back, or put one into another layer
 
 from collections.abc import Iterator, Sequence
 from decimal import Decimal
+from itertools import groupby
 from typing import Any
 
 from psycopg import Connection
 
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed, SelfScoreSubmitted
-from ledger.aggregates.scorecard.movements import SETTING_TOPICS, LineMovement, lines_set, movements
+from ledger.aggregates.scorecard.movements import SETTING_TOPICS, LineMovement, lines_set
+from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.mapper import decode
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
@@ -51,6 +53,7 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
 from ledger.questions.scoring.reprimand_deductions import rests_on
+from ledger.rulebook.scale import NOTHING
 
 _SUBMITTED = SelfScoreSubmitted.topic
 _BY_HISTORY = {ReprimandApplied.topic, ReprimandReversed.topic}
@@ -68,35 +71,27 @@ _STORED = f"""
 _TOPICS = ", ".join(f"'{topic}'" for topic in SETTING_TOPICS)
 _CARD = "'scorecard/' || p.season || '/' || p.unit"
 
-Change = tuple[AnyRecorded, LineMovement]
+Change = tuple[AnyRecorded, LineMovement, Decimal]
+"""An event, a line as its author recorded it, and the remainder beside that."""
 
 
-def changes_of(stream: str, history: Sequence[AnyRecorded]) -> Iterator[Change]:
-    """Yield the changes that count; a self-score sent again changes the lines that differ.
-
-    An event keeps the points that its author saw. Once a step is void, the next one on its line
-    starts from those that are left, so that differences add up.
-    """
-    counting = {recorded.position for recorded in standing(history)}
+def _changes(history: Sequence[AnyRecorded]) -> Iterator[Change]:
+    """Yield the postings by event and line; a self-score sent again changes lines that differ."""
     own: dict[str, Decimal] = {}
-    left: dict[str, Decimal] = {}
-    has_errors = len(counting) < len(history)
-    for recorded, moves in movements(stream, history):
-        if recorded.position not in counting:
+    for (_, code), (*rows,) in groupby(
+        statement(history), lambda p: (p.event.position, p.criterion)
+    ):
+        act = next(row for row in rows if row.kind != "REMAINDER")
+        if code:
+            move = LineMovement(act.layer, code, None if act.is_first else act.before, act.after)
+            yield act.event, move, sum((row.amount for row in rows if row is not act), NOTHING)
+            own |= {code: act.after} if act.layer == "SELF" else {}
             continue
-        if recorded.topic != _SUBMITTED:
-            for move in moves:
-                is_rebased = has_errors and move.before is not None
-                before = left.get(move.criterion, move.before) if is_rebased else move.before
-                yield recorded, move._replace(before=before)
-                left[move.criterion] = move.after
-            own |= {move.criterion: move.after for move in moves if move.layer == "SELF"}
-            continue
+        moves = lines_set(act.event.facts)
         for move in moves:
             if own and (before := own.get(move.criterion)) != move.after:
-                yield recorded, move._replace(before=before)
+                yield act.event, move._replace(before=before), NOTHING
         own = {move.criterion: move.after for move in moves}
-        left = dict(own)
 
 
 def _add_changes(
@@ -116,24 +111,27 @@ def _add_changes(
     for topic, state, position in stored:
         recorded = decode(topic, state)
         if position in single:
-            changes += [(recorded, move) for move in lines_set(recorded.facts)]
+            changes += [(recorded, move, NOTHING) for move in lines_set(recorded.facts)]
         else:
             histories[recorded.stream].append(recorded)
-    for stream, history in histories.items():
-        changes += changes_of(stream, history)
-    moves = {(recorded.position, move.criterion): move for recorded, move in changes}
-    events = {recorded.position: recorded for recorded, _ in changes}
+    for history in histories.values():
+        changes += _changes(history)
+    moves = {(r.position, move.criterion): (move, remainder) for r, move, remainder in changes}
+    events = {recorded.position: recorded for recorded, _, _ in changes}
     versions = FactVersions(r for history in histories.values() for r in history)
     of_events = {at: event_columns(ledger, r, versions.typed(r)) for at, r in events.items()}
     read = reckoning_on(ledger, connection, among)
     for row in rows:
-        move = moves.get((row["event"], row["criterion"]))
+        move, remainder = moves.get((row["event"], row["criterion"]), (None, NOTHING))
         row["to_points"] = move and move.after
         if move:
-            row.update(of_events[row["event"]], from_points=move.before, layer=move.layer)
-            row["difference"] = None if move.before is None else move.after - move.before
+            before = None if move.before is None else move.before - remainder
+            row.update(of_events[row["event"]], from_points=before, layer=move.layer)
+            row["difference"] = None if before is None else move.after - before
+            row["amount"] = None if move.before is None else move.after - move.before
+            row["remainder"] = remainder
             name_author(row)
-            if row["reprimanded"] and not row["reprimand_code"] and (row["difference"] or 0) < 0:
+            if row["reprimanded"] and not row["reprimand_code"] and (row["amount"] or 0) < 0:
                 papers = _reprimands(read, row["season"]).get(row["unit"], ())
                 cited = (place for place, paper in papers if rests_on(events[row["event"]], paper))
                 row["reprimand_batch"], row["reprimand_code"] = next(cited, (None, None))
@@ -154,7 +152,8 @@ def _reprimands(
 
 def name_author(row: Selected) -> None:
     """Add the author's name to a row that has those of the typist and of whom it typed for."""
-    row["author_name"] = row["body_name" if row["author"] == row["body"] else "on_behalf_of_name"]
+    name = row["body_name" if row["author"] == row["body"] else "on_behalf_of_name"]
+    row["author_name"] = row["author"] and name
 
 
 def event_columns(
@@ -176,7 +175,7 @@ def event_columns(
     cited = [(paper.batch, paper.code) for paper in facts.get("reprimands", ())]
     batch, code = cited[0] if cited else (facts.get("reprimand", ""), facts.get("reprimand_code"))
     author = recorded.author
-    body = recorded.entered_for or author.body
+    body = recorded.whose
     implied = Role.MEMBER.value if recorded.topic == _SUBMITTED and not facts["unsent"] else None
     return {
         "topic_name": type(recorded.facts).viet_name,
@@ -239,6 +238,10 @@ CHANGES = declare(
     ),
     OBJECTED_BY,
     *OF_AUTHOR,
+    points("amount", "Số điểm mà chính người làm đã cộng, trừ; trống nếu trước đó chưa có điểm"),
+    points(
+        "remainder", "Phần của difference không thuộc việc nào còn hiệu lực; phần kia là amount"
+    ),
     DELETED,
     present="to_points",
     # Events since `begun` are found by position; earlier ones only for cards or bodies that moved.

@@ -10,14 +10,13 @@ from psycopg import Connection
 from ledger.aggregates.dispute import Dispute, DisputeStage
 from ledger.aggregates.dispute.terms import Escalator, Kind, Outcome
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandKind
-from ledger.aggregates.scorecard import CriterionScored, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.movements import LineMovement, lines_set
 from ledger.journal.reckoning import Reckoning
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
 from ledger.questions.disagreements.ending import ENDINGS, ending_of
 from ledger.questions.reporting.feed_definitions import surroundings as sql
-from ledger.questions.reporting.feed_definitions.changes import changes_of
 from ledger.questions.reporting.feed_definitions.declaration import (
     DELETED,
     POSITION,
@@ -165,20 +164,13 @@ def _cost(read: Reckoning, view: ReprimandView, counted: set[object]) -> tuple[D
     card = Scorecard.folded(event.stream, history)
     place = ReprimandBatch.stream_id(view.season, view.batch), view.code
     is_own = card.code(1) == view.belongs_to
-    # As in `changes`, a step starts from the points that are left after a voided one.
-    before = {
-        (r.position, m.criterion): m.before
-        for r, m in changes_of(event.stream, history)
-        if type(r.facts) not in {SelfScoreSubmitted, CriterionScored}
-    }
     applied = tuple(LineMovement("", m.criterion, m.before, m.after) for m in first.lines)
     for at, by, moved in (
         (first.position, first.by, applied),
         *deductions(card, view.document if is_own else None, [place]),
     ):
-        new = [m for m in moved if (at, m.criterion) not in counted]
-        counted.update((at, m.criterion) for m in new)
-        lines = tuple(m._replace(before=before.get((at, m.criterion), m.before)) for m in new)
+        lines = tuple(m for m in moved if (at, m.criterion) not in counted)
+        counted.update((at, m.criterion) for m in lines)
         deduction = Deduction(at, by, lines)
         lowered = deduction.lowered
         lost = sum(lowered[m.criterion] - m.after for m in lines if m.criterion in lowered)

@@ -1,0 +1,103 @@
+"""All readers have the same postings, and a step named as deciding did decide."""
+
+import re
+from decimal import Decimal
+
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.cli.score_brief import short_explanation
+from ledger.exports.documents.result_statement import steps_table
+from ledger.journal.journal import Cut
+from ledger.projections.cluster_result import cluster_result
+from ledger.questions.awarding.obstacles import Contender
+from ledger.questions.awarding.unit_result import unit_result
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.scoring.explanation import explanation
+from tests.pages.reading import Read
+
+
+def figure(text):
+    return Decimal(text.replace(".", "").replace(",", ".").replace("\N{MINUS SIGN}", "-"))
+
+
+def paper_rows(ledger, season, unit):
+    """Return day, words and total of each row of «Bản giải trình»."""
+    result, names = unit_result(ledger, season, unit), names_in_season(ledger, season, None, None)
+    [table] = steps_table(ledger, result, names, with_rivals=False)
+    return [[cell.text for cell in row.cells] for row in table.rows]
+
+
+def postings_agree(season, unit, walk):
+    ledger, readers = walk.ledger, walk.readers
+    state = ledger.state(Scorecard, season, unit)
+    if not state.leaves:
+        return
+    card = explanation(ledger, season, unit)
+    rows = [row for row in card.postings if row.amount or row.kind == "FIRST"]
+    amounts, totals = [row.amount for row in rows], [row.total for row in rows]
+    assert sum(row.effect for row in rows) == totals[-1], unit
+    assert state.sum(Layer.COUNCIL)[0] in {None, totals[-1]}, unit
+
+    page = Read(readers.get(readers.anybody(), f"/seasons/{season}/units/{unit}/scorecard")).main
+    for name, expected in (("amount", amounts[1:]), ("running", totals)):
+        assert [figure(b.text) for b in page.all("b", class_=name)] == expected, ("page", unit)
+
+    rules = ledger.regulations.by_id(unit_result(ledger, season, unit).regulation)
+    said = short_explanation(ledger, card, None, {}, rules, of_criterion=False).rows
+    words = [row.splitlines()[0].split() for row in said]
+    assert [figure(line[0]) for line in words] == amounts, ("command", unit)
+    assert [figure(line[-1]) for line in words] == totals, ("command", unit)
+
+    printed = amounts[:1]
+    for _, text, total in (row for row in paper_rows(ledger, season, unit) if row[2]):
+        sizes = re.findall(r"(cộng|trừ) ([\d.,]+) điểm", re.sub(r"«.*?»|\(.*?\)", "", text.lower()))
+        printed += [figure(size) * (1 if verb == "cộng" else -1) for verb, size in sizes]
+        assert figure(total) == totals[len(printed) - 1], ("paper", unit, text)
+    assert printed == amounts, ("paper", unit)
+
+    fed = readers.follow("changes")
+    lines = {(season, unit, p.position, p.criterion) for p in card.postings if p.criterion}
+    resent = {p.position for p in card.postings if not p.criterion}
+    assert {k for k in fed if k[:2] == (season, unit) and k[2] not in resent} == lines, unit
+    for key in lines:
+        own = [p for p in card.postings if (p.position, p.criterion) == key[2:]]
+        [act], row = [p for p in own if p.kind != "REMAINDER"], fed[key]
+        assert Decimal(row["to_points"]) == act.after, row
+        assert Decimal(row["remainder"]) == sum(p.amount for p in own) - act.amount, row
+        if row["from_points"] is not None:
+            assert Decimal(row["amount"]) == act.amount, row
+            assert Decimal(row["difference"]) == sum(p.amount for p in own), row
+
+
+def deciding_steps_decided(season, cluster, walk):
+    """Such a step crossed the threshold, or moved the unit among its rivals as they then stood."""
+    ledger = walk.ledger
+    for unit, score in cluster_result(ledger.reckoning(), season, cluster).scores.items():
+        answer = None if score.figure is None else unit_result(ledger, season, unit)
+        for step in answer.steps if answer and answer.cluster == cluster else ():
+            if not (step.decisive and step.postings):
+                continue
+            was = step.total - sum(row.effect for row in step.postings)
+            marks = [one.threshold for one in answer.obstacles if one.threshold]
+            assert any(was >= mark > step.total for mark in marks) or any(
+                _moves_place(_when_it_counted(ledger, answer, at), unit, was, step.total)
+                for at in {*step.event.order}
+            ), (unit, step.says)
+
+
+def _when_it_counted(ledger, answer, position):
+    """Return the cluster after an event's act, or after the one that gave its review a total."""
+    for r in ledger.journal.history(Scorecard.stream_id(answer.season, answer.unit)):
+        if r.position >= position:
+            read = ledger.reckoning(Cut(ledger.journal.with_its_act(r)[-1].position))
+            result = cluster_result(read, answer.season, answer.cluster)
+            then = explanation(ledger, answer.season, answer.unit, as_of=read.cut.position)
+            if [p.total for p in then.postings[-1:]] == [result.scores[answer.unit].figure]:
+                return result
+    raise AssertionError(f"event {position} has never counted")
+
+
+def _moves_place(result, unit, was, now):
+    own, ranked_by = Contender(result, unit), result.scores[unit].figure
+    before, after = (own.supposing(more=total - ranked_by, loses=False) for total in (was, now))
+    tied = [[unit in places.contending for places in p.awards.values()] for p in (before, after)]
+    return own.gets(before, unit) != own.gets(after, unit) or tied[0] != tied[1]
