@@ -34,6 +34,12 @@ LARGE, TENTH, SMALL, MEMORY = "first-view-of", "tenth-season", "small-season", "
 NAMES = (*(f"{kind}-{page}" for kind in (LARGE, TENTH, SMALL) for page in PAGES), MEMORY)
 _NEW = {PAGES["matters"][1]}
 """Pages that the other checkout may lack, so it is not asked for them."""
+_OWN_BOUNDS = {
+    f"{LARGE}-matters": 2.0,
+    f"{LARGE}-unit": 2.0,
+    f"{TENTH}-unit": None,
+    f"{SMALL}-unit": 1.1,
+}
 _CRITERION, _EACH = "I.1", 3
 _MOVED = cycle(rosters(SIXTY)["CUM-01"])
 """The units take turns, so that no card grows much longer than a real one."""
@@ -78,15 +84,13 @@ def figures(
                     plain = [median(some) * 1000 for some in times[""]]
                     yield Figure(name=name, says=f"{says}, {units} đơn vị", rounds=plain, unit="ms")
                     continue
-                bound = 2.0 if kind == LARGE and page in {"matters", "unit"} else bound
                 sides = times[kind], times[""]
                 turns = Turns(*reversed(sides) if kind == SMALL else sides)
                 yield Figure(
                     name=name,
                     says=f"{says}, {against}",
                     rounds=turns.ratios,
-                    # A unit's page is judged only by how it grows with the season.
-                    bound=bound if page != "unit" or kind == LARGE else None,
+                    bound=_OWN_BOUNDS.get(name, bound),
                     beside=turns.milliseconds(),
                 )
     if MEMORY in wanted:

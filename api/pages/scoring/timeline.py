@@ -5,7 +5,7 @@ Routine events are counted.
 
 import re
 from collections import defaultdict
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
@@ -81,6 +81,8 @@ _MEETINGS = {
     MeetingKind.YEAREND: "Tổng kết",
     MeetingKind.COUNCIL: "Hội đồng họp",
 }
+MeetingKinds = Mapping[str, MeetingKind | None]
+"""By stream."""
 _DETAILS = re.compile(r"(?:, theo |, tính đến |, thay mức |: hiện |; ).*")
 _NUMBERED = re.compile(r".*? số \S+")
 
@@ -143,6 +145,7 @@ def rows_of(
     grounds: Container[int],
     begun: str,
     way: Sequence[TotalStep] = (),
+    meetings: MeetingKinds | None = None,
 ) -> list[TimelineRow]:
     """Return what is not routine, by day.
 
@@ -167,10 +170,14 @@ def rows_of(
         if event.position in scored or event.voided_by:
             continue
         if event.position in grounds:
-            rows.append(TimelineRow(event, (_mark(event) or _ANY_GROUND)._replace(listed=True)))
+            rows.append(
+                TimelineRow(event, (_mark(event, meetings) or _ANY_GROUND)._replace(listed=True))
+            )
         elif event.revisions:
-            rows.append(TimelineRow(event, (_mark(event) or _CORRECTED)._replace(listed=True)))
-        elif marked := _mark(event):
+            rows.append(
+                TimelineRow(event, (_mark(event, meetings) or _CORRECTED)._replace(listed=True))
+            )
+        elif marked := _mark(event, meetings):
             rows.append(TimelineRow(event, marked))
     return sorted(rows, key=lambda row: (_counts_from(row, first), row.event.order))
 
@@ -236,6 +243,7 @@ def days_of(
     later: Iterable[HistoryEntry] = (),
     keep: Container[date] = (),
     undoing: Container[int] = (),
+    meetings: MeetingKinds | None = None,
 ) -> list[TimelineDay]:
     """Return the days of the chart from the first score on; none before there is one.
 
@@ -269,7 +277,7 @@ def days_of(
             note(day, moved, row.event)
     for event in later:
         moved = abs(event.after - event.before) if event.after and event.before else Decimal(0)
-        mark = _CHANGES.get(_kind(event)) if moved else _mark(event)
+        mark = _CHANGES.get(_kind(event)) if moved else _mark(event, meetings)
         if mark and not event.voided_by:
             note(TimelineDay(event.on, mark), moved, event)
     ends = {begun, rows[-1].event.on, max(days)}
@@ -307,10 +315,8 @@ def _kind(event: EventView) -> str:
     return event.topic.rpartition(".")[0]
 
 
-def _mark(event: EventView) -> Milestone | None:
+def _mark(event: EventView, meetings: MeetingKinds | None) -> Milestone | None:
     mark = _MILESTONES.get(_kind(event))
-    if mark and _kind(event) == "meeting.held":
-        says = event.says.lower()
-        named = (label for kind, label in _MEETINGS.items() if kind.viet.lower() in says)
-        return mark._replace(label=next(named, mark.label))
+    if mark and meetings and _kind(event) == "meeting.held" and (kind := meetings[event.stream]):
+        return mark._replace(label=_MEETINGS.get(kind, mark.label))
     return mark

@@ -22,6 +22,7 @@ from api.pages.scoring.timeline import (
 )
 from ledger.aggregates import KINDS
 from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.meeting import Meeting, MeetingHeld
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Cut
 from ledger.kernel.events import EnteredInError
@@ -142,7 +143,10 @@ def course_of(
     # Up to a day before its declaration, a card is shown as if the error had never been made.
     too_early = bool(declared and valid_on and valid_on < max(declared))
     way = way_as_it_was(whole.history) if declared and not too_early else ()
-    rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"], way)
+    held = [event.stream for event in (*events, *later) if event.topic == MeetingHeld.topic]
+    histories = ledger.reckoning(Cut(at)).histories(held)
+    meetings = {stream: Meeting.folded(stream, past).kind for stream, past in histories.items()}
+    rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"], way, meetings)
     against = [row for row in rows if row.total is None and row.event.position in grounds]
     ground = against[-1] if against else None
     disagreements: tuple[OwnDisagreement, ...] = ()
@@ -165,7 +169,7 @@ def course_of(
     ]
     keep = {claim.raised_on for claim in claims} | ({ground.event.on} if ground else set())
     errors = (e.position for e in (*events, *later) if e.topic == EnteredInError.topic)
-    days = days_of(rows, later, keep, {at for at in errors if undone_by(ledger, at)})
+    days = days_of(rows, later, keep, {at for at in errors if undone_by(ledger, at)}, meetings)
     out_of: Decimal = (verdicts.out_of if verdicts else None) or SCALE
     limits = dict(thresholds(rules, out_of))
     telling = days and (limits or claims or len(days) > 1 or days[0].delta)  # more than one dot

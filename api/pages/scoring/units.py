@@ -31,6 +31,7 @@ from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code, viet
 from ledger.ledger import Ledger
+from ledger.office.case_files.cases import inspecting_as
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.awarding.eligibility import Eligibility, eligibility
 from ledger.questions.awarding.unit_result import UnitResult, result_on_card, unit_result
@@ -143,9 +144,10 @@ def scorecard_page(
     page = _page_of("Phiếu chấm điểm", explained, names, cut, "scorecard")
     given = {at for line in drawn.values() for _, at, _ in line.cells if at}
     course = course_of(ledger, whole, cut)
+    inspects = bool(inspecting_as(ledger, caller_of(request).person))
     result, matters = ledger.kept.until_any_event(
-        ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut)),
-        partial(_result_and_matters, ledger, explained, cut),
+        ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
+        partial(_result_and_matters, ledger, explained, cut, inspects=inspects),
         at=explained.as_of.position,
     )
     around = (course._replace(rank=None), whole.papers, whole.charged)
@@ -231,12 +233,12 @@ def history_page(
 
 
 def _result_and_matters(
-    ledger: Ledger, card: Explanation, cut: PageCut
+    ledger: Ledger, card: Explanation, cut: PageCut, *, inspects: bool
 ) -> tuple[UnitResult, UnitMatters | None]:
-    """Return a unit's result, and the matters about it and about the rival who took the place."""
+    """Return a unit's result; for an inspector also its matters, and those of its rival."""
     result = result_on_card(ledger, card)
     units = [*filter(None, (card.unit, result.taken_by))]
-    if cluster := result.cluster or card.cluster:
+    if inspects and (cluster := result.cluster or card.cluster):
         with suppress(Unknown):  # the season had not begun on that day
             return result, unit_matters(ledger, card.season, cluster, units, *cut)
     return result, None

@@ -106,10 +106,16 @@ def conflicts_in(
     own = [kind.stream_id(season, unit) for unit in units for kind in OF_A_UNIT]
     seasons = [Season.part(stream, "season") for stream in read.streams(Season.stream_prefix())]
     own += [k.stream_id(s, unit) for s in seasons for unit in units for k in (Conduct, Matters)]
-    shared, of_units = _shared(read, season), _rows(read.histories([*dict.fromkeys(own)]), season)
+    naming = _streams_by_unit(read, season)
+    party = sorted({stream for unit in units for stream in naming.get(unit, ())} - {*naming[EVERY]})
+    folded = (
+        _shared(read, season, (*naming[EVERY],)),
+        _shared(read, season, (*party,)),
+        _rows(read.histories([*dict.fromkeys(own)]), season),
+    )
     found = {}
     for unit in units:
-        parts = [rows[key] for rows in (shared, of_units) for key in (EVERY, unit) if key in rows]
+        parts = [rows[key] for rows in folded for key in (EVERY, unit) if key in rows]
         facts, marks = [f for p in parts for f in p.facts], [m for p in parts for m in p.marks]
         known = NOTHING_KNOWN._replace(facts=facts, marks=marks)
         found[unit] = ground_conflicts(lambda: read, season, unit, known)
@@ -117,16 +123,22 @@ def conflicts_in(
 
 
 @reckoned
-def _shared(read: Reckoning, season: str) -> Mapping[str, KnownFacts]:
-    prefixes = (
-        PartyRating.stream_prefix(season),
-        PartyOrganisation.stream_prefix(),
-        PaperRegister.stream_prefix(),
-    )
-    listed = (stream for prefix in prefixes for stream in read.streams(prefix))
-    return _rows(
-        read.histories([Season.stream_id(season), Guidance.stream_id(season), *listed]), season
-    )
+def _streams_by_unit(read: Reckoning, season: str) -> Mapping[str, Sequence[str]]:
+    """Return the ratings and party organisations that name a unit, and what bears on all."""
+    papers = read.streams(PaperRegister.stream_prefix())
+    naming = {EVERY: [Season.stream_id(season), Guidance.stream_id(season), *papers]}
+    for prefix in (PartyRating.stream_prefix(season), PartyOrganisation.stream_prefix()):
+        for stream, history in read.below(prefix).items():
+            named = [r.facts.concerns() for r in standing(history)]
+            is_on_all = PartyRating.owns(stream) and not all(named)  # as its marks are
+            for unit in {EVERY} if is_on_all else {unit for some in named for unit in some}:
+                naming.setdefault(unit, []).append(stream)
+    return naming
+
+
+@reckoned
+def _shared(read: Reckoning, season: str, streams: tuple[str, ...]) -> Mapping[str, KnownFacts]:
+    return _rows(read.histories(streams), season)
 
 
 def _rows(histories: Mapping[str, Sequence[AnyRecorded]], season: str) -> dict[str, KnownFacts]:
