@@ -537,5 +537,6 @@ def test_an_act_corrects_an_entry_and_it_is_told_as_one_step(thidua, review):
     for words in (adjust, ("history", 2024, "PX03"), ("explain", 2024, "PX03")):
         status, said, complaint = thidua(review, *words, given=json.dumps(right))
         assert not complaint
-        assert (status, said.count("đã sửa: 8 thành 8,5"), "vô hiệu" in said) == (0, 1, False)
+        for part in said.split("\nTóm tắt\n"):
+            assert (status, part.count("đã sửa: 8 thành 8,5"), "vô hiệu" in part) == (0, 1, False)
         assert (f"bỏ cả lần ghi của sự kiện số {wrong + 1}" in said) == (words is adjust)

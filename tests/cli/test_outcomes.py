@@ -23,7 +23,7 @@ def test_of_an_act_on_many_units_each_gets_its_own_row_with_reason_and_effect(
         since_notice = thidua(office, "outcomes", "2024", "--since", "notice")[1]
         monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
         brief = thidua(office, "outcomes", "2024")[1]
-    *_, act, reason, effect = printed.splitlines()
+    *_, act, reason, effect = printed.partition("\nTóm tắt\n")[0].splitlines()
     assert (status, "379,00" in printed, "thành 300,00" in act) == (0, False, True)
     assert re.search(r"Việc quyết định: số \d+, .*Cụm trưởng.*thành 300,00", printed)
     assert reason.strip() == "Lý do: Báo cáo chậm"

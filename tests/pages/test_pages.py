@@ -173,12 +173,13 @@ def test_every_figure_on_a_scorecard_is_a_link_to_its_event(visit):
             if row.has({"class_": "heading"}):
                 continue
             cells = [c for c in row.all("td", class_="figure") if FIGURE.match(c.text.lstrip("▸"))]
-            linked = cells if table.has({"class_": "by-day"}) else cells[1:]  # but the maximum
+            linked = cells[1:] if table.has({"class_": "lines"}) else cells  # but the maximum
             assert linked
             assert all(c.one("a").attributes["href"].startswith("/events/") for c in linked)
     changes, totals = page.main.all(class_="delta"), page.main.all(class_="after")
     counting, slip = ["+4,50", "−20,00", "+12,00", "−10,75", "−6,50"], ["+219,60", "−219,60"]
-    assert [one.text for one in changes] == counting + slip
+    assert [one.text for one in changes] == [*counting[:4], *slip, counting[4]]
+    assert [one.text for one in page.main.all(class_="amount")] == counting[::-1]
     assert [totals[0].text, totals[-1].text] == ["926,75", "947,50"]
     for href in {one.one("a").attributes["href"] for one in changes + totals}:
         assert href.startswith("/events/")
