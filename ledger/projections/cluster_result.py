@@ -5,7 +5,7 @@ events, or the same value with another member put in.
 """
 
 from collections.abc import Container, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from datetime import date
 from decimal import Decimal
 from fractions import Fraction
@@ -95,6 +95,11 @@ class MemberResult:
         ranks_by, criteria = score.ranks_by(self.rules), self._tie_points()
         return Entrant(self.unit, facts, women, people, ranks_by=ranks_by, criteria=criteria)
 
+    def is_up_for(self, level: str) -> bool:
+        """Tell whether it was nominated for an award or lowered to it, proposed or decided on."""
+        award = self.award
+        return award.status(level) != "PREPARED" or level in {award.lowered_to, award.nominated_for}
+
     def _tie_points(self) -> dict[str, Decimal]:
         """Return its points on each criterion that breaks ties and that its card has.
 
@@ -122,6 +127,8 @@ class ClusterResult:
     guidance: Guidance
     members: Sequence[MemberPlace]
     units: Mapping[str, MemberResult]
+    ceilings: Mapping[str, int] = field(default_factory=dict)
+    """The most places of each award that its placings fill; see `as_asked`."""
 
     @cached_property
     def staying(self) -> Sequence[MemberResult]:
@@ -137,6 +144,29 @@ class ClusterResult:
     def quotas(self) -> Mapping[str, int]:
         """How many of each award the annual guidance gives the cluster."""
         return {level: n for (of, level), n in self.guidance.quotas.items() if of == self.cluster}
+
+    @cached_property
+    def asked(self) -> Mapping[str, int]:
+        """How many members are up for each award that needs a nomination; empty until one is."""
+        codes = (award.code for award in self.rules.awards if "NOMINATED" in award.before)
+        counts = {code: sum(one.is_up_for(code) for one in self.staying) for code in codes}
+        return counts if any(counts.values()) else {}
+
+    @property
+    def as_asked(self) -> "ClusterResult":
+        """The same without the places that nobody asked for: a quota is a ceiling (ADR 63)."""
+        return self._capped or self
+
+    @cached_property
+    def _capped(self) -> "ClusterResult | None":
+        limited = {*self.quotas, *(award.code for award in self.rules.awards if award.is_limited)}
+        ceilings = {code: count for code, count in self.asked.items() if code in limited}
+        return replace(self, ceilings=ceilings) if ceilings != self.ceilings else None
+
+    @cached_property
+    def is_decided(self) -> bool:
+        """Whether a grantor has decided on an award of any member."""
+        return any(one.award.decisions for one in self.staying)
 
     @cached_property
     def votes(self) -> Mapping[str, Mapping[str, Fraction]]:
@@ -175,12 +205,15 @@ class ClusterResult:
             last = dict.fromkeys((*orders.get(level, ()), str(loser)))
             orders[level] = (*(unit for unit in self.units if unit not in last), *last)
         entrants = (supposed.get(one.unit) or one.entrant for one in self.staying)
-        return fill_places(
+        placing = fill_places(
             [e._replace(votes=self.votes[e.unit]) if e.unit in self.votes else e for e in entrants],
             self.rules,
             {**self.quotas, **(quotas or {})},
             orders,
+            self.ceilings,
         )
+        has_room = any(places.unasked for places in placing.awards.values())
+        return placing._replace(may_grow=has_room and not self.is_decided)
 
     def within(self, level: str, number: int | None, without: Container[str] = ()) -> Places:
         """Return which of the members that are up for an award fit into a number of places.

@@ -40,7 +40,8 @@ class AwardPlaces(NamedTuple):
     `moved_up` names, for each unit that is inside only because others are not, those others.
     `unnumbered`: it goes by place, and nobody has said how many there are. `settled`: no open tie
     and no missing number, here or at a higher award, can change who is inside. `order` is
-    the council's order of the tied units, where that broke the tie.
+    the council's order of the tied units, where that broke the tie. `unasked` are the further
+    places that nobody asked for; `number` is without them.
     """
 
     number: int | None
@@ -53,6 +54,7 @@ class AwardPlaces(NamedTuple):
     unnumbered: bool = False
     settled: bool = True
     order: tuple[str, ...] = ()
+    unasked: int = 0
 
 
 class Placing(NamedTuple):
@@ -60,7 +62,7 @@ class Placing(NamedTuple):
 
     `grades` are those of the rules, whatever was decided. `grounds` are what the awards went by.
     `lowered` names the award that a lowered unit's place gave it. `in_per_cent`: the cards have
-    different scales, and were compared in per cent.
+    different scales, and were compared in per cent. `may_grow`: unasked places can still be used.
     """
 
     ranks: Mapping[str, int]
@@ -69,6 +71,7 @@ class Placing(NamedTuple):
     grounds: Mapping[str, UnitGrounds]
     lowered: Mapping[str, str]
     in_per_cent: bool
+    may_grow: bool = False
 
 
 def has_places(rules: Regulation) -> bool:
@@ -112,15 +115,20 @@ def fill_places(
     rules: Regulation,
     quotas: Mapping[str, int] | None = None,
     decided: Mapping[str, Sequence[str]] | None = None,
+    ceilings: Mapping[str, int] | None = None,
 ) -> Placing:
     """Return the grades and awards of a cluster.
 
     `quotas` are the numbers of the annual guidance, which override the regulation's `places`.
-    `decided` is the council's order of tied units, by award.
+    `decided` is the council's order of tied units, by award. `ceilings` lower the numbers that are
+    set; an award that needs a title, or is a share of it, goes by the title's full number.
     """
     cluster = _Cluster(entrants, rules, quotas or {}, decided or {})
     grades = cluster.limit_grades() if rules.grades else {}
     awards = cluster.fill_titles()
+    cluster.ceilings = ceilings or {}
+    for title in (a for a in rules.awards if a.beside and a.code in cluster.ceilings):
+        awards |= cluster.fill([title], {})
     ladder = [award for award in rules.awards if not award.beside]
     on_merit = cluster.fill(ladder, {})
     lowered, falls_to = {}, {}
@@ -171,6 +179,7 @@ class _Cluster:
         self.ranks = ranks_of(self.figures)
         self.graded: dict[str, str | None] = {}
         self.titles: dict[str, AwardPlaces] = {}
+        self.ceilings: Mapping[str, int] = {}
 
     def limit_grades(self) -> dict[str, GradeVerdict]:
         """Return each unit's grade; those beyond a grade's limit fall to the next."""
@@ -219,7 +228,8 @@ class _Cluster:
         losers = 0
         for award in awards:
             units = [u for u in self.ranks if u not in placed and self._open(u, award, falls_to)]
-            number = self._number(award, given)
+            quota = self._number(award, given)
+            number = quota and min(quota, self.ceilings.get(award.code, quota))
             if number is None and award.by_place:
                 break
             # Those who lose an open tie above stand before all others here; who they are is open.
@@ -248,6 +258,7 @@ class _Cluster:
             filled[award.code] = AwardPlaces(
                 number, *within, (*waiting, *contending), moved_up, settled=settled,
                 order=tuple(u for u in order if u in within.tied and within.state == "DECIDED"),
+                unasked=(quota or 0) - (number or 0),
             )  # fmt: skip
         for award in awards[len(filled) :]:
             number = self._number(award, given)

@@ -6,10 +6,11 @@ from random import Random
 import pytest
 
 from ledger.questions.awarding.outcomes import cluster_outcomes
+from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.disagreements.stake import agenda_order
 from ledger.questions.disagreements.stake_words import answer_of, question_of
-from tests.acts.conftest import COUNCIL, PAPER, STANDING, UNITS, A, member
+from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, UNITS, A, member
 from tests.seeds import rotating
 
 B, C = UNITS[3:5]
@@ -83,6 +84,35 @@ def test_the_agenda_begins_with_what_an_award_hangs_on(office):
     claim(office, "FLAG", B, "372")
     stakes = {code: sheet(office, code).stake for code in ("IDLE", "FLAG")}
     assert agenda_order(stakes) == ["FLAG", "IDLE"]
+
+
+def test_a_disputed_rank_has_the_open_tie_at_stake(office):
+    scored(office, **{A: 370, B: 370, C: 370})
+    limit(office, GOV_FLAG=1)
+    about = {"season": "2024", "cluster": "C1", "kind": "RANKING", "reason": "sai"}
+    office.put("dispute.raise", member(B), code="YK", **about)
+    heard = sheet(office)
+    assert answer_of(heard) == f"Nếu được xếp trước thì về {B}."
+    assert {*heard.stake.suppositions[0].bands[0].holdings[0].tied} == {A, C}
+
+
+def test_stake_answer_and_list_count_only_the_places_asked_for(office):
+    scored(office, **{A: 370, B: 365})
+    limit(office, GOV_FLAG=1, CITY_FLAG=2, CITY_MERIT=1)
+    claim(office, "YK", B, "374")
+    assert sheet(office).stake.awards == ("GOV_FLAG", "CITY_FLAG")
+    held = {"kind": "YEAREND", "chair": HEAD.body, "present": UNITS}
+    office.put("meeting.hold", HEAD, season="2024", cluster="C1", meeting="TK", **held)
+    ledger = office.stand.ledger
+    before = ledger.journal.head()[0]
+    office.put("award.nominate", HEAD, level="CITY_FLAG", meeting="TK", **office.of(B))
+    assert sheet(office).stake.awards == ("CITY_FLAG",)
+    passed = unit_result(ledger, "2024", A)
+    assert (passed.by_rules, passed.stopped_at) == ("CITY_FLAG", "NOMINATION")
+    assert passed.says.endswith("nhưng chưa được cụm, khối suy tôn")
+    history = cluster_outcomes(ledger.reckoning(), "2024", "C1", ledger.today())[A]
+    assert history.outcome.inside == ("CITY_FLAG",)
+    assert all(step.position <= before for step in history.steps)
 
 
 @pytest.mark.slow

@@ -1,6 +1,7 @@
 """On the demo: why a ward has no flag, from the start page to the paper."""
 
 import re
+from datetime import date
 
 import pytest
 
@@ -13,6 +14,8 @@ from ledger.office.case_files import cases, pinning
 from ledger.office.case_files.reading import case_file
 from ledger.office.case_reports.report_paper import report_paper
 from ledger.questions.awarding.empty_places import empty_places
+from ledger.questions.reporting.feeds import whole_feed
+from ledger.questions.reporting.results_feed import result_rows
 from ledger.rulebook.regulation import regulation
 from tests.demo.whole import demo_application, whole_demo
 from tests.mistyping import correct
@@ -61,6 +64,37 @@ def test_the_statement_is_one_sheet(ledger, unit):
 def test_a_unit_that_had_the_place_is_told_that_it_was_decided_otherwise(ledger):
     answer = public.unit_result(ledger, "2024", "PM09")
     assert (answer.otherwise, answer.by_rules, answer.taken_by) == (True, "CITY_FLAG", "PM02")
+
+
+def test_places_that_nobody_asked_for_count_for_nobody(ledger):
+    rows = {row["unit"]: row for row in result_rows(ledger, None, None, "2024", None)}
+    assert {unit for unit in rows if "nhưng" in rows[unit]["says"]} == {"PM02", "PM03", "PM09"}
+    assert rows["PB-08"]["says"] == "được tặng Cờ thi đua Thành phố"
+    assert (rows["PB-02"]["needed"], rows["PB-02"]["layer"]) == ("921.51", "COUNCIL")
+    assert rows["PM02"]["says"].startswith("được tặng Cờ thi đua Thành phố, nhưng không đủ phiếu")
+    assert [rows[unit]["stopped_at"] for unit in ("PM09", "PM01")] == ["NOMINATION", "PROPOSAL"]
+
+
+def test_a_deferred_unit_is_not_told_no(ledger):
+    answer = public.unit_result(ledger, "2024", "PB", valid_on=date(2025, 1, 15))
+    assert answer.says.startswith("chưa được khen thưởng")
+
+
+def test_a_unit_under_review_is_told_which_total_ranks_it(ledger):
+    ended, begun = (public.unit_result(ledger, "2024", "TH11", as_of=at) for at in (None, 803))
+    assert "xếp hạng theo" not in ended.says
+    assert begun.says.endswith("; xếp hạng theo 900 điểm tự chấm")
+
+
+def test_the_feeds_tell_broken_rules_changed_points_and_cited_papers(ledger):
+    with whole_feed(ledger, "awards", season="2024") as fed:
+        broken = {r["unit"]: r for r in fed.rows if r["breaks_rules"] and r["status"] == "GRANTED"}
+    assert (len(broken), broken["PM02"]["faults"]) == (9, "BALLOT_UNMET; OVER_QUOTA")
+    with whole_feed(ledger, "facts", season="2024") as fed:
+        facts = [row for row in fed.rows if not row["deleted"]]
+    assert [r["event"] for r in facts if r["unit"] == "TH11" and r["changed_points"]] == [803]
+    assert all(row["cites_document"] for row in facts if row["document_number"])
+    assert not all(row["cites_document"] for row in facts)
 
 
 def test_a_tie_for_a_higher_award_does_not_raise_the_points_needed(ledger):

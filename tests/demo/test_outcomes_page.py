@@ -112,3 +112,16 @@ def test_the_page_is_beside_the_signals_and_answers_for_a_day_before_any_score(i
     early = inspector.read("/seasons/2024/outcomes?valid_on=2024-02-01&cluster=CUM-06")
     assert early.main.one("h1").text.startswith("Không có việc")
     inspector.read("/seasons/2024/outcomes?cluster=CUM-99", 404)
+
+
+def test_a_unit_that_never_had_a_place_has_lost_no_award(inspector):
+    pages = pages_from(inspector, "/seasons/2024/outcomes?cluster=KHOI-04")
+    assert {s.text for p in pages for s in p.main.all(class_="shift")} == {
+        "Trước Nay",
+        "đổi điều kiện xét",
+    }
+
+
+def test_the_reports_link_to_the_feeds(inspector):
+    links = inspector.read("/seasons/2024/reports").links
+    assert "/v1/feeds/results?season=2024&live=true&decimal=comma" in links

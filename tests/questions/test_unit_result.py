@@ -1,7 +1,9 @@
 """The one answer on a unit: in a commune's year, and by supposition in generated clusters."""
 
+from dataclasses import replace
 from datetime import date
 from decimal import Decimal
+from functools import partial
 from pathlib import Path
 from random import Random
 from types import SimpleNamespace
@@ -13,7 +15,7 @@ from ledger.aggregates.award import Award
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
-from ledger.projections.cluster_result import ClusterResult
+from ledger.projections.cluster_result import ClusterResult, MemberResult
 from ledger.projections.rosters import MemberPlace
 from ledger.questions.awarding.obstacles import Contender
 from ledger.rulebook.case import Discipline, Facts, Inspection, Shortcoming
@@ -72,7 +74,10 @@ def test_a_decision_against_the_places_is_told_to_both_units(postgres, template)
         tan_khe.decide(stand, {"TK1": "CO"})
         passed, holder = (public.unit_result(stand.ledger, SEASON, u) for u in ("THCSTK", "TK1"))
         assert (passed.otherwise, passed.award, passed.taken_by) == (True, None, "TK1")
-        assert "không đạt Cờ thi đua: kém suất cuối 0,50 điểm" in holder.remarks[0]
+        assert (
+            holder.says
+            == "được tặng Cờ thi đua, nhưng theo số liệu hiện có thì kém suất cuối 0,50 điểm"
+        )
         for block in tan_khe.BLOCKS:
             answers_hold(SEASON, block, stand)
 
@@ -130,11 +135,42 @@ def generated(rules, rng):
 @pytest.mark.parametrize("rules", RULES, ids=lambda rules: rules.id)
 def test_all_obstacles_met_give_the_place_and_none_can_be_spared(rules):
     tried = 0
-    for seed in range(10):
-        result = generated(rules, Random(seed))  # noqa: S311 — seeded
+    for seed in range(15):
+        result = generated(rules, rng := Random(seed))  # noqa: S311 — seeded
+        if seed >= 10:
+            result = replace(result, ceilings={code: rng.randrange(3) for code in rules.rank})
         for unit in result.units:
             own = Contender(result, unit)
             if wanted := own.above(own.gets(own.placing, unit)):
                 obstacles_decide(result, unit, wanted, own.obstacles(wanted))
                 tried += 1
     assert tried > 20
+
+
+@pytest.mark.parametrize("limit", ["places = 2", 'at_most = { share = "1/2" }'])
+@pytest.mark.parametrize(
+    ("before", "nominees", "inside"),
+    [
+        (["NOMINATED"], {}, "AB"),
+        (["NOMINATED"], {"A": "GK"}, ""),
+        (["NOMINATED"], {"B": "CO"}, "A"),
+        (["NOMINATED"], dict.fromkeys("ABC", "CO"), "AB"),
+        ([], {"A": "GK"}, "AB"),
+    ],
+)
+def test_a_regulations_own_number_is_a_ceiling(limit, before, nominees, inside):
+    text = tan_khe.RULES.replace("places = 2", 'places = 2, before = ["NOMINATED"]')
+    units = {}
+    for n, unit in enumerate("ABCD"):
+        entrant = Entrant(unit, Facts("", Decimal(99 - n), "EXCELLENT", scale=Decimal(100)))
+        award = Award(stream=f"award/S/{unit}", nominated=nominees.get(unit))
+        units[unit] = SimpleNamespace(unit=unit, entrant=entrant, award=award)
+        units[unit].is_up_for = partial(MemberResult.is_up_for, units[unit])
+    result = ClusterResult(
+        cluster="C", rules=from_text(text.replace("places = 1", f"{limit}, before = {before}")),
+        guidance=SimpleNamespace(quotas={}, ties={}),
+        members=[MemberPlace(unit, None) for unit in units], units=units,
+    )  # fmt: skip
+    flags = result.as_asked.placing.awards["CO"]
+    assert (flags.inside, flags.unasked) == ((*inside,), 2 - len(inside))
+    assert result.placing.awards["CO"].inside == ("A", "B")

@@ -8,7 +8,7 @@ from ledger.questions.awarding.unit_result import unit_result
 
 
 def answers_hold(season, cluster, walk):
-    result = cluster_result(walk.ledger.reckoning(), season, cluster)
+    result = cluster_result(walk.ledger.reckoning(), season, cluster).as_asked
     for member in result.staying:
         try:
             answer = unit_result(walk.ledger, season, member.unit)

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 from contextlib import suppress
+from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
@@ -14,6 +15,7 @@ from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import VerdictView, eligibilities
 from ledger.questions.awarding.outcomes import AwardOutcome, KnownYear
+from ledger.questions.awarding.place_views import places_of_units
 from ledger.questions.scoring.standings import standings
 
 
@@ -34,7 +36,7 @@ def outcomes_of(
     ledger: Ledger, season: str, as_of: int | None = None, only: Collection[str] | None = None
 ) -> dict[str, Outcome]:
     """Return the outcomes of all units or of some, from standings, verdicts and the register."""
-    rows = {}
+    rows, placed = {}, {}
     for cluster, state in ledger.states(Cluster).items():
         if only is None or any(
             {*only} & {*r.facts.concerns()} for r in ledger.journal.history(state.stream)
@@ -42,10 +44,16 @@ def outcomes_of(
             with suppress(Unknown):  # it was established later
                 ranked = standings(ledger, season, cluster, as_of=as_of).rows
                 rows |= {row.unit: row for row in ranked if row.rank}
+                placed |= {row.unit: row.place.awards for row in ranked if row.place}
+                if as_of is not None and any(row.place for row in ranked):
+                    read = ledger.reckoning(ledger.cut(as_of)[0])
+                    then = _with_todays_places(ledger, read, season, cluster)
+                    places = places_of_units(then.placing, then.rules)
+                    placed |= {unit: place.awards for unit, place in places.items()}
     found = {
         one.unit: Outcome(
             None if one.points is None else frozenset(filter(None, map(_allowed, one.verdicts))),
-            frozenset(rows[one.unit].place.awards if rows[one.unit].place else ()),
+            frozenset(placed.get(one.unit, ())),
             one.grade and one.grade.grade,
         )
         for one in eligibilities(
@@ -61,6 +69,11 @@ def outcomes_of(
             found[award.unit] = own._replace(nominated=own.nominated | {award.level})
             on_ladder |= set() if award.beside else {award.unit}
     return {unit: own for unit, own in found.items() if only is None or unit in only}
+
+
+def _with_todays_places(ledger, read, season, cluster):
+    today = cluster_result(ledger.reckoning(), season, cluster).as_asked
+    return replace(cluster_result(read, season, cluster), ceilings=today.ceilings)
 
 
 def _allowed(verdict: VerdictView) -> str | None:
@@ -106,7 +119,7 @@ def outcome_without(
                 unchanged.append(r.model_copy(update={"facts": same}))
     supposed = read.supposing(unchanged, gone.values())
     homes = [c for c, members in rosters(supposed, season).items() if unit in dict(members)]
-    results = [cluster_result(supposed, season, cluster) for cluster in homes]
+    results = [_with_todays_places(ledger, supposed, season, cluster) for cluster in homes]
     if not results:
         return None
     return KnownYear(season, date.max, read.regulations, {}, {}, results[0].units, results).outcome(

@@ -14,6 +14,7 @@ from api.downloads import download
 from api.pages.rendering import ENVIRONMENT, CutAsked, Page, PageCut, render
 from api.pages.reporting.charts import Measure, ReportCharts, mean_days
 from api.routes.season_reports import ReportName
+from ledger.exports.reporting.feed_requests import SERVED
 from ledger.exports.season_reports.files import report_sheet
 from ledger.exports.season_reports.query import REPORTS, ReportBasis
 from ledger.exports.season_reports.rows import ClusterYears, ReportRow
@@ -77,6 +78,7 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
         by_cluster=by_cluster,
         origin=service_address(request),
         mean_days=mean_days,
+        feeds=SERVED,
     )
 
 

@@ -73,8 +73,6 @@ class AwardShift(NamedTuple):
     now: str | None
     level: str | None
     is_granted: bool
-    of_eligibility: bool
-    """Whether `before` is only what it qualified for, without a place."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -149,9 +147,7 @@ class SeasonMatter:
         if not (moved and self.rules):
             return None
         sides = moved[0].baseline.outcome, moved[0].history.outcome
-        before, now = (_best_award(side, side.outside) for side in sides)
-        if before == now:  # it gained or lost only the right to compete
-            before, now = (_best_award(side, ()) for side in sides)
+        before, now = map(_best_award, sides)
         # Of two awards with one threshold, it is the lower that a unit reaches or misses.
         for high, low in pairwise(self.rules.awards):
             is_told = low.code in {before, now} or any(high.code in s.granted for s in sides)
@@ -160,7 +156,7 @@ class SeasonMatter:
         if before == now and len({side.graded or side.grade for side in sides}) > 1:
             before, now = (side.graded or side.grade for side in sides)
         level = next((code for code in self._ladder if code in {before, now}), None)
-        return AwardShift(before, now, level, now in sides[1].granted, before in sides[0].outside)
+        return AwardShift(before, now, level, now in sides[1].granted)
 
     @cached_property
     def order(self) -> tuple[int, bool, int]:
@@ -174,8 +170,8 @@ class SeasonMatter:
         return [*self.rules.rank, *self.rules.grade_rank] if self.rules else []
 
 
-def _best_award(outcome: AwardOutcome, missed: Collection[str]) -> str | None:
-    within = (code for code in outcome.open if code not in missed and not outcome.left)
+def _best_award(outcome: AwardOutcome) -> str | None:
+    within = (code for code in outcome.open if code not in outcome.outside and not outcome.left)
     return next(iter((*outcome.granted, *within)), None)
 
 

@@ -25,7 +25,7 @@ class Stakes:
 
     def __init__(self, result: ClusterResult, units: Iterable[UnitRecord]) -> None:
         """Let the units compete with their present lines, also those of a review under way."""
-        self._result, self._rules = result, result.rules
+        self._result, self._rules = result.as_asked, result.rules
         self._entrants = {u.code: self._entrant(u, u.card.summing.uncut(u.lines)) for u in units}
 
     def thresholds(self, unit: UnitRecord) -> dict[Decimal, str]:
@@ -77,13 +77,14 @@ class Stakes:
         if unit.left:
             return Stake("NONE", "Đơn vị đã rời cụm, khối", without, None, tuple(figures))
         gains = unit.card.summing.uncut(unit.lines) > uncut
-        level: StakeLevel = "AWARD"
-        if mark is None:
-            level, says = self._moved(self._entrant(unit, uncut), gains=gains)
-        else:
+        level, says = self._moved(self._entrant(unit, uncut), gains=gains)
+        if mark is not None:
             figures.append(SignalFigure(name=f"Mốc {thresholds[mark]}", value=mark, part="MARK"))
             how = "Đạt" if gains else "Không còn đạt"
             says = f"{how} mốc {viet_whole(mark)} điểm: {thresholds[mark]}"
+            if level != "AWARD":
+                says += f"; không vì thế mà {'có' if gains else 'mất'} suất"
+            level = "AWARD"  # The right to compete is at stake even without a place.
         return Stake(level, says, without, mark, tuple(figures))
 
     def _moved(self, supposed: Entrant, *, gains: bool) -> tuple[StakeLevel, str]:

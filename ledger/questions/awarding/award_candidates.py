@@ -18,7 +18,7 @@ from ledger.questions.awarding.award_register import (
 )
 from ledger.questions.awarding.eligibility import Eligibility, VerdictView, eligibilities
 from ledger.questions.awarding.empty_places import empty_places
-from ledger.questions.awarding.place_views import PlaceOfUnit
+from ledger.questions.awarding.place_views import PlaceOfUnit, places_of_units
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import clusters_of
@@ -110,6 +110,11 @@ def candidates(
     found = []
     for code in [cluster] if cluster else clusters_of(ledger, season):
         rows = standings(ledger, season, code).rows
+        # Whoever nominates needs the full quotas; the standings have only the places asked for.
+        by_quota = {}
+        if any(row.place for row in rows):
+            result = cluster_result(ledger.reckoning(), season, code)
+            by_quota = places_of_units(result.placing, result.rules)
         placed = placed_awards(ledger, season, code, register.awards)
         has_nominated = any(row.unit in nominated for row in rows)
         empty = empty_places(ledger.reckoning(), season, code, rules) if has_nominated else {}
@@ -129,7 +134,7 @@ def candidates(
                     allowed=verdict.award if verdict else None,
                     verdict=verdict,
                     basis=basis,
-                    place=place.place,
+                    place=by_quota.get(place.unit),
                     by_place=tuple(one.level for one in placed if one.unit == place.unit),
                     free_place=_on_ladder((of for of in empty if place.unit in empty[of]), rules),
                     awaited=_awaited(award, verdict, rules) if award else None,

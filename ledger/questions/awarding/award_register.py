@@ -375,12 +375,20 @@ def _of_cluster(read: Reckoning, season: str, cluster: str, regulation: str) -> 
     )
 
 
+def register_row(
+    read: Reckoning, season: str, unit: str, level: str, regulation: str
+) -> AwardProgress | None:
+    """Return one row of the register; only the unit's cluster is worked out."""
+    _, awards = _of_cluster(read, season, homes(read, season).get(unit, NO_CLUSTER), regulation)
+    return next((row for row in awards if (row.unit, row.level) == (unit, level)), None)
+
+
 def dropped_because(
     read: Reckoning, season: str, unit: str, level: str, regulation: str
 ) -> str | None:
-    """Return `dropped` of one row of the register; only the unit's cluster is worked out."""
-    _, awards = _of_cluster(read, season, homes(read, season).get(unit, NO_CLUSTER), regulation)
-    return next((row.dropped for row in awards if (row.unit, row.level) == (unit, level)), None)
+    """Return `dropped` of that row."""
+    row = register_row(read, season, unit, level, regulation)
+    return row.dropped if row else None
 
 
 class _ClusterRegister:

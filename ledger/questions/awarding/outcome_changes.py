@@ -336,7 +336,8 @@ def before_and_now(
     def said(side: Baseline | OutcomeHistory) -> str:
         has, verbs = traits_of(side.outcome), defaultdict(list)
         shown = has & change | {t for t in has if t[0] in {"inside", "tied", "granted"}}
-        shown |= has & {("outside", code) for part, code in change if part == "granted"}
+        placeless = {"granted"} if side.outcome.inside or side.outcome.tied else {"granted", "open"}
+        shown |= has & {("outside", code) for part, code in change if part in placeless}
         for part, words in ({"granted": ""} | _HAVING if granted else _HAVING).items():
             names = grades if part in dict(_OF_GRADES) else awards
             if part in dict(shown):

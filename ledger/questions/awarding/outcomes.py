@@ -4,6 +4,7 @@ The season is replayed in the order of the journal, so each outcome is the one t
 a later declaration of error is an act like any other. After each act, of whatever kind, the
 cluster's result is asked again. A correction in place is one act of its maker, with its net effect.
 While a layer of a card is incomplete, the last complete one counts, as in the standings.
+All moments have today's ceilings (ADR 63): else the first nomination would take everybody's place.
 """
 
 from collections import defaultdict
@@ -17,6 +18,7 @@ from math import inf
 from operator import attrgetter, itemgetter
 from typing import Literal, NamedTuple, cast
 
+from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_rating import PartyRating
@@ -150,7 +152,7 @@ class OutcomeHistory:
 class KnownYear:
     """The results of a cluster, and of those that shared a member with it, by some events.
 
-    `streams` are, by unit, those that bear on its own case.
+    `streams` are, by unit, those that bear on its own case. `ceilings` are by cluster.
     """
 
     season: str
@@ -160,6 +162,7 @@ class KnownYear:
     histories: Histories = field(default_factory=dict)
     units: Mapping[str, MemberResult] = field(default_factory=dict)
     results: Sequence[ClusterResult] = ()
+    ceilings: Mapping[str, Mapping[str, int]] = field(default_factory=dict)
 
     def after(
         self, changed: Histories, cards: Mapping[str, CardDraft] | None = None
@@ -182,7 +185,7 @@ class KnownYear:
             results = [
                 ClusterResult(
                     cluster=c.code(1), rules=rules, guidance=guidance, units=units,
-                    members=places(c, year, self.on),
+                    members=places(c, year, self.on), ceilings=self.ceilings.get(c.code(1), {}),
                 )
                 for c in clusters
                 if c.council == year.council
@@ -274,7 +277,11 @@ def replayed_year(
     events = sorted((r for past in stored.values() for r in past), key=attrgetter("position"))
 
     of_cards = [r for r in events if Scorecard.owns(r.stream)]
-    replay = _Replay(KnownYear(season, on, read.regulations, streams))
+    known = KnownYear(season, on, read.regulations, streams)
+    if awards := {s: past for s, past in stored.items() if past and Award.owns(s)}:
+        today = known.after({s: stored[s] for s in shared} | awards).results
+        known = replace(known, ceilings={r.cluster: r.as_asked.ceilings for r in today})
+    replay = _Replay(known)
     if not of_cards:
         return ReplayedYear({}, {}, (), set(), replay.known)
     begins = of_cards[0].position if reviews else _end_of_reviews(of_cards)

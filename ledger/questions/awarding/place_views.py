@@ -20,6 +20,8 @@ class PlacesOfAward:
     name: str
     clause: str
     number: int | None = None
+    unasked: int = 0
+    """So many of them count for nobody, because fewer units were nominated."""
     inside: tuple[str, ...] = ()
     tie: str = "NONE"
     tied: tuple[str, ...] = ()
@@ -92,7 +94,8 @@ def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward
             level=award.code,
             name=award.name,
             clause=award.clause,
-            number=places.number,
+            number=None if places.number is None else places.number + places.unasked,
+            unasked=places.unasked,
             inside=places.inside,
             tie=places.state,
             tied=places.tied,
@@ -158,17 +161,27 @@ def why_outside(placing: Placing, unit: str, code: str) -> str:
     return f"{number}; đơn vị ngang điểm với đơn vị khác ở suất cuối và xếp sau {how}"
 
 
+def unasked_places(placing: Placing, code: str) -> str:
+    """Return in words how many places of an award nobody asked for."""
+    never = "chưa" if placing.may_grow else "không"
+    return f"{placing.awards[code].unasked} suất {never} có đơn vị được suy tôn"
+
+
 def _may_move(facts: Facts) -> bool:
     """Tell whether a unit's points are still to be settled; one that sent nothing may have none."""
     return facts.points_provisional and not (facts.no_self_score and facts.points is None)
 
 
 def is_provisional(placing: Placing) -> bool:
-    """Tell whether points that are not the council's, a missing fact or a tie may change places."""
+    """Tell whether unsettled points, a missing fact, a tie or a nomination may change places."""
     cases = (grounds.facts for grounds in placing.grounds.values())
-    return any(map(_may_move, cases)) or any(
-        not places.settled or any(_waits(placing, unit, code) for unit in places.inside)
-        for code, places in placing.awards.items()
+    return (
+        placing.may_grow
+        or any(map(_may_move, cases))
+        or any(
+            not places.settled or any(_waits(placing, unit, code) for unit in places.inside)
+            for code, places in placing.awards.items()
+        )
     )
 
 
@@ -181,10 +194,13 @@ def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
     if places.unnumbered:
         yield "xét theo thứ hạng, nhưng hướng dẫn hằng năm chưa giao số lượng"
         return
-    yield "không giới hạn số lượng" if places.number is None else f"có {places.number} suất"
+    quota = (places.number or 0) + places.unasked
+    yield "không giới hạn số lượng" if places.number is None else f"có {quota} suất"
+    if places.unasked:
+        yield unasked_places(placing, award.code)
     if places.inside:
         yield f"xét {', '.join(places.inside)}"
-    elif not places.contending:
+    elif not places.contending and (places.number or not places.unasked):
         yield "không có đơn vị nào" if places.settled else "chưa xác định được đơn vị"
     yield from _moved_up(placing, award.code, list(places.moved_up))
     yield from _tie(places)

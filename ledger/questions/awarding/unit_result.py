@@ -3,14 +3,17 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
-from typing import Any
+from typing import Any, Literal
 
 from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.scorecard import Layer
 from ledger.aggregates.season import Season
 from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.code_names import name_codes
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import Points
+from ledger.kernel.terms import LAYERS
+from ledger.kernel.values import Points, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_around
 from ledger.projections.rosters import MemberPlace, bearing_on, rosters
@@ -18,9 +21,20 @@ from ledger.questions.answer import Answer, CutView, Moment
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts_in
 from ledger.questions.awarding.obstacles import Contender, Obstacle
-from ledger.questions.awarding.place_views import grades_of_units, is_provisional
+from ledger.questions.awarding.place_views import grades_of_units, is_provisional, unasked_places
 from ledger.questions.awarding.result_steps import ResultStep, result_steps
 from ledger.questions.scoring.explanation import Explanation, explanation
+
+AwardStop = Literal["NOMINATION", "BALLOT", "PROPOSAL", "DECISION"]
+name_codes(
+    AwardStop,
+    {
+        "NOMINATION": "suy tôn",
+        "BALLOT": "bỏ phiếu",
+        "PROPOSAL": "đề nghị",
+        "DECISION": "quyết định",
+    },
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -38,10 +52,12 @@ class UnitResult(Answer):
     """A unit's result. Under a regulation without awards, grades stand in for them.
 
     `award` is what it was `granted`, or else stands to get; `by_rules` what its place gives it.
-    `wanted` is the next higher award. With all `obstacles` met and the rivals unchanged, the rules
-    would give it that; with one unmet they would not. `otherwise`: they give it that already, and
-    an authority decided otherwise. `open` tells ties and awaited facts. `taken_by` is the rival in
-    the last place. `says` is the answer and `has` what the unit gets; both follow the unit's name.
+    `wanted` is the next higher award; or the one that it holds without a place, if it asked for no
+    higher. With all `obstacles` met and the rivals unchanged, the rules would give it that; with
+    one unmet they would not. `otherwise`: they give it that already, and people chose otherwise.
+    `stopped_at` is the step towards it that the unit has not passed. `open` tells ties and awaited
+    facts. `taken_by` is the rival in the last place. `layer` is that of the `total`.
+    `says` is the answer and `has` what the unit gets; both follow the unit's name.
     """
 
     season: str
@@ -65,6 +81,8 @@ class UnitResult(Answer):
     taken_by: str | None = None
     steps: tuple[ResultStep, ...] = ()
     conflicts: tuple[GroundConflict, ...] = ()
+    layer: str | None = None
+    stopped_at: AwardStop | None = None
 
 
 def unit_result(
@@ -100,11 +118,12 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     rules = read.regulations.of(year, read.valid_on or date.max)
     home = result_around(read, season, unit, rules)
     result = home or result_among(read, season, NO_CLUSTER, [MemberPlace(unit, None)], rules)
-    own = _Standing(Contender(result, unit))
+    own = _Standing(Contender(result.as_asked, unit))
     fields = {
         "season": season, "unit": unit, "cluster": result.cluster or None, "regulation": rules.id,
         "total": result.scores[unit].figure, "granted": bool(own.granted),
         "conflicts": conflicts_in(read, season, [unit])[unit],
+        "layer": result.scores[unit].whole_layer,
     }  # fmt: skip
     if not home and any(unit in dict(of) for of in rosters(read, season, read.valid_on).values()):
         says = "đã rời cụm, khối nên không được xếp hạng, bình xét"
@@ -119,10 +138,13 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     claims = {
         "Ý kiến khác nhau về đơn vị chưa giải quyết xong" for m in pending if m and m.unit == unit
     }
+    says = own.says + own.ranked_by
     return fields | {
-        "rank": result.placing.ranks.get(unit) if home else None, "award": own.award,
+        "rank": own.among.placing.ranks.get(unit) if home else None, "award": own.award,
         "by_rules": own.by_rules, "wanted": own.wanted, "provisional": own.provisional,
-        "says": own.says, "has": own.has, "obstacles": own.obstacles, "otherwise": own.otherwise,
+        "says": says, "has": says if own.has == own.says else own.has,
+        "stopped_at": own.stop(own.wanted)[0], "obstacles": own.obstacles,
+        "otherwise": own.otherwise,
         "open": (*dict.fromkeys(own.open()), *claims),
         "remarks": (*own.remarks(),),
         "rivals": (*own.rivals(),), "taken_by": own.taken_by,
@@ -148,7 +170,14 @@ class _Standing:
         )
         self.is_scored = self.unit in among.placing.ranks
 
-        wanted = self.by_rules if self.denial else among.above(self.award)
+        is_passed_over = not self.granted and self.stop(self.by_rules)[0] in {
+            "NOMINATION",
+            "BALLOT",
+        }
+        wanted = self.by_rules if self.denial or is_passed_over else among.above(self.award)
+        self.undue = self._undue()
+        if self.undue and not (wanted and self.member.is_up_for(wanted)):
+            wanted = self.granted
         tied = next((code for code in among.ladder if code in self.ties), None)
         self.is_tied = bool(tied and not among.covers(self.award, tied))
         self.wanted = wanted = tied if self.is_tied else wanted
@@ -171,13 +200,58 @@ class _Standing:
     def _holders(self, code: str) -> list[str]:
         return [unit for unit, granted in self.grants.items() if granted == code]
 
-    def _denial(self, code: str) -> str:
-        """Return how an authority kept an award from the unit; empty if none has."""
-        if decision := self.member.award.decisions.get(code):
+    def _undue(self) -> str:
+        """Return why the rules do not give the unit what it was granted; empty if they do."""
+        held, among = self.granted, self.among
+        if not held or held not in (*self.rules.requestable, *self.rules.grade_rank):
+            return ""
+        if any(among.covers(code, held) for code in (self.by_rules, *self.ties)):
+            return ""
+        return " và ".join(dict.fromkeys(one.gist for one in among.obstacles(held)))
+
+    def _lost_ballot(self, code: str) -> str:
+        """Return which ballot on an award the unit lost; the council's overrides the cluster's."""
+        ballots = self.member.award.procedure.of(code).ballots
+        if council := ballots.get("COUNCIL"):
+            return "" if council[0] else "không đủ phiếu ở Hội đồng"
+        is_lost = "CLUSTER" in ballots and not (
+            ballots["CLUSTER"][0] or self.member.is_up_for(code)
+        )
+        return "không đủ phiếu ở cụm, khối" if is_lost else ""
+
+    def stop(self, code: str | None) -> tuple[AwardStop | None, str]:
+        """Return the step towards an award that the unit has not passed, and what happened there.
+
+        There are no words while the grantor has not decided on it.
+        """
+        award, result = self.member.award, self.among.result
+        if not (code and (rule := self.rules.award(code))) or award.granted(code):
+            return None, ""
+        if decision := award.decisions.get(code):
             verb = "không tặng" if decision.outcome == "REFUSED" else "chưa xét tặng"
-            return "quyết định tặng đã bị hủy" if decision.cancelled else f"đã có quyết định {verb}"
+            says = "quyết định tặng đã bị hủy" if decision.cancelled else f"đã có quyết định {verb}"
+            return "DECISION", says
+        if lost := self._lost_ballot(code):
+            return "BALLOT", lost
+        never = "không" if result.is_decided else "chưa"
+        as_high = [c for c in self.among.ladder if self.among.covers(c, code)]
+        is_up = any(map(self.member.is_up_for, as_high))
+        if code in result.asked and not is_up:
+            lower = award.nominated and f"cụm, khối chỉ suy tôn {self._name(award.nominated)}"
+            return "NOMINATION", lower or f"{never} được cụm, khối suy tôn"
+        is_due = is_up and "PROPOSED" in rule.before
+        is_due |= any(level == code for one in result.staying for _, level in one.award.proposals)
+        if (is_due or award.proposed) and award.proposed not in as_high:
+            lower = award.proposed and f"chỉ được đề nghị {self._name(award.proposed)}"
+            return "PROPOSAL", lower or f"{never} được đề nghị khen thưởng"
+        return "DECISION" if is_up or result.is_decided else None, ""
+
+    def _denial(self, code: str) -> str:
+        """Return what kept an award from the unit, once a decision has closed the way to it."""
         is_full = 0 < (self._number(code) or 0) <= len(self._holders(code))
-        return "đã có quyết định tặng hết số suất cho đơn vị khác" if is_full else ""
+        if is_full or code in self.member.award.decisions:
+            return self.stop(code)[1] or "đã có quyết định tặng hết số suất cho đơn vị khác"
+        return ""
 
     def _name(self, code: str) -> str:
         if self.rules.awards:
@@ -216,11 +290,39 @@ class _Standing:
     @property
     def _not(self) -> str:
         is_open = any(not self._denial(code) for code in self.ties)
+        if self.rules.awards and self.wanted:
+            verdict = self.among.placing.grounds[self.unit].verdict(self.wanted)
+            is_open |= "DEFERRED" in {verdict.headline, self.member.award.status(self.wanted)}
         return "chưa" if self.provisional or is_open or not self.is_scored else "không"
 
     @property
+    def ranked_by(self) -> str:
+        """Which total counts, if a review under way has led to another."""
+        score = self.member.score
+        if not (score.lacking and score.whole_layer) or score.figure is None:
+            return ""
+        card = self.member.card
+        if card.summing.total(card.figures(Layer.COUNCIL)) == score.figure:
+            return ""
+        layer = LAYERS[Layer(score.whole_layer).value]
+        return f"; xếp hạng theo {viet_whole(score.figure)} điểm {layer}"
+
+    @property
     def says(self) -> str:
-        """The answer in one line."""
+        """The answer in one line; an award that it holds against the rules comes first."""
+        if not (held := self.granted):
+            return self._why_no_more
+        undue = self.undue and f"theo số liệu hiện có thì {self.undue}"
+        doubts = (self._lost_ballot(held), undue if self.is_scored else "chưa có điểm")
+        if not any(doubts):
+            return self._why_no_more
+        verb = "tặng" if self.rules.awards else "xếp"
+        says = f"được {verb} {self._name(held)}, nhưng {' và '.join(filter(None, doubts))}"
+        wants_more = self.wanted and self.wanted != held and self.member.is_up_for(self.wanted)
+        return f"{says}; {self._why_no_more}" if wants_more else says
+
+    @property
+    def _why_no_more(self) -> str:
         if not (self.is_scored or self.granted):
             return "chưa có điểm"
         if self.wanted and self.is_tied:
@@ -228,7 +330,7 @@ class _Standing:
                 return f"ngang điểm ở suất cuối {self._name(self.wanted)}, nhưng {lost}"
             return f"đang chờ phân định suất {self._name(self.wanted)}"
         if self.wanted and self.otherwise:
-            instead = self._denial(self.wanted) if not self.granted else ""
+            instead = self.stop(self.wanted)[1] or self.denial
             verb = "tặng" if self.rules.awards else "xếp"
             instead = instead or f"được quyết định {verb} {self._name(str(self.granted))}"
             return f"{self._entitled(self.wanted)} theo quy định, nhưng {instead}"
@@ -243,6 +345,10 @@ class _Standing:
     def open(self) -> Iterator[str]:
         """Yield the ties and the awaited facts that can still change the result."""
         for code in self.ties:
+            if code in self.among.ladder and all(
+                self.among.covers(self.grants[u], code) for u in self.places[code].contending
+            ):
+                continue
             others = ", ".join(u for u in self.places[code].contending if u != self.unit)
             yield f"Chưa phân định suất {self._name(code)}{others and f' với {others}'}"
         for code in filter(None, (self.award, self.wanted)):
@@ -257,19 +363,9 @@ class _Standing:
     def remarks(self) -> Iterator[str]:
         """Yield where nominations and decisions differ from the rules, and what a bar costs."""
         among, award = self.among, self.member.award
-        is_due = any(
-            among.covers(c, self.granted) for c in (self.by_rules, *self.ties) if self.granted
-        )
-        if (
-            self.granted
-            and not is_due
-            and self.granted in (*self.rules.requestable, *self.rules.grade_rank)
-        ):
-            why = " và ".join(one.gist for one in among.obstacles(self.granted)) or "chưa có điểm"
-            yield f"Theo số liệu hiện có, đơn vị không đạt {self._name(self.granted)}: {why}"
         if self.unbarred and self.wanted and among.covers(self.unbarred, self.wanted):
             yield f"Nếu không vướng điều trên, đơn vị đủ điểm để được {self._name(self.unbarred)}"
-        if self.rules.awards and self.award and not self.granted:
+        if self.rules.awards and self.award and not (self.granted or self.otherwise):
             asked = award.proposed or award.nominated
             if asked and asked != self.award:
                 yield f"Mức đã {'đề nghị' if award.proposed else 'suy tôn'} là {self._name(asked)}"
@@ -277,6 +373,16 @@ class _Standing:
                 yield f"Quyết định tặng {self._name(self.award)} đã ghi chưa có tên đơn vị"
             elif not self.provisional:
                 yield "Chưa có quyết định tặng"
+        step, stopped = self.stop(self.wanted)
+        if stopped and self.obstacles and step in {"BALLOT", "DECISION"}:
+            yield f"{self._name(str(self.wanted))}: {stopped}"
+        elif stopped and self.obstacles and not self.award:
+            yield stopped[0].upper() + stopped[1:]
+        for code in (c for c in among.ladder if c in self.places and self.places[c].unasked):
+            is_eligible = self.is_scored and among.placing.grounds[self.unit].admits(code)
+            is_next = not self.wanted or among.covers(self.wanted, code)
+            if is_eligible and is_next and not among.covers(self.award, code):
+                yield f"{self._name(code)}: {unasked_places(among.placing, code)}"
 
     @property
     def _contested(self) -> list[str]:

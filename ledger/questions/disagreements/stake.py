@@ -20,6 +20,7 @@ from ledger.kernel.values import Points, Value, viet
 from ledger.questions.disagreements.disputed import RATED, outside_fact
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
 from ledger.questions.supposing.what_if import imagined
+from ledger.rulebook.placing import Placing
 
 CENT = Decimal("0.01")
 Case = Literal["BEST", "WORST"]
@@ -44,7 +45,7 @@ class Holding:
 class StakeBand:
     """The figures from `lowest` to `highest`, at which the same units get the same awards.
 
-    A disputed rating or document has two bands without figures: it stays, or it is changed.
+    A disputed rating, document or tie has two bands without figures: the unit loses, or wins.
     """
 
     label: str
@@ -82,7 +83,7 @@ class DisputeStake(Value):
     """What a decision would change. `awards` and `units` are those that hang on it, if any.
 
     `tips` are the lowest figures of all bands but the first. Without `suppositions`, nothing can
-    be computed: the matter is no figure, rating or document.
+    be computed: the matter is no figure, rating, document or open tie.
     """
 
     suppositions: tuple[StakeSupposition, ...] = ()
@@ -179,6 +180,17 @@ def stake_of(
             ends = (("nếu giữ nguyên", cluster), (label, changed))
             return tuple(StakeBand(label=says, holdings=holdings(of, lines)) for says, of in ends)
 
+    elif matter.kind == "RANKING" and (tied := _tied(cluster, matter.unit)):
+        unit = unit if unit in tied else tied[0]
+
+        def bands(lines: Lines) -> tuple[StakeBand, ...]:
+            return tuple(
+                StakeBand(
+                    label=says, holdings=_held(cluster, cluster.tie_broken(lines, unit, wins=wins))
+                )
+                for says, wins in (("nếu xếp sau", False), ("nếu được xếp trước", True))
+            )
+
     else:
         return DisputeStake(claims=claims)
     best = bands(cases["BEST"])
@@ -192,7 +204,17 @@ def stake_of(
 
 def holdings(cluster: SupposedCluster, lines: Lines) -> tuple[Holding, ...]:
     """Return who would get each award, the highest first, and then each grade."""
-    placing, rules = cluster.placing(lines), cluster.rules
+    return _held(cluster, cluster.placing(lines))
+
+
+def _tied(cluster: SupposedCluster, unit: str | None) -> list[str]:
+    """Return the units in open ties; with a unit, in its own."""
+    ties = (places.contending for places in cluster.result.placing.awards.values())
+    return [one for tied in ties if unit in {None, *tied} for one in tied]
+
+
+def _held(cluster: SupposedCluster, placing: Placing) -> tuple[Holding, ...]:
+    rules = cluster.rules
     awards = (
         Holding(
             award=code, name=rules.award_name(code), number=places.number,

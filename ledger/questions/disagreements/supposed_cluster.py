@@ -21,6 +21,8 @@ from ledger.rulebook.placing import Placing
 
 Lines = Mapping[tuple[str, str], Decimal]
 """Points by unit and criterion."""
+_HAIR = Decimal("1e-12")
+"""A share of the scale that parts equal totals and no others."""
 
 
 class SupposedCluster:
@@ -38,9 +40,10 @@ class SupposedCluster:
         self._read, self._season, self._coming, self._without = read, season, coming, without
         self.rules = read.regulations.of(read.state(Season, season), read.valid_on or date.max)
         read = read.supposing(coming, without) if coming or without else read
-        self.result = result_around(read, season, unit, self.rules) or result_among(
+        result = result_around(read, season, unit, self.rules) or result_among(
             read, season, NO_CLUSTER, [MemberPlace(unit, None)], self.rules
         )
+        self.result = result.as_asked
         self._members: dict[object, MemberResult] = {}
 
     def figure(self, unit: str | None, criterion: str | None) -> Decimal | None:
@@ -76,3 +79,20 @@ class SupposedCluster:
     def placing(self, lines: Lines) -> Placing:
         """Return the ranks, grades and awards that would follow."""
         return self.result.placing_with({u: self.member(u, lines).entrant for u, _ in lines})
+
+    def tie_broken(self, lines: Lines, unit: str, *, wins: bool) -> Placing:
+        """Return the same if a unit came first or last in its open tie; its rivals stay tied."""
+        placing, ahead = self.placing(lines), set[str]()
+        for places in placing.awards.values():
+            ahead |= {*places.inside}
+            if unit in places.contending:
+                break
+        else:
+            return placing
+        leads = dict.fromkeys(ahead, 2) | dict.fromkeys(places.contending, 0)
+        leads[unit] = 1 if wins else -1
+        entrants = {u: self.member(u, lines).entrant for u in placing.ranks}
+        for u, one in entrants.items():
+            lead = leads.get(u, -2) * _HAIR * (one.facts.scale or 1)
+            entrants[u] = one._replace(ranks_by=(one.ranks_by or 0) + lead)
+        return self.result.placing_with(entrants)

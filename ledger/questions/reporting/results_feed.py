@@ -3,6 +3,8 @@
 from collections.abc import Iterator
 from datetime import date
 
+from ledger.aggregates.scorecard import Layer
+from ledger.kernel.terms import LAYERS
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view
 from ledger.questions.awarding.unit_result import result_in
@@ -29,7 +31,7 @@ RESULTS = declare(
     number("rank", "Hạng trong cụm, khối"),
     text("granted", "Mã mức cao nhất đã có quyết định tặng; trống nếu chưa được tặng"),
     text("by_rules", "Mã mức mà đơn vị có suất theo quy định, dù đã được tặng hay chưa"),
-    text("wanted", "Mã mức cao hơn liền kề mà đơn vị chưa được"),
+    text("wanted", "Mã mức cao hơn liền kề mà đơn vị chưa được, hoặc mức đã tặng mà không có suất"),
     flag("lacks_points", "Chưa được mức đó vì thiếu điểm so với mốc hoặc với suất cuối"),
     flag("lacks_rating", "Chưa được mức đó vì xếp loại của tổ chức đảng"),
     flag("barred", "Chưa được mức đó vì điều khác, như kỷ luật, thanh tra, hạn chế"),
@@ -37,6 +39,13 @@ RESULTS = declare(
     flag("provisional", "Kết quả còn là tạm tính"),
     FeedColumn("says", "text", "Kết quả và lý do, như ở trang của đơn vị", personal=True),
     *OF_UNIT,
+    text("layer", "Mã lớp điểm của total và rank: lớp sau cùng đã chấm đủ"),
+    text("layer_name", "Tên lớp điểm đó"),
+    text(
+        "stopped_at",
+        "Bước mà đơn vị chưa qua để được mức wanted: NOMINATION là suy tôn, BALLOT là bỏ phiếu, "
+        "PROPOSAL là đề nghị, DECISION là quyết định",
+    ),
     present="says",
 )
 
@@ -61,4 +70,6 @@ def result_rows(
             "needed": next((f"{o.needed:.2f}" for o in result.obstacles if o.needed), None),
             "provisional": result.provisional, "says": result.says,
             **{column.name: unit[column.name] for column in OF_UNIT},
+            "layer": result.layer, "layer_name": result.layer and LAYERS[Layer(result.layer).value],
+            "stopped_at": result.stopped_at,
         }  # fmt: skip

@@ -110,7 +110,7 @@ def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster
     members, day = places(state, year, valid_on), year.within(valid_on or date.max)
     rules, placing = read.regulations.of(year, day), None
     if depends_on_cluster(rules):
-        placing = cluster_result(read, season, cluster, rules).placing
+        placing = cluster_result(read, season, cluster, rules).as_asked.placing
     scores = unit_scores(read, season, tuple(unit for unit, _ in members))
     rows = ranked(members, scores, member_names(read, members, day), rules, placing)
     return Standings(

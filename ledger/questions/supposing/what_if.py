@@ -342,17 +342,16 @@ def _outcomes(
 
     outcomes, clusters = {}, {}
     for cluster, members in rosters.items():
-        result, placing = result_among(read, season, cluster, members, rules), None
+        result, placing, full = result_among(read, season, cluster, members, rules), None, None
         if depends_on_cluster(rules):
             entrants = (one.entrant for one in result.staying)
-            placing = result.placing_with(
-                {e.unit: e._replace(facts=graded(e.facts)) for e in entrants}
-            )
+            supposed = {e.unit: e._replace(facts=graded(e.facts)) for e in entrants}
+            placing, full = result.as_asked.placing_with(supposed), result.placing_with(supposed)
         day = read.state(Season, season, undated=True).within(read.valid_on or date.max)
         rows = ranked(members, result.scores, member_names(read, members, day), rules, placing)
         clusters[cluster] = rows, places_of_awards(placing, rules) if placing else ()
         for row in (row for row in rows if not row.left_on):
-            outcomes[row.unit] = outcome(result.units[row.unit], row, placing)
+            outcomes[row.unit] = outcome(result.units[row.unit], row, full)
     others = own_results(read, season, (unit for unit in units if unit not in outcomes), rules)
     return _Outcomes(
         outcomes | {u: outcome(one, None, None) for u, one in others.items()}, clusters

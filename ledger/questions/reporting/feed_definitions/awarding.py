@@ -10,10 +10,11 @@ from psycopg import Connection
 from ledger.aggregates.award.procedure import FileState
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
+from ledger.kernel.events import EnteredInError
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import case, known_now
 from ledger.projections.past import Stood
-from ledger.questions.awarding.award_register import AwardStatus, dropped_because
+from ledger.questions.awarding.award_register import AwardStatus, register_row
 from ledger.questions.awarding.ground_conflicts import ConflictCode, ground_conflicts
 from ledger.questions.awarding.obstacles import AGAINST
 from ledger.questions.reporting.feed_definitions import surroundings as sql
@@ -134,11 +135,14 @@ def _add_progress(
 ) -> None:
     read = reckoning_on(ledger, connection, among)
     for row in rows:
-        why = None
-        if row["status"] == "NOMINATED":
-            rules = ledger.regulations.by_id(row["rules"])
-            why = dropped_because(read, row["season"], row["unit"], row["level"], rules.id)
-        row.update(dropped=bool(why), dropped_because=why)
+        rules = ledger.regulations.by_id(row["rules"])
+        award = row["status"] and register_row(
+            read, row["season"], row["unit"], row["level"], rules.id
+        )
+        why, faults = (award.dropped, award.faults) if award else (None, ())
+        row.update(dropped=bool(why), dropped_because=why, breaks_rules=bool(faults))
+        row["faults"] = "; ".join(fault.code for fault in faults) or None
+        row["faults_says"] = ". ".join(fault.says for fault in faults) or None
         row["waiting"] = not why and row["status"] not in _NOT_WAITING
         row["document_number"] = document_number(row["document"])
 
@@ -263,7 +267,11 @@ AWARDS = declare(
     text("headline", "Mã kết luận về điều kiện, ghi cùng bước gần nhất"),
     text("merited", "Mã hình thức khen thưởng có thể nhận theo kết luận đó"),
     points("points", "Tổng điểm khi có kết luận đó"),
-    flag("contradicts", "Quyết định trái với kết luận về điều kiện"),
+    flag(
+        "contradicts",
+        "Quyết định trái với kết luận về điều kiện lúc đó. Mọi điều chưa đúng quy định thì xem "
+        "breaks_rules và luồng findings",
+    ),
     flag("review_flagged", "Cần xem xét lại"),
     day("nominated_on", "Ngày cụm, khối suy tôn đúng mức này; trống nếu hạ từ mức khác xuống"),
     day("proposed_on", "Ngày Hội đồng trình"),
@@ -291,9 +299,12 @@ AWARDS = declare(
     flag("waiting", "Đang xét: chưa tặng, chưa bị từ chối, hủy, thay hay dừng lại"),
     flag("dropped", "Đã suy tôn nhưng dừng lại; status vẫn là NOMINATED"),
     text("dropped_because", "Lý do dừng lại"),
+    flag("breaks_rules", "Chưa đúng quy định về điều kiện, số lượng hoặc thủ tục"),
+    text("faults", "Mã những điều chưa đúng, cách nhau bằng dấu chấm phẩy"),
+    text("faults_says", "Những điều đó, như ở trang khen thưởng"),
     DELETED,
     present="status",
-    # Whether a nomination is dropped depends on the rivals, so it moves with them.
+    # Faults and dropped nominations depend on the rivals, and a ballot's on other head counts.
     select=f"""{sql.PLACED}, rivals as materialized (
         select season, cluster, max(s.position) as moved
         from {{at}}score s join placed p using (season, unit) group by 1, 2
@@ -306,17 +317,24 @@ AWARDS = declare(
           union all select split_part(originator_id, '/', 2), notification_id
           from {sql.events_of("guidance")}
         ) x where {sql.in_season("x")} group by season
+      ), counts as materialized (
+        select n.season, max(x.position) as moved from {{at}}season n join (
+          select split_part(originator_id, '/', 2) as season, notification_id as position, topic
+          from {sql.events_of("meeting")}
+          union all select split_part(originator_id, '/', 2), notification_id, ''
+          from {sql.events_of("dispute")}
+        ) x on x.season = n.season or x.topic = '{EnteredInError.topic}' group by 1
       )
       select a.season, a.unit, level, status, authority, headline, merited, points, contradicts,
         review_flagged, nominated_on, proposed_on, decided_on, cancelled_on, document, ballot_met,
         standards_met, published_from, published_to, file, file_on, file_late, returned_on,
-        greatest(a.position, s.position, p.moved,
-          case status when 'NOMINATED' then greatest(r.moved, t.moved) end) as position,
+        greatest(a.position, s.position, p.moved, r.moved, t.moved,
+          case when ballot_met is not null then c.moved end) as position,
         {WHOLE} as points_now, {sql.OF_UNIT}
       from {{at}}award a left join {{at}}score s on s.season = a.season and s.unit = a.unit
       left join placed p on p.season = a.season and p.unit = a.unit
       left join rivals r on r.season = a.season and r.cluster = p.cluster
-      left join steps t on t.season = a.season
+      left join steps t on t.season = a.season left join counts c on c.season = a.season
       where {sql.in_season("a")} and {sql.WANTED}""",
     fill=_add_progress,
 )

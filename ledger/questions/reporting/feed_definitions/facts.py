@@ -6,9 +6,11 @@ from typing import Any
 
 from psycopg import Connection
 
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
 from ledger.projections.versions import FactVersions
+from ledger.questions.answer import documents_of
 from ledger.questions.reporting.feed_definitions import surroundings as sql
 from ledger.questions.reporting.feed_definitions.changes import event_columns, name_author
 from ledger.questions.reporting.feed_definitions.declaration import (
@@ -20,6 +22,7 @@ from ledger.questions.reporting.feed_definitions.declaration import (
     Selected,
     day,
     declare,
+    flag,
     number,
     points,
     text,
@@ -75,6 +78,7 @@ def _add_facts(
             if facts.get("unsent"):  # the reviewer scored for a unit that sent nothing
                 row["kind"] = kind = "ADJUSTMENT"
             level = facts.get("level") or facts.get("after")
+            moves = lines_set(recorded.facts) if kind == "ADJUSTMENT" else ()
             row.update(
                 event_columns(ledger, recorded, versions.typed(recorded), row["unit"]),
                 self_total=facts["total"] if kind == "SELF_SCORE" else None,
@@ -82,6 +86,8 @@ def _add_facts(
                 level=level if kind in {"NOMINATION", "AWARD"} else None,
                 outcome=facts.get("outcome", "CANCELLED") if kind == "AWARD" else None,
                 typist=row["body"], typist_name=row["body_name"],
+                changed_points=any(move.before not in {None, move.after} for move in moves),
+                cites_document=bool(recorded.source or documents_of(recorded.facts)),
             )  # fmt: skip
             name_author(row)
 
@@ -113,6 +119,8 @@ FACTS = declare(
     text("corrected_by", "Mã nơi sửa chính việc này lần cuối"),
     *OF_UNIT,
     POSITION,
+    flag("changed_points", "Việc này làm đổi điểm đã có; chấm mà giữ nguyên điểm thì không"),
+    flag("cites_document", "Có dẫn văn bản, kể cả văn bản không có số"),
     DELETED,
     present="kind",
     # Events before `begun` are looked at only if something around them has moved.
