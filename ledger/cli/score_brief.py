@@ -85,7 +85,7 @@ def _posting_said(row: PostingView, source: str) -> str:
     effect = "" if row.effect == row.amount else f" (tính vào tổng {signed(row.effect)})"
     said = [
         (row.author and source) or f"{row.kind_name}, {viet_day(row.on)}",
-        row.entered_on and f"ghi sổ ngày {viet_day(row.entered_on)}",
+        f"ghi sổ ngày {viet_day(row.entered_on)}" if row.entered_on else "",
         row.reason and f"«{row.reason}»",
         *(paper.printed for paper in row.documents),
         *row.reprimands,
