@@ -72,7 +72,7 @@ def on_line(card, code):
     opening = [lambda c: c.open_review()] if card.stage == "SUBMITTED" else []
     ending = [*opening, lambda c: c.complete_review()] if opening or card.stage == "REVIEW" else []
     why = {"seen": seen, "reason": "thiếu", "documents": [MINUTES]}
-    yield *opening, lambda c: c.score(code, now - 3, scored_by="HEAD", reason="thiếu")
+    yield *opening, lambda c: c.score(code, c.own[code] - 3, scored_by="HEAD", reason="thiếu")
     yield *opening, lambda c: c.adjust(code, now - 10, **why)
     yield *ending, lambda c: c.adjust(code, now - 10, meeting="meeting/2024/TB-1", **why)
     yield *opening, apply(now - 5, seen, code, code)
