@@ -3,7 +3,6 @@
 import re
 from typing import Final
 
-from api.pages.awarding.place_words import place_gist
 from api.pages.scoring.timeline import gist, paper_number
 from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.aggregates.scorecard import (
@@ -44,7 +43,6 @@ __all__ = [
     "layer_names",
     "layers_under",
     "paper_number",
-    "place_gist",
     "verdict_tone",
     "verdict_words",
 ]

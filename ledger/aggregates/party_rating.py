@@ -87,7 +87,9 @@ class PartyRatingRecorded(
     evaluator: Evaluator | None = None
 
     def prevails_over(self, other: Event, replaced: Event | None) -> bool:
-        """Tell whether it is official, and the other event is about a provisional rating."""
+        """Tell whether it is official, and the other event gave or cancelled a provisional one."""
+        if type(other) is PartyRatingRevised:
+            return False
         rated = replaced if type(other) is PartyRatingCancelled else other
         return self.status == "OFFICIAL" and getattr(rated, "status", None) == "PROVISIONAL"
 

@@ -90,6 +90,7 @@ def _posting_said(row: PostingView, source: str) -> str:
         *(paper.printed for paper in row.documents),
         *row.reprimands,
         *(f"văn bản phê bình đã thu hồi ngày {viet_day(one.on)}" for one in row.withdrawals),
+        *(one.says for one in row.amendments),
     ]
     return f"{size:>8}  {what}{effect} → {viet(row.total)}\n{'':10}{'; '.join(filter(None, said))}"
 

@@ -201,3 +201,5 @@ Conflict = Literal["OWN_UNIT"]
 name_codes(Conflict, {"OWN_UNIT": "người quyết định thuộc chính đơn vị"})
 Conflicted = Annotated[Conflict | None, Called("Xung đột lợi ích")]
 """OWN_UNIT if someone acts on a matter of their own unit; accepted, but always shown (R-12)."""
+FromMinutes = Annotated[Literal[True] | None, Called("Theo biên bản cuộc họp")]
+"""A meeting did it that the ledger has no record of, because the regulation has no such meeting."""

@@ -234,7 +234,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
         author = _by(by["person"], fields["on_behalf_of"], role, fields["regulation"])
         fields["represented"], fields["represented_name"] = author.role, author.role_name
     fields["conflict"] = own["conflict"] if conflict else None
-    fields["by_meeting"] = bool(own.get(meeting))
+    fields["by_meeting"] = bool(own.get("by_meeting") or (meeting and own["meeting"]))
     fields["voided_by"] = voided_by
     return fields
 
@@ -279,8 +279,8 @@ class _Shape(NamedTuple):
     reason: str | None
     papers: tuple[str, ...]
     conflict: bool
-    meeting: str
-    """The field that is set if a meeting acted. Other kinds name a meeting only as the place."""
+    meeting: bool
+    """Whether the meeting that it names acted. Other kinds name a meeting only as the place."""
 
 
 @cache
@@ -290,7 +290,7 @@ def _shape(kind: type[Event]) -> _Shape:
         next(iter(fields_with(kind, STATED)), None),
         tuple(dict.fromkeys([*fields_with(kind, BASIS), *papers])),
         "conflict" in kind.model_fields,
-        "meeting" if kind in {ScoresAgreed, AwardNominated} else "by_meeting",
+        kind in {ScoresAgreed, AwardNominated},
     )
 
 

@@ -487,3 +487,10 @@ def test_a_grant_whose_day_is_corrected_past_a_prosecution_is_against_the_rules(
         office, date(2025, 6, 20)
     )
     assert "AGAINST_RULES" in on_awards(office)
+
+
+def test_an_official_rating_does_not_overrule_a_later_revision(office):
+    rate("GOOD", status="PROVISIONAL").put(office, dec(1))
+    revised = revise("GOOD", "COMPLETED").put(office, dec(20)).position
+    with pytest.raises(Refused, match=f"sự kiện số {revised}"):
+        rate("EXCELLENT", seen="COMPLETED").put(office, dec(10))

@@ -109,7 +109,7 @@ def test_a_meetings_figure_is_a_conflict_only_if_it_raises_the_chair(commune):
     assert lowered.author.role_name.startswith("Cuộc họp, chủ trì là")
     act = map(event_view, commune.journal.with_its_act(commune.journal.at(lowered.position)))
     theirs = {v.topic.split(".")[1] for v in act if v.author.role_name == lowered.author.role_name}
-    assert theirs == {"criterion-adjusted"}  # its agreement and nomination name no meeting
+    assert theirs == {"criterion-adjusted", "scores-agreed", "nominated"}
 
     correct(commune, "scorecard.adjust", lowered.position, seen="49", points="50")
     raised = adjusted(commune, "THCSTK")[0].facts

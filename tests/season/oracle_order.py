@@ -65,7 +65,12 @@ def overrules(known: list[Fact], fact: Fact) -> bool:
         later = sorted((f for f in said if day(f) > day(fact)), key=day)
         if fact["what"] == "rated" and fact["status"] == "OFFICIAL":
             ended = {f["at"]: was.get("status") for was, f in pairwise(said)}
-            later = [f for f in later if f.get("status", ended.get(f["at"])) != "PROVISIONAL"]
+            later = [
+                f
+                for f in later
+                if f["what"] == "rating revised"
+                or f.get("status", ended.get(f["at"])) != "PROVISIONAL"
+            ]
         if later and all(answers(f)[question] != answer for f in (said[-1], later[-1])):
             return True
     return False

@@ -9,7 +9,6 @@ from decimal import ROUND_CEILING, ROUND_FLOOR, Decimal
 from functools import lru_cache
 from typing import NamedTuple
 
-from api.pages.awarding.place_words import is_tied
 from api.pages.short_names import short_names
 from ledger.kernel.values import SCALE, viet
 from ledger.questions.scoring.season_overview import is_past
@@ -103,7 +102,7 @@ class Dot(NamedTuple):
     @property
     def tied(self) -> bool:
         """Whether it has no award yet, and one waits for a tie to be broken."""
-        return bool(self.row.place and not self.placed and is_tied(self.row.place.says))
+        return bool(self.row.place and not self.placed and self.row.place.tied)
 
 
 class DotRow(NamedTuple):

@@ -127,7 +127,7 @@ class SeasonMatter:
         if not event or event.corrects or unit_of(event) not in self.units[:1]:
             return Decimal(0)
         together = self.remarks[0].events if self.remarks[0].source == "outcome" else [event]
-        own = (r for r in together if (r.stream, r.author) == (event.stream, event.author))
+        own = (r for r in together if (r.stream, r.whose) == (event.stream, event.whose))
         moves = (
             m.after - m.before for r in own for m in lines_set(r.facts) if m.before is not None
         )
@@ -138,7 +138,7 @@ class SeasonMatter:
         """The body whose act that is; empty without one."""
         if self.remarks[0].source == "override":
             return str(self.remarks[0].item.by.body)
-        return self.event.author.body if self.event else ""
+        return (self.event and self.event.whose) or ""
 
     @cached_property
     def shift(self) -> AwardShift | None:

@@ -148,6 +148,7 @@ def nominate(
             verdict=verdict,
             document=document,
             conflict=conflict(desk, unit),
+            by_meeting=desk.by_meeting,
             rules=desk.scope.rules,
         ),
         relies_on={held.stream: held.version, **relies_on} if held else relies_on,

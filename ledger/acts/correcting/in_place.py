@@ -190,7 +190,8 @@ def _must_keep_the_order(ledger: Ledger, past: Past) -> None:
 def _by_meeting(wrong: Steps, *, whole: bool) -> bool | None:
     """Tell whether an entry's figures stay a meeting's; None if the corrected table is to say."""
     facts = [r.facts for r in wrong if r.author.role is not Role.MEMBER]
-    marks = [one.by_meeting for one in facts if hasattr(one, "by_meeting")]
+    marking = [one for one in facts if hasattr(one, "by_meeting")]
+    marks = [one.by_meeting for one in marking if one.by_meeting or not one.settles]
     has_met = any(type(one) in {MeetingHeld, ScoresAgreed} for one in facts)
     # Older ledgers have minutes without the mark; a correction must not change their author.
     return None if not marks or (whole and any(marks) == has_met) else any(marks)

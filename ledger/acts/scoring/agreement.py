@@ -99,6 +99,7 @@ def agree(
                 rules=desk.scope.rules,
                 unsettled=agreed.unsettled,
                 document=document,
+                by_meeting=desk.by_meeting,
             )
 
         stream = CARD.format(season=season, unit=agreed.unit)

@@ -228,6 +228,7 @@ class Award(
         document: DocumentRef | None = None,
         conflict: Conflicted = None,
         rules: Regulation | None = None,
+        by_meeting: bool | None = None,
     ) -> AwardNominated:
         """Nominate the unit at a meeting with a quorum, in place of any earlier nomination.
 
@@ -260,6 +261,7 @@ class Award(
             and not only_lowered(level, verdict, said),
             document=document,
             conflict=conflict,
+            by_meeting=True if by_meeting and not meeting else None,
             beside=True if rules and level in rules.titles else None,
             wording=said.stored(level, *verdict.awards),
         )

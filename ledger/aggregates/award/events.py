@@ -22,7 +22,15 @@ from ledger.kernel.dependence import AT_ITS_MEETING, mentions, steps
 from ledger.kernel.events import StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.setting import Sets
-from ledger.kernel.terms import BecauseOf, Conflicted, DecidedAt, Document, Layer, MeetingNamed
+from ledger.kernel.terms import (
+    BecauseOf,
+    Conflicted,
+    DecidedAt,
+    Document,
+    FromMinutes,
+    Layer,
+    MeetingNamed,
+)
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Points, Position, Text, Value, viet
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, Headline
@@ -109,7 +117,7 @@ class AwardNominated(
     identity = ("level",)
     sets = (Sets("nomination", of="own_title", to="level"),)
     rests_on = (AT_ITS_MEETING, mentions("award.nominated", same=()))
-    as_known = ("verdict", "contradicts", "wording")
+    as_known = ("verdict", "contradicts", "wording", "by_meeting")
 
     level: NominatedLevel
     meeting: MeetingNamed | None = None
@@ -118,6 +126,7 @@ class AwardNominated(
     document: Document | None = None
     conflict: Conflicted = None
     beside: Annotated[bool | None, Called("Danh hiệu xét riêng")] = None
+    by_meeting: FromMinutes = None
 
     @property
     def own_title(self) -> Level | None:

@@ -39,6 +39,7 @@ from ledger.kernel.terms import (
     DisputeNamed,
     Document,
     Documents,
+    FromMinutes,
     MaxPoints,
     MeetingNamed,
     NotifiedOf,
@@ -678,12 +679,14 @@ class ScoresAgreed(
     sets = ()
     rests_on = (AT_ITS_MEETING, ON_THE_SELF_SCORE, *steps(*follows))
     goes_by_total = "AGREED"
+    as_known = ("by_meeting",)
 
     meeting: MeetingNamed | None = None
     total: TotalPoints | None = None
     lacking: Lacking = ()
     unsettled: Unsettled = ()
     document: Document | None = None
+    by_meeting: FromMinutes = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""

@@ -256,6 +256,7 @@ class Scorecard(
         document: DocumentRef | None = None,
         rules: Regulation | None = None,
         quorum_of: tuple[int, int] | None = None,
+        by_meeting: bool | None = None,
     ) -> ScoresAgreed:
         """Agree the card at a preparatory meeting with a quorum (A.I.3); this locks it."""
         if self.stage is CardStage.AGREED or self.stage is CardStage.VERIFIED:
@@ -285,6 +286,7 @@ class Scorecard(
             total=sum_,
             lacking=lacking,
             unsettled=tuple(unsettled),
+            by_meeting=True if by_meeting and not meeting else None,
             document=document,
         )
 

@@ -32,13 +32,16 @@ class PlacesOfAward:
 class PlaceOfUnit:
     """What a unit's place in its cluster gives it: an award, and any titles beside it.
 
-    `provisional`: points, facts or a tie in the cluster can still change it.
+    `provisional`: points, facts or a tie in the cluster can still change it. `tied`: its own
+    award waits for a tie. `gist` is `says` without the rank, the rivals and the awards missed.
     """
 
     rank: int | None = None
     awards: tuple[str, ...] = ()
     provisional: bool
     says: str
+    tied: bool = False
+    gist: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -119,6 +122,8 @@ def places_of_units(
             awards=tuple(code for code, places in placing.awards.items() if unit in places.inside),
             provisional=provisional,
             says=_about_unit(placing, rules, unit),
+            tied=any(unit in places.contending for places in placing.awards.values()),
+            gist=_about_unit(placing, rules, unit, brief=True),
         )
         for unit in units or placing.grounds
     }
@@ -232,21 +237,30 @@ def _why_out(placing: Placing, unit: str, code: str) -> str:
     return "bị hạ mức" if unit in placing.lowered else "không đủ điều kiện"
 
 
-def _about_unit(placing: Placing, rules: Regulation, unit: str) -> str:
+def _about_unit(placing: Placing, rules: Regulation, unit: str, *, brief: bool = False) -> str:
     """Return a unit's place and what follows from it, such as «Đứng thứ 2, được xét Cờ»."""
     if unit not in placing.ranks:
         return "Chưa có điểm nên chưa xếp hạng"
-    said = list(_chances(placing, rules, unit)) or [_why_out(placing, unit, rules.awards[0].code)]
+    said = list(_chances(placing, rules, unit, brief=brief)) or [
+        _why_out(placing, unit, rules.awards[0].code)
+    ]
     instead = [
         other for p in placing.awards.values() for other, out in p.moved_up.items() if unit in out
     ]
     said += [f"{', '.join(dict.fromkeys(instead))} được xét thay"] if instead else []
+    if brief:
+        return "; ".join(said)
     by = " theo phần trăm thang điểm" if placing.in_per_cent else ""
     return f"Đứng thứ {placing.ranks[unit]}{by}, {'; '.join(said)}"
 
 
-def _chances(placing: Placing, rules: Regulation, unit: str) -> Iterator[str]:
+def _chances(  # noqa: C901 — one branch for each wording
+    placing: Placing, rules: Regulation, unit: str, *, brief: bool
+) -> Iterator[str]:
     """Yield what a unit gets or may get; if that is no award, for which it only lacks a place."""
+    may = [a.name for a in rules.awards if unit in placing.awards[a.code].contending]
+    if brief and may:
+        yield f"có thể được xét {', '.join(may)}; ngang nhau, chờ phân định"
     if first := placing.lowered.get(unit):
         yield f"bị hạ mức từ {rules.award_name(first)}"
     has_award = bool(first)
@@ -259,13 +273,16 @@ def _chances(placing: Placing, rules: Regulation, unit: str) -> Iterator[str]:
             yield from _moved_up(placing, code, [unit])
             has_award |= not award.beside
         elif unit in places.contending:
-            yield f"có thể được xét {name}"
+            yield from () if brief else [f"có thể được xét {name}"]
         elif placing.grounds[unit].admits(code) and not award.lowered_only:
             if places.unnumbered and (award.beside or not has_award):
                 yield f"{award.name} chưa được giao số lượng"
             elif places.settled or places.inside or places.contending:
                 missed.append((award, name))
-        if unit in (places.contending or places.tied):
+        if unit in (places.contending or places.tied) and not (brief and places.contending):
             yield from _tie(places)
     if names := [name for award, name in missed if award.beside or not has_award]:
-        yield f"ngoài số lượng {', '.join(names)}"
+        if not brief:
+            yield f"ngoài số lượng {', '.join(names)}"
+        elif not (may or any(unit in places.inside for places in placing.awards.values())):
+            yield "ngoài số lượng được xét"

@@ -63,7 +63,9 @@ def result_steps(
     bars = {position for one in obstacles for position in one.positions[-1:]}
     others: dict[int, str | None] = {}
     if cluster:
-        others |= _barred_above(cluster_result(read, card.season, cluster).placing, card.unit)
+        others |= _barred_above(
+            cluster_result(read, card.season, cluster).as_asked.placing, card.unit
+        )
         others |= _moved_by_others(read, card.season, cluster, card.unit)
     moves = [*_moves(card, dict(_deciding(read, card, cluster, obstacles)))]
     positions = {*bars, *others, *_decisions(read, card.season, card.unit)}

@@ -337,10 +337,21 @@ class _Standing:
         if not (self.wanted and self.obstacles):
             return self.has
         why = " và ".join(dict.fromkeys(one.gist for one in self.obstacles))
+        if self._is_passed_by_lower and (stopped := self.stop(self.wanted)[1]):
+            why = f"{stopped}; nếu xét theo thứ hạng thì cũng {why}"
         is_barred = self.rules.awards and self.unbarred and not self.award
         return (
             f"{self._not} được {'khen thưởng' if is_barred else self._name(self.wanted)} vì {why}"
         )
+
+    @property
+    def _is_passed_by_lower(self) -> bool:
+        """Whether it lacks only a place, though a unit of a lower rank was granted that award."""
+        ranks = self.among.placing.ranks
+        if any(one.kind != "POINTS" or one.threshold for one in self.obstacles):
+            return False
+        holders = self._holders(str(self.wanted)) if self.is_scored else ()
+        return any(ranks.get(unit, 0) > ranks[self.unit] for unit in holders)
 
     def open(self) -> Iterator[str]:
         """Yield the ties and the awaited facts that can still change the result."""
@@ -376,13 +387,22 @@ class _Standing:
         step, stopped = self.stop(self.wanted)
         if stopped and self.obstacles and step in {"BALLOT", "DECISION"}:
             yield f"{self._name(str(self.wanted))}: {stopped}"
-        elif stopped and self.obstacles and not self.award:
+        elif stopped and self.obstacles:
             yield stopped[0].upper() + stopped[1:]
+        yield from self._over_quota()
         for code in (c for c in among.ladder if c in self.places and self.places[c].unasked):
             is_eligible = self.is_scored and among.placing.grounds[self.unit].admits(code)
             is_next = not self.wanted or among.covers(self.wanted, code)
             if is_eligible and is_next and not among.covers(self.award, code):
                 yield f"{self._name(code)}: {unasked_places(among.placing, code)}"
+
+    def _over_quota(self) -> Iterator[str]:
+        held = self.granted
+        if held in self.ties and (many := len(self._holders(held))) > (self._number(held) or many):
+            yield (
+                f"{self._name(held)} đã tặng cho {many} đơn vị, trong khi có {self._number(held)} "
+                "suất; đơn vị ngang điểm ở suất cuối"
+            )
 
     @property
     def _contested(self) -> list[str]:

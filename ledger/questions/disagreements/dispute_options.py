@@ -51,6 +51,7 @@ class FigureOption:
     rank: int | None = None
     award: str | None = None
     says: str = ""
+    gist: str = ""
     refused: str | None = None
     shifts: tuple[Shift, ...] = ()
 
@@ -66,6 +67,7 @@ class DisputeOptions(Value):
     options: tuple[FigureOption, ...] = ()
     award: str | None = None
     says: str = ""
+    gist: str = ""
     hindrances: tuple[EligibilityFindingView, ...] = ()
     counted: tuple[SetLine, ...] = ()
 
@@ -105,7 +107,7 @@ def options_in(
     criterion, now = matter.criterion or "", _Case(cluster, unit, {})
     if (standing := cluster.figure(unit, criterion)) is None:
         hindering = _hindrances([now]) if matter.kind == "ELIGIBILITY" else ()
-        return DisputeOptions(award=now.award, says=now.says, hindrances=hindering)
+        return DisputeOptions(award=now.award, says=now.says, gist=now.gist, hindrances=hindering)
     reasons: dict[Decimal, list[str]] = {}
     for figure, why in (*figures_spoken_of(dispute, standing), (tried, "mức thử thêm")):
         if figure is not None:
@@ -126,6 +128,7 @@ def options_in(
         options.append(
             FigureOption(
                 points=points, why=tuple(whys), total=case.member.score.figure, says=case.says,
+                gist=case.gist,
                 rank=case.placing.ranks.get(unit), award=case.award, shifts=tuple(shifts),
             )
         )  # fmt: skip
@@ -133,6 +136,7 @@ def options_in(
         options=tuple(options),
         award=now.award,
         says=now.says,
+        gist=now.gist,
         hindrances=_hindrances(cases or [now]),
         counted=tuple(
             SetLine(kind="SET_LINE", unit=of, criterion=line, points=points)
@@ -153,8 +157,9 @@ class _Case:
         )
         self.findings = [f for one in verdicts for f in one.findings if f.effect in _HINDERS]
         self.award: str | None = next(iter(_awards(placing, unit)), None)
+        self.gist = ""
         if place := places_of_units(placing, rules, [unit]).get(unit):
-            self.says = place.says
+            self.says, self.gist = place.says, place.gist
         elif not verdicts:
             grade = grades_of_units(placing, rules).get(unit)
             self.says = f"xếp loại: {grade.says}" if grade else ""
