@@ -96,6 +96,8 @@ class EligibilityFinding(NamedTuple):
     says: str
     fact: str
     positions: Positions = ()
+    gist: str = ""
+    """A shorter wording that follows the unit's name, where there is one."""
 
 
 class CaseVerdict(NamedTuple):
@@ -550,8 +552,9 @@ class UnitGrounds:
             clause = rules.cite(PARTY_CONDITION) if own else wanted.clause
             if _PARTY_RANK[rating] > _PARTY_RANK[least]:
                 has, asked = rules.party_names[rating], rules.party_names[least]
-                says = f"Tổ chức đảng xếp loại «{has}»; {wanted.name} đòi hỏi «{asked}»"
-                found.append(self._about_party("R-17", clause, "UNMET", says))
+                gist = f"Tổ chức đảng xếp loại «{has}»"
+                says = f"{gist}; {wanted.name} đòi hỏi «{asked}»"
+                found.append(self._about_party("R-17", clause, "UNMET", says, gist))
             if self._rater:
                 says = f"Tổ chức đảng do {self._rater} xếp loại"
                 finding = self._about_party("R-17", clause, "UNMET", says)
@@ -566,13 +569,15 @@ class UnitGrounds:
                 says = f"{wanted.name} đòi hỏi có {rules.awards[rules.rank[code]].name} cùng năm"
                 yield EligibilityFinding(None, wanted.clause, "AWARD", "UNMET", says, "requested")
                 continue
-            says = f"{wanted.name} đòi hỏi loại «{rules.grades[rules.grade_rank[code]].name}»"
+            says = gist = (
+                f"{wanted.name} đòi hỏi loại «{rules.grades[rules.grade_rank[code]].name}»"
+            )
             decided = facts.grade in rules.grade_rank
             if (held := self._grade_held(self._limits)) is not None:
                 how = "được xếp loại" if decided else "tính ra không quá loại"
                 says += f"; đơn vị {how} «{rules.grades[held].name}»"
             yield EligibilityFinding(
-                None, wanted.clause, "GRADE", "UNMET", says, "grade", facts.grade_positions
+                None, wanted.clause, "GRADE", "UNMET", says, "grade", facts.grade_positions, gist
             )
             if not decided:
                 yield from (f for f in self.grade().findings if f.effect == "UNMET")
@@ -589,10 +594,12 @@ class UnitGrounds:
         return EligibilityFinding(rule, clause, "SCORE", effect, says, fact, positions)
 
     def _about_party(
-        self, rule: str, clause: str | None, effect: Effect, says: str
+        self, rule: str, clause: str | None, effect: Effect, says: str, gist: str = ""
     ) -> EligibilityFinding:
         read, at = rule if self._shipped else None, self.facts.party_positions
-        return EligibilityFinding(read, clause, "PARTY_RATING", effect, says, "party_rating", at)
+        return EligibilityFinding(
+            read, clause, "PARTY_RATING", effect, says, "party_rating", at, gist
+        )
 
     def _sets(self, ceiling: str | None, *, excludes: bool = False, steps: int = 0) -> _Limits:
         award, grade = (of.get(ceiling or "", 0) for of in (self.rules.rank, self.rules.grade_rank))
@@ -665,7 +672,9 @@ class UnitGrounds:
                 says += f"; {exception.authority} chấp thuận ngoại lệ ({exception.document})"
                 positions = (*positions, *exception.positions)  # noqa: PLW2901 — read on, not written
             self._add(
-                self._finding("R-21", rule.clause, rule.ground, effect, says, fact, positions)
+                self._finding(
+                    "R-21", rule.clause, rule.ground, effect, says, fact, positions, rule.name
+                )
             )
 
     def _matters(self) -> None:
@@ -678,7 +687,9 @@ class UnitGrounds:
             elif violation is None and rule is not None:
                 says = f"Đơn vị {rule.name}"
                 self._add(
-                    self._finding("R-21", rule.clause, "MATTER", "DEFERS", says, fact, positions)
+                    self._finding(
+                        "R-21", rule.clause, "MATTER", "DEFERS", says, fact, positions, rule.name
+                    )
                 )
             elif violation is None and self._shipped:
                 says = (
@@ -779,7 +790,8 @@ class UnitGrounds:
             if not (answer.applies if answer else facts.must_confirm):
                 continue
             sets = self._sets(rule.ceiling, excludes=rule.excludes, steps=rule.steps or 0)
-            says = f"Đơn vị thuộc trường hợp «{condition_name(rule)}»"
+            gist = f"thuộc trường hợp «{condition_name(rule)}»"
+            says = f"Đơn vị {gist}"
             fact = "no_self_score" if rule.fact else "conditions"
             finding = EligibilityFinding(
                 None,
@@ -789,6 +801,7 @@ class UnitGrounds:
                 says,
                 fact,
                 answer.positions if answer else (),
+                gist,
             )
             if answer is None:
                 says = (
@@ -809,9 +822,10 @@ class UnitGrounds:
         """Find that the cluster has no place left in a grade, or that the last one is tied."""
         rank = self.rules.grade_rank[beyond.grade]
         rule, sets = self.rules.grades[rank], _Limits(grade=rank + 1)
-        says = f"Loại «{rule.name}» không quá {beyond.number} đơn vị; đơn vị "
+        gist = f"Loại «{rule.name}» không quá {beyond.number} đơn vị"
+        says = f"{gist}; đơn vị "
         says += "ngang điểm với đơn vị khác ở suất cuối" if beyond.tied else "ở ngoài số đó"
-        finding = EligibilityFinding(None, rule.clause, "GRADE", "UNMET", says, "beyond")
+        finding = EligibilityFinding(None, rule.clause, "GRADE", "UNMET", says, "beyond", gist=gist)
         if beyond.tied:
             self._missing.append(_Ground(finding._replace(effect="PENDING"), sets))
         else:

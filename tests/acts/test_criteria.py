@@ -7,6 +7,7 @@ import pytest
 
 from ledger.aggregates.criteria import CriteriaSet, Origin
 from ledger.kernel.refusals import Refused, Unknown
+from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.scoring.comparison import comparison
 from ledger.questions.scoring.criteria_source import criteria_source
 from tests.acts.conftest import (
@@ -21,6 +22,7 @@ from tests.acts.conftest import (
     A,
     Office,
     actor,
+    member,
 )
 
 NEXT = date(2025, 1, 5)
@@ -230,3 +232,16 @@ def test_a_version_that_was_not_issued_by_the_cut_is_unknown(office):
         rows(office, 1, 3)
     with pytest.raises(Unknown, match="lần 2"):
         rows(office, 1, 2, as_of=before)
+
+
+def test_a_result_tells_a_self_score_on_criteria_that_are_gone(office):
+    office.submitted(A)
+    table = [{"code": "X", "name": "Mới", "max": "1000", "type": "graded", "scored_by": "SELF"}]
+    office.put(
+        "criteria.issue", HEAD, season="2024", cluster="C1", group="CHUNG", criteria=table,
+        bonus_inside=True, reason="ban hành lại",
+    )  # fmt: skip
+    sent = [{"criterion": "X", "points": "900"}]
+    office.put("scorecard.submit", member(A), lines=sent, **office.of(A))
+    steps = unit_result(office.stand.ledger, "2024", A).steps
+    assert [step.total for step in steps] == [947.5, 900]

@@ -73,6 +73,8 @@ def test_places_that_nobody_asked_for_count_for_nobody(ledger):
     assert (rows["PB-02"]["needed"], rows["PB-02"]["layer"]) == ("921.51", "COUNCIL")
     assert rows["PM02"]["says"].startswith("được tặng Cờ thi đua Thành phố, nhưng không đủ phiếu")
     assert [rows[unit]["stopped_at"] for unit in ("PM09", "PM01")] == ["NOMINATION", "PROPOSAL"]
+    assert "vì cụm, khối chỉ suy tôn Bằng khen" in rows["PM07"]["says"]
+    assert "ngang điểm ở suất cuối" in public.unit_result(ledger, "2024", "PM01").remarks[-1]
 
 
 def test_a_deferred_unit_is_not_told_no(ledger):

@@ -4,6 +4,7 @@ import re
 from decimal import Decimal
 
 from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard.movements import movements
 from ledger.cli.score_brief import short_explanation
 from ledger.exports.documents.result_statement import steps_table
 from ledger.journal.journal import Cut
@@ -57,7 +58,13 @@ def postings_agree(season, unit, walk):
     fed = readers.follow("changes")
     lines = {(season, unit, p.position, p.criterion) for p in card.postings if p.criterion}
     resent = {p.position for p in card.postings if not p.criterion}
-    assert {k for k in fed if k[:2] == (season, unit) and k[2] not in resent} == lines, unit
+    # A change on a self-score that is void keeps its row, though it has no posting.
+    valid = (
+        (r, moves) for r, moves in movements(state.stream, state.past) if r.position not in resent
+    )
+    every = {(season, unit, r.position, move.criterion) for r, moves in valid for move in moves}
+    assert {k for k in fed if k[:2] == (season, unit) and k[2] not in resent} == every, unit
+    assert lines == every or len(state.past) < state.version, unit
     for key in lines:
         own = [p for p in card.postings if (p.position, p.criterion) == key[2:]]
         [act], row = [p for p in own if p.kind != "REMAINDER"], fed[key]

@@ -107,18 +107,16 @@ def way_of(explained: Explanation, begun: str = "Tự chấm") -> Waterfall | No
     """
     if not explained.postings:
         return None
+    names = {
+        at: "Thẩm định" if step.is_verifying else _SHORT.get(step.topic, "Thay đổi")
+        for at, step in explained.events().items()
+    }
     first, *later = explained.postings
     steps = [WaterfallRow(begun, first.total, f"/events/{first.position}", whole=True)]
-    steps += [
-        WaterfallRow(
-            f"{row.kind_name} {row.criterion or ''}".strip(),
-            row.effect,
-            f"/events/{row.position}",
-            council=row.layer == "COUNCIL",
-        )
-        for row in later
-        if row.effect
-    ]
+    for row in (row for row in later if row.effect):
+        name = "Chênh lệch" if row.kind == "REMAINDER" else names[row.position]
+        label, link = f"{name} {row.criterion or ''}".strip(), f"/events/{row.position}"
+        steps.append(WaterfallRow(label, row.effect, link, council=row.layer == "COUNCIL"))
     last = explained.postings[-1]
     label = "Kết quả" if explained.figure is not None else "Tạm tính"
     figure = last.total if explained.figure is None else explained.figure
@@ -132,6 +130,16 @@ def signed(value: Decimal) -> str:
     ('+4,50', '−20,00', '0,00')
     """
     return f"+{viet(value)}" if value > 0 else viet(value)
+
+
+_SHORT = {
+    "scorecard.self-score-submitted.v1": "Gửi lại",
+    "scorecard.criterion-scored.v1": "Chấm",
+    "scorecard.criterion-adjusted.v1": "Điều chỉnh",
+    "scorecard.reprimand-applied.v1": "Phê bình",
+    "scorecard.reprimand-reversed.v1": "Trả lại điểm",
+    "scorecard.council-score-determined.v1": "Hội đồng",
+}
 
 
 def _kind(value: Decimal) -> Kind:

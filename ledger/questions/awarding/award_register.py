@@ -383,14 +383,6 @@ def register_row(
     return next((row for row in awards if (row.unit, row.level) == (unit, level)), None)
 
 
-def dropped_because(
-    read: Reckoning, season: str, unit: str, level: str, regulation: str
-) -> str | None:
-    """Return `dropped` of that row."""
-    row = register_row(read, season, unit, level, regulation)
-    return row.dropped if row else None
-
-
 class _ClusterRegister:
     """Makes the rows of one cluster; it has a placing where awards may depend on other units."""
 

@@ -172,7 +172,7 @@ class Contender:
             against = [EligibilityFinding(None, clause, "GRADE", "UNMET", says, fact)]
         ground = against[0]
         so = {"EXCLUDES": exclusion(self.rules), "DEFERS": "chưa được xét", "LOWERS": "bị hạ mức"}
-        gist = ground.says.partition("; ")[0].removeprefix("Đơn vị ")
+        gist = ground.gist or ground.says
         return Obstacle(
             kind="RATING" if fact == "party_rating" else "BAR",
             fact=fact,

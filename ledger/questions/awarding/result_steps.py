@@ -83,9 +83,12 @@ def result_steps(
     steps = [*merge(moves, steps, key=lambda step: (step.event.on, step.event.order))]
     for n, step in enumerate(steps):
         event = step.event
-        if unaware := [r for r in decisions if r.on > event.on and r.order < event.order]:
+        entered = event.first_recorded_at.astimezone(VIETNAM).date()
+        before = (r for r in decisions if r.order < event.order)
+        if unaware := [
+            r for r in before if r.on > event.on or (r.on == event.on and step.decisive)
+        ]:
             says = f"{step.says} (vào sổ sau khi đã có quyết định ngày {viet_day(unaware[0].on)})"
-            entered = event.first_recorded_at.astimezone(VIETNAM).date()
             steps[n] = replace(step, says=says, entered_on=entered)
     return tuple(steps)
 

@@ -12,6 +12,8 @@ from dataclasses import dataclass, replace
 from datetime import date
 from itertools import groupby, pairwise
 
+from pydantic import Field
+
 from ledger.aggregates.dispute import CouncilDecisionIssued
 from ledger.aggregates.evidence import EvidenceProvided
 from ledger.aggregates.paper import (
@@ -207,10 +209,13 @@ class Explanation(Answer):
     proof: ProofView
     postings: tuple[PostingView, ...] = ()
     """The statement of the whole card, with the steps that changed nothing."""
+    off_the_card: tuple[FigureStep, ...] = Field(default=(), exclude=True)
+    """Steps on lines that the card no longer has."""
 
     def events(self) -> dict[int, FigureStep]:
         """Return by position the events that set its lines."""
-        return {step.position: step for line in self.lines for step in line.steps}
+        steps = (step for line in self.lines for step in line.steps)
+        return {step.position: step for step in (*self.off_the_card, *steps)}
 
 
 def explanation(
@@ -293,6 +298,7 @@ def explained(
         lines=lines,
         way=tuple(_way(postings, lambda r: views[r.position].says)),
         postings=tuple(_posted(p, views[p.event.position], names, fates) for p in postings),
+        off_the_card=tuple(step for step in views.values() if step.criterion not in names),
         other=tuple(other),
         proof=proof_view(ledger, of.cut.position),
     )

@@ -106,7 +106,9 @@ def cluster_overview(read: Reckoning, season: str, code: str) -> ClusterOverview
         kind=str(cluster.kind),
         head=cluster.holder("HEAD", day, season),
         deputy=cluster.holder("DEPUTY", day, season),
-        rows=ranked(result.members, result.scores, {}, rules, result.placing if by_place else None),
+        rows=ranked(
+            result.members, result.scores, {}, rules, result.as_asked.placing if by_place else None
+        ),
     )
 
 

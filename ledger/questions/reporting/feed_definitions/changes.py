@@ -16,12 +16,12 @@ from psycopg import Connection
 
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed, SelfScoreSubmitted
-from ledger.aggregates.scorecard.movements import SETTING_TOPICS, LineMovement, lines_set
+from ledger.aggregates.scorecard.movements import SETTING_TOPICS, LineMovement, lines_set, movements
 from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.mapper import decode
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
@@ -78,9 +78,14 @@ Change = tuple[AnyRecorded, LineMovement, Decimal]
 def _changes(history: Sequence[AnyRecorded]) -> Iterator[Change]:
     """Yield the postings by event and line; a self-score sent again changes lines that differ."""
     own: dict[str, Decimal] = {}
-    for (_, code), (*rows,) in groupby(
-        statement(history), lambda p: (p.event.position, p.criterion)
-    ):
+    postings = [*statement(history)]
+    # A change keeps its row when the self-score with its line is void.
+    posted = {(row.event.position, row.criterion) for row in postings}
+    if len(valid := standing(history)) < len(history):
+        for r, set_ in movements(history[0].stream, valid):
+            lost = (move for move in set_ if (r.position, move.criterion) not in posted)
+            yield from ((r, move, NOTHING) for move in lost if r.topic != _SUBMITTED)
+    for (_, code), (*rows,) in groupby(postings, lambda p: (p.event.position, p.criterion)):
         act = next(row for row in rows if row.kind != "REMAINDER")
         if code:
             move = LineMovement(act.layer, code, None if act.is_first else act.before, act.after)
