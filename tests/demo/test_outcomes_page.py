@@ -115,11 +115,13 @@ def test_the_page_is_beside_the_signals_and_answers_for_a_day_before_any_score(i
 
 
 def test_a_unit_that_never_had_a_place_has_lost_no_award(inspector):
-    pages = pages_from(inspector, "/seasons/2024/outcomes?cluster=KHOI-04")
+    pages = [*pages_from(inspector, "/seasons/2024/outcomes?cluster=KHOI-04")]
     assert {s.text for p in pages for s in p.main.all(class_="shift")} == {
         "Trước Nay",
         "đổi điều kiện xét",
     }
+    assert "Được, mất" not in pages[0].main.text
+    assert "làm thay đổi" not in pages[0].main.one("h1").text
 
 
 def test_the_reports_link_to_the_feeds(inspector):

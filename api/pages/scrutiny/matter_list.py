@@ -144,7 +144,7 @@ def matters_page(
         wanted=vars(wanted), is_pointed=is_pointed, tags=TAGS, counts=counts, baselines=BASELINES,
         shown=shown,
         rows=matter_rows(ledger, caller_of(request).person, read, cut, shown.rows, outcomes),
-        changing=sum("outcome" in matter.sources for matter in listed),
+        changing=sum(bool(matter.shift and matter.shift.level) for matter in listed),
         folded={part: len(some) for part, some in parts.items()},
         topics=Counter(topic for m in parts["minor"] for topic in m.topics(wanted.why or TAGS)),
         clusters=sorted({cluster, *(matter.cluster for matter in every)} - {""}),

@@ -155,7 +155,7 @@ class SeasonMatter:
                 before, now = (low.code if code == high.code else code for code in (before, now))
         if before == now and len({side.graded or side.grade for side in sides}) > 1:
             before, now = (side.graded or side.grade for side in sides)
-        level = next((code for code in self._ladder if code in {before, now}), None)
+        level = next((code for code in self._ladder if code in {before} ^ {now}), None)
         return AwardShift(before, now, level, now in sides[1].granted)
 
     @cached_property

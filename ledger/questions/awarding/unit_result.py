@@ -233,7 +233,9 @@ class _Standing:
             return "DECISION", says
         if lost := self._lost_ballot(code):
             return "BALLOT", lost
-        never = "không" if result.is_decided else "chưa"
+        grounds = self.among.placing.grounds.get(self.unit)
+        is_deferred = grounds and grounds.verdict(code).headline == "DEFERRED"
+        never = "không" if result.is_decided and not is_deferred else "chưa"
         as_high = [c for c in self.among.ladder if self.among.covers(c, code)]
         is_up = any(map(self.member.is_up_for, as_high))
         if code in result.asked and not is_up:
@@ -420,6 +422,10 @@ class _Standing:
             if unit == self.unit or not (tied or {granted, placed} & {*contested}):
                 continue
             said = [f"được tặng {self._name(granted)}"] if granted else []
+            rival = among.result.units[unit]
+            grant = rival.award.decisions.get(granted or "")
+            if grant and (then := grant.verdict.points) and then != rival.score.figure:
+                said[0] += f" khi sổ ghi {viet_whole(then)} điểm"
             if placed and not among.covers(granted, placed):
                 is_denied = placed in among.result.units[unit].award.decisions
                 how = "nhưng không được tặng" if is_denied else "theo quy định"
