@@ -21,7 +21,7 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.answer import EventView, views_at
 from ledger.questions.awarding.deciding_acts import is_about
-from ledger.questions.awarding.obstacles import AGAINST, Obstacle
+from ledger.questions.awarding.obstacles import AGAINST, CENT, Obstacle
 from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
 from ledger.questions.scoring.explanation import Explanation, PostingView, entered_late
 from ledger.rulebook.placing import Placing
@@ -157,7 +157,10 @@ def _moved(rows: Sequence[PostingView]) -> str:
 def _deciding(
     read: Reckoning, card: Explanation, cluster: str | None, obstacles: Sequence[Obstacle]
 ) -> Iterator[tuple[int, str]]:
-    """Yield the events by which the unit lost its place and its threshold, and that in words."""
+    """Yield the events by which the unit lost its place and its threshold, and that in words.
+
+    A cut is not blamed if it was given back, or crossed a mark only with points that no act bears.
+    """
     events, falls = card.events(), []
     for (at, is_act), (*rows,) in groupby(
         card.postings, lambda p: (p.position, p.kind != "REMAINDER")
@@ -174,11 +177,28 @@ def _deciding(
                 at for at, was, now in falls
                 if was >= mark >= now and any(place in counted for place in events[at].order)
             ]  # fmt: skip
-            yield from ((at, "nên không còn đủ điểm vào suất") for at in fell[-1:])
+            yield from (
+                (at, "nên không còn đủ điểm vào suất")
+                for at in fell[-1:]
+                if _is_to_blame(card.postings, at, mark + CENT)
+            )
         if one.threshold and card.postings[-1].total < one.threshold:
             fell = [at for at, was, now in falls if was >= one.threshold > now]
             says = f"nên xuống dưới mốc\u00a0{viet_whole(one.threshold)}"
-            yield from ((at, says) for at in fell[-1:])
+            yield from (
+                (at, says) for at in fell[-1:] if _is_to_blame(card.postings, at, one.threshold)
+            )
+
+
+def _is_to_blame(rows: Sequence[PostingView], position: int, needed: Decimal) -> bool:
+    end = max(n for n, row in enumerate(rows, 1) if row.position == position)
+    unborne = sum(row.effect for row in rows[:end] if row.kind == "REMAINDER")
+    cuts = (p for p in rows if p.position == position and p.amount < 0 and p.kind != "REMAINDER")
+    raises = [row for row in rows[end:] if row.amount > 0]
+    return rows[end - 1].total - min(unborne, 0) < needed and any(
+        sum(row.amount for row in raises if row.criterion == cut.criterion) < -cut.amount
+        for cut in cuts
+    )
 
 
 @reckoned

@@ -1,0 +1,46 @@
+"""Which cut a unit's result blames for its fall below a threshold."""
+
+import pytest
+
+from ledger.questions.awarding.unit_result import unit_result
+from ledger.questions.reporting.feeds import whole_feed
+from tests.acts.conftest import HEAD, PAPER, STANDING, A
+from tests.acts.dated_papers import figure
+
+
+def change(office, criterion, by):
+    seen = figure(office, criterion)
+    return office.put(
+        "scorecard.adjust", HEAD, criterion=criterion, seen=seen, points=seen + by,
+        reason="rà soát", documents=[PAPER], **office.of(A),
+    ).position  # fmt: skip
+
+
+def blamed(office):
+    steps = unit_result(office.stand.ledger, "2024", A).steps
+    return [step.event.position for step in steps if step.decisive]
+
+
+@pytest.mark.parametrize(("back", "is_blamed"), [(49, True), (50, False)])
+def test_a_cut_that_was_given_back_is_not_blamed(office, back, is_blamed):
+    office.reviewing(A)
+    first = change(office, "I.1", -50)
+    change(office, "I.2", -48)
+    change(office, "I.1", back)
+    assert (first in blamed(office)) == is_blamed
+
+
+def test_a_cut_is_not_blamed_for_the_points_of_a_void_one(office):
+    office.reviewing(A)
+    first, second = change(office, "I.1", -45), change(office, "I.1", -5)
+    assert blamed(office) == [second]
+    office.put("event.declare-error", HEAD, position=first, reason="nhầm")
+    assert blamed(office) == []
+
+
+def test_a_cut_keeps_its_row_in_the_feed_when_the_self_score_is_void(office):
+    office.reviewing(A)
+    cut = change(office, "I.1", -5)
+    office.put("event.declare-error", STANDING, position=office.card(A).submitted_at, reason="nhầm")
+    with whole_feed(office.stand.ledger, "changes") as feed:
+        assert [(row["event"], row["difference"]) for row in feed.rows] == [(cut, "-5.00")]
