@@ -45,7 +45,11 @@ OWN_DRAFT = "/desk/PNV:STANDING_BODY/forms/15a2f3aed56c31d6"
 SHARED_DRAFT = "/desk/PX06:MEMBER/forms/8d7c6ea29ca2eddd"
 PASS = "thidua_d0dbbb4537bbd2e91a5fe9d77730073dddf04389e2539aafca50157c9f7c1aa0"
 INVITATION = "IDnA-_Sbevnlq4o0wLTXguMtTlg_2UWukV-apTSjFB8"
-_VERDICTS = "/v1/feeds/eligibility"
+_SENT_AGAIN = {
+    "/v1/feeds/eligibility": ("requested", "conflicts"),
+    "/v1/feeds/awards": ("level", "unit"),
+}
+"""Feeds whose new columns depend on more events, so that a row with this field may come later."""
 _FINDINGS = "/v1/seasons/2024/findings"
 
 
@@ -87,12 +91,13 @@ def changed_answers(ledger, kept_in):
             for new in now[_FINDINGS]["findings"]
             if any(not any(differences(old, new)) for old in findings["findings"])
         ]
-    if feed := then.get(_VERDICTS):  # a row that gains a conflict is sent again, so it comes later
-        key = itemgetter("season", "unit", "requested")
-        rows = {key(row): row for row in now[_VERDICTS]["rows"]}
-        for old in (old for old in feed["rows"] if rows[key(old)]["conflicts"]):
-            old["position"] = max(old["position"], rows[key(old)]["position"])
-        feed["rows"].sort(key=lambda row: (row["position"], key(row)))
+    for address, (last_key, may_move) in _SENT_AGAIN.items():
+        if feed := then.get(address):
+            key = itemgetter("season", "unit", last_key)
+            rows = {key(row): row for row in now[address]["rows"]}
+            for old in (old for old in feed["rows"] if rows[key(old)][may_move]):
+                old["position"] = max(old["position"], rows[key(old)]["position"])
+            feed["rows"].sort(key=lambda row: (row["position"], key(row)))
     return [line for line in differences(then, now) if " witnesses 0 at was " not in line]
 
 

@@ -148,6 +148,13 @@ def mend(clerk: Clerk) -> None:
     clerk.record()
 
 
+def correct_the_review(clerk: Clerk, unit: str) -> None:
+    """Open the correction of a unit's first step after its self-score."""
+    clerk.click(NAMES[unit])
+    with clerk.page.expect_navigation():
+        click(clerk, clerk.page.locator("main a:visible", has_text="Sửa sai").nth(1))
+
+
 def decide_and_mend(clerk: Clerk) -> None:
     search(clerk, "317/UBND-VP")
     clerk.click("sự kiện số", "Sửa sai")
@@ -160,7 +167,7 @@ def decide_and_mend(clerk: Clerk) -> None:
     clerk.record()
 
     search(clerk, "Sơn Ca")
-    clerk.click(NAMES["SONCA"], "Sửa sai")
+    correct_the_review(clerk, "SONCA")
     clerk.page.fill("[name=points]", "44")
     mend(clerk)
 
@@ -177,7 +184,8 @@ def decide_and_mend(clerk: Clerk) -> None:
     assert "Tệp chờ ghi" not in clerk.sees
 
     search(clerk, "Lê Lợi")
-    clerk.click(NAMES["LELOI"], "Sửa sai", "Sửa cả lần ghi")
+    correct_the_review(clerk, "LELOI")
+    clerk.click("Sửa cả lần ghi")
     with clerk.page.expect_navigation():
         click(clerk, clerk.page.locator("[value='add:lines']"))
     last = clerk.page.locator("[name^='lines.'][name$='.points']").last
