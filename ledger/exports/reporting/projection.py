@@ -151,7 +151,9 @@ def _touched(connection: Connection[Any], batch: Batch) -> dict[str, set[str | N
         kind, *path = stream.split("/")
         season = path[0] if len(path) > 1 and path[0] in seasons else None
         for name in _feeds_of(kind):
-            touched.setdefault(name, set()).add(None if FEEDS[name].across_seasons else season)
+            touched.setdefault(name, set()).add(
+                None if kind in FEEDS[name].across_seasons else season
+            )
     return {name: {None} if None in some else some for name, some in touched.items()}
 
 

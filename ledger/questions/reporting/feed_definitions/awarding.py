@@ -254,7 +254,7 @@ ELIGIBILITY = declare(
       ) shared on shared.season = x.season
       left join placed p on p.season = x.season and p.unit = x.unit where {sql.WANTED}""",
     fill=_add_verdicts,
-)
+)._replace(across_seasons=("conduct", "matter", "paper", "reprimand"))
 
 AWARDS = declare(
     "Khen thưởng",

@@ -51,8 +51,8 @@ class Feed(NamedTuple):
     """What one row is, in Vietnamese."""
     present: str = ""
     """The column that is empty in deleted rows, and in no others."""
-    across_seasons: bool = False
-    """Whether an event of one season can move a row of another."""
+    across_seasons: tuple[str, ...] = ()
+    """The kinds of streams whose events in one season can move a row of another."""
 
     def position(self, row: Row) -> int:
         """Return the position of the event that last changed a row."""

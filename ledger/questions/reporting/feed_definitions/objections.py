@@ -13,6 +13,7 @@ from ledger.aggregates.reprimand import ReprimandBatch, ReprimandKind
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.movements import LineMovement, lines_set
 from ledger.journal.reckoning import Reckoning
+from ledger.kernel.events import STREAMS
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
 from ledger.questions.disagreements.ending import ENDINGS, ending_of
@@ -231,4 +232,4 @@ REPRIMANDS = declare(
       left join {sql.objectors("stream")} on o.stream = 'reprimand/' || r.season || '/' || batch
       where {sql.in_season("r")} and {sql.WANTED}""",
     fill=_add_costs,
-)._replace(across_seasons=True)
+)._replace(across_seasons=(*STREAMS,))
