@@ -148,10 +148,10 @@ def _say(found: VerificationResult, *, json: bool) -> None:
         say("sổ trống: chưa có sự kiện nào được ghi, nên không có gì để kiểm chứng")
     elif found.code == SOUND or not found.findings:
         say("sổ cái đúng: không có sai lệch nào")
-    if found.code != SOUND:
-        say(f"KẾT LUẬN {found.code}: {VERDICTS[found.code]}")
     if found.findings:
         say(f"Có {counted(len(found.findings))} sai lệch.")
+    if found.code != SOUND:  # scripts read the last line
+        say(f"KẾT LUẬN {found.code}: {VERDICTS[found.code]}")
 
 
 class _Progress:
