@@ -17,6 +17,7 @@ from tests.pages.reading import Read
 
 
 def figure(text):
+    text = text.removesuffix(" bị phản đối")
     return Decimal(text.replace(".", "").replace(",", ".").replace("\N{MINUS SIGN}", "-"))
 
 
