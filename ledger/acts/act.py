@@ -82,6 +82,18 @@ class Desk(ActContext):
     """Whether the figures are from a meeting's minutes; None until a table or correction says."""
     replays: bool = False
     """Whether the act is decided in a stored entry's place, where old conflicts block nothing."""
+    _cards: dict[str, int] = field(default_factory=dict, init=False)
+    """The versions of the cards read so far. A copy, as for a part or a retry, starts empty."""
+
+    def state(self, kind: type[S], stream: str) -> S:
+        """Return a stream's state. If it is a card that changes meanwhile, the act is tried again.
+
+        `states` relies on nothing: a bulk act need not wait for the cards that it passes over.
+        """
+        [state] = self.states(kind, [stream])
+        if kind is Scorecard:
+            self._cards.setdefault(stream, state.version)
+        return state
 
     def on(self, kind: type[S], *codes: str | None) -> "_OnStream[S]":
         """Return the stream with these codes, to record a decision on it."""
@@ -123,6 +135,7 @@ class Desk(ActContext):
             self.faults.refuse()
         following, read = ([], {}) if gathered else consequences(self, in_time, unflagged)
         expected = {**read, **(relies_on or {})}  # the version read first is the one relied on
+        expected |= {s: min(v, expected.get(s, v)) for s, v in self._cards.items()}
         if stale := [s for s, v in self.versions.items() if expected.get(s, v) != v]:
             raise _stale(stale[0])
         try:

@@ -163,7 +163,7 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     """
     del cluster  # it is the scope
     of_cluster(desk, [unit] if unit else [], "unit")
-    card = desk.ledger.state(Scorecard, season, unit)
+    card = desk.state(Scorecard, CARD.format(season=season, unit=unit))
     of_figure = kind == "SCORE" or claimed is not None
     sent = [r for r in card.past if of_figure and isinstance(r.facts, SelfScoreSubmitted)][:1]
     if disputed is not None:
@@ -203,8 +203,7 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
                 meeting=at.stream if at else None,
                 documents=documents,
             )
-        ),
-        relies_on={card.stream: card.version} if figure is not None else None,
+        )
     )
     if kind != "ELIGIBILITY" or disputed:
         return receipt

@@ -150,7 +150,7 @@ def record_table(
 def _check_unmoved(desk: Desk, table: Sequence[UnitSteps]) -> None:
     """Refuse cards that have changed, also on lines that the table leaves as they were."""
     for n, row in ((n, row) for n, row in enumerate(table) if row.points_before is not None):
-        card = desk.ledger.state(Scorecard, desk.scope.season, row.unit)
+        card = desk.state(Scorecard, Scorecard.stream_id(desk.scope.season, row.unit))
         now = sum(card.figures(Layer.COUNCIL).values()) if card.leaves else None
         says = f"điểm của {row.unit} đã thay đổi sau khi đọc bảng; hãy nạp lại tệp"
         desk.faults.check(now == row.points_before, says, path=("table", n, "points_before"))
@@ -171,7 +171,7 @@ def _first_points(
             at = ("table", n)
             whole.put("scorecard.enter", at, unit=row.unit, lines=row.first, document=paper)
             continue
-        stage = desk.ledger.state(Scorecard, desk.scope.season, row.unit).stage
+        stage = desk.state(Scorecard, Scorecard.stream_id(desk.scope.season, row.unit)).stage
         says = f"sổ đã có điểm tự chấm của {row.unit}; hãy đọc lại bảng"
         desk.faults.check(stage is not CardStage.SUBMITTED, says, path=("table", n, "first"))
         in_order = (row.sent_on or mandate.on) <= mandate.on
