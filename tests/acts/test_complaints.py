@@ -8,6 +8,7 @@ from ledger.acts.correcting.falling import falling
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
 from ledger.questions.disagreements.complaint import complaint
 from ledger.questions.inspecting.history import history
+from ledger.questions.working_year.calendar import findings_of_season
 from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import (
     CITY,
@@ -209,3 +210,28 @@ def test_a_decided_complaint_stays_on_the_list_of_work_when_its_receipt_is_void(
     )  # fmt: skip
     office.put("event.declare-error", STANDING, position=receipt.position, reason="nhầm")
     assert "complaint.send" in {turn.act for turn in turns(office.stand.ledger, "2024", CITY)}
+
+
+@pytest.mark.parametrize(
+    ("by", "behalf", "is_below"),
+    [(CITY, None, False), (DISTRICT, None, True), (STANDING, "HD", True), (STANDING, "TP", False)],
+)
+def test_deciding_on_a_higher_bodys_award_is_warned_of_and_found(refused, by, behalf, is_below):
+    office, against = refused
+    day = D("2024-12-27")
+
+    def decide(by, **more):
+        office.put("complaint.accept", by, day, document=PAPER, **OF, **more)
+        return office.put("complaint.decide", by, day, found="RIGHT", effect="CANCELLED",
+                          document=PAPER, reasons="xét", **OF, **more)  # fmt: skip
+
+    def still_open():
+        found = findings_of_season(office.stand.ledger, "2024", valid_on=day).findings
+        return [f.says for f in found if f.finding == "COMPLAINT_DECIDED_BELOW" and not f.cured_on]
+
+    received(office, against)
+    notices = decide(by, on_behalf_of=behalf).notices
+    assert (len(notices), [*notices]) == (is_below, still_open())
+    office.put("complaint.complain-again", member(A), day, document=PAPER, **OF)
+    decide(CITY)
+    assert still_open() == []

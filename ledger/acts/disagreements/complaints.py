@@ -44,6 +44,7 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.values import Code
+from ledger.questions.working_year.findings.complaints import beyond_authority
 
 COMPLAINT = Complaint.stream_template
 OF_COMPLAINT = "seasons/{season}/complaints/{complaint}"
@@ -226,9 +227,13 @@ def decide(
     reasons: Reason = None,
 ) -> Receipt:
     """Decide on a complaint; the granting authority changes the award by an act of its own."""
-    return desk.on(Complaint, season, complaint).decide(
+    receipt = desk.on(Complaint, season, complaint).decide(
         lambda c: c.decide(acting(desk), found, effect, document=document, reasons=reasons)
     )
+    decided = receipt.events[0].facts
+    award = desk.ledger.journal.at(decided.matter.against)
+    says = beyond_authority(desk.ledger, decided.settled_by, award)
+    return receipt._replace(notices=(*receipt.notices, says)) if says else receipt
 
 
 @act(

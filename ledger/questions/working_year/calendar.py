@@ -22,6 +22,7 @@ from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.findings import Finding, findings
+from ledger.questions.working_year.findings.complaints import decided_below
 from ledger.questions.working_year.findings.conflicts import conflicting_grounds
 from ledger.questions.working_year.findings.duties import missed
 from ledger.questions.working_year.findings.impossible import impossible_streams
@@ -292,7 +293,7 @@ def _missed(read: Reckoning, season: str, cluster: str, on: date) -> tuple[Findi
 def _faults(read: Reckoning, season: str, cluster: str, on: date) -> tuple[FindingView, ...]:
     of = cluster_dossier(read, season, cluster, on)
     found = (*findings(of, ()), *impossible_streams(of), *conflicting_grounds(read, of))
-    return tuple(_finding_view(finding, cluster) for finding in found)
+    return tuple(_finding_view(finding, cluster) for finding in (*found, *decided_below(read, of)))
 
 
 def _once(read: Reckoning, season: str, found: Iterable[FindingView]) -> list[FindingView]:

@@ -21,6 +21,7 @@ KINDS = (
     FindingKind("AWARDS", "Khen thưởng chưa đúng", {
         "MOVED_AFTER_AWARD": "Đã tặng, cần xem xét lại",
         "AGAINST_RULES": "Chưa đủ điều kiện khi xét",
+        "COMPLAINT_DECIDED_BELOW": "Cấp dưới giải quyết khiếu nại",
         "OUT_OF_ORDER": "Việc cũ ghi đè việc mới hơn",
         "RATING_CONFLICT": "Xếp loại tổ chức đảng không khớp",
         "RECALLED_GROUND": "Còn tính theo văn bản đã thu hồi, thay thế",

@@ -1,0 +1,46 @@
+"""Findings on complaints that a lower body decided. No hearing file freezes them."""
+
+from collections.abc import Iterator
+
+from ledger.aggregates.body import Body
+from ledger.aggregates.complaint import Complaint, ComplaintDecided
+from ledger.aggregates.council import Council
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.ledger import Ledger
+from ledger.questions.organising.season_streams import streams_of
+from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.findings.finding import Finding, cured
+
+_ABOVE = {"DISTRICT": ("CITY", "PRIME_MINISTER"), "CITY": ("PRIME_MINISTER",)}
+_ABOVE["COMMUNE"] = _ABOVE["DISTRICT"]  # a commune grants its own awards in that role
+
+
+def beyond_authority(read: Reckoning | Ledger, by: str, award: AnyRecorded) -> str | None:
+    """Return in Vietnamese that the award is a higher body's than the decider; None if not."""
+    level = read.state(Body, by).kind or read.state(Council, by).level
+    if award.facts.authority not in _ABOVE.get(level or "", ()):
+        return None
+    return (
+        f"Quyết định bị khiếu nại là của {award.facts.said.body(award.facts.authority)}, "
+        "nhưng nơi giải quyết khiếu nại là cấp dưới"
+    )
+
+
+def decided_below(read: Reckoning, of: Dossier) -> Iterator[Finding]:
+    """Yield such decisions on the members' awards; one of a body that is high enough cures them."""
+    streams = [*filter(Complaint.owns, streams_of(read, of.code, of.cluster.code(1)))]
+    members = {member.unit for member in of.members}
+
+    def fault(decided: ComplaintDecided) -> str | None:
+        return beyond_authority(read, decided.settled_by, *read.chosen([decided.matter.against]))
+
+    for history in read.histories(streams).values() if streams else ():
+        made = [r for r in standing(history) if type(r.facts) is ComplaintDecided and r.on <= of.on]
+        for n, r in enumerate(made):
+            if r.facts.matter.unit in members and (says := fault(r.facts)):
+                yield Finding(
+                    code="COMPLAINT_DECIDED_BELOW", clause=None, rule="", says=says,
+                    unit=r.facts.matter.unit, positions=(r.position,), arose_on=r.on,
+                    **cured(one for one in made[n:] if not fault(one.facts)),
+                )  # fmt: skip
