@@ -8,6 +8,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
+from functools import partial
 from itertools import chain, groupby
 from operator import attrgetter
 from typing import Literal, NamedTuple
@@ -40,6 +41,7 @@ from ledger.projections.versions import (
     went_by_paper,
 )
 from ledger.questions.answer import documents_of
+from ledger.questions.inspecting.asked_steps import is_asked_for
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.season_streams import ELSEWHERE, parts_of, season_of, streams_of
 
@@ -276,7 +278,8 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
         return []
     histories = read.histories(streams_of(read, season, cluster)).values()
     versions = FactVersions((r for history in histories for r in history), read)
-    past = _Settled(versions, opened, lambda r: _latest_season(read, r) == season)
+    is_asked = partial(is_asked_for, read, cluster)
+    past = _Settled(versions, opened, lambda r: _latest_season(read, r) == season, is_asked)
     entries = {r.facts.entry for some in _objections(read).values() for r in some}
     found: list[Override] = []
     slips: set[object] = set()
@@ -346,7 +349,9 @@ class _Settled:
         versions: FactVersions,
         opened: Sequence[AnyRecorded],
         is_latest: Callable[[AnyRecorded], bool],
+        is_asked: Callable[[AnyRecorded], bool],
     ) -> None:
+        self.is_asked = is_asked
         self.versions, self.at, self.is_latest = versions, versions.events, is_latest
         self.opened_at, self.ends_on = opened[0].position, opened[-1].facts.ends_on
         self.resting: dict[object, list[AnyRecorded]] = defaultdict(list)
@@ -440,7 +445,12 @@ class _Settled:
         if r.facts.nature == "DEED" or (earlier and not r.corrects) or (link and link.rested):
             return link
         # A harmless entry can be corrected into one that overrides.
-        other = (self._restating(r) or self._backdated(r)) if r.position in self.at else None
+        if r.position not in self.at:
+            return link
+        other = self._restating(r) or self._backdated(r, min(_day(r), r.on))
+        if other and self.is_asked(r):
+            self.overriding.add(r.position)  # whoever changes it again goes over the same
+            return self._backdated(r, r.on)
         return other._replace(earlier=earlier) if other and earlier else other or link
 
     def _over(self, r: AnyRecorded, earlier: AnyRecorded) -> OverrideLink | None:
@@ -487,8 +497,8 @@ class _Settled:
         earlier = next((c.event for c in counts if c and c.members != roll.members), None)
         return OverrideLink("ANEW", r, earlier, rested[0]) if earlier else None
 
-    def _backdated(self, r: AnyRecorded) -> OverrideLink | None:
-        if self.decided_on == date.min or (day := min(_day(r), r.on)) > self.decided_on:
+    def _backdated(self, r: AnyRecorded, day: date) -> OverrideLink | None:
+        if self.decided_on == date.min or day > self.decided_on:
             return None
         void = mistaken(self.mending)
         for one in self._rested(r, 0):

@@ -16,10 +16,12 @@ from ledger.questions.inspecting.overrides import overrides_in
 from tests.acts.conftest import (
     CITY,
     COUNCIL,
+    DISTRICT,
     HEAD,
     INSPECTORATE,
     OFFICE,
     PAPER,
+    PARTY,
     STANDING,
     UNITS,
     A,
@@ -355,3 +357,141 @@ def test_an_earlier_position_is_the_same_from_the_cache_as_read_afresh(desk):
             assert desk.listed() == desk.listed(uncached)
 
     copy_context().run(compare)
+
+
+HEARD = {"season": "2024", "dispute": "YK"}
+
+
+def bring_to_council(desk, kind="SCORE", **about):
+    about |= {"criterion": "I.1"} if kind in {"SCORE", "CRITERION"} else {}
+    desk.put(
+        "dispute.raise", member(A), code="YK", kind=kind, unit=A, reason="sai", **CLUSTER, **about
+    )
+    desk.put("dispute.escalate", HEAD, reason="chưa xong", **HEARD)
+
+
+def move(desk, points, votes):
+    ballot = {"members": 8, "votes_for": votes, "votes_against": 8 - votes}
+    desk.put("dispute.record-ballot", COUNCIL, ballot=ballot, motion={"points": points}, **HEARD)
+
+
+def rule(desk, seen=None, points=None):
+    line = {"unit": A, "criterion": "I.1", "seen": seen, "points": points}
+    how = {"effects": [line]} if points else {"outcome": "ACCEPTED"}
+    desk.put("dispute.decide", COUNCIL, document=PAPER, reasons="xét", **how, **HEARD)
+
+
+@pytest.mark.parametrize(
+    ("votes", "then", "overrides"),
+    [(4, "370", 0), (3, "370", 0), (4, "390", 1), (5, "390", 1), (5, "370", 1)],
+)
+def test_only_another_motion_after_a_lost_vote_overrides_nothing(desk, votes, then, overrides):
+    bring_to_council(desk)
+    move(desk, "390", votes)
+    move(desk, then, 6)
+    assert len(desk.listed()) == overrides
+
+
+def test_a_matter_that_is_sent_back_or_reopened_is_heard_anew(desk):
+    bring_to_council(desk)
+    for _ in range(2):
+        move(desk, "390", 4)
+        desk.put("dispute.send-back", COUNCIL, question="rõ hơn", due="2024-12-30", **HEARD)
+        desk.put("dispute.escalate", HEAD, reason="đã rõ", **HEARD)
+    move(desk, "390", 6)
+    rule(desk, "380", "390")
+    desk.put("dispute.reopen", member(A), reason="thêm", **HEARD)
+    desk.put("dispute.escalate", HEAD, reason="xét lại", **HEARD)
+    move(desk, "300", 6)
+    rule(desk, "390", "300")
+    assert desk.listed() == []
+
+
+def rate_again(desk, seen, level):
+    desk.put("party-rating.revise", PARTY, season="2024", organisation=f"DB-{A}", level=level,
+             seen=seen, rated_by="Quận ủy", document=OTHER, reason="xét lại")  # fmt: skip
+
+
+def test_a_referral_excuses_one_new_rating(desk):
+    rate_again(desk, "EXCELLENT", "GOOD")
+    desk.grant()
+    bring_to_council(desk, "ELIGIBILITY")
+    rule(desk)
+    rate_again(desk, "GOOD", "EXCELLENT")
+    assert desk.listed() == []
+    rate_again(desk, "EXCELLENT", "GOOD")
+    assert len(desk.listed()) == 1
+
+
+@pytest.mark.parametrize("cause", ["STANDS", "AMENDED", "CANCELLED", "flag"])
+def test_an_award_is_decided_anew_after_an_upheld_complaint_or_a_flag(desk, cause):
+    granted, of = desk.grant(), {"season": "2024", "complaint": "KN", "document": PAPER}
+    if cause == "flag":
+        desk.inspect()
+    else:
+        desk.put("complaint.receive", member(B), code="KN", against=granted, known_on="2024-12-23",
+                 document=PAPER, **desk.of(A))  # fmt: skip
+        desk.put("complaint.accept", CITY, **of)
+        found = "WRONG" if cause == "STANDS" else "RIGHT"
+        desk.put("complaint.decide", CITY, found=found, effect=cause, reasons="xét", **of)
+    award = {"level": "CITY_FLAG", "document": OTHER, "reason": "xét lại", **desk.of(A)}
+    desk.put("award.cancel", CITY, ground="FRAUD", **award)
+    desk.put("award.decide", CITY, outcome="REFUSED", **award)
+    assert len(desk.listed()) == (cause == "STANDS")
+    desk.put("award.decide", CITY, outcome="GRANTED", **award)
+    assert len(desk.listed()) == 1 + (cause == "STANDS")
+
+
+@pytest.mark.parametrize(("points", "overrides"), [("374", 0), ("374.01", 1), ("363", 1)])
+def test_a_remainder_excuses_no_more_than_its_own_points(desk, points, overrides):
+    first = desk.adjust("380", "370")
+    desk.adjust("370", "364")
+    desk.void(first, HEAD)
+    desk.notify()
+    desk.adjust("364", points)
+    assert len(desk.listed()) == overrides
+
+
+@pytest.mark.parametrize(("points", "overrides"), [("380", 0), ("380.01", 1)])
+def test_the_council_returns_what_a_withdrawn_reprimand_had_cost(desk, points, overrides):
+    def determine(seen, points, document):
+        line = {"criterion": "I.1", "seen": seen, "points": points}
+        desk.put(
+            "scorecard.determine",
+            COUNCIL,
+            lines=[line],
+            document=document,
+            reason="xét",
+            **desk.of(A),
+        )
+
+    batch, paper = {"season": "2024", "batch": "2024-11"}, MINUTES | {"date": "2024-11-12"}
+    sent = {"code": "VB", "document": paper, "kind": "PHE_BINH", "units": [A]}
+    desk.put("reprimand.forward", OFFICE, month="2024-11", documents=[sent], **batch)
+    determine("380", "375", paper)
+    desk.put("reprimand.withdraw", OFFICE, code="VB", document=OTHER, reason="nhầm", **batch)
+    determine("375", points, PAPER)
+    assert len(desk.listed()) == overrides
+
+
+def test_the_council_orders_a_tie_anew_once_after_its_decision_on_the_ranking(desk):
+    def order(*units):
+        desk.put(
+            "guidance.decide-tie",
+            COUNCIL,
+            level="CITY_FLAG",
+            units=units,
+            document=PAPER,
+            reason="xét",
+            **CLUSTER,
+        )
+
+    quotas = [{"cluster": "C1", "level": "CITY_FLAG", "number": 1}]
+    desk.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
+    order(B, A)
+    bring_to_council(desk, "RANKING")
+    rule(desk)
+    order(A, B)
+    assert desk.listed() == []
+    order(B, A)
+    assert len(desk.listed()) == 1

@@ -1,0 +1,131 @@
+"""Steps that the procedure itself asks for, which override nothing (ADR 57).
+
+Only what was valid when a step was recorded counts, and a cause asks for each step once.
+"""
+
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+
+from ledger.aggregates import award, dispute, scorecard
+from ledger.aggregates.complaint import ComplaintDecided
+from ledger.aggregates.criteria import CriteriaSetIssued
+from ledger.aggregates.guidance import QuotaTieDecided
+from ledger.aggregates.paper import same_paper
+from ledger.aggregates.reprimand import ReprimandDocumentWithdrawn
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.statement import statement
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
+from ledger.projections.history import units_of
+from ledger.projections.projection import kind_of
+from ledger.questions.answer import documents_of
+from ledger.questions.organising.season_streams import season_of, streams_of
+
+_OUTSIDE = ("party-rating", "reprimand", "conduct")
+_WITH_CAUSES = ("dispute", "complaint", "reprimand")
+_REVIEWED = {award.AwardDecided, award.AwardReviewClosed}
+
+
+def is_asked_for(read: Reckoning, cluster: str, step: AnyRecorded) -> bool:
+    """Tell whether an event does what a vote, decision, flag or withdrawal had left to be done."""
+    if step.corrects or not (season := season_of(step.stream)):
+        return False
+    facts = step.facts
+    # Clusters share the streams of ties and outside facts, and must all get the same answer.
+    near = streams_of(read, season, facts.cluster if type(facts) is QuotaTieDecided else cluster)
+    if kind_of(step.stream) in _OUTSIDE:
+        near = (*read.streams(dispute.Dispute.stream_prefix(season)),)
+    streams = sorted({step.stream, *(s for s in near if kind_of(s) in _WITH_CAUSES)})
+    known = {
+        stream: [r for r in history if r.position < step.position]
+        for stream, history in read.histories(streams).items()
+    }
+    past = sorted((r for events in known.values() for r in standing(events)), key=lambda r: r.order)
+    if any(_asks(cause, step, past[n + 1 :]) for n, cause in enumerate(past)):
+        return True
+    if not isinstance(facts, scorecard.CriterionAdjusted | scorecard.CouncilScoreDetermined):
+        return False
+    due = [*_points_due(step, known[step.stream], past)]
+    return bool(due) and all(
+        after == before or any(code == line and low <= after <= high for line, low, high in due)
+        for _, code, before, after, _ in lines_set(facts)
+    )
+
+
+def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -> bool:
+    """Tell whether an event asks for a step, and no event `since` has answered or replaced it."""
+    why, facts = cause.facts, step.facts
+    is_asked = False
+    if isinstance(why, dispute.DisagreementReopened | dispute.DisagreementSentBack):
+        is_asked = cause.stream in {step.stream, vars(facts).get("dispute")}
+    elif isinstance(why, dispute.DisagreementEscalated):
+        if step.stream != cause.stream:
+            return vars(facts).get("dispute") == cause.stream and why.matter.unit in units_of(step)
+        if isinstance(facts, dispute.CouncilBallotRecorded):
+            return all(
+                facts.motion and vote.motion not in {None, facts.motion} and not vote.ballot.carried
+                for vote in (r.facts for r in since if r.subject == step.subject)
+            )
+        is_asked = isinstance(facts, dispute.DisagreementSentBack)
+    elif isinstance(why, dispute.CouncilDecisionIssued):
+        answers = (vars(r.facts).get("stated_by", "") for r in since if r.stream == cause.stream)
+        is_asked = _refers(why, cause.stream, step) and why.referred_to not in answers
+    elif isinstance(facts, award.AwardCancelled | award.AwardDecided | award.AwardReviewClosed):
+        own = (r.facts for r in since if r.stream == step.stream)
+        ends = (type(one) for one in own if one.level == facts.level)
+        if isinstance(why, award.AwardReviewFlagged):
+            is_asked = why.level == facts.level and why.after.differs(why.before)
+            return is_asked and {type(why), *_REVIEWED}.isdisjoint(ends)
+        if isinstance(why, ComplaintDecided) and why.matter.unit in units_of(step):
+            is_asked = why.effect != "STANDS" and _REVIEWED.isdisjoint(ends)
+    return is_asked and not any(
+        r.subject == step.subject or (r.stream, r.topic) == (cause.stream, cause.topic)
+        for r in since
+    )
+
+
+def _refers(decision: dispute.CouncilDecisionIssued, stream: str, step: AnyRecorded) -> bool:
+    """Tell whether a step is of a kind by which the council's decision takes effect."""
+    matter, facts, body = decision.matter, step.facts, decision.referred_to
+    if isinstance(facts, QuotaTieDecided | award.AwardNominated):
+        is_open = body or type(facts) is QuotaTieDecided
+        return bool(is_open) and matter.kind == "RANKING" and decision.outcome != "STANDS"
+    if isinstance(facts, CriteriaSetIssued | scorecard.CriterionAdjusted):
+        line = vars(facts).get("criterion", matter.criterion)
+        return bool(body) and (matter.kind, matter.criterion) == ("CRITERION", line)
+    if isinstance(facts, dispute.PositionStated):
+        return (step.stream, facts.stated_by) == (stream, body)
+    is_its_fact = kind_of(step.stream) in _OUTSIDE and matter.unit in units_of(step)
+    return bool(body) and is_its_fact and step.whose == body
+
+
+def _points_due(
+    step: AnyRecorded, card: Sequence[AnyRecorded], past: Sequence[AnyRecorded]
+) -> Iterator[tuple[str | None, Decimal, Decimal]]:
+    """Yield the lines of a card that wait to be set anew, each with its least and most points."""
+    postings, unit = [*statement(card)], scorecard.Scorecard.part(step.stream, "unit")
+    last = {p.criterion: p for p in postings}
+
+    def waits(line: str | None, cause: AnyRecorded) -> bool:
+        return line not in last or last[line].event.order < cause.order
+
+    voidings = [r for r in card if type(r.facts) is EnteredInError]
+    undone = [(p, r) for p in postings if p.kind == "REMAINDER" for r in voidings]
+    for r in (r for r in past if unit in units_of(r)):
+        why, decided = r.facts, dict[str | None, Decimal]()
+        if isinstance(why, ReprimandDocumentWithdrawn):
+            for p in (p for p in postings if p.criterion and p.effect <= 0):
+                cites = any(same_paper(why.withdrawn, d) for d in documents_of(p.event.facts))
+                undone += [(p, r)] if cites or r.position in (step.facts.relies_on or ()) else []
+        elif isinstance(why, scorecard.RecomputationFlagged):
+            decided = {why.criterion: why.computed.points}
+        elif isinstance(why, dispute.CouncilDecisionIssued):
+            decided = {e.criterion: e.after for e in why.effects if e.unit == unit}
+        elif isinstance(why, dispute.DisagreementSettled) and why.points is not None:
+            decided = {why.matter.criterion: why.points} if why.matter.unit == unit else {}
+        yield from ((line, points, points) for line, points in decided.items() if waits(line, r))
+    for line, now in last.items():
+        amounts = {id(p): p.amount for p, r in undone if p.criterion == line and waits(line, r)}
+        if amounts:
+            ends = now.after, now.after - sum(amounts.values())
+            yield line, min(ends), max(ends)
