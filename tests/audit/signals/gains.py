@@ -57,6 +57,8 @@ def is_ordinary(
                 return False
         else:
             earlier = [one for one in past if one.stream == r.stream and _thing(one) == _thing(r)]
+            if earlier and any(_asks_again(one, r) for one in past[earlier[-1].position :]):
+                earlier = []
         units = {*units_of(r)}
         for one in past[earlier[-1].position - 1 :] if earlier else ():
             is_near = not units or units & {*units_of(one)}
@@ -71,6 +73,16 @@ def is_ordinary(
         if any(day < one.on and rivals & {*units_of(one)} for one in decided):
             return False
     return True
+
+
+def _asks_again(cause: AnyRecorded, r: AnyRecorded) -> bool:
+    """Tell whether the procedure wants a step repeated after an event."""
+    if _name(r) != "AwardDecided":
+        is_anew = _name(cause) in {"DisagreementSentBack", "DisagreementReopened"}
+        return is_anew and cause.stream == r.stream
+    if _name(cause) == "ComplaintDecided":
+        return cause.facts.effect != "STANDS" and cause.facts.matter.unit in units_of(r)
+    return _name(cause) == "AwardReviewFlagged" and cause.stream == r.stream
 
 
 def _name(r: AnyRecorded) -> str:
