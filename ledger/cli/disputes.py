@@ -34,6 +34,8 @@ def dispute_command(
         answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     say(f"{answer.dispute}: {answer.says}")
+    if answer.figure is not None and answer.points not in {None, answer.figure}:
+        say(f"Điểm khi nêu ý kiến {viet(answer.figure)}, sau đó là {viet(answer.points)}")
     for part in answer.rounds:
         say(f"\nVòng {part.round}: {part.stage_name}")
         for event in part.events:

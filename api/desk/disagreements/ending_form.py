@@ -1,6 +1,10 @@
 """The choice of what the council votes on (phương án), which fills in a ballot's `motion`."""
 
+from contextlib import suppress
+
 from ledger.aggregates.dispute.terms import OUTCOMES
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import points
 from ledger.office.desk.forms import Typed
 
 ENDING = "ending"
@@ -10,8 +14,22 @@ BACK = "BACK"
 
 def with_motion(typed: Typed) -> Typed:
     """Return what was typed, with the motion that the chosen button stands for."""
-    if not (ending := dict(typed).get(ENDING)):
+    if not (ending := dict(typed).get(ENDING)) or two_motions(typed):
         return typed
     field = "back" if ending == BACK else "outcome" if ending in OUTCOMES else "points"
     others = [(name, value) for name, value in typed if not name.startswith("motion.")]
     return [*others, (f"motion.{field}", "1" if ending == BACK else ending)]
+
+
+def two_motions(typed: Typed) -> dict[str, list[str]]:
+    """Return the fault, by field, of a figure that is typed while another button is ticked."""
+    ending, figure = (dict(typed).get(name, "").strip() for name in (ENDING, "motion.points"))
+    with suppress(Invalid):
+        if not (ending and figure) or points(ending) == points(figure):
+            return {}
+    named = dict[str, str]([*OUTCOMES.items(), (BACK, "trả lại để làm rõ")])
+    ticked = named.get(ending, f"{ending} điểm")
+    says = (
+        f"đã chọn «{ticked}» mà lại ghi mức khác là {figure}; hãy chọn «Mức khác», hoặc xóa số đó"
+    )
+    return {"motion.points": [says]}

@@ -99,7 +99,7 @@ def hearing_page(
     voter, voted = hats[BALLOT], answer.ballot if answer.matter.voted else None
     until = Cut(answer.as_of.position, answer.valid_on)
     contested = {at for one in objections_at(ledger, until) for at in one.events}
-    in_cluster = [one.unit for one in answer.peers] or answer.stake.units
+    in_cluster = [one.unit for one in answer.peers or answer.standings] or answer.stake.units
     steps, for_others = _steps(ledger, caller.person, answer) if now else ([], [])
     return render(
         request,

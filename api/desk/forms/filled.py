@@ -13,6 +13,7 @@ from pydantic.fields import FieldInfo
 
 from api.bodies import strict_json
 from api.desk.forms.fields import variants
+from ledger.acts.correcting.requests import row_model
 from ledger.kernel.code_names import names_of
 from ledger.kernel.fields import NUMBER, blank_counts, marks_of, plain, words_of
 from ledger.kernel.json_input import in_vietnamese
@@ -81,6 +82,23 @@ def _one_of(models: tuple[type[BaseModel], ...], name: str, filled: Filled) -> d
         if kind in names_of(model.model_fields["kind"].annotation):
             return body_of(model, filled, f"{name}.")
     return {"kind": kind} if kind else {}
+
+
+def of_other_kinds(model: type[BaseModel], filled: Filled, within: str = "") -> Iterator[str]:
+    """Yield the fields that are filled in for another kind of record than the chosen one."""
+    for name, field in model.model_fields.items():
+        path = f"{within}{name}"
+        if models := variants(field.annotation):
+            taken = _one_of(models, path, filled)
+            for other in models:
+                for part, value in body_of(other, filled, f"{path}.").items():
+                    # A radio button cannot be unticked, so only what is typed counts.
+                    is_tick = type(value) is bool or names_of(other.model_fields[part].annotation)
+                    if part not in taken and not is_tick:
+                        yield f"{path}.{part}"
+        elif item := row_model(field.annotation):
+            for n in filled.rows(path):
+                yield from of_other_kinds(item, filled, f"{path}.{n}.")
 
 
 def _value(bare: Any, name: str, filled: Filled) -> Any:  # noqa: ANN401 — any JSON value

@@ -9,6 +9,7 @@ from pydantic import BaseModel
 
 from api.bodies import PartlyReadError, strict_json
 from api.desk.correcting.wrong_entry import WrongEntry, is_correction, wrong_entry
+from api.desk.disagreements.ending_form import two_motions
 from api.desk.forms.days import (
     DAY,
     DaySaid,
@@ -19,7 +20,7 @@ from api.desk.forms.days import (
     with_paper_day,
 )
 from api.desk.forms.fields import SEEN
-from api.desk.forms.filled import body_of, left_empty, name_of, names_of_faults
+from api.desk.forms.filled import body_of, left_empty, name_of, names_of_faults, of_other_kinds
 from api.desk.forms.made_codes import with_code
 from api.desk.forms.sheets import SHEETS
 from ledger.acts.act import ACTIONS
@@ -96,10 +97,18 @@ def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
         typed, moved = [*go_on(typed, moved)], []
     filled = Filled(with_files(typed, uploads))  # a row may have a file and nothing else
     wrong = _at_the_day(ledger, form, go_on(typed, moved), uploads, found)
-    faults = names_of_faults([(f.path, f.says) for f in wrong], filled)
+    faults = names_of_faults([(f.path, f.says) for f in wrong], filled) | _conflicts(form, filled)
     is_new = not faults and not is_correction(typed)
     day = day_said(ledger, form, found.body) if found.body and is_new else None
     return Tried(typed, found.body, found.rehearsal, faults, moved, day)
+
+
+def _conflicts(form: Form, filled: Filled) -> dict[str, list[str]]:
+    """Return a fault for each typed value that would be lost because another button is ticked."""
+    has_kinds = any(name.endswith(".kind") for name in filled.typed)
+    lost = of_other_kinds(ACTIONS[form.act].body, filled) if has_kinds else ()
+    says = "ô này không dùng cho cách đã chọn; hãy chọn lại, hoặc xóa điều đã ghi ở đây"
+    return {name: [says] for name in lost} | two_motions(form.typed)
 
 
 def _at_the_day(

@@ -15,6 +15,7 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.scope import named_by_stream, scope_of
 from ledger.aggregates.cluster import MemberLeft
 from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled, Dispute
+from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.organisation import Dissolved, Divided
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CouncilScoreDetermined, SelfScoreSubmitted
@@ -22,6 +23,7 @@ from ledger.aggregates.unit import Unit
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.fields import blank_counts, plain
 from ledger.ledger import Ledger
+from ledger.questions.disagreements.ties import outcome_by_order
 from ledger.questions.organising.directory import directory
 
 Known = dict[str, Any]
@@ -92,6 +94,7 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
     whole |= {"on": first.on if first.dated else None} | _of_batches(events)
     if any(_has_derived_outcome(ledger, recorded) for recorded in events):
         whole["outcome"] = None
+    whole |= _of_tie(events)
     for name, field in fields.items():
         if item := row_model(field.annotation):
             tellers = known if {"unit", "predecessor"} & item.model_fields.keys() else [whole]
@@ -152,6 +155,15 @@ def _has_derived_outcome(ledger: Ledger, recorded: AnyRecorded) -> bool:
     if not isinstance(e, CouncilDecisionIssued) or not e.effects:
         return False
     return ledger.state(Dispute, *recorded.stream.split("/")[1:]).outcome_of(e.effects) == e.outcome
+
+
+def _of_tie(events: Sequence[AnyRecorded]) -> Known:
+    """Return the order that a decision gave a tie, and no outcome that only follows from it."""
+    match [r.facts for r in events[:2]]:
+        case [CouncilDecisionIssued() as e, QuotaTieDecided(units=order)]:
+            is_derived = e.outcome == outcome_by_order(e.matter, order)
+            return {"order": order, "outcome": None if is_derived else e.outcome}
+    return {}
 
 
 def _is_table(events: Sequence[AnyRecorded]) -> bool:

@@ -65,12 +65,13 @@ from ledger.aggregates.dispute.terms import (
     Settlement,
     Statement,
 )
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
 from ledger.kernel.actors import Role
-from ledger.kernel.fields import Called, blank_counts
+from ledger.kernel.fields import ORDERED, Called, blank_counts
 from ledger.kernel.refusals import Moved, Refused
 from ledger.kernel.terms import (
     Addressees,
@@ -88,10 +89,12 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Value, viet, viet_day
+from ledger.projections.cluster_result import result_around
 from ledger.projections.history import units_of
 from ledger.questions.disagreements.dispute_list import arose_on
 from ledger.questions.disagreements.disputed import outside_fact
 from ledger.questions.disagreements.hearing import papers, prepared, procedure_heard
+from ledger.questions.disagreements.ties import orders_by_award, outcome_by_order, tied_units
 from ledger.questions.organising.season_streams import season_of
 from ledger.questions.working_year.dossier import Upto
 from ledger.rulebook.steps import asks_for_report
@@ -631,6 +634,11 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         tuple[Decided, ...],
         Called("Điểm sau quyết định", "Các tiêu chí Hội đồng quyết định điểm, nếu có."),
     ] = (),
+    order: Annotated[
+        tuple[UnitCode, ...],
+        Called("Thứ tự xét", "Khi ý kiến về xếp hạng mà các đơn vị ngang nhau ở suất cuối."),
+        ORDERED,
+    ] = (),
     outcome: CouncilOutcome | None = None,
     document: Paper = None,
     reasons: Reason = None,
@@ -649,6 +657,8 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     line unsettled, so the card is locked and the council sets the line itself. If the card is not
     agreed yet, a decision that names lines is refused, because the cluster can still change them.
     Lines that the council leaves unchanged may be named too; they are then determined as they are.
+
+    `order` breaks the tie that a disagreement on a ranking is about, as `guidance.decide-tie` does.
     """
     ours = of_cluster(desk, (e.unit for e in effects), "effects")
     registered(desk, voters_from, "voters_from")
@@ -660,6 +670,29 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     ]
     units = tuple(dict.fromkeys(e.unit for e in effects if e.unit in ours))
     fact = outside_fact(known, desk.ledger.journal.below)
+    matter, rules, result = known.matter, desk.scope.rules, None
+    if matter and matter.kind == "RANKING":
+        result = result_around(
+            desk.ledger.reckoning(), season, matter.unit or matter.raised_by, rules
+        )
+    tied, ties, read = tied_units(result, matter), list[Act[Guidance]](), dict[str, int]()
+    if order and (effects or sorted(order) != sorted(tied)):
+        says = f"hãy xếp đủ {', '.join(tied)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc"
+        says = says if tied else "ý kiến này không về các đơn vị ngang nhau ở suất cuối"
+        desk.faults.add(Refused(says, under=COLLECTIVE, field="order"))
+    elif order and matter and result and document and reasons:
+        outcome, orders = outcome or outcome_by_order(matter, order), orders_by_award(result, order)
+        desk.faults.check(orders, "quy định không giao Hội đồng xếp thứ tự", field="order")
+        read = {card.stream: card.version for card in (result.units[u].card for u in tied)}
+        tie = partial(
+            Guidance.decide_tie, cluster=result.cluster, meeting=held.stream if held else None,
+            document=document, reason=reasons, rules=rules,
+        )  # fmt: skip
+
+        def ordered(guidance: Guidance) -> Sequence[Decision]:
+            return [tie(guidance, level=level, units=among) for level, among in orders.items()]
+
+        ties.append(Act(Guidance, Guidance.stream_id(season), ordered, caused_by=0))
     decided = Act(
         Dispute,
         stream,
@@ -693,8 +726,11 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         )
 
     cards = [Act(Scorecard, Scorecard.stream_id(season, u), determined(u)) for u in units]
-    receipt = desk.record([decided, *cards])
-    if outcome not in {None, "STANDS"} and not (effects or fact):
+    receipt = desk.record([decided, *cards, *ties], relies_on=read)
+    if tied and not (order or effects):
+        says = "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi"
+        receipt = receipt._replace(notices=(*receipt.notices, says))
+    elif outcome not in {None, "STANDS"} and not (effects or fact or order):
         says = "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi"
         receipt = receipt._replace(notices=(*receipt.notices, says))
     return _compared(receipt, known)

@@ -68,8 +68,18 @@ def matter(sheet: HearingSheet, known: ClusterNames, *, introduced: bool = False
         f"{known.first_scored} {viet(line.own)}; {known.kind} chấm {viet(row.figure)}{claimed}."
     )
     if row.changed_to is not None:
-        figures += f" Điểm này đã đổi từ khi nêu ý kiến, nay là {viet(row.changed_to)}."
+        when = "nay" if row.is_unresolved else "đến khi giải quyết"
+        figures += f" Điểm này đã đổi từ khi nêu ý kiến, {when} là {viet(row.changed_to)}."
     return figures if introduced and claimed and row.unit == row.raised_by else f"{said} {figures}"
+
+
+def orders(sheet: HearingSheet, known: ClusterNames) -> list[str]:
+    """Return a sentence for each tie that the decision broke."""
+    return [
+        f"Thứ tự xét {known.rules.award_name(level)}: "
+        f"{', '.join(known.names.get(unit, unit) for unit in units)}."
+        for level, units in sheet.orders.items()
+    ]
 
 
 def sides(sheet: HearingSheet, known: ClusterNames, size: float = 12) -> PrintedTable:

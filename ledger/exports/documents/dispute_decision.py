@@ -6,7 +6,7 @@ from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementReopene
 from ledger.aggregates.dispute.events import Effect
 from ledger.aggregates.meeting import Meeting
 from ledger.exports.documents.council import CouncilYear, decision
-from ledger.exports.documents.disagreement_report import matter
+from ledger.exports.documents.disagreement_report import matter, orders
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import Paragraph, Part, PrintedPaper
 from ledger.exports.documents.scores import ClusterNames, papers, sentence
@@ -49,6 +49,7 @@ def dispute_decision(
             f"{year.council} chưa thông qua phương án nào về ý kiến này; hãy biểu quyết trước, "
             "hoặc lập dự thảo từ phiếu ghi quyết định"
         )
+    ruling = " ".join((ruling, *orders(sheet, known)))
     articles: list[Sequence[Part]] = [
         [
             Paragraph(f"Giải quyết ý kiến của {unit} về kết quả thi đua {letter.year} như sau:"),

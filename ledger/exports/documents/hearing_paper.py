@@ -1,6 +1,12 @@
 """The page for each member of the council (phiếu hồ sơ giải quyết), with a ballot."""
 
-from ledger.exports.documents.disagreement_report import matter, shortened, side_named, sides
+from ledger.exports.documents.disagreement_report import (
+    matter,
+    orders,
+    shortened,
+    side_named,
+    sides,
+)
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import (
     BlankBallot,
@@ -26,7 +32,7 @@ def hearing_paper(
 ) -> PrintedPaper:
     """Return the page on which a member of the council decides a disagreement (A.I.3).
 
-    Once the council has decided, it says what was decided, and has no ballot.
+    Once the disagreement has ended, it says how, and has no ballot.
     """
     options = [option for option in sheet.consequences.options if option.refused is None]
     awards: dict[str, str] = {award.code: award.name for award in known.rules.awards}
@@ -48,11 +54,16 @@ def hearing_paper(
             Notes((count, *(f"{note}." for note in voted.notes))),
         ]
     if sheet.decision:
+        decided = f"{_decided(sheet, sheet.decision)}{known.attributed(sheet.decision)}"
+        lines = (
+            f"Tiêu chí {e.criterion} của {known.names.get(e.unit, e.unit)}: {viet(e.after)} điểm."
+            for e in sheet.other_effects
+        )
         parts += [
             Heading("Hội đồng đã quyết định"),
-            Notes((f"{_decided(sheet, sheet.decision)}{known.attributed(sheet.decision)}",)),
+            Notes((decided, *lines, *orders(sheet, known))),
         ]
-    elif options:
+    elif options and sheet.matter.is_unresolved:
         parts += [
             Heading("Nếu Hội đồng quyết định"),
             PrintedTable(
@@ -95,14 +106,23 @@ def hearing_paper(
         layout="form",
         title="Phiếu hồ sơ giải quyết ý kiến khác nhau",
         under=(f"Số {sheet.dispute}, {letter.year}",),
-        parts=(*parts, *([] if sheet.decision else [ballot]), *([frozen] if frozen else [])),
+        parts=(
+            *parts,
+            *([ballot] if sheet.matter.is_unresolved else []),
+            *([frozen] if frozen else []),
+        ),
     )
 
 
 def _fact(sheet: HearingSheet, known: ClusterNames) -> list[str]:
-    """Return the disputed rating or document, and what keeps the unit from the highest award."""
+    """Return the disputed fact or standings, the unit's award, and what keeps it from a higher."""
     hindering = () if sheet.consequences.options else sheet.consequences.hindrances
     said = [sheet.fact.says] if sheet.fact else []
+    if ranked := [f"thứ {p.rank}: {p.unit}, {viet(p.points)} điểm" for p in sheet.standings]:
+        said.append(f"Xếp hạng hiện nay, {'; '.join(ranked)}")
+    if sheet.award and sheet.award.status == "GRANTED":
+        unit = sheet.matter.unit or sheet.matter.raised_by
+        said.append(f"{unit} đã được tặng {known.rules.award_name(sheet.award.level)}")
     for found in hindering:
         clause = known.rules.cite(found.clause) if found.clause else None
         said.append(f"{found.says} ({clause})" if clause else found.says)
@@ -126,7 +146,7 @@ def _stake(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
 
 
 def _earlier(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
-    """Return how it was reported, ended and reopened or sent back, if it was heard before."""
+    """Return how it was reported, ended and reopened or sent back, before any present decision."""
     said = tuple(
         f"Ngày {viet_day(e.on)}: {shortened(e.says, sheet, known)}{known.attributed(e)}"
         + (f" {sentence(e.reason)}" if e.reason else "")

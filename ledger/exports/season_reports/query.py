@@ -132,7 +132,7 @@ class ReportBasis:
         until = ledger.day_asked(self._asked, self.valid_on)
         rows = []
         for row in answer.disputes:
-            ending, ended_on, _ = ending_of(states[row.dispute])
+            ending, ended_on, *_ = ending_of(self._read, states[row.dispute])
             rows.append(
                 DisagreementCourse(
                     code=row.dispute,

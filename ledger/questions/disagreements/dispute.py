@@ -32,6 +32,7 @@ from ledger.questions.answer import (
     version_view,
     views_at,
 )
+from ledger.questions.disagreements.ending import ending_of
 from ledger.questions.disagreements.hearing import as_frozen, papers, prepared, reproduced
 from ledger.questions.working_year.dossier import Upto
 from ledger.questions.working_year.findings import READING
@@ -66,7 +67,10 @@ class RoundView(Value):
 
 
 class DisputeView(Answer):
-    """A disagreement with all its rounds, the first first."""
+    """A disagreement with all its rounds, the first first.
+
+    `points` are the disputed line's at the ending; while there is none, now.
+    """
 
     season: str
     dispute: str
@@ -74,6 +78,7 @@ class DisputeView(Answer):
     says: str
     figure: Points | None = None
     claimed: Points | None = None
+    points: Points | None = None
     stage: str
     stage_name: str
     rounds: tuple[RoundView, ...]
@@ -106,11 +111,12 @@ def dispute(
 ) -> DisputeView:
     """Return a disagreement with every round. Unknown: nothing was recorded of it by then."""
     stream = Dispute.stream_id(season, code)
-    histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
+    histories, cut, at = ledger.histories([stream], as_of, valid_on, whole=True)
     history = histories[stream]
     state = Dispute.folded(stream, history)
     if state.matter is None:
         raise Unknown(f"không có ý kiến khác nhau {code} trong năm thi đua {season}")
+    ending = ending_of(ledger.reckoning(cut), state)
     return DisputeView(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -120,6 +126,7 @@ def dispute(
         says=state.matter.words(),
         figure=state.figure,
         claimed=state.claimed,
+        points=ending.points if state.is_closed else ending.stood,
         stage=state.stage.value,
         stage_name=state.stage.viet,
         rounds=_rounds(ledger, stream, FactVersions(history, ledger.journal)),

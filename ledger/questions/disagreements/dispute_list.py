@@ -5,8 +5,8 @@ preparatory meeting, where the cluster can still settle it itself, and then the 
 conference, which nominates by the figures.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
 from functools import partial
@@ -34,9 +34,12 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import Points, viet
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import result_around
 from ledger.questions.answer import Answer, Moment, cut_view, event_view, unknown_season
 from ledger.questions.disagreements.disputed import disputed_event, is_referred, outside_fact
+from ledger.questions.disagreements.ending import ending_of
 from ledger.questions.disagreements.hearing import COURSE
+from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.working_year.calendar import OwedBy
 from ledger.questions.working_year.dossier import meeting_days
@@ -61,7 +64,7 @@ class DisputeRow:
 
     `in_dispute` is the claimed figure less the one that stood when it was raised. `voted`: the
     council has carried a motion, and its decision is still to be recorded. `changed_to` is the
-    line's present figure, where that is no longer `figure` and the disagreement has no result yet.
+    line's figure now, or just before the disagreement ended, where that is no longer `figure`.
     """
 
     dispute: str
@@ -97,7 +100,7 @@ class DisputeRow:
     settled_on: date | None = None
     position: int
     parties: tuple[OwedBy, ...] = ()
-    """Who raised it, whose fact it is, and who recorded that fact."""
+    """Who raised it, whose fact it is, their rivals in a tie, and who recorded that fact."""
     unheard: tuple[OwedBy, ...] = ()
     """The parties that have not spoken in this round; nothing waits for them."""
     fact_at: int | None = None
@@ -154,8 +157,7 @@ def dispute_rows(
         raise unknown_season(ledger, season)
     on = read.valid_on or ledger.today()
     rows = _rows(read, season, code, on) if code else reckoned(_rows)(read, season, None, on)
-    rows = sorted(rows, key=lambda r: (r.turn is None, r.waiting_since or r.raised_on, r.dispute))
-    return [_with_changed_figure(read, season, row) for row in rows]
+    return sorted(rows, key=lambda r: (r.turn is None, r.waiting_since or r.raised_on, r.dispute))
 
 
 def _rows(read: Reckoning, season: str, code: str | None, on: date) -> list[DisputeRow]:
@@ -163,14 +165,6 @@ def _rows(read: Reckoning, season: str, code: str | None, on: date) -> list[Disp
     prefix = Dispute.stream_prefix(season)
     histories = read.histories([Dispute.stream_id(season, code)] if code else read.streams(prefix))
     return [row for stream, events in histories.items() if (row := _row(stream, events, clusters))]
-
-
-def _with_changed_figure(read: Reckoning, season: str, row: DisputeRow) -> DisputeRow:
-    """Return a row; one without a result says so if its line has another figure now."""
-    if not (row.is_unresolved and row.unit) or row.figure is None:
-        return row
-    now = read.state(Scorecard, season, row.unit).figures(Layer.COUNCIL).get(row.criterion or "")
-    return row if now in {None, row.figure} else replace(row, changed_to=now)
 
 
 def arose_on(ledger: Ledger, dispute: Dispute, cut: Cut | None = None) -> date:
@@ -288,6 +282,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
     since = state.arose.order if state.arose else raised.order
     spoken = (r for r in events if type(r.facts) is not HearingFileFrozen)
     heard = {r.whose for r in spoken if r.order >= since}
+    _, _, points, stood = ending_of(read, state)
     return DisputeRow(
         dispute=state.code(2),
         says=matter.words(),
@@ -307,11 +302,12 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
         due=deadline.due if deadline else None,
         due_for=deadline.due_for if deadline else None,
         figure=state.figure,
+        changed_to=None if state.figure in {None, stood} else stood,
         claimed=state.claimed,
         in_dispute=state.claimed - state.figure if claims else None,  # type: ignore[operator]
         outcome=state.outcome if decided else None,
         outcome_name=OUTCOMES[state.outcome] if decided and state.outcome else None,
-        decided=next(_decided(decided), state.figure) if decided else None,
+        decided=points if decided else None,
         decided_on=decided.on if decided else None,
         voted=voted,
         settled_at=settled.position if settled else None,
@@ -340,11 +336,13 @@ def _parties(
     for batch in [r.facts.reprimand for r in facts if type(r.facts) is ReprimandApplied]:
         facts += standing(read.histories([batch])[batch])[:1]
     leads = clusters.owes(Role.HEAD if clusters.has_heads else Role.STANDING_BODY, cluster)
+    units = matter.parties
+    if matter.kind == "RANKING":
+        result = result_around(read, state.code(1), matter.unit or matter.raised_by, clusters.rules)
+        units += tied_units(result, matter)
     member = partial(OwedBy, role=Role.MEMBER.value, role_name=Role.MEMBER.viet)
     recorders = [leads if r.author.role in {Role.HEAD, Role.DEPUTY} else _body_of(r) for r in facts]
-    return tuple(
-        dict.fromkeys((*(member(code=u) for u in matter.parties), *(recorders or [leads])))
-    )
+    return tuple(dict.fromkeys((*(member(code=u) for u in units), *(recorders or [leads]))))
 
 
 def _body_of(fact: AnyRecorded) -> OwedBy:
@@ -385,11 +383,3 @@ def _settlement(settled: AnyRecorded, head: str) -> str:
 def _began(events: Sequence[AnyRecorded]) -> AnyRecorded:
     """Return the event by which the present stage began."""
     return next(r for r in reversed(events) if isinstance(r.facts, (DisagreementRaised, *COURSE)))
-
-
-def _decided(decision: AnyRecorded) -> Iterator[Points]:
-    """Yield the disputed line's figure as the council set it."""
-    matter = decision.facts.matter
-    for effect in decision.facts.effects:
-        if (effect.unit, effect.criterion) == (matter.unit, matter.criterion):
-            yield effect.after

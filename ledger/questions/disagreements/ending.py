@@ -1,10 +1,12 @@
-"""How a disagreement ended, for the report and the feed."""
+"""How a disagreement ended, and with which points on the disputed line."""
 
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled, Dispute
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.journal.reckoning import Reckoning
 
 ENDINGS = {
     "SETTLED": "Cụm, khối tự thống nhất",
@@ -17,23 +19,37 @@ ENDINGS = {
 
 
 class DisputeEnding(NamedTuple):
-    """One of `ENDINGS`. `points` are the disputed line's after all rounds, if they were named."""
+    """One of `ENDINGS`, with the disputed line's `points` after it.
+
+    `stood` is what the card had just before the ending; while there is none, what it has now.
+    """
 
     code: str
     on: date | None = None
     points: Decimal | None = None
+    stood: Decimal | None = None
 
 
-def ending_of(state: Dispute) -> DisputeEnding:
+def ending_of(read: Reckoning, state: Dispute) -> DisputeEnding:
     """Return the ending of the present round; one that was reopened or sent back is open."""
-    result = next((r for r in state.past if r.position == state.result), None)
-    if not (result and state.matter) or state.is_with_cluster or state.is_with_council:
-        return DisputeEnding("OPEN")
-    points, line = state.figure, (state.matter.unit, state.matter.criterion)
-    for facts in (recorded.facts for recorded in state.past):
-        if isinstance(facts, DisagreementSettled):
-            points = facts.points
-        elif isinstance(facts, CouncilDecisionIssued):
-            points = next((e.after for e in facts.effects if (e.unit, e.criterion) == line), points)
-    code = result.facts.outcome if state.is_decided else state.stage.value
-    return DisputeEnding(code, result.on, points)
+    result = next((r for r in state.past if r.position == state.result and state.is_closed), None)
+    unit, criterion = (state.matter.unit, state.matter.criterion) if state.matter else (None, None)
+    for effect in state.decision.effects if state.decision else ():
+        if result and state.outcome and (effect.unit, effect.criterion) == (unit, criterion):
+            return DisputeEnding(state.outcome, result.on, effect.after, effect.before)
+    stood = None
+    if unit and criterion:
+        card = read.state(Scorecard, state.code(1), unit)
+        if result and card.past and card.past[-1].order > result.order:
+            card = Scorecard.folded(card.stream, [r for r in card.past if r.order < result.order])
+        stood = card.figures(Layer.COUNCIL).get(criterion)
+    if result is None:
+        return DisputeEnding("OPEN", stood=stood)
+    points, facts = stood, result.facts
+    # A settlement in words alone may mean points that the card gets only later.
+    if isinstance(facts, DisagreementSettled) and (
+        facts.points is not None or stood == state.figure
+    ):
+        points = facts.points
+    code = facts.outcome if isinstance(facts, CouncilDecisionIssued) else state.stage.value
+    return DisputeEnding(code, result.on, points, stood)

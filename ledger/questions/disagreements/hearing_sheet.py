@@ -4,7 +4,7 @@ The stake, all sides with their documents, like cases before, what follows from 
 how the council voted. Unlike the hearing file it is not frozen: it answers for any point in time.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
@@ -16,13 +16,14 @@ from ledger.aggregates.dispute import (
     DisagreementEscalated,
     DisagreementRaised,
     DisagreementReopened,
-    DisagreementSentBack,
     Dispute,
+    Effect,
     OpinionReserved,
     PositionStated,
 )
 from ledger.aggregates.dispute.events import Ballot
 from ledger.aggregates.dispute.hearing import Motion, Vote
+from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.meeting.terms import Workplace
 from ledger.aggregates.scorecard import LineRecomputed, Scorecard, SelfScoreSubmitted
@@ -52,6 +53,7 @@ from ledger.questions.disagreements.hindrances import Hindrance, hindrances
 from ledger.questions.disagreements.like_cases import LikeCase, like_cases
 from ledger.questions.disagreements.stake import DisputeStake, stake_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
+from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.organising.council_size import ballot_notes, council_size
 from ledger.questions.scoring.scorecard import LineView, scorecard
 from ledger.rulebook.regulation import Regulation
@@ -125,10 +127,11 @@ class SessionView:
 
 @dataclass(frozen=True, kw_only=True)
 class PeerPoints:
-    """What a member of the cluster has on the disputed criterion."""
+    """What a member of the cluster has on the disputed criterion; or in all, with its `rank`."""
 
     unit: str
     points: Points
+    rank: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -146,7 +149,9 @@ class HearingSheet(Answer):
     `session` is the last of them. `votable` and `decidable` tell whether a ballot and a decision
     can still be recorded. `waits_for` is what others must do first, in order, before the council
     can decide the disputed points. `course` has the reports, results and reopenings of all rounds,
-    and `fact` is the disputed rating or document of another body.
+    and `fact` is the disputed rating or document of another body. `effects` are the lines that the
+    decision set, and `orders` the ties that it broke, by award. One on a ranking has
+    the cluster's `standings`, and the `tied` units that its decision can order.
     """
 
     season: str
@@ -171,13 +176,22 @@ class HearingSheet(Answer):
     course: tuple[EventView, ...] = ()
     fact: EventView | None = None
     peers: tuple[PeerPoints, ...] = ()
+    effects: tuple[Effect, ...] = ()
+    orders: Mapping[str, tuple[str, ...]] = {}
+    standings: tuple[PeerPoints, ...] = ()
+    tied: tuple[str, ...] = ()
+
+    @property
+    def other_effects(self) -> list[Effect]:
+        """Return the decided lines other than the disputed one."""
+        line = self.matter.unit, self.matter.criterion
+        return [one for one in self.effects if (one.unit, one.criterion) != line]
 
     @property
     def earlier(self) -> tuple[EventView, ...]:
-        """Return the course before the present decision, if it was reopened or sent back."""
-        again = {DisagreementReopened.topic, DisagreementSentBack.topic}
+        """Return the course before the present decision, unless that is only a report."""
         before = [e for e in self.course if not self.decision or e.order < self.decision.order]
-        return tuple(before) if any(e.topic in again for e in before) else ()
+        return tuple(before) if any(e.topic != DisagreementEscalated.topic for e in before) else ()
 
     @property
     def interested(self) -> set[str]:
@@ -224,6 +238,10 @@ def sheet_in(
     rules = ledger.regulations.of(year, valid_on or ledger.today())
     arose = arose_on(ledger, state, cut)
     sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
+    result = cluster.result
+    ranks = result.placing.ranks if row.kind == "RANKING" else {}
+    ties = [r for r in result.guidance.past if r.causation in state.positions]
+    course = [version_view(r, versions) for r in state.past if type(r.facts) in COURSE]
     return HearingSheet(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -246,8 +264,22 @@ def sheet_in(
         decidable=state.is_decidable(needs_report=asks_for_report(rules)),
         waits_for=hindrances(ledger, year, row, scored, cut),
         stake=stake_of(read, state, tried, cluster),
-        course=tuple(version_view(r, versions) for r in state.past if type(r.facts) in COURSE),
+        course=tuple(sorted((*course, *map(event_view, ties)), key=lambda e: e.order)),
         fact=event_view(read.chosen([row.fact_at])[0]) if row.fact_at else None,
+        effects=state.decision.effects if state.decision else (),
+        orders={
+            r.facts.level: r.facts.units
+            for r in ties
+            if isinstance(r.facts, QuotaTieDecided)
+            and state.decision
+            and r.causation == state.result
+        },
+        standings=tuple(
+            PeerPoints(unit=peer, points=total, rank=rank)
+            for peer, rank in ranks.items()
+            if (total := result.units[peer].score.figure) is not None
+        ),
+        tied=tied_units(result, state.matter),
         peers=tuple(
             PeerPoints(unit=peer, points=points)
             for peer, points in sorted(peers.items(), key=lambda one: (-(one[1] or 0), one[0]))

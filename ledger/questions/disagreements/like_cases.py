@@ -11,6 +11,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.events import standing
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
+from ledger.questions.disagreements.ending import ending_of
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -45,7 +46,7 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
     if mine.matter is None or mine.matter.criterion is None:
         return ()
     name = _criterion(ledger, stream, mine.matter, cut)
-    found = []
+    found, read = [], ledger.reckoning(cut)
     for other, history in histories.items():
         state = Dispute.folded(other, history)
         matter = state.matter
@@ -69,14 +70,7 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
                 figure=state.figure,
                 claimed=state.claimed,
                 outcome_name=OUTCOMES[decision.outcome] if decision else None,
-                decided=next(
-                    (
-                        e.after
-                        for e in (decision.effects if decision else ())
-                        if (e.unit, e.criterion) == (matter.unit, matter.criterion)
-                    ),
-                    state.figure if decision else None,
-                ),
+                decided=ending_of(read, state).points if decision else None,
                 reasons=decision.reasons if decision else None,
                 position=state.positions[0],
             )

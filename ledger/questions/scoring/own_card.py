@@ -113,7 +113,8 @@ def _about(row: DisputeRow, unit: str) -> str:
     claim = f": đề nghị {viet(row.claimed)} điểm" if row.claimed is not None else ""
     instead = f" thay cho {viet(row.figure)}" if claim and row.figure is not None else ""
     is_changed = row.changed_to is not None and row.unit == unit
-    since = f"; điểm này đã đổi, nay là {viet(row.changed_to)}" if is_changed else ""
+    to = ", nay là" if row.is_unresolved else " thành"
+    since = f"; điểm này đã đổi{to} {viet(row.changed_to)}" if is_changed else ""
     whose = f"{row.raised_by} nêu ý kiến về tiêu chí" if row.raised_by != unit else "Tiêu chí"
     of_other = f" của {row.unit}" if row.unit not in {None, unit} else ""
     return f"{whose} {row.criterion}{of_other}{claim}{instead}{since}"

@@ -8,8 +8,10 @@ from functools import partial
 import pytest
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.requests import request_of
 from ledger.acts.steps import lacks
 from ledger.aggregates.dispute import HearingFileFrozen
+from ledger.aggregates.guidance import Guidance
 from ledger.audit.evidence.bundle import score_result
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
@@ -28,6 +30,7 @@ from tests.acts.conftest import (
     CITY,
     COUNCIL,
     DEPUTY,
+    DISTRICT,
     HEAD,
     HEAD_UNIT,
     INSPECTORATE,
@@ -478,3 +481,126 @@ def test_a_form_of_the_sheet_is_mended_on_the_sheet(heard, at_desk, act, typed):
     assert sheet.one("input", name="_form").attributes["value"] in back
     ticked = [i for i in sheet.all("input", name="votes.0.opinion") if "checked" in i.attributes]
     assert len(ticked) == ("votes.0.opinion" in typed)
+
+
+# Endings
+
+
+def on_paper(office, kind: PaperKind = PaperKind.HEARING_PAPER) -> str:
+    drawing = Drawing(office.stand.ledger, "2024", lambda _: OfficeSettings())
+    return " ".join(" ".join(texts(drawing.paper(WantedPaper(kind, "YK-01")))).split())
+
+
+def test_what_stands_is_the_figure_of_the_card_at_the_decision(heard, at_desk):
+    def set_line(seen, points):
+        line = {"criterion": "I.3", "points": points, "seen": seen}
+        heard.put(
+            "scorecard.determine", COUNCIL, document=PAPER, reason="x", lines=[line], **heard.of(A)
+        )
+
+    set_line("75", "72")
+    decide(heard, effects=[{"unit": A, "criterion": "I.2", "points": "120", "seen": "120"}])
+    set_line("72", "71")
+    disagree(heard, code="YK-02", on=None)
+    ledger = heard.stand.ledger
+    row = hearing_sheet(ledger, "2024", "YK-01").matter
+    assert (row.outcome, row.figure, row.changed_to, row.decided) == ("STANDS", 75, 72, 72)
+    assert hearing_sheet(ledger, "2024", "YK-02").like[0].decided == 72
+    assert dispute(ledger, "2024", "YK-01").points == 72
+    page = at_desk(COUNCIL.person).read(SHEET).main
+    assert "được 72 điểm" in page.one("h1").text
+    assert all(f"của Phường {A}: 120" in text for text in (page.text, on_paper(heard)))
+    assert "đến khi giải quyết là 72,00" in on_paper(heard, PaperKind.DISPUTE_DECISION)
+
+
+def test_page_and_paper_have_every_ending_and_the_award_that_the_unit_holds(office, at_desk):
+    def is_shown(*said):
+        both = at_desk(COUNCIL.person).read(SHEET).main.text, on_paper(office)
+        return all(words in text for words in said for text in both)
+
+    office.verified(A)
+    office.rated(A)
+    office.granted(A)
+    disagree(office, on=None)
+    office.put("dispute.settle", HEAD, outcome="Giữ như cũ", documents=[{"printed": "BB 7"}], **YK)
+    assert is_shown("Giữ như cũ", "BB 7", "đã được tặng")
+    office.put("dispute.reopen", member(A), reason="Thêm", **YK)
+    office.put("dispute.withdraw", member(A), reason="Xin thôi", document={"printed": "CV 8"}, **YK)
+    assert is_shown("Giữ như cũ", "BB 7", "Xin thôi", "CV 8")
+
+
+@pytest.mark.parametrize(("ticked", "asked"), [("70", True), ("BACK", True), ("71,50", False)])
+def test_a_figure_typed_beside_another_ticked_motion_is_asked_about(heard, at_desk, ticked, asked):
+    sit(heard, "HD-23", 23)
+    typed = {"motion.points": "71,5", "votes.0.member": "UBQ", "votes.0.opinion": "FOR"}
+    typed |= {**PLACE, "ending": ticked, "meeting": "HD-23", "on_page": "1"}
+    page = at_desk(COUNCIL.person).send(f"{AT_COUNCIL}/dispute.record-ballot", **typed).main
+    assert ("mức khác là 71,5" if asked else "tính 71,50 điểm") in page.text
+    kept = [one.attributes["value"] for one in page.all("input", name="motion.points")]
+    assert kept == ["71,5"] * asked
+
+
+@pytest.mark.parametrize(("kind", "asked"), [("pass_fail", True), ("", True), ("bonus", False)])
+def test_a_figure_typed_for_another_kind_of_rule_is_asked_about(office, at_desk, kind, asked):
+    row = {"code": "I", "name": "Một", "max": "1000", "rule.kind": kind, "rule.each": "2"}
+    typed = {f"criteria.0.{name}": value for name, value in row.items()}
+    typed |= {"o.season": "2024", "o.cluster": "C1", "o.group": "CHUNG"}
+    page = at_desk(HEAD.person).send(f"/desk/{HEAD_UNIT}:HEAD/acts/criteria.issue", **typed)
+    assert ("không dùng cho cách đã chọn" in page.main.text) is asked
+
+
+# Ties
+
+
+@pytest.fixture
+def tied(office):
+    """A disagreement on the ranking of two units that tie for one flag."""
+    quotas = [
+        {"cluster": "C1", "level": level, "number": n}
+        for level, n in (("GOV_FLAG", 0), ("CITY_FLAG", 1))
+    ]
+    office.put("guidance.issue", DISTRICT, season="2024", document=PAPER, quotas=quotas)
+    for unit in (A, B):
+        office.verified(unit)
+        office.rated(unit)
+    raised = {"season": "2024", "cluster": "C1", "code": "YK-01", "reason": "Xin xếp trước"}
+    office.put("dispute.raise", member(A), kind="RANKING", **raised)
+    report(office)
+    return office
+
+
+def test_the_council_hears_the_rival_and_orders_the_tie_on_the_sheet(tied, at_desk):
+    assert any(turn.dispute for turn in turns(tied.stand.ledger, "2024", member(B)))
+    council = at_desk(COUNCIL.person)
+    page = council.read(SHEET).main
+    assert page.one("ul", class_="peers").text.count("thứ 1") == 2
+    assert len(page.all("select", name="order")) == 2
+    typed = {**PLACE, "order": [B, A], "reasons": "Đã xem", "document.printed": "QĐ 30"}
+    confirm(council, council.send(f"{AT_COUNCIL}/dispute.decide", **typed), _sure="1")
+    for text in (
+        council.read(SHEET).main.text,
+        on_paper(tied),
+        on_paper(tied, PaperKind.DISPUTE_DECISION),
+    ):
+        assert f": Phường {B}, Phường {A}" in text
+
+
+def test_an_order_is_corrected_and_voided_with_its_decision(tied):
+    ledger = tied.stand.ledger
+    for wrong in ([A], [A, A], [A, HEAD_UNIT]):
+        with pytest.raises(Refused, match="hãy xếp đủ"):
+            decide(tied, None, order=wrong)
+    events = decide(tied, None, order=[B, A]).events
+    asked = request_of(ledger, ACTIONS["dispute.decide"], events)
+    assert (asked["order"], asked["outcome"]) == ((B, A), None)
+    corrects = {"position": events[0].position, "reason": "gõ nhầm", "whole": True}
+    decide(tied, None, order=[A, B], corrects=corrects)
+    sheet = hearing_sheet(ledger, "2024", "YK-01")
+    assert (sheet.orders, sheet.matter.outcome) == ({"CITY_FLAG": (A, B)}, "ACCEPTED")
+    void = {"position": sheet.decision.position, "reason": "nhầm"}
+    assert (
+        "còn theo quyết định" in tied.refused(Refused, "event.declare-error", COUNCIL, **void).says
+    )
+    tied.put("event.declare-error", COUNCIL, along="DEPENDENT", **void)
+    assert ledger.state(Guidance, "2024").ties == {}
+    assert "không nêu thứ tự" in decide(tied, None).notices[0]

@@ -62,8 +62,10 @@ def _add_endings(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
     streams = {Dispute.stream_id(row["season"], row["code"]): row for row in rows if row["stage"]}
-    for stream, history in reckoning_on(ledger, connection, among).histories([*streams]).items():
-        row, (ending, on, final) = streams[stream], ending_of(Dispute.folded(stream, history))
+    read = reckoning_on(ledger, connection, among)
+    for stream, history in read.histories([*streams]).items():
+        row = streams[stream]
+        ending, on, final, _ = ending_of(read, Dispute.folded(stream, history))
         row.update(
             ending=ending, ended_on=on, days=on and max((on - row["raised_on"]).days, 0),
             outcome=row["outcome"] if row["outcome"] == ending else None,
@@ -111,8 +113,8 @@ DISAGREEMENTS = declare(
     number("days", "Số ngày từ lần nêu đầu đến khi xong; trống nếu chưa xong", "ngày"),
     points(
         "points_returned",
-        "Điểm được quyết định hoặc thống nhất trừ điểm bị phản đối; trống nếu chưa xong, không "
-        "về một tiêu chí, hoặc thống nhất mà không ghi điểm",
+        "Điểm của tiêu chí khi ý kiến xong trừ điểm bị phản đối; trống nếu chưa xong, không "
+        "về một tiêu chí, hoặc thống nhất mà không ghi điểm và phiếu chưa đổi",
     ),
     DELETED,
     present="stage",
@@ -120,7 +122,8 @@ DISAGREEMENTS = declare(
     select=f"""{sql.CARDS}, {sql.OBJECTED}
       select d.season, d.code, stage, round, d.kind, raised_by, d.unit, d.criterion, figure,
         claimed, escalated_by_role, outcome, raised_on, settled_on, escalated_on, decided_on,
-        notified_on, greatest(d.position, p.moved, k.moved, o.moved, e.moved) as position,
+        notified_on,
+        greatest(d.position, p.moved, k.moved, k.corrected, o.moved, e.moved) as position,
         {sql.OF_SEASON}, settled_by, o.objected_by,
         p.unit_name as raised_by_name, p.cluster, p.cluster_name, {sql.of_set("k")},
         case when d.unit is not null then k.unit_name end as unit_name, c.name as criterion_name
