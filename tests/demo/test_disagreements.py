@@ -257,3 +257,23 @@ def test_a_unit_disagrees_from_the_page_of_a_reprimand(ledger, open_page):
     record(page)
     [row] = (one for one in public.disputes(ledger, "2024").disputes if one.fact_at)
     assert (row.fact_at, [party.code for party in row.unheard]) == (position, ["VP"])
+
+
+def test_a_conceded_figure_makes_a_tie_which_the_council_orders(ledger, put, open_page):
+    paper = [{"printed": "Biên bản 5"}]
+    put("dispute.settle", HEAD, "YK-03", outcome="Trả nửa điểm", points="61.5", documents=paper)
+    line = {"unit": "PA", "criterion": "I.4", "points": "62", "seen": "54"}
+    put("dispute.decide", COUNCIL, "YK-02", effects=[line], **DECISION)
+    disagree(put, "PD", kind="RANKING")
+    put("dispute.escalate", HEAD, "YK-09", reason="Chưa thống nhất")
+    page = open_page(person="p-hoi-dong", width=1280, scripts=True)
+    assert "Xếp hạng hiện nay" in shown(page, sheet("YK-09"))
+    page.click("#decide summary")
+    page.select_option("#order-0", "PD")
+    page.select_option("#order-1", "PA")
+    page.fill("#decide [name=reasons]", "Nhiều sáng kiến hơn")
+    page.fill("#decide [name='document.printed']", "Quyết định số 29")
+    assert violations(page) == []
+    record(page)
+    assert "Thứ tự xét" in shown(page, sheet("YK-09"))
+    assert page.inner_text("h1").startswith("Hội đồng chấp nhận")
