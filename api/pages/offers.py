@@ -4,7 +4,7 @@ A page need not say what it shows: the names in its address do, such as a season
 that name an earlier event are offered on the page of such an event.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from operator import attrgetter
@@ -14,6 +14,7 @@ from urllib.parse import urlencode
 from api.pages.menu import READERS, desk
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.policy import councils_served, held
+from ledger.acts.rights import STANDING_BODY
 from ledger.acts.scope import Scope, resolve, scope_of
 from ledger.acts.steps import rights_in, stages_in
 from ledger.aggregates.award import Award
@@ -26,6 +27,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import MATTERS, cluster_takes, is_for, takes
 from ledger.questions.organising.directory import roles_of, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
+from ledger.questions.owed.debt import Debt
 from ledger.questions.working_year.turns import Turn, turns
 
 THINGS = frozenset({"season", "cluster", "unit", "dispute", "meeting", "complaint", "position"})
@@ -81,6 +83,29 @@ def open_turns(ledger: Ledger, season: str, by: Actor) -> list[Turn]:
     waiting = turns(ledger, season, by)
     ended = {act for act in {turn.act for turn in waiting} if has_ended(ledger, act, season)}
     return [turn for turn in waiting if turn.act not in ended]
+
+
+def debt_forms(
+    ledger: Ledger, season: str, debt: Debt, roles: Sequence[Actor]
+) -> Iterator[tuple[str, str]]:
+    """Yield the name and filled form of each way that somebody can take, or enter for its body."""
+    office = standing_bodies(ledger, ledger.today()).get(ledger.state(Season, season).council)
+    clerk = next((by for by in roles if (by.body, by.role) == (office, Role.STANDING_BODY)), None)
+    for way in (way for way in debt.ways if not has_ended(ledger, way.act, season)):
+        owed, action, asked = (
+            way.by or debt.debtor,
+            ACTIONS[way.act],
+            {"season": season, **way.asked},
+        )
+        by, says = next(filter(owed.is_owed_by, roles), None), action.says
+        says = "Trả lời Hội đồng" if way.act == "dispute.state-position" else says
+        if not by and clerk and owed.code:
+            by = clerk
+            if owed.role != Role.COUNCIL or STANDING_BODY not in action.may:
+                stead = f"{owed.code}:{owed.role}" if owed.role == Role.MEMBER else owed.code
+                says, asked["on_behalf_of"] = f"Ghi thay: {says}", stead
+        if by:
+            yield says, f"/desk/{by.body}:{by.role.value}/acts/{way.act}?{urlencode(asked)}"
 
 
 def can_be_met(ledger: Ledger, by: Actor, act: str, season: str, cluster: str | None) -> bool:
@@ -141,7 +166,7 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
         serves = councils_served(ledger, role.body, today, standing)
         for action, query, where in possible:
             is_answer = bool(topic) and action.name == "inquiry.answer"
-            if is_answer and role.role is not Role.MEMBER:
+            if (is_answer and role.role is not Role.MEMBER) or role.role in action.offer.as_debtors:
                 continue
             may, of_act = rights_in(where, action.name), replace(where, act=action.name)
             is_allowed = held(may, by, today, of_act, binding, standing, serves)

@@ -37,7 +37,7 @@ from api.pages.mending import (
     undone_by,
 )
 from api.pages.menu import Menu, menu_of, menu_of_error
-from api.pages.offers import Offer, offers
+from api.pages.offers import Offer, debt_forms, offers
 from api.pages.scoring.waterfall import signed
 from api.pages.short_names import short_names
 from api.pages.starting.tours import strip
@@ -84,6 +84,7 @@ from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.organising.directory import NamesView, names_over_time, season_in_words
 from ledger.questions.organising.officials import official_apart, official_called
 from ledger.questions.organising.present_roles import at_work
+from ledger.questions.owed.debt import Debt
 from ledger.questions.plain_words import (
     for_officials,
     item_named,
@@ -606,14 +607,15 @@ def _name_then(unit: str, decision: int) -> tuple[str, int] | None:
     return respelt_since(ledger, unit, decision, page.as_of, page.valid_on)
 
 
-def close_review_link(season: str, unit: str, level: str) -> Markup:
-    """Return the link that ends the review of a flagged award, for a reader who may end it."""
-    drawing, link = _DRAWN.get(), Markup(' <a class="mend" href="{}&amp;{}">Kết thúc xem xét</a>')
-    if drawing.caller is None or drawing.page.as_of is not None:
-        return Markup()
-    offered = offers(drawing.ledger, drawing.caller.person, {"season": season, "unit": unit})
-    path = next((one.path for one in offered if "/award.close-review?" in one.path), None)
-    return link.format(path, urlencode({"level": level})) if path else Markup()
+def debt_links(season: str, debt: Debt) -> list[tuple[str, str]]:
+    """Return the name and address of each form by which the reader can end a debt."""
+    drawing = _DRAWN.get()
+    if drawing.caller is None or drawing.page.as_of is not None or drawing.page.valid_on:
+        return []
+    ledger, person = drawing.ledger, drawing.caller.person
+    held = at_work(ledger, person, ledger.today(), season).roles
+    roles = [Actor(person=person, body=role.body, role=role.role) for role in held]
+    return [(says, address(form)) for says, form in debt_forms(ledger, season, debt, roles)]
 
 
 def with_events(text: str) -> Markup:
@@ -789,7 +791,7 @@ def _environment() -> Environment:
         attribution=attribution_of,
         name_then=_name_then,
         mend=mend_link,
-        close_review=close_review_link,
+        debt_links=debt_links,
         corrections_said=lambda event: corrections_said(_DRAWN.get().ledger, event),
         replacement=lambda event: replacement(_DRAWN.get().ledger, event.voided_by),
         doubted_by=lambda position: doubted_by(_DRAWN.get().ledger, position),

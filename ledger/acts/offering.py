@@ -51,6 +51,8 @@ class Offering(NamedTuple):
     """The one body that may do it on that matter; None if any may."""
     levels: Callable[[Award, Level], object] | None = None
     """For which of a unit's awards it is possible."""
+    as_debtors: Collection[str] = ()
+    """The roles to which only a debt of theirs offers it."""
     takes_back: bool = False
     """Whether it also takes an award that was recorded under an earlier regulation."""
     stages: Callable[[Regulation], Collection[str]] | None = None

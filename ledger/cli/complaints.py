@@ -37,5 +37,7 @@ def complaint_command(
         say(f"    {clock.says}")
     for finding in answer.findings:
         say(f"    lưu ý: {finding}")
+    for debt in answer.owed:
+        say(f"    chưa xong: {debt.says}: {debt.waits}")
     for event in answer.events:
         say_event(event, clauses)

@@ -31,7 +31,7 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     "app-key.replace": (("ADMIN",), PROVES),
     "log.confirm-clock": (("ADMIN",), PROVES),
     "award.close-review": (
-        ("COUNCIL", "STANDING_BODY"),
+        ("CITY", "COUNCIL", "DISTRICT", "STANDING_BODY"),
         "moves no figure and no verdict; tests/acts/test_closed_flags.py",
     ),
     "award.decide-all": (("CITY", "DISTRICT", "STANDING_BODY"), BY_ONE_PAPER),

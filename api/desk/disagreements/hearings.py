@@ -194,8 +194,6 @@ def _possible(row: DisputeRow, state: Dispute, council: str) -> Iterator[tuple[O
     """Yield who can move a disagreement on, and by which act; the vote and decision have forms."""
     if row.turn and not state.is_with_council:
         yield from ((row.turn, act) for act in _STEPS.get(state.stage, ()))
-    if row.referred_to:
-        yield row.referred_to, "dispute.state-position"
     if state.is_with_council:
         yield OwedBy(role=Role.COUNCIL, role_name=Role.COUNCIL.viet, code=council), SEND_BACK
     for party in row.parties:
@@ -203,8 +201,6 @@ def _possible(row: DisputeRow, state: Dispute, council: str) -> Iterator[tuple[O
             yield party, "dispute.state-position"
         if state.may_be_withdrawn and (party.role, party.code) == (Role.MEMBER, state.brought_by):
             yield party, "dispute.withdraw"
-        if row.unapplied is not None and row.settled_at and party.role != Role.MEMBER:
-            yield party, "dispute.reopen"
 
 
 def _unreported(hat: Hat | None, answer: HearingSheet) -> list[tuple[str, str]]:

@@ -144,8 +144,8 @@ def without_what_stands(
     if not choices.records_session:
         needless |= {"secretary", "appointment"}
     # Names are typed on the page of the session, which makes their codes.
-    # Files fill the other two.
-    elsewhere = {"persons", "papers", "table"}
+    # Files fill the next two, and a debt's link the last.
+    elsewhere = {"persons", "papers", "table", "complaint"}
     needless |= {field.name for field in fields if field.name in elsewhere and not field.filled}
     return tuple(
         replace(field, kind="hidden") if field.name in besides and not field.faults else field
@@ -172,7 +172,9 @@ def _rows(
             given["unit"] = choices.one_unit
         yield f"{row}.{GIVEN}", " ".join(given)
         yield from ((f"{row}.{part}", value) for part, value in given.items())
-        if issubclass(item, SelfScored):
+        if criterion == asked.get("criterion") and "points" in asked:
+            yield f"{row}.points", asked["points"]
+        elif issubclass(item, SelfScored):
             sent = choices.self_scored.get(criterion) if leaf.rule is None else None
             points = leaf.max if leaf.full_marks else sent
             if points is not None:

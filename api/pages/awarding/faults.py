@@ -5,14 +5,17 @@ from collections.abc import Sequence
 
 from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardProgress
 from ledger.questions.awarding.loose_ends import UNDECIDED, LooseEnd
+from ledger.questions.owed.debt import DEBTS
 from ledger.questions.working_year.findings.kinds import TITLES
 
-FAULT_TITLES = {
+FAULT_TITLES: dict[str, str] = {
+    "COMPLAINT_UPHELD": DEBTS["COMPLAINT_UPHELD"],
     "MOVED_AFTER_AWARD": TITLES["MOVED_AFTER_AWARD"],
     LAPSED: "Nay không còn đủ điều kiện",
     "AGAINST_RULES": TITLES["AGAINST_RULES"],
     MENDED: "Khi xét chưa đủ điều kiện, nay đã đủ",
     **TITLES,
+    **{str(code): title for code, title in DEBTS.items() if code not in TITLES},
     UNDECIDED: "Ý kiến khác nhau chưa giải quyết",
 }
 """The titles of faults, the worst first."""
@@ -22,11 +25,15 @@ _OpenEnds = dict[tuple[str, str], list[LooseEnd]]
 def open_ends(awards: Sequence[AwardProgress], ends: Sequence[LooseEnd]) -> _OpenEnds:
     """Return what is still open about each award, by unit and level."""
     return {
-        (a.unit, a.level): [
-            end for end in ends if end.unit == a.unit and a.status != "CANCELLED" and not a.dropped
-        ]
+        (a.unit, a.level): [end for end in ends if end.unit == a.unit and _bears_on(end, a)]
         for a in awards
     }
+
+
+def _bears_on(end: LooseEnd, award: AwardProgress) -> bool:
+    if end.debt and end.debt.level:
+        return end.debt.level == award.level
+    return award.status != "CANCELLED" and not award.dropped
 
 
 def awards_at_fault(
@@ -57,6 +64,4 @@ def awards_said(
 def _faults(award: AwardProgress, ends: list[LooseEnd]) -> list[str]:
     """Return the codes of what is wrong with an award, the worst first."""
     codes = {one.code for one in award.faults} | {end.code for end in ends}
-    if award.review_flagged:
-        codes.add("MOVED_AFTER_AWARD")
     return [code for code in FAULT_TITLES if code in codes] if codes else []

@@ -7,8 +7,9 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from api.pages.hat import Hat
-from api.pages.offers import can_be_met, has_ended, open_turns
+from api.pages.offers import can_be_met, debt_forms, has_ended, open_turns
 from api.pages.rendering import address
+from api.pages.starting.tasks import page_of_debt
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
@@ -179,6 +180,12 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     others = dict(_others(ledger, hat.actor.person, season))
     for (by, who), owed in zip(others.items(), boards(ledger, season, [*others]), strict=True):
         for turn in open_turns(ledger, season, by):
+            if debt := turn.debt:
+                forms = debt_forms(ledger, season, debt, [hat.actor])
+                ways = tuple((says, address(form)) for says, form in forms)
+                path = page_of_debt(debt, season) + f"#owed-{debt.fact}"
+                yield Awaiting(who, turn.says, path, turn.cluster, turn.units, ways=ways)
+                continue
             is_review = turn.act == "cluster.adjust"
             if turn.voted or (is_review and by.role is Role.DEPUTY):  # the clerk's, or the head's
                 continue
@@ -186,7 +193,7 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
             path = address(f"/seasons/{season}/disputes/{turn.dispute}/hearing")
             if form := path if turn.dispute else _form(ledger, hat, by, season, turn.act, asked):
                 load = _from_file(hat, "cluster.adjust", season=season, cluster=turn.cluster or "")
-                ways: tuple[tuple[str, str], ...] = load if is_review else ()
+                ways = load if is_review else ()
                 if turn.dispute and by.role is Role.HEAD:
                     ways = _steps_of_dispute(ledger, hat, by, season, turn.dispute)
                 elif turn.dispute and by.role is Role.COUNCIL:

@@ -12,7 +12,7 @@ from api.pages.rendering import address
 from api.pages.starting.awaited import Awaiting, awaited, papers_to_enter
 from api.pages.starting.guide import TITLE as GUIDE
 from api.pages.starting.guide import guide_for
-from api.pages.starting.tasks import FIRST, Task, of_duties, of_objections, of_turns
+from api.pages.starting.tasks import FIRST, Task, of_duties, of_objections, of_turns, page_of_debt
 from api.pages.working_year.narrowing import WAITING
 from ledger.acts.act import ACTIONS
 from ledger.acts.scope import Scope
@@ -133,8 +133,8 @@ def _tasks(ledger: Ledger, place: RoleOverview, hat: Hat) -> list[Task]:
 
 def address_of(turn: Turn, season: str, at: str) -> str:
     """Return the address at which something that waits for a role is done, from its desk."""
-    if turn.reviews:
-        return address(f"/seasons/{season}/awards")
+    if turn.debt and not turn.act:
+        return page_of_debt(turn.debt, season)
     if turn.own_card:
         return address(f"{at}/seasons/{season}/own-card")
     if turn.act is None:

@@ -18,6 +18,7 @@ from ledger.questions.inspecting.entries import contested
 from ledger.questions.inspecting.inquiries import unanswered
 from ledger.questions.organising.directory import season_in_words
 from ledger.questions.organising.present_roles import STALE
+from ledger.questions.owed.debt import Debt
 from ledger.questions.working_year.board import WorkView
 from ledger.questions.working_year.turns import Turn
 
@@ -45,6 +46,8 @@ class Task(NamedTuple):
     """Whether it stays among the present tasks, however old it or its season is."""
     draft: str | None = None
     """The address of the paper that has to be signed for it."""
+    grounds: str | None = None
+    """For a debt, the page with its grounds and its other ways."""
 
 
 class Agenda(NamedTuple):
@@ -102,7 +105,7 @@ def agenda(
 
     dated = [task for task in tasks if task.due and not is_stale(task)]
     timely = of(dated)
-    dayless = [task for task in tasks if not task.due and not of([task]) & timely]
+    dayless = [task for task in tasks if not task.due and (task.grounds or not of([task]) & timely)]
     waiting = of(dayless)
     stale = [task for task in tasks if is_stale(task) and not of([task]) & waiting]
     ranked = [*sorted([*dated, *dayless], key=rank), *sorted(stale, key=rank)]
@@ -119,11 +122,19 @@ def of_turns(turns: Iterable[tuple[Turn, str]], season: str, today: date) -> lis
     return [
         Task(
             t.says, path, season, t.cluster, t.units, t.act, t.due, days_late(t.due, today),
-            lasting=bool(t.dispute or "complaint" in t.asked),
+            lasting=bool(t.dispute or "complaint" in t.asked or (t.debt and t.debt.complaint)),
+            grounds=page_of_debt(t.debt, season) if t.debt and t.act else None,
             draft=address(f"{drafts}/{t.dispute}") + "?format=docx" if t.voted else None,
         )
         for t, path in turns
     ]  # fmt: skip
+
+
+def page_of_debt(debt: Debt, season: str) -> str:
+    """Return the address of the page that shows a debt."""
+    page = f"units/{debt.unit}/{'eligibility' if debt.level else 'scorecard'}"
+    page = f"disputes/{debt.dispute}/hearing" if debt.dispute else page
+    return address(f"/seasons/{season}/{page}")
 
 
 def of_inquiries(ledger: Ledger, person: str, unit: str) -> list[Task]:

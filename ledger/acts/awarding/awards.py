@@ -32,6 +32,7 @@ from ledger.aggregates.award import (
     Level,
 )
 from ledger.aggregates.award.terms import (
+    AmendedAfter,
     Authority,
     AwardOutcome,
     CancelledFor,
@@ -42,6 +43,7 @@ from ledger.aggregates.award.terms import (
     body_name,
 )
 from ledger.aggregates.body import Body, BodyKind
+from ledger.aggregates.complaint import Complaint
 from ledger.aggregates.party_rating import PartyRating
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
@@ -58,6 +60,7 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.topics import clause_about
 from ledger.projections.versions import carried_from
+from ledger.questions.owed.on_awards import overruled_by
 from ledger.rulebook.regulation import AwardLevel, Regulation
 
 AWARD = Award.stream_template
@@ -406,15 +409,18 @@ def flag_review(
     return desk.on(Award, season, unit).decide(decision, relies_on=relies_on)
 
 
+_GRANTORS = (Role.CITY, Role.DISTRICT)
+
+
 @act(
     "award.close-review",
     OF_UNIT + "/review-closings",
     says="Kết thúc xem xét lại khen thưởng",
     records="award.review-closed",
     about="award.decide",
-    may=(COUNCIL, STANDING_BODY),
+    may=(COUNCIL, STANDING_BODY, CITY, DISTRICT),
     stream=AWARD,
-    offer=Offering(levels=Award.is_flagged, takes_back=True),
+    offer=Offering(levels=Award.is_flagged, as_debtors=_GRANTORS, takes_back=True),
 )
 def close_review(
     desk: Desk,
@@ -424,9 +430,29 @@ def close_review(
     level: AwardLevel,
     reason: Reason = None,
     document: Document | None = None,
+    complaint: AmendedAfter | None = None,
 ) -> Receipt:
-    """Record that a flagged award was looked into and stays; a later change flags it again."""
-    rules = rules_of_recorded(desk, season, unit, level)
+    """Record that a granted award was looked into and stays; a later change flags it again.
+
+    It closes the open flags, or else a `complaint` whose decision amends the grant. The grantor
+    may close only such a complaint. One that cancels the grant cannot be closed.
+    """
+    rules, role = rules_of_recorded(desk, season, unit, level), desk.mandate.by.role
+    award, read = desk.ledger.state(Award, season, unit), dict[str, int]()
+    if complaint or role in _GRANTORS or not award.is_flagged(level):
+        complaints = desk.ledger.states(Complaint, season)
+        upheld = filter(None, (overruled_by(one, award) for one in complaints.values()))
+        meant = [u for u in upheld if u.level == level and complaint in {None, u.complaint}]
+        if role in _GRANTORS and not (meant and role == award.decisions[level].authority):
+            raise NotAllowed("cấp đã tặng chỉ ghi việc sửa đổi quyết định của mình sau khiếu nại")
+        if amended := next((one.complaint for one in meant if one.may_stay), None):
+            complaint, read = amended, {s.stream: s.version for s in (award, complaints[amended])}
+        elif meant or complaint:
+            says = "chỉ giữ được khen thưởng khi khiếu nại được giải quyết theo hướng sửa đổi"
+            desk.faults.add(Refused(says, field="complaint"))
     return desk.on(Award, season, unit).decide(
-        lambda a: a.close_review(level, reason=reason, document=document, rules=rules)
+        lambda a: a.close_review(
+            level, reason=reason, document=document, rules=rules, complaint=complaint
+        ),
+        relies_on=read,
     )

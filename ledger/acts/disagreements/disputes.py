@@ -68,6 +68,7 @@ from ledger.aggregates.dispute.terms import (
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
 from ledger.kernel.actors import Role
@@ -91,11 +92,12 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Value, viet, viet_day
 from ledger.projections.cluster_result import result_around
 from ledger.projections.history import units_of
-from ledger.questions.disagreements.dispute_list import arose_on
+from ledger.questions.disagreements.dispute_list import Leaders, arose_on
 from ledger.questions.disagreements.disputed import outside_fact
 from ledger.questions.disagreements.hearing import papers, prepared, procedure_heard
 from ledger.questions.disagreements.ties import orders_by_award, outcome_by_order, tied_units
 from ledger.questions.organising.season_streams import season_of
+from ledger.questions.owed.on_disputes import referee
 from ledger.questions.working_year.dossier import Upto
 from ledger.rulebook.steps import asks_for_report
 
@@ -671,10 +673,10 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     units = tuple(dict.fromkeys(e.unit for e in effects if e.unit in ours))
     fact = outside_fact(known, desk.ledger.journal.below)
     matter, rules, result = known.matter, desk.scope.rules, None
+    leaders = Leaders(desk.ledger.reckoning(), desk.ledger.state(Season, season), desk.mandate.on)
+    referred = None if order else referee(leaders, desk.scope.cluster, known, lines)
     if matter and matter.kind == "RANKING":
-        result = result_around(
-            desk.ledger.reckoning(), season, matter.unit or matter.raised_by, rules
-        )
+        result = result_around(leaders.read, season, matter.unit or matter.raised_by, rules)
     tied, ties, read = tied_units(result, matter), list[Act[Guidance]](), dict[str, int]()
     if order and (effects or sorted(order) != sorted(tied)):
         says = f"hãy xếp đủ {', '.join(tied)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc"
@@ -706,7 +708,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
             meeting=held.stream if held else None,
             voters_from=voters_from,
             needs_report=asks_for_report(desk.scope.rules),
-            fact_of=fact.whose if fact else None,
+            fact_of=referred,
         ),
     )
 

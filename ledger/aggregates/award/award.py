@@ -400,15 +400,22 @@ class Award(
         reason: str | None,
         document: DocumentRef | None = None,
         rules: Regulation | None = None,
+        complaint: str | None = None,
     ) -> AwardReviewClosed:
-        """Close the open flags on a granted award, with a reason."""
+        """Close the open flags on a granted award, or the amendment that a complaint asks for."""
         said, faults = Wording.of(rules), Faults(LAW)
         says = f"{said.award(level)} không có gì cần xem xét lại"
-        faults.check(self.is_flagged(level), says, field="level")
+        faults.check(
+            self.granted(level) if complaint else self.is_flagged(level), says, field="level"
+        )
         faults.reason(reason, "kết thúc xem xét lại")
         faults.refuse()
         return AwardReviewClosed(
-            level=level, document=document, reason=reason, wording=said.stored(level)
+            level=level,
+            complaint=complaint,
+            document=document,
+            reason=reason,
+            wording=said.stored(level),
         )
 
     def cancel(
@@ -536,7 +543,7 @@ class Award(
                 decisions = {**self.decisions, e.level: decision}
                 lowered_to = self._lowered_to(e.verdict)
                 return replace(self, decisions=decisions, lowered_to=lowered_to, against=against)
-            case AwardReviewClosed(level=level) if level in self.decisions:
+            case AwardReviewClosed(level=level, complaint=None) if level in self.decisions:
                 closed = self.decisions[level].closed()
                 return replace(self, decisions={**self.decisions, level: closed})
             case AwardReviewFlagged(level=level) as e if level in self.decisions:

@@ -9,6 +9,7 @@ from ledger.aggregates.award.terms import (
     CAUSES,
     GROUNDS,
     AgainstRules,
+    AmendedAfter,
     AwardOutcome,
     CancelledFor,
     DecidedBy,
@@ -278,21 +279,23 @@ class AwardReviewClosed(
     about="award.decide",
     called="đã xem xét lại, giữ nguyên khen thưởng",
 ):
-    """The open flags on a granted award were looked into, and the award stays."""
+    """The award stays: its open flags were looked into, or else a `complaint`'s amendment."""
 
     follows = (AwardDecided,)
-    identity = ("level",)
+    identity = ("level", "complaint")
     sets = (Sets("review", of="level", by_paper=False),)
     rests_on = (*steps(AwardDecided, AwardReviewFlagged),)
 
     level: AwardLevel
+    complaint: AmendedAfter | None = None
     document: Document | None = None
     reason: StatedText = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         paper = f", theo {self.document.printed}" if self.document else ""
-        return f"Đã xem xét lại và giữ nguyên {self.said.award(self.level)}{paper}"
+        after = f" sau khiếu nại số {self.complaint}" if self.complaint else ""
+        return f"Đã xem xét lại{after} và giữ nguyên {self.said.award(self.level)}{paper}"
 
 
 class AwardCancelled(

@@ -68,6 +68,11 @@ ProposedBy = Annotated[
 AwardOutcome = Annotated[Outcome, Called("Kết quả", "Tặng, không tặng hay chưa xét.")]
 DecidedBy = Annotated[Code, Called("Người có thẩm quyền")]
 CancelledFor = Annotated[Cancellation, Called("Căn cứ", "Vì sao quyết định bị hủy.")]
+AmendedAfter = Annotated[
+    Code,
+    Called("Khiếu nại", "Nếu quyết định tặng được sửa đổi sau khiếu nại.", "KN-01"),
+    CodeOf("complaint"),
+]
 MovedWhat = Annotated[ReviewCause, Called("Nguyên nhân", "Điều gì đã thay đổi.")]
 AgainstRules = Annotated[bool, Called("Vượt kết quả xét điều kiện")]
 

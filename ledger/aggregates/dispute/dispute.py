@@ -377,7 +377,7 @@ class Dispute(
 
         Without `outcome`, it is derived from the effects. `voters_from` are the units and bodies
         whose members voted; it is shown if a party is among them. Unless the matter stands, it is
-        referred to `fact_of`, the body whose rating or document is disputed.
+        referred to `fact_of`, the body that must carry it out.
         """
         if self.matter is None or not self.is_decidable(needs_report=needs_report):
             which = "đã được báo cáo" if needs_report else "chưa thống nhất"

@@ -42,6 +42,12 @@ def lines_set(facts: Event, settled: Container[str] = ()) -> Sequence[LineMoveme
     return read(facts, settled) if read else ()
 
 
+def is_set_after(card: Scorecard, criterion: str, event: AnyRecorded) -> bool:
+    """Tell whether a line was set anew after an event, even to the points that it had."""
+    later = (line for r in card.past if r.order > event.order for line in lines_set(r.facts))
+    return any(line.criterion == criterion for line in later)
+
+
 def _changed(e: CriterionAdjusted | LineRecomputed, _: Container[str]) -> Sequence[LineMovement]:
     return (LineMovement(e.layer, e.criterion, e.before, e.after, e.computed),)
 

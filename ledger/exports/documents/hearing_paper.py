@@ -86,6 +86,8 @@ def hearing_paper(
         ]
         if sheet.consequences.counted:
             parts.append(Notes(("Đã tính cả điểm Hội đồng vừa biểu quyết ở các ý kiến khác.",)))
+    if owed := [sentence(known.within(f"{debt.says}: {debt.waits}")) for debt in sheet.owed]:
+        parts += [Heading("Việc chưa xong"), Notes((*owed,))]
     procedure = file.file.procedure if file.file else None
     found = procedure.findings if procedure else ()
     if found:

@@ -67,6 +67,7 @@ def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Ma
             f"{one.says} ({'; '.join(map(rules.cited, one.clauses or (None,)))})"
             for one in result.obstacles
         ],
+        "Việc chưa xong:": [f"{debt.says}: {debt.waits}" for debt in result.owed],
         "Lưu ý:": [*result.remarks, *result.open, *(one.says for one in result.conflicts)],
         "Các đơn vị cùng xét:": ["; ".join(rivals)],
     }

@@ -62,6 +62,7 @@ from ledger.questions.organising.directory import (
 )
 from ledger.questions.organising.officials import with_official
 from ledger.questions.organising.persons import seer, stored_names
+from ledger.questions.owed.debts import debts
 from ledger.questions.plain_words import for_officials, role_at
 from ledger.questions.working_year.calendar import calendar
 from ledger.questions.working_year.duties import UNDATED
@@ -210,7 +211,8 @@ class Choices(KnownPlace):
         if "unit" not in self._action.parameters:
             return None
         if (offer := self._action.offer).follows_award:
-            return {unit for unit, award in self._awards.items() if offer.has_level(award)}
+            ready = {unit for unit, award in self._awards.items() if offer.has_level(award)}
+            return ready | {unit for unit, _ in self._owed_awards()}
         begins = NEW_CODE in marks_in(self._action.hints[self._action.parameters[-1]], object)
         return None if begins else open_within(self._ledger, act, self.season)
 
@@ -291,7 +293,16 @@ class Choices(KnownPlace):
             return names
         recorded = {r.facts.level: r.facts.said.award(r.facts.level) for r in award.past}
         known = recorded | names if offer.takes_back else names
-        return {c: known[c] for c in rules.in_order(known) if offer.levels(award, c)} or names
+        fit = {
+            c for c in known if offer.levels(award, c) or (award.code(2), c) in self._owed_awards()
+        }
+        return {c: known[c] for c in rules.in_order(fit)} or names
+
+    def _owed_awards(self) -> set[tuple[str, str | None]]:
+        """Return the units and awards for which a debt leads to the act."""
+        ledger, action = self._ledger, self._action
+        owed = debts(ledger.reckoning(), self.season, self.today) if action.offer.as_debtors else ()
+        return {(d.unit, d.level) for d in owed for way in d.ways if way.act == action.name}
 
     def events(self, *topics: str) -> Names:
         """Return the events that can be named, told in words; the latest comes first.

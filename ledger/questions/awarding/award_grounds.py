@@ -13,9 +13,8 @@ from itertools import groupby
 
 from ledger.aggregates.award import Award, Level, Verdict, contradicts
 from ledger.aggregates.award.events import only_lowered
-from ledger.aggregates.award.wording import Wording, recorded_names
+from ledger.aggregates.award.wording import Wording
 from ledger.aggregates.scorecard import LineRecomputed, SelfScoreSubmitted
-from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import VIETNAM, Points, viet, viet_day
 from ledger.projections.card_score import scores_of
@@ -227,15 +226,3 @@ class AwardGrounds:
         if (scored := member.scored) is None:
             return None
         return AwardReason(position=scored.position, on=scored.on, says=scored.facts.words())
-
-
-@reckoned
-def to_review(read: Reckoning, season: str) -> list[tuple[str, tuple[str, ...]]]:
-    """Return the name of each award that has grants with open flags, and the units of those."""
-    units: dict[Level, list[str]] = {}
-    names: dict[Level, str] = {}
-    for unit, award in read.states(Award, season).items():
-        for level in filter(award.is_flagged, award.decisions):
-            names |= recorded_names(award.past)
-            units.setdefault(level, []).append(unit)
-    return [(names[level], tuple(flagged)) for level, flagged in units.items()]

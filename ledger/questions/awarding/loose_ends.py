@@ -1,6 +1,6 @@
 """Query: what is still open about units whose result is being settled?
 
-A reprimand that their points do not reflect, a disagreement without a result, a party rating that
+A debt, a reprimand that was not applied, a disagreement without a result, a party rating that
 an award waits for. They are warnings; none of them refuses an act.
 """
 
@@ -17,14 +17,17 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     ScoreVerified,
 )
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import Moment
 from ledger.questions.awarding.eligibility import eligibility
-from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows, disputes
+from ledger.questions.disagreements.dispute_list import dispute_rows
 from ledger.questions.organising.directory import NamesView
+from ledger.questions.owed.debt import Debt
+from ledger.questions.owed.debts import debts
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands, reprimands_in
 from ledger.questions.supposing.foreseen import before_and_after
@@ -33,10 +36,6 @@ _SETTLING = (
     ReviewCompleted, ScoresAgreed, ScoreVerified, CouncilScoreDetermined, GradeDecided,
     AwardNominated, AwardProposed, AwardDecided,
 )  # fmt: skip
-_OF_PAPER = {
-    "UNAPPLIED": ("UNAPPLIED_REPRIMAND", "chưa trừ điểm theo văn bản phê bình, nhắc nhở «{}»"),
-    "WITHDRAWN_UNANSWERED": ("WITHDRAWAL_UNANSWERED", "«{}» đã thu hồi, chưa xét lại điểm đã trừ"),
-}
 UNDECIDED = "UNDECIDED_DISAGREEMENT"
 
 
@@ -46,6 +45,7 @@ class LooseEnd(NamedTuple):
     unit: str
     code: str
     says: str
+    debt: Debt | None = None
 
 
 def loose_ends(
@@ -53,23 +53,24 @@ def loose_ends(
 ) -> list[LooseEnd]:
     """Return what may still move the points of a season's units, the reprimands first."""
     papers = reprimands(ledger, season, as_of=as_of, valid_on=valid_on).papers
-    return _ends(season, papers, disputes(ledger, season, as_of=as_of, valid_on=valid_on).disputes)
+    return _ends(ledger, ledger.reckoning(ledger.cut(as_of, valid_on)[0]), season, papers)
 
 
 def _ends(
-    season: str, papers: Sequence[ReprimandView], rows: Sequence[DisputeRow]
+    ledger: Ledger, read: Reckoning, season: str, papers: Sequence[ReprimandView]
 ) -> list[LooseEnd]:
     ends = []
     for paper in papers:
-        if paper.state in _OF_PAPER and (paper.belongs_to or paper.season) == season:
-            code, says = _OF_PAPER[paper.state]
-            ends.append(LooseEnd(paper.unit, code, says.format(paper.document.printed)))
-    for row in rows:
+        if paper.state == "UNAPPLIED" and (paper.belongs_to or paper.season) == season:
+            says = f"chưa trừ điểm theo văn bản phê bình, nhắc nhở «{paper.document.printed}»"
+            ends.append(LooseEnd(paper.unit, "UNAPPLIED_REPRIMAND", says))
+    for row in dispute_rows(ledger, read, season):
         if row.is_unresolved:
             about = f" về tiêu chí {row.criterion}" if row.criterion else ""
             says = f"còn ý kiến khác nhau{about} chưa giải quyết"
             ends.append(LooseEnd(row.unit or row.raised_by, UNDECIDED, says))
-    return [*dict.fromkeys(ends)]
+    owed = (d for d in debts(read, season, ledger.today()) if d.code != "HEARING_HINDERED")
+    return [*dict.fromkeys(ends), *(LooseEnd(d.unit, d.code, d.says, d) for d in owed)]
 
 
 def left_open(ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView) -> Iterator[str]:
@@ -83,8 +84,8 @@ def left_open(ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView) -
     for season, units in settled.items():
         _, after = before_and_after(ledger, events)
         papers = reprimands_in(after, season, units)
-        for end in _ends(season, papers, dispute_rows(ledger, after, season)):
-            if end.unit in units:
+        for end in _ends(ledger, after, season, papers):
+            if end.unit in units and end.code != "MOVED_AFTER_AWARD":  # the preview has the flags
                 yield f"{names.get(end.unit, end.unit)}: {end.says}"
         if unrated := [names.get(unit, unit) for unit in _unrated(ledger, season, units)]:
             yield f"{', '.join(unrated)}: chưa có xếp loại tổ chức đảng để xét khen thưởng"

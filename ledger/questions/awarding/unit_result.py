@@ -1,6 +1,6 @@
 """Query: what a unit gets in a season, and why no more (kết quả của đơn vị, vì sao). ADR 63."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import Any, Literal
@@ -23,6 +23,9 @@ from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts
 from ledger.questions.awarding.obstacles import Contender, Obstacle
 from ledger.questions.awarding.place_views import grades_of_units, is_provisional, unasked_places
 from ledger.questions.awarding.result_steps import ResultStep, result_steps
+from ledger.questions.owed.debt import Debt
+from ledger.questions.owed.debts import debts_around
+from ledger.questions.owed.on_awards import Overruled, overruled
 from ledger.questions.scoring.explanation import Explanation, explanation
 
 AwardStop = Literal["NOMINATION", "BALLOT", "PROPOSAL", "DECISION"]
@@ -58,6 +61,7 @@ class UnitResult(Answer):
     `stopped_at` is the step towards it that the unit has not passed. `open` tells ties and awaited
     facts. `taken_by` is the rival in the last place. `layer` is that of the `total`.
     `says` is the answer and `has` what the unit gets; both follow the unit's name.
+    `owed` is what somebody must still do until the decisions about it have taken effect.
     """
 
     season: str
@@ -83,6 +87,7 @@ class UnitResult(Answer):
     conflicts: tuple[GroundConflict, ...] = ()
     layer: str | None = None
     stopped_at: AwardStop | None = None
+    owed: tuple[Debt, ...] = ()
 
 
 def unit_result(
@@ -94,12 +99,13 @@ def unit_result(
     except Unknown:
         at = eligibility(ledger, season, unit, as_of=as_of, valid_on=valid_on).as_of
         read = ledger.reckoning(Cut(at.position, valid_on))
-        return result_in(read, at, season, unit)
+        owed = _owed(ledger, read, season, unit)
+        return UnitResult(as_of=at, valid_on=valid_on, owed=owed, **_fields(read, season, unit))
     return result_on_card(ledger, card)
 
 
 def result_in(read: Reckoning, at: CutView, season: str, unit: str) -> UnitResult:
-    """Return the same from a reckoning, without the steps."""
+    """Return the same from a reckoning, without the steps and debts."""
     return UnitResult(as_of=at, valid_on=read.valid_on, **_fields(read, season, unit))
 
 
@@ -108,7 +114,12 @@ def result_on_card(ledger: Ledger, card: Explanation) -> UnitResult:
     read = ledger.reckoning(Cut(card.as_of.position, card.valid_on))
     fields = _fields(read, card.season, card.unit)
     steps = result_steps(ledger, read, card, fields["cluster"], fields.get("obstacles", ()))
-    return UnitResult(as_of=card.as_of, valid_on=card.valid_on, steps=steps, **fields)
+    owed = _owed(ledger, read, card.season, card.unit)
+    return UnitResult(as_of=card.as_of, valid_on=card.valid_on, steps=steps, owed=owed, **fields)
+
+
+def _owed(ledger: Ledger, read: Reckoning, season: str, unit: str) -> tuple[Debt, ...]:
+    return tuple(d for d in debts_around(read, season, ledger.today(), unit) if d.unit == unit)
 
 
 @reckoned
@@ -118,7 +129,7 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     rules = read.regulations.of(year, read.valid_on or date.max)
     home = result_around(read, season, unit, rules)
     result = home or result_among(read, season, NO_CLUSTER, [MemberPlace(unit, None)], rules)
-    own = _Standing(Contender(result.as_asked, unit))
+    own = _Standing(Contender(result.as_asked, unit), overruled(read, result.units[unit].award))
     fields = {
         "season": season, "unit": unit, "cluster": result.cluster or None, "regulation": rules.id,
         "total": result.scores[unit].figure, "granted": bool(own.granted),
@@ -154,7 +165,8 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
 class _Standing:
     """What the rules give a unit beside what was decided, and the words for both."""
 
-    def __init__(self, among: Contender) -> None:
+    def __init__(self, among: Contender, upheld: Sequence[Overruled]) -> None:
+        self.overruled = {one.level: one.says for one in upheld if one.is_grant}
         self.among, self.rules, self.unit = among, among.rules, among.unit
         self.member, self.places = among.result.units[self.unit], among.placing.awards
         self.grants = {unit: self._decided(unit) for unit in among.result.units}
@@ -315,7 +327,8 @@ class _Standing:
         if not (held := self.granted):
             return self._why_no_more
         undue = self.undue and f"theo số liệu hiện có thì {self.undue}"
-        doubts = (self._lost_ballot(held), undue if self.is_scored else "chưa có điểm")
+        undue = undue if self.is_scored else "chưa có điểm"
+        doubts = (self.overruled.get(held), self._lost_ballot(held), undue)
         if not any(doubts):
             return self._why_no_more
         verb = "tặng" if self.rules.awards else "xếp"

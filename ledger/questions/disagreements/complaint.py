@@ -14,6 +14,8 @@ from ledger.questions.answer import (
     cut_view,
     version_view,
 )
+from ledger.questions.owed.debt import Debt
+from ledger.questions.owed.debts import debts_around
 from ledger.rulebook.complaints import INSTANCES, SHORTFALLS, Clock, clocks, shortfalls
 
 
@@ -51,6 +53,7 @@ class ComplaintView(Answer):
     clocks: tuple[ClockView, ...]
     findings: tuple[str, ...]
     events: tuple[EventView, ...]
+    owed: tuple[Debt, ...] = ()
 
 
 def complaint(
@@ -61,7 +64,7 @@ def complaint(
     Unknown: nothing was recorded of it by then.
     """
     stream = Complaint.stream_id(season, code)
-    histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
+    histories, cut, at = ledger.histories([stream], as_of, valid_on, whole=True)
     versions = FactVersions(histories[stream], ledger.journal)
     history = versions.listed()
     state = Complaint.folded(stream, history)
@@ -73,6 +76,7 @@ def complaint(
         running = clocks(state.known_on, state.courses, on=on, withdrawn_on=state.withdrawn_on)
     late = [clock.words() for clock in running if clock.days_late]
     lacking = [f"{INSTANCES[n]}: {SHORTFALLS[what]}" for n, what in shortfalls(state.courses)]
+    owed = debts_around(ledger.reckoning(cut), season, on, state.matter.unit)
     return ComplaintView(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -87,6 +91,7 @@ def complaint(
         clocks=tuple(_clock_view(clock) for clock in running),
         findings=(*late, *lacking),
         events=tuple(version_view(r, versions) for r in history),
+        owed=tuple(debt for debt in owed if debt.complaint == code),
     )
 
 

@@ -8,8 +8,7 @@ conference, which nominates by the figures.
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
-from decimal import Decimal
-from functools import partial
+from functools import cached_property, partial
 from typing import Literal, NamedTuple
 
 from ledger.aggregates.cluster import Cluster
@@ -22,10 +21,9 @@ from ledger.aggregates.dispute import (
     DisputeStage,
     HearingFileFrozen,
 )
-from ledger.aggregates.dispute.terms import OUTCOMES
+from ledger.aggregates.dispute.terms import OUTCOMES, OUTSIDE_FACTS
 from ledger.aggregates.meeting import Meeting, MeetingKind
-from ledger.aggregates.scorecard import Layer, ReprimandApplied, Scorecard
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard import ReprimandApplied, Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -36,7 +34,13 @@ from ledger.kernel.values import Points, viet
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import result_around
 from ledger.questions.answer import Answer, Moment, cut_view, event_view, unknown_season
-from ledger.questions.disagreements.disputed import disputed_event, is_referred, outside_fact
+from ledger.questions.disagreements.disputed import (
+    disputed_event,
+    is_referred,
+    outside_fact,
+    returned_papers,
+    unapplied_lines,
+)
 from ledger.questions.disagreements.ending import ending_of
 from ledger.questions.disagreements.hearing import COURSE
 from ledger.questions.disagreements.ties import tied_units
@@ -161,7 +165,7 @@ def dispute_rows(
 
 
 def _rows(read: Reckoning, season: str, code: str | None, on: date) -> list[DisputeRow]:
-    clusters = _Clusters(read, read.state(Season, season), on)
+    clusters = Leaders(read, read.state(Season, season), on)
     prefix = Dispute.stream_prefix(season)
     histories = read.histories([Dispute.stream_id(season, code)] if code else read.streams(prefix))
     return [row for stream, events in histories.items() if (row := _row(stream, events, clusters))]
@@ -179,12 +183,6 @@ def arose_on(ledger: Ledger, dispute: Dispute, cut: Cut | None = None) -> date:
     return begun.on
 
 
-def reviewer(ledger: Ledger, season: Season, cluster: str | None, cut: Cut) -> OwedBy:
-    """Return who reviews a cluster's cards: its head, or the standing body where there is none."""
-    clusters = _Clusters(ledger.reckoning(cut), season, cut.valid_on or ledger.today())
-    return clusters.owes(Role.HEAD if clusters.has_heads else Role.STANDING_BODY, cluster)
-
-
 def _asked(
     row: DisputeRow, state: StateAsked | None, turn: TurnAsked | None, cluster: str | None
 ) -> bool:
@@ -195,15 +193,19 @@ def _asked(
     )
 
 
-class _Clusters:
-    """The clusters of a season, asked for the place of a disagreement and for its deadlines."""
+class Leaders:
+    """Who acts for the clusters and the council of a season on a day, and their deadlines."""
 
     def __init__(self, read: Reckoning, season: Season, on: date) -> None:
+        """Read no cluster until one is asked for."""
         self.read, self._season, self._on = read, season, on
         self.rules = read.regulations.of(season, season.within(on))
         self.has_heads = self.rules.scoring.review
-        every = read.states(Cluster).values()
-        self._known = {c.code(1): c for c in every if c.council == season.council}
+
+    @cached_property
+    def _known(self) -> Mapping[str, Cluster]:
+        every = self.read.states(Cluster).values()
+        return {c.code(1): c for c in every if c.council == self._season.council}
 
     def of(self, unit: str, day: date) -> str | None:
         """Return the cluster in which a unit was on a day of the season."""
@@ -215,11 +217,15 @@ class _Clusters:
         code: str | None = self._season.council
         if role is Role.STANDING_BODY:
             council = self.read.state(Council, self._season.council)
-            code = None if self.has_heads else council.standing_body(self._on)
+            code = council.standing_body(self._on)
         elif role is Role.HEAD:
             day, season = self._season.within(self._on), self._season.code(1)
             code = self._known[cluster].holder("HEAD", day, season) if cluster else None
         return OwedBy(role=role.value, role_name=self.title(role, cluster), code=code)
+
+    def reviewer(self, cluster: str | None) -> OwedBy:
+        """Return who reviews a cluster's cards: its head, or the standing body without heads."""
+        return self.owes(Role.HEAD if self.has_heads else Role.STANDING_BODY, cluster)
 
     def title(self, role: Role, cluster: str | None) -> str:
         """Return what a role is called: the head of a block is not that of a cluster."""
@@ -246,7 +252,7 @@ class _Clusters:
         return _Deadline(day, "hội nghị tổng kết")
 
 
-def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> DisputeRow | None:
+def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> DisputeRow | None:
     """Return the row of a disagreement; None: it was raised by error."""
     state = Dispute.folded(stream, history)
     matter, events = state.matter, standing(history)
@@ -317,14 +323,14 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: _Clusters) -> Di
         parties=parties,
         unheard=tuple(one for one in parties if one.code not in heard and not state.is_closed),
         fact_at=fact.position if fact else None,
-        referred_to=_body_of(fact) if fact and is_referred(read, state, fact) else None,
+        referred_to=referred_to(clusters, cluster, state, fact),
         sent_back=state.sent_back is not None,
-        unapplied=_unapplied(read, state, ending) if ending else None,
+        unapplied=next((named for *_, named in unapplied_lines(read, state)), None),
     )
 
 
 def _parties(
-    clusters: _Clusters, cluster: str | None, state: Dispute, fact: AnyRecorded | None
+    clusters: Leaders, cluster: str | None, state: Dispute, fact: AnyRecorded | None
 ) -> tuple[OwedBy, ...]:
     """Return the units, then who recorded the disputed fact; where nobody did, the head."""
     raised, read = state.past[0], clusters.read
@@ -335,11 +341,11 @@ def _parties(
         facts += (r for r in card if r.position == at and r.author.role is not Role.MEMBER)
     for batch in [r.facts.reprimand for r in facts if type(r.facts) is ReprimandApplied]:
         facts += standing(read.histories([batch])[batch])[:1]
-    leads = clusters.owes(Role.HEAD if clusters.has_heads else Role.STANDING_BODY, cluster)
     units = matter.parties
     if matter.kind == "RANKING":
         result = result_around(read, state.code(1), matter.unit or matter.raised_by, clusters.rules)
         units += tied_units(result, matter)
+    leads = clusters.reviewer(cluster)
     member = partial(OwedBy, role=Role.MEMBER.value, role_name=Role.MEMBER.viet)
     recorders = [leads if r.author.role in {Role.HEAD, Role.DEPUTY} else _body_of(r) for r in facts]
     return tuple(dict.fromkeys((*(member(code=u) for u in units), *(recorders or [leads]))))
@@ -350,22 +356,25 @@ def _body_of(fact: AnyRecorded) -> OwedBy:
     return OwedBy(role=role.value, role_name=role.viet, code=fact.whose or fact.by.body)
 
 
-def _unapplied(read: Reckoning, state: Dispute, ending: AnyRecorded) -> Decimal | None:
-    """Return points that were agreed or decided, unless their line has them or was set anew."""
-    e = ending.facts
-    named = [
-        (n.unit, n.criterion, n.after) for n in getattr(e, "effects", ()) if n.before != n.after
-    ]
-    if getattr(e, "points", None) is not None:
-        named.append((e.matter.unit, e.matter.criterion, e.points))
-    for unit, criterion, points in named:
-        card = read.state(Scorecard, state.code(1), unit)
-        later = (
-            n.criterion for r in card.past if r.order > ending.order for n in lines_set(r.facts)
-        )
-        if card.figures(Layer.COUNCIL).get(criterion) != points and criterion not in later:
-            return Decimal(points)
-    return None
+def referred_to(
+    leaders: Leaders, cluster: str | None, state: Dispute, fact: AnyRecorded | None
+) -> OwedBy | None:
+    """Return who has yet to answer the council's decision; nobody, once its fact is void."""
+    read, body, named = leaders.read, state.awaits, state.past[0].facts.disputed
+    if not (body and state.matter):
+        return None
+    if fact:
+        return _body_of(fact) if is_referred(read, state, fact) else None
+    if named and read.chosen([named])[0].topic.startswith(OUTSIDE_FACTS):
+        return None
+    if state.matter.kind == "SCORE":
+        *_, last = (r.facts for r in state.past if isinstance(r.facts, CouncilDecisionIssued))
+        batches = read.chosen([one.forwarded for one in returned_papers(read, state, last.effects)])
+        return next((_body_of(batch) for batch in batches if batch.whose == body), None)
+    asked = [leaders.reviewer(cluster), leaders.owes(Role.STANDING_BODY, None)]
+    if state.matter.kind != "ELIGIBILITY":  # a head whose term has ended still answers
+        asked.append(OwedBy(role=Role.MEMBER.value, role_name=Role.MEMBER.viet, code=body))
+    return next((one for one in asked if one.code == body), None)
 
 
 def _settlement(settled: AnyRecorded, head: str) -> str:

@@ -6,14 +6,21 @@ highest.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from decimal import Decimal
 
 from ledger.aggregates.conduct import Conduct
-from ledger.aggregates.dispute import DisagreementRaised, Dispute
+from ledger.aggregates.dispute import (
+    CouncilDecisionIssued,
+    DisagreementRaised,
+    DisagreementSettled,
+    Dispute,
+    Effect,
+)
 from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import Scorecard
-from ledger.aggregates.scorecard.movements import movements
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard.movements import is_set_after, movements
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing, successors
@@ -22,6 +29,8 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import Histories
 from ledger.projections.history import units_of
 from ledger.projections.versions import as_corrected, carried_from
+from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimands import reprimands_in
 
 RATED = ("level", "after")
 """The field with the level, in a first and in a revised rating."""
@@ -76,6 +85,43 @@ def is_referred(read: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
     about = (r for r in later if code in {None, vars(r.facts).get("code")})
     is_corrected = fact.position > dispute.result and not carried_from(fact)
     return not (is_corrected or any(dispute.matter.unit in units_of(r) for r in about))
+
+
+def returned_papers(
+    read: Reckoning, dispute: Dispute, effects: Sequence[Effect]
+) -> Iterator[ReprimandView]:
+    """Yield the reprimands that stand, though a decision gives back all that they cost."""
+    raised = {(e.unit, e.criterion): e for e in effects if (e.before or 0) < e.after}
+    for paper in reprimands_in(read, dispute.code(1), {u for u, _ in raised}) if raised else ():
+        cut = paper.application if paper.state == "APPLIED" else None
+        lines = (
+            [(m.before, raised.get((paper.unit, m.criterion))) for m in cut.lines] if cut else []
+        )
+        if (
+            cut
+            and cut.lost > 0
+            and all(e and (e.before or 0) < (b or 0) <= e.after for b, e in lines)
+        ):
+            yield paper
+
+
+def unapplied_lines(read: Reckoning, dispute: Dispute) -> Iterator[tuple[Scorecard, str, Decimal]]:
+    """Yield the points that were agreed or decided, unless their line has them or was set anew."""
+    for ending in (r for r in dispute.past if dispute.is_closed and r.position == dispute.result):
+        match ending.facts:
+            case CouncilDecisionIssued(effects=effects):
+                named = [(e.unit, e.criterion, e.after) for e in effects if e.before != e.after]
+            case DisagreementSettled(matter=m, points=Decimal() as agreed) if (
+                m.unit and m.criterion
+            ):
+                named = [(m.unit, m.criterion, agreed)]
+            case _:
+                named = []
+        for unit, criterion, points in named:
+            card = read.state(Scorecard, dispute.code(1), unit)
+            has_them = card.figures(Layer.COUNCIL).get(criterion) == points
+            if not (has_them or is_set_after(card, criterion, ending)):
+                yield card, criterion, points
 
 
 class Referral(Value):

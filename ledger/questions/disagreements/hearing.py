@@ -410,7 +410,8 @@ def _open(
             yield OpenHeard(position=position, topic=ExplanationRequested.topic)
     if flag := _waiting(stream, card, criterion):
         yield OpenHeard(position=flag.position, topic=flag.topic)
-    closed = {r.facts.level: r.position for r in award if isinstance(r.facts, AwardReviewClosed)}
+    reviews = (r for r in award if isinstance(r.facts, AwardReviewClosed) and not r.facts.complaint)
+    closed = {r.facts.level: r.position for r in reviews}
     for r in award:
         if isinstance(r.facts, AwardReviewFlagged) and r.position > closed.get(r.facts.level, 0):
             yield OpenHeard(position=r.position, topic=r.topic)

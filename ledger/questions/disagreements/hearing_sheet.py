@@ -55,6 +55,8 @@ from ledger.questions.disagreements.stake import DisputeStake, stake_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.organising.council_size import ballot_notes, council_size
+from ledger.questions.owed.debt import Debt
+from ledger.questions.owed.debts import debts_around
 from ledger.questions.scoring.scorecard import LineView, scorecard
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import asks_for_report
@@ -151,7 +153,8 @@ class HearingSheet(Answer):
     can decide the disputed points. `course` has the reports, results and reopenings of all rounds,
     and `fact` is the disputed rating or document of another body. `effects` are the lines that the
     decision set, and `orders` the ties that it broke, by award. One on a ranking has
-    the cluster's `standings`, and the `tied` units that its decision can order.
+    the cluster's `standings`, and the `tied` units that its decision can order. `owed` are its
+    debts and, once it has ended, those on its unit's awards.
     """
 
     season: str
@@ -180,6 +183,7 @@ class HearingSheet(Answer):
     orders: Mapping[str, tuple[str, ...]] = {}
     standings: tuple[PeerPoints, ...] = ()
     tied: tuple[str, ...] = ()
+    owed: tuple[Debt, ...] = ()
 
     @property
     def other_effects(self) -> list[Effect]:
@@ -280,6 +284,12 @@ def sheet_in(
             if (total := result.units[peer].score.figure) is not None
         ),
         tied=tied_units(result, state.matter),
+        owed=tuple(
+            debt
+            for debt in debts_around(read, season, ledger.today(), row.unit or row.raised_by)
+            if debt.dispute == row.dispute
+            or (state.is_closed and debt.level and debt.unit == row.unit)
+        ),
         peers=tuple(
             PeerPoints(unit=peer, points=points)
             for peer, points in sorted(peers.items(), key=lambda one: (-(one[1] or 0), one[0]))

@@ -2,13 +2,13 @@
 
 from dataclasses import dataclass
 
-from ledger.aggregates.scorecard import CardStage, Scorecard
+from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
 from ledger.aggregates.scorecard.stages import before_agreement
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
-from ledger.questions.disagreements.dispute_list import DisputeRow, reviewer
+from ledger.questions.disagreements.dispute_list import DisputeRow, Leaders
 from ledger.questions.working_year.calendar import OwedBy
 from ledger.rulebook.steps import asks_for_report, has_meeting
 
@@ -19,6 +19,7 @@ class Hindrance:
 
     says: str
     owed_by: OwedBy
+    act: str
 
 
 def hindrances(
@@ -30,22 +31,37 @@ def hindrances(
     """
     if not row.is_unresolved or row.turn is None:
         return ()
-    steps = []
-    rules = ledger.regulations.of(season, season.within(cut.valid_on or ledger.today()))
-    if row.unit and row.criterion and not card.is_determinable(rules):
-        head, stage = reviewer(ledger, season, row.cluster, cut), card.closed_from or card.stage
-        if stage in _UNSENT and rules.scoring.self:
-            unit = OwedBy(role=Role.MEMBER.value, role_name=Role.MEMBER.viet, code=row.unit)
-            steps.append(Hindrance(says="gửi điểm tự chấm", owed_by=unit))
-        if stage not in before_agreement(rules) and (rules.scoring.review or not steps):
-            says = "hoàn thành rà soát điểm" if rules.scoring.review else "chấm điểm"
-            steps.append(Hindrance(says=f"{says} của đơn vị", owed_by=head))
-        if rules.scoring.agreed:
-            at = " tại họp trừ bị" if has_meeting(rules, "PREPARATORY") else ""
-            steps.append(Hindrance(says=f"thống nhất điểm của đơn vị{at}", owed_by=head))
-    if row.turn.role != Role.COUNCIL and asks_for_report(rules):
-        steps.append(Hindrance(says="báo cáo Hội đồng", owed_by=row.turn))
+    leaders = Leaders(ledger.reckoning(cut), season, cut.valid_on or ledger.today())
+    steps = card_hindrances(leaders, row.cluster, card) if row.unit and row.criterion else []
+    if row.turn.role != Role.COUNCIL and asks_for_report(leaders.rules):
+        steps.append(Hindrance(says="báo cáo Hội đồng", owed_by=row.turn, act="dispute.escalate"))
     return tuple(steps)
 
 
+def card_hindrances(leaders: Leaders, cluster: str | None, card: Scorecard) -> list[Hindrance]:
+    """Return in order the steps that a card lacks before the council can set its lines."""
+    rules, stage, steps = leaders.rules, card.closed_from or card.stage, list[Hindrance]()
+    if card.is_determinable(rules):
+        return steps
+    head = leaders.reviewer(cluster)
+    if stage in _UNSENT and rules.scoring.self:
+        unit = OwedBy(role=Role.MEMBER.value, role_name=Role.MEMBER.viet, code=card.code(2))
+        steps.append(Hindrance(says="gửi điểm tự chấm", owed_by=unit, act="scorecard.submit"))
+    if stage not in before_agreement(rules) and (rules.scoring.review or not steps):
+        says = "hoàn thành rà soát điểm" if rules.scoring.review else "chấm điểm"
+        act = _REVIEWING.get(stage, "scorecard.enter")
+        act = "cluster.adjust" if stage is CardStage.REVIEW and card.sum(Layer.REVIEW)[1] else act
+        steps.append(Hindrance(says=f"{says} của đơn vị", owed_by=head, act=act))
+    if rules.scoring.agreed:
+        at, act = "", "cluster.agree-scores"
+        if has_meeting(rules, "PREPARATORY"):
+            at, act = " tại họp trừ bị", "cluster.hold-preparatory"
+        steps.append(Hindrance(says=f"thống nhất điểm của đơn vị{at}", owed_by=head, act=act))
+    return steps
+
+
+_REVIEWING = {
+    CardStage.SUBMITTED: "scorecard.open-review",
+    CardStage.REVIEW: "scorecard.complete-review",
+}
 _UNSENT = frozenset({CardStage.EMPTY, CardStage.MISSING, CardStage.RETURNED})

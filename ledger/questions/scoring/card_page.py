@@ -221,7 +221,7 @@ def _awards(
             )
         elif level in found and isinstance(facts, AwardReviewFlagged) and at not in closed:
             found[level] = replace(found[level], flagged=at, why=facts.why())
-        elif level in found and isinstance(facts, AwardReviewClosed):
+        elif level in found and isinstance(facts, AwardReviewClosed) and not facts.complaint:
             found[level] = replace(found[level], reviewed=True)
         elif level in found and isinstance(facts, AwardCancelled):
             found[level] = replace(found[level], position=at, on=on)

@@ -28,9 +28,10 @@ from ledger.questions.answer import (
     event_view,
     season_at,
 )
-from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows
 from ledger.questions.inspecting.history import history
 from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.owed.debts import debts_around
 from ledger.questions.working_year.calendar import clusters_of
 from ledger.rulebook.steps import stages_under
 
@@ -100,9 +101,15 @@ def own_disagreements(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> tuple[OwnDisagreement, ...]:
     """Return the disagreements that a unit raised or that are about it, those that wait first."""
+    read = ledger.reckoning(ledger.cut(as_of, valid_on)[0])
+    waits = {
+        d.dispute: f"; còn {d.waits}" for d in debts_around(read, season, ledger.today(), unit)
+    }
     return tuple(
-        OwnDisagreement(row=row, about=_about(row, unit), became=_became(row))
-        for row in disputes(ledger, season, as_of=as_of, valid_on=valid_on).disputes
+        OwnDisagreement(
+            row=row, about=_about(row, unit), became=_became(row, waits.get(row.dispute, ""))
+        )
+        for row in dispute_rows(ledger, read, season)
         if unit in {row.raised_by, row.unit}
     )
 
@@ -120,16 +127,15 @@ def _about(row: DisputeRow, unit: str) -> str:
     return f"{whose} {row.criterion}{of_other}{claim}{instead}{since}"
 
 
-def _became(row: DisputeRow) -> str:
+def _became(row: DisputeRow, waits: str) -> str:
     if row.decided_on:
         outcome = row.outcome_name if row.decided is None else f"{viet(row.decided)} điểm"
-        waits = f"; chờ {row.referred_to.code} xem xét lại" if row.referred_to else ""
         return f"Hội đồng đã quyết định ngày {viet_day(row.decided_on)}: {outcome}{waits}"
     if row.sent_back:
         return f"Hội đồng trả lại; đang chờ {row.head} làm rõ"
     if row.stage == DisputeStage.ESCALATED:
-        return "Đang chờ Hội đồng quyết định"
-    return row.settlement or f"Đang chờ {row.head} xem xét"
+        return f"Đã báo cáo Hội đồng{waits}" if waits else "Đang chờ Hội đồng quyết định"
+    return (row.settlement or f"Đang chờ {row.head} xem xét") + waits
 
 
 def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:

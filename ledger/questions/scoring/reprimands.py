@@ -73,8 +73,8 @@ def reprimands_in(
     named = {u for h in batches.values() for r in h for u in r.facts.concerns()}
     units = named if among is None else named.intersection(among)
     cards = read.histories([Scorecard.stream_id(c, u) for c in here for u in sorted(units)])
-    states = reprimand_states(batches, cards, here)
-    return tuple(r for r in states if r.unit in units and season in {r.belongs_to, r.season})
+    states = reprimand_states(batches, cards, here, units)
+    return tuple(r for r in states if season in {r.belongs_to, r.season})
 
 
 def reprimands_of_card(

@@ -4,12 +4,13 @@ These are a cluster's first criteria, the self-score and the meetings where a re
 for them, explanations that a unit was asked for, its points that others
 changed, reviews, changes that the deputy confirms, criteria that the role scores, meetings that it
 has to agree to, disagreements and complaints in which it has a step, the guidance, and awards
-to decide; for the council also granted awards whose basis has changed.
+to decide; and all that it owes after a decision.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
+from functools import partial
 
 from ledger.aggregates.complaint import Complaint, ComplaintStage
 from ledger.aggregates.criteria import CriteriaSet
@@ -34,7 +35,6 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_candidates import awaited_awards, placed_awards
-from ledger.questions.awarding.award_grounds import to_review
 from ledger.questions.awarding.award_register import (
     AwardProgress,
     AwardRegister,
@@ -46,6 +46,8 @@ from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import is_former_standing_body
 from ledger.questions.organising.present_roles import roles_of_unit
+from ledger.questions.owed.debt import Debt
+from ledger.questions.owed.debts import debts
 from ledger.questions.scoring.awaited_scores import awaited_scores, stages_in
 from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.rulebook.complaints import INSTANCES, clocks
@@ -54,6 +56,7 @@ from ledger.rulebook.steps import ClusterMeeting, first_points, has_meeting
 
 UPWARD = "upward"
 """Asks the sheet of proposals for the awards that the office passes on."""
+_OF_UNITS = frozenset({Role.HEAD, Role.DEPUTY, Role.MEMBER})
 _AUTHORITIES = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
 _SCORERS = frozenset(
     {
@@ -86,8 +89,7 @@ class Turn:
     dispute: str | None = None
     voted: bool = False
     """Whether the council has voted on that disagreement, so that its decision can be drafted."""
-    reviews: bool = False
-    """Whether it is about awards that are already granted."""
+    debt: Debt | None = None
     own_card: bool = False
     """Whether it is on the page of the unit's own card."""
     asked: Mapping[str, str | int] = field(default_factory=dict)
@@ -102,11 +104,10 @@ def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
     alone, in_clusters = (ledger, season, by), (ledger, ledger.reckoning(), season, by)
     return (
         *_criteria(*in_clusters), *_self_score(*in_clusters), *_explanations(*alone),
-        *_changed_points(*alone), *_disputes(*alone), *_complaints(*in_clusters),
-        *_meetings(*in_clusters),
+        *_changed_points(*alone), *_debts(*in_clusters), *_disputes(*alone),
+        *_complaints(*in_clusters), *_meetings(*in_clusters),
         *_reviews(*in_clusters), *_changes(*in_clusters), *_cards(*in_clusters),
         *_closing(*in_clusters), *_guidance(*alone), *_grades(*in_clusters), *_awards(*alone),
-        *_doubtful(*alone),
     )  # fmt: skip
 
 
@@ -259,8 +260,9 @@ def _reviews(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterato
 _IN_REVIEW = frozenset({CardStage.REVIEW, CardStage.REVIEWED})
 _TO_REVIEW = _IN_REVIEW | {CardStage.SUBMITTED}
 _SHOWN_ELSEWHERE = frozenset(
-    {"scorecard.miss", "cluster.score", "cluster.notify-results", "cluster.confirm-changes"}
-)
+    {"scorecard.miss", "cluster.score", "cluster.notify-results", "cluster.confirm-changes",
+     "scorecard.reverse-reprimand"}
+)  # fmt: skip
 """Acts for which the board has lines of their own."""
 
 
@@ -300,7 +302,7 @@ def _guidance(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
 
 def _of_role(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Sequence[str]:
     """Return the clusters in which a role works: a unit's own, or all of the season."""
-    if by.role not in {Role.HEAD, Role.DEPUTY, Role.MEMBER}:
+    if by.role not in _OF_UNITS:
         return [*rosters(read, season, None)]
     held = roles_of_unit(ledger, by.body, ledger.today(), season)
     return [r.cluster for r in held if r.role is by.role and r.cluster]
@@ -337,21 +339,22 @@ def _step_of(row: DisputeRow, by: Actor) -> str | None:
         return row.next_step
     if _is_headless(row) and by.role is Role.COUNCIL:
         return "chưa có cụm, khối trưởng để giải quyết; cần phân công"
-    if row.referred_to and row.referred_to.is_owed_by(by):
-        return "xem xét lại theo quyết định của Hội đồng, rồi trả lời"
-    if row.unapplied is not None and (step := _step_on_card(row, by)):
-        return step
     is_unheard = any(party.is_owed_by(by) for party in row.unheard)
     return "trình bày quan điểm, nếu có" if is_unheard else None
 
 
-def _step_on_card(row: DisputeRow, by: Actor) -> str | None:
-    """Return what a role does if a card lacks an ending's points; a decision may set many lines."""
-    if row.settled_at and any(p.is_owed_by(by) for p in row.parties if p.role != "MEMBER"):
-        return f"phiếu chưa có {viet(row.unapplied)} điểm đã thống nhất; sửa điểm hoặc mở lại"
-    if not row.settled_at and by.role in {Role.COUNCIL, Role.STANDING_BODY}:
-        return "phiếu chưa khớp với quyết định của Hội đồng; cần ghi lại điểm"
-    return None
+def _debts(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield what a role owes; the council and its standing body also see what nobody can do."""
+    clusters = _of_role(ledger, read, season, by) if by.role in _OF_UNITS else None
+    for debt in debts(read, season, ledger.today(), clusters):
+        says, way = debt.says[0].upper() + debt.says[1:], debt.ways[0]
+        turn = partial(Turn, cluster=debt.cluster, units=(debt.unit,), debt=debt)
+        if debt.debtor.is_owed_by(by):
+            yield turn(
+                says=f"{says}: {debt.step}", act=way.act, asked=way.asked, dispute=debt.dispute
+            )
+        elif not debt.debtor.code and by.role in {Role.COUNCIL, Role.STANDING_BODY}:
+            yield turn(says=f"{says}: cần phân công {debt.debtor.role_name}", dispute=debt.dispute)
 
 
 def _complaints(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
@@ -545,12 +548,6 @@ def _ballots(nominated: Sequence[AwardProgress], rules: Regulation) -> Iterator[
             says = f"Ghi kết quả bỏ phiếu của Hội đồng: {rules.award_name(level)}"
             asked = {"level": level}
             yield Turn(says=says, units=units, act="award.record-ballot", asked=asked)
-
-
-def _doubtful(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
-    """Yield the granted awards that the council has to look at again, level by level."""
-    for name, units in to_review(ledger.reckoning(), season) if by.role is Role.COUNCIL else ():
-        yield Turn(says=f"{name} cần xem xét lại: căn cứ đã thay đổi", units=units, reviews=True)
 
 
 _STEPS: tuple[tuple[str, str, str | None, Callable[[AwardProgress], object]], ...] = (

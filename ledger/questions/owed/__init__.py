@@ -1,0 +1,1 @@
+"""What is owed (việc còn phải làm) until a decision has taken effect. ADR 67."""

@@ -1,0 +1,61 @@
+"""A debt (việc còn phải làm): a fact that is overruled, and who must act on it."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Literal
+
+from ledger.kernel.code_names import name_codes
+from ledger.questions.working_year.calendar import OwedBy
+
+DebtCode = Literal[
+    "COMPLAINT_UPHELD", "MOVED_AFTER_AWARD", "REFERRED", "TIE_UNORDERED", "UNAPPLIED_POINTS",
+    "WITHDRAWAL_UNANSWERED", "REMAINDER", "RECOMPUTATION_DUE", "HEARING_HINDERED",
+]  # fmt: skip
+DEBTS: dict[DebtCode, str] = {
+    "COMPLAINT_UPHELD": "Chưa thi hành quyết định giải quyết khiếu nại",
+    "MOVED_AFTER_AWARD": "Khen thưởng cần xem xét lại",
+    "REFERRED": "Chưa trả lời đề nghị xem xét lại của Hội đồng",
+    "TIE_UNORDERED": "Chưa phân định các đơn vị ngang điểm",
+    "UNAPPLIED_POINTS": "Phiếu chưa có điểm đã thống nhất, quyết định",
+    "WITHDRAWAL_UNANSWERED": "Chưa xét lại điểm trừ theo văn bản đã thu hồi",
+    "REMAINDER": "Có điểm không thuộc việc nào còn hiệu lực",
+    "RECOMPUTATION_DUE": "Điểm đã khóa khác với điểm tính lại",
+    "HEARING_HINDERED": "Hội đồng chưa quyết định điểm được",
+}
+name_codes(DebtCode, DEBTS)
+
+
+@dataclass(frozen=True)
+class Way:
+    """An act, and what its form is opened with; `by` only if it is not the debtor's own act."""
+
+    act: str
+    asked: Mapping[str, str | int]
+    by: OwedBy | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Debt:
+    """Something that must still be done about the event at `fact`, because of that at `cause`.
+
+    `says` does not name the unit, and `step` continues «Chờ <debtor> …». The first of the `ways`
+    leads to its end; the others decline it, or may go with it.
+    """
+
+    code: DebtCode
+    unit: str
+    cluster: str | None = None
+    level: str | None = None
+    dispute: str | None = None
+    complaint: str | None = None
+    says: str
+    fact: int
+    cause: int
+    debtor: OwedBy
+    step: str
+    ways: tuple[Way, ...]
+
+    @property
+    def waits(self) -> str:
+        """For whom it waits, and for what."""
+        return f"chờ {self.debtor.code or self.debtor.role_name} {self.step}"

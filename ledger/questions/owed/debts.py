@@ -1,0 +1,61 @@
+"""Query: the one list of what is owed in a season. It is derived; no event records a debt."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from datetime import date
+
+from ledger.aggregates.award import Award
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.projections.rosters import bearing_on, rosters
+from ledger.questions.disagreements.dispute_list import Leaders
+from ledger.questions.owed.debt import Debt
+from ledger.questions.owed.on_awards import award_debts
+from ledger.questions.owed.on_cards import card_debts, withdrawal_debts
+from ledger.questions.owed.on_disputes import dispute_debts
+
+
+def debts(
+    read: Reckoning, season: str, today: date, clusters: Iterable[str | None] | None = None
+) -> list[Debt]:
+    """Return the debts of some clusters or of all; None stands for the units that are in none."""
+    if not read.state(Season, season).council:
+        return []
+    asked = (*rosters(read, season, read.valid_on), None) if clusters is None else clusters
+    on = read.valid_on or today
+    return [debt for cluster in asked for debt in _of_cluster(read, season, cluster, on)]
+
+
+def debts_around(read: Reckoning, season: str, today: date, unit: str) -> list[Debt]:
+    """Return the debts of a unit's cluster."""
+    return debts(read, season, today, [_homes(read, season).get(unit)])
+
+
+@reckoned
+def _homes(read: Reckoning, season: str) -> Mapping[str, str]:
+    """Return the cluster in which each unit stays, or which it left last."""
+    members = rosters(read, season, read.valid_on).items()
+    stays = sorted((left or date.max, unit, code) for code, of in members for unit, left in of)
+    return {unit: cluster for _, unit, cluster in stays}
+
+
+@reckoned
+def _of_cluster(read: Reckoning, season: str, cluster: str | None, on: date) -> tuple[Debt, ...]:
+    homes, prefix = _homes(read, season), Dispute.stream_prefix(season)
+    leaders = Leaders(read, read.state(Season, season), on)
+    awarded = () if cluster else read.streams(Award.stream_prefix(season))
+    units = [*homes, *(Award.part(stream, "unit") for stream in awarded)]
+    units = [unit for unit in units if homes.get(unit) == cluster]
+    owed: list[Debt] = []
+    for stream, history in read.histories([Award.stream_id(season, u) for u in units]).items():
+        owed += award_debts(leaders, Award.folded(stream, history))
+    disputes = bearing_on(read, cluster, prefix) if cluster else read.streams(prefix)
+    for state in (Dispute.folded(*one) for one in read.histories(disputes).items()):
+        if (matter := state.matter) and homes.get(matter.unit or matter.raised_by) == cluster:
+            owed += dispute_debts(leaders, cluster, state, matter)
+    owed += withdrawal_debts(leaders, season, cluster, units)
+    for history in read.histories([Scorecard.stream_id(season, u) for u in units]).values():
+        owed += card_debts(leaders, cluster, history)
+    return tuple(replace(debt, cluster=cluster) for debt in owed)

@@ -1,0 +1,102 @@
+"""Debts on awards: a grant whose basis moved, and a decision that a complaint overruled."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from ledger.aggregates.award import Award, AwardCancelled, AwardDecided, AwardReviewClosed
+from ledger.aggregates.award.wording import recorded_names
+from ledger.aggregates.complaint import Complaint, ComplaintDecided
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, successors
+from ledger.questions.disagreements.dispute_list import Leaders
+from ledger.questions.owed.debt import Debt, Way
+from ledger.questions.working_year.calendar import OwedBy
+
+
+class Overruled(NamedTuple):
+    """A decision on an award that still stands, though a complaint's `ruling` went against it."""
+
+    complaint: str
+    decision: AnyRecorded
+    level: str
+    ruling: int
+    is_grant: bool
+    is_amended: bool
+    says: str
+
+    @property
+    def may_stay(self) -> bool:
+        """Whether a review can end it: an amendment may keep the award."""
+        return self.is_grant and self.is_amended
+
+
+def overruled_by(complaint: Complaint, award: Award) -> Overruled | None:
+    """Return what a complaint's last ruling overruled among a unit's decisions, until it is met."""
+    ruling = next((r for r in complaint.past if r.position == complaint.decided), None)
+    if not (ruling and isinstance(ruled := ruling.facts, ComplaintDecided) and complaint.matter):
+        return None
+    steps = {r.position: r for r in award.past} | dict(successors(award.past))
+    if ruled.effect == "STANDS" or not (against := steps.get(complaint.matter.against)):
+        return None
+    code, level, is_amended = complaint.code(2), against.facts.level, ruled.effect == "AMENDED"
+    is_grant = isinstance(against.facts, AwardDecided) and against.facts.outcome == "GRANTED"
+    for later in (r for r in award.past if r.order > against.order):
+        match later.facts:
+            case AwardDecided() | AwardCancelled() if later.facts.level == level:
+                return None
+            case AwardDecided() if not is_grant and later.order > ruling.order:
+                return None
+            case AwardReviewClosed() as e if is_amended and later.order > ruling.order:
+                if e.complaint == code:
+                    return None
+    says = f"phải {'sửa đổi' if is_amended else 'hủy'} theo kết quả giải quyết khiếu nại"
+    says += ", đang bị khiếu nại lần hai" if complaint.is_undecided else ""
+    return Overruled(code, against, level, ruling.position, is_grant, is_amended, says)
+
+
+@reckoned
+def _decided_complaints(read: Reckoning, season: str) -> tuple[Complaint, ...]:
+    return tuple(one for one in read.states(Complaint, season).values() if one.decided)
+
+
+def overruled(read: Reckoning, award: Award) -> list[Overruled]:
+    """Return a unit's overruled decisions."""
+    complaints = _decided_complaints(read, award.code(1)) if award.decisions else ()
+    return [one for complaint in complaints if (one := overruled_by(complaint, award))]
+
+
+def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
+    """Yield a unit's overruled decisions, then its flagged grants."""
+    unit = award.code(2)
+    for one in overruled(leaders.read, award):
+        asked, name = {"unit": unit, "level": one.level}, recorded_names(award.past)[one.level]
+        grantor, stead = _grantor(leaders, one.decision)
+        ways = [Way("award.cancel" if one.is_grant else "award.decide", asked | stead)]
+        step = "hủy quyết định tặng" if one.is_grant else "quyết định lại"
+        if one.may_stay:
+            ways.append(Way("award.close-review", asked | {"complaint": one.complaint}))
+            step = "hủy để quyết định lại, hoặc ghi là đã sửa đổi mà vẫn giữ mức khen"
+        yield Debt(
+            code="COMPLAINT_UPHELD", unit=unit, level=one.level, complaint=one.complaint,
+            says=f"quyết định {'tặng' if one.is_grant else 'về'} {name} {one.says}",
+            fact=one.decision.position, cause=one.ruling, debtor=grantor, step=step, ways=(*ways,),
+        )  # fmt: skip
+    for level in filter(award.is_flagged, award.decisions):
+        asked, grant = {"unit": unit, "level": level}, award.decisions[level]
+        granted = next(r for r in award.past if r.position == grant.position)
+        grantor, stead = _grantor(leaders, granted)
+        yield Debt(
+            code="MOVED_AFTER_AWARD", unit=unit, level=level,
+            says=f"{recorded_names(award.past)[level]} cần xem xét lại vì căn cứ đã thay đổi",
+            fact=grant.position, cause=grant.flags[-1], debtor=leaders.owes(Role.COUNCIL, None),
+            step="giữ nguyên hoặc đề nghị hủy",
+            ways=(Way("award.close-review", asked), Way("award.cancel", asked | stead, grantor)),
+        )  # fmt: skip
+
+
+def _grantor(leaders: Leaders, decision: AnyRecorded) -> tuple[OwedBy, dict[str, str]]:
+    """Return who records the next decision; the standing body does for one that has no role."""
+    if (authority := decision.facts.authority) in {Role.CITY, Role.DISTRICT}:
+        return OwedBy(role=authority, role_name=Role(authority).viet, code=decision.whose), {}
+    return leaders.owes(Role.STANDING_BODY, None), {"on_behalf_of": decision.on_behalf_of or ""}

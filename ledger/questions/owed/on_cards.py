@@ -1,0 +1,131 @@
+"""Debts on scorecards: points that have lost their ground, until their line is set anew."""
+
+from collections.abc import Collection, Iterator, Sequence
+from decimal import Decimal
+
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import TAKES, CardStage, Layer, RecomputationFlagged, Scorecard
+from ledger.aggregates.scorecard.movements import is_set_after, lines_set
+from ledger.aggregates.scorecard.statement import Posting, statement
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.values import viet_whole
+from ledger.questions.disagreements.dispute_list import Leaders
+from ledger.questions.owed.debt import Debt, Way
+from ledger.questions.scoring.reprimands import reprimands_in
+from ledger.questions.working_year.calendar import OwedBy
+
+_UNSETTLING = {EnteredInError, RecomputationFlagged}
+
+
+def setting(
+    leaders: Leaders,
+    cluster: str | None,
+    card: Scorecard,
+    criterion: str,
+    points: Decimal,
+    withdrawal: int | None = None,
+) -> tuple[OwedBy, Way] | None:
+    """Return who can set a line now, and how; None if the card is unsent, or closed unfinished."""
+    unit = {"unit": card.code(2)}
+    asked: dict[str, str | int] = {**unit, "criterion": criterion, "points": viet_whole(points)}
+    if card.stage is CardStage.SUBMITTED and leaders.has_heads:
+        return leaders.reviewer(cluster), Way("scorecard.open-review", unit)
+    if card.stage in TAKES:
+        act = "scorecard.reverse-reprimand" if withdrawal else "scorecard.adjust"
+        asked |= {"withdrawal": withdrawal} if withdrawal else {}
+        return leaders.reviewer(cluster), Way(act, asked)
+    if card.is_determinable(leaders.rules):
+        asked |= {"withdrawals": withdrawal} if withdrawal else {}
+        return leaders.owes(Role.COUNCIL, None), Way("scorecard.determine", asked)
+    return None
+
+
+def card_debts(
+    leaders: Leaders, cluster: str | None, history: Sequence[AnyRecorded]
+) -> Iterator[Debt]:
+    """Yield a card's remainders, and its locked lines that a formula would now give otherwise."""
+    if _UNSETTLING.isdisjoint(type(r.facts) for r in history):
+        return
+    card = Scorecard.folded(history[0].stream, history)
+    unit, now = card.code(2), card.figures(Layer.COUNCIL)
+    for code, amount, fact, cause in _remainders(history):
+        if code not in now or is_set_after(card, code, cause):
+            continue
+        if who := setting(leaders, cluster, card, code, now[code] - amount):
+            yield Debt(
+                code="REMAINDER", unit=unit, fact=fact, cause=cause.position,
+                says=f"tiêu chí {code} vẫn {'tăng' if amount > 0 else 'giảm'} "
+                f"{viet_whole(abs(amount))} điểm không thuộc việc nào còn hiệu lực",
+                debtor=who[0], step="sửa điểm, hoặc ghi lại điểm hiện có", ways=(who[1],),
+            )  # fmt: skip
+    flags = {r.facts.criterion: r for r in card.past if type(r.facts) is RecomputationFlagged}
+    for code, points in card.due.items():
+        if points == now.get(code) or is_set_after(card, code, flags[code]):
+            continue
+        if who := setting(leaders, cluster, card, code, points):
+            yield Debt(
+                code="RECOMPUTATION_DUE", unit=unit, fact=card.figures_at,
+                cause=flags[code].position,
+                says=f"tiêu chí {code} đã khóa, nay tính lại là {viet_whole(points)} điểm",
+                debtor=who[0], step="sửa điểm, hoặc ghi lại điểm hiện có", ways=(who[1],),
+            )  # fmt: skip
+
+
+def _remainders(history: Sequence[AnyRecorded]) -> Iterator[tuple[str, Decimal, int, AnyRecorded]]:
+    """Yield each line's remainder: its size, its act, and the voiding or restoring that left it."""
+    left: dict[str, list[Posting]] = {}
+    for row in statement(history):
+        if row.criterion is None:
+            left.clear()
+        elif row.kind == "REMAINDER":
+            left.setdefault(row.criterion, []).append(row)
+    meant: dict[int, AnyRecorded] = {}
+    for r in history if left else ():
+        meant[r.position] = meant.get(r.facts.position, r) if type(r.facts) is EnteredInError else r
+    for code, rows in left.items():
+        causes = [
+            r for r in history
+            if (was := meant[r.position]) is not r and was.order <= rows[-1].event.order
+            if any(line.criterion == code for line in lines_set(was.facts))
+        ]  # fmt: skip
+        if causes and (amount := sum((row.amount for row in rows), Decimal(0))):
+            yield code, amount, rows[-1].event.position, causes[-1]
+
+
+def withdrawal_debts(
+    leaders: Leaders, season: str, cluster: str | None, units: Collection[str]
+) -> Iterator[Debt]:
+    """Yield the deductions of some units whose reprimands were withdrawn."""
+    read = leaders.read
+    among = [unit for unit in _with_withdrawals(read, season) if unit in units]
+    for paper in reprimands_in(read, season, among) if among else ():
+        is_owed = paper.state == "WITHDRAWN_UNANSWERED" and paper.belongs_to in {None, season}
+        if not (is_owed and paper.application and paper.withdrawal):
+            continue
+        card, line = read.state(Scorecard, season, paper.unit), paper.application.lines[0]
+        now = card.figures(Layer.COUNCIL).get(line.criterion, line.after)
+        before = line.after if line.before is None else line.before
+        points = max(now, min(before, now + before - line.after))
+        if who := setting(leaders, cluster, card, line.criterion, points, paper.withdrawal):
+            yield Debt(
+                code="WITHDRAWAL_UNANSWERED", unit=paper.unit,
+                says=f"«{paper.document.printed}» đã thu hồi, chưa xét lại điểm đã trừ",
+                fact=paper.application.position, cause=paper.withdrawal,
+                debtor=who[0], step="trả lại điểm, hoặc ghi lý do giữ nguyên", ways=(who[1],),
+            )  # fmt: skip
+
+
+@reckoned
+def _with_withdrawals(read: Reckoning, season: str) -> tuple[str, ...]:
+    """Return the units of withdrawn documents that a season brought, or that are dated in it."""
+    year, units = read.state(Season, season, undated=True), set[str]()
+    for batch in read.states(ReprimandBatch).values():
+        for paper in (one for one in batch.documents.values() if one.code in batch.withdrawn):
+            if batch.code(1) == season or (
+                (day := paper.document.date) and year.within(day) == day
+            ):
+                units.update(paper.units)
+    return tuple(sorted(units))

@@ -1,0 +1,147 @@
+"""Debts on disagreements: what holds up the council, and what an ending has not yet brought."""
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, Effect, Matter
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import viet_whole
+from ledger.projections.cluster_result import cluster_result
+from ledger.questions.disagreements.dispute_list import Leaders, referred_to
+from ledger.questions.disagreements.disputed import outside_fact, returned_papers, unapplied_lines
+from ledger.questions.disagreements.hindrances import card_hindrances
+from ledger.questions.disagreements.ties import tied_units
+from ledger.questions.owed.debt import Debt, Way
+from ledger.questions.owed.on_cards import setting
+
+_REVISED_BY = {
+    "party-rating.recorded": ("party-rating.revise", "organisation"),
+    "party-rating.revised": ("party-rating.revise", "organisation"),
+    "reprimand.batch-forwarded": ("reprimand.withdraw", "batch"),
+    "conduct.discipline-recorded": ("conduct.annul-discipline", "discipline"),
+    "conduct.shortcoming-found": ("conduct.withdraw-shortcoming", "shortcoming"),
+    "conduct.inspection-opened": ("conduct.conclude-inspection", "inspection"),
+    "conduct.inspection-concluded": ("conduct.complete-remediation", "inspection"),
+    "conduct.prosecution-recorded": ("conduct.end-prosecution", "prosecution"),
+}
+"""For each of `OUTSIDE_FACTS`: the act by which its body changes it, and what that act calls it."""
+_ASKS = {
+    "SCORE": "Hội đồng đã trả lại hết điểm trừ theo văn bản phê bình, nhắc nhở",
+    "CRITERION": "Hội đồng đã quyết định cách hiểu tiêu chí {}, điểm chưa tự đổi theo",
+    "ELIGIBILITY": "Hội đồng đã quyết định về điều kiện khen thưởng, kết quả xét chưa tự đổi theo",
+    "RANKING": "Hội đồng đã quyết định về xếp hạng, kết quả xét chưa tự đổi theo",
+}
+
+
+def referee(
+    leaders: Leaders, cluster: str | None, state: Dispute, effects: Sequence[Effect]
+) -> str | None:
+    """Return the body that must carry out a decision which does not let the matter stand."""
+    read, matter = leaders.read, state.matter
+    if fact := outside_fact(state, read.below):
+        return fact.whose
+    if matter is None:
+        return None
+    if matter.kind == "SCORE":
+        batches = read.chosen([paper.forwarded for paper in returned_papers(read, state, effects)])
+        return batches[0].whose if batches else None
+    if any(e.before != e.after for e in effects) or _ties(leaders, cluster, state):
+        return None
+    clerk = leaders.owes(Role.STANDING_BODY, None).code
+    return clerk if matter.kind == "ELIGIBILITY" else leaders.reviewer(cluster).code or clerk
+
+
+def dispute_debts(
+    leaders: Leaders, cluster: str | None, state: Dispute, matter: Matter
+) -> Iterator[Debt]:
+    """Yield what is owed on a disagreement, besides its own next step."""
+    read, season, place = leaders.read, state.code(1), {"dispute": state.code(2)}
+    debt = partial(
+        Debt, unit=matter.unit or matter.raised_by, dispute=state.code(2),
+        fact=state.positions[0], cause=state.result,
+    )  # fmt: skip
+    reopen = Way("dispute.reopen", place)
+    if state.is_with_council and matter.unit and matter.criterion:
+        card = read.state(Scorecard, season, matter.unit)
+        for first in card_hindrances(leaders, cluster, card)[:1]:
+            yield debt(
+                code="HEARING_HINDERED", cause=state.positions[-1], debtor=first.owed_by,
+                says=f"Hội đồng chưa quyết định được điểm tiêu chí {matter.criterion}",
+                step=first.says,
+                ways=(Way(first.act, {"cluster": cluster or "", "unit": matter.unit}),),
+            )  # fmt: skip
+    for card, criterion, points in unapplied_lines(read, state):
+        who, way = setting(leaders, cluster, card, criterion, points) or (None, None)
+        how = "Hội đồng đã quyết định" if state.is_decided else "đã thống nhất"
+        yield debt(
+            code="UNAPPLIED_POINTS", unit=card.code(2), debtor=who or leaders.reviewer(cluster),
+            says=f"phiếu chưa có {viet_whole(points)} điểm {how} cho tiêu chí {criterion}",
+            step="ghi lại điểm, hoặc mở lại ý kiến", ways=(way, reopen) if way else (reopen,),
+        )  # fmt: skip
+    fact = outside_fact(state, read.below) if state.awaits else None
+    if body := referred_to(leaders, cluster, state, fact):
+        decision = next(r for r in state.past[::-1] if type(r.facts) is CouncilDecisionIssued)
+        debt = partial(
+            debt, code="REFERRED", cause=decision.position, debtor=body,
+            says=_ASKS[matter.kind].format(matter.criterion),
+            step="xem xét lại, hoặc trả lời là giữ nguyên",
+        )  # fmt: skip
+        answer = Way("dispute.state-position", place)
+        if fact:
+            says = f"Hội đồng đề nghị xem xét lại việc {fact.facts.viet_name}"
+            yield debt(says=says, fact=fact.position, ways=(_revising(fact, matter), answer))
+        elif matter.kind == "SCORE":
+            for paper in returned_papers(read, state, decision.facts.effects):
+                asked = {"season": paper.season, "batch": paper.batch, "code": paper.code}
+                yield debt(
+                    fact=paper.forwarded, ways=(Way("reprimand.withdraw", asked), answer),
+                    step=f"thu hồi «{paper.document.printed}» với mọi đơn vị có tên trong đó, "
+                    "hoặc trả lời là giữ nguyên",
+                )  # fmt: skip
+        else:
+            is_head = body == leaders.reviewer(cluster)
+            ways = _of_head(leaders, season, cluster, matter) if is_head else ()
+            yield debt(step="thực hiện, rồi trả lời Hội đồng", ways=(answer, *ways))
+    elif state.decision and state.outcome != "STANDS":
+        for level in _ties(leaders, cluster, state):
+            order = Way("guidance.decide-tie", {"cluster": cluster or "", "level": level})
+            yield debt(
+                code="TIE_UNORDERED", level=level, debtor=leaders.owes(Role.COUNCIL, None),
+                says="Hội đồng đã quyết định về xếp hạng, nhưng suất "
+                f"{leaders.rules.award_label(level)} chưa phân định",
+                step="xếp thứ tự các đơn vị ngang điểm", ways=(order, reopen),
+            )  # fmt: skip
+
+
+def _ties(leaders: Leaders, cluster: str | None, state: Dispute) -> list[str]:
+    """Return the highest award whose open tie a disagreement on the ranking is about, if any."""
+    if not (cluster and state.matter and state.matter.kind == "RANKING"):
+        return []
+    result = cluster_result(leaders.read, state.code(1), cluster)
+    tied, awards = {*tied_units(result, state.matter)}, result.as_asked.placing.awards
+    return [code for code, places in awards.items() if tied & {*places.contending}][:1]
+
+
+def _revising(fact: AnyRecorded, matter: Matter) -> Way:
+    act, name = _REVISED_BY[fact.topic.rpartition(".")[0]]
+    own = fact.stream.rpartition("/")[2]
+    if code := vars(fact.facts).get("code"):
+        return Way(act, {"unit": own, name: code})
+    papers = fact.facts.documents if ReprimandBatch.owns(fact.stream) else ()
+    codes = [paper.code for paper in papers if matter.unit in paper.units]
+    return Way(act, {name: own} | ({"code": codes[0]} if len(codes) == 1 else {}))
+
+
+def _of_head(leaders: Leaders, season: str, cluster: str | None, matter: Matter) -> Iterator[Way]:
+    """Yield the acts by which a head can follow a decision on a criterion or on the ranking."""
+    unit = matter.unit or matter.raised_by
+    if matter.kind == "RANKING":
+        yield Way("award.nominate", {"unit": unit})
+    elif matter.kind == "CRITERION":
+        yield Way("criteria.issue", {"cluster": cluster or ""})
+        if leaders.read.state(Scorecard, season, unit).stage in OPEN_FOR_HEAD:
+            yield Way("scorecard.adjust", {"unit": unit, "criterion": matter.criterion or ""})
