@@ -14,9 +14,9 @@ import pytest
 from ledger.demo.seeding import COUNCIL_NAME
 from ledger.operations.first_start.address import PATH
 from tests import server
-from tests.office.desk.test_ward_journey import Clerk
 from tests.opening import KEY
 from tests.operations.running import Running, running
+from tests.pages.clerk import Clerk
 from tests.pages.conftest import HTML
 from tests.preloaded import PYTHON
 from tests.sign_in.test_first_start import ME, OWN

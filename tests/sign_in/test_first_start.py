@@ -17,7 +17,8 @@ from ledger.operations.first_start.address import new_address
 from ledger.operations.first_start.checklist import checklist
 from ledger.questions.organising.accounts import person_behind, person_in_browser
 from ledger.questions.organising.directory import bodies_of_kinds, people
-from tests.office.desk.test_ward_journey import FOUNDED, Clerk
+from tests.office.desk.test_ward_journey import FOUNDED
+from tests.pages.clerk import Clerk
 from tests.pages.conftest import HTML
 
 PASSWORD = "bảy con cò đậu sau vườn nhà"

@@ -24,7 +24,7 @@ from tests.acts.conftest import (
     lines,
     member,
 )
-from tests.office.desk.test_ward_journey import Clerk
+from tests.pages.clerk import Clerk
 from tests.regulations.ward import PROVINCE, SCHOOLS, WARD, under
 
 OPEN_NEXT = "Mở năm sau từ năm nay"

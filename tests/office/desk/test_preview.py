@@ -10,7 +10,7 @@ from ledger.office.enrolment.unit_list import read_unit_list
 from ledger.tables.answers import Preview, answered
 from tests.acts.conftest import HEAD, STANDING, member
 from tests.office.desk.test_office_files import PRINTED, A, load, score, workbook
-from tests.office.desk.test_ward_journey import Clerk
+from tests.pages.clerk import Clerk
 
 SOUND = [(*row[:3], 575, *row[4:]) if row[0] == "I" else row for row in PRINTED]
 LINES = (

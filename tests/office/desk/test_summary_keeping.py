@@ -31,8 +31,8 @@ from ledger.tables.candidates import NO
 from tests.acts.conftest import STANDING, member
 from tests.audit.evidence.published import Log
 from tests.demo.whole import demo_application, whole_demo
-from tests.office.desk.test_ward_journey import Clerk
 from tests.office.summary_check.summaries import S02
+from tests.pages.clerk import Clerk
 from tests.pages.conftest import HTML
 
 PASSWORD = "bảy con cò đậu sau vườn nhà"

@@ -15,8 +15,8 @@ from ledger.office.desk.delivery import Mail, MailFile, deliver
 from ledger.office.season_files.founding import init
 from ledger.questions.organising.directory import directory, roles_of
 from ledger.questions.organising.officials import official_names
-from tests.office.desk.test_ward_journey import Clerk
 from tests.opening import open_ledger
+from tests.pages.clerk import Clerk
 from tests.pages.conftest import HTML, application
 
 FIRST, TODAY = date(2026, 1, 1), date(2026, 12, 26)

@@ -10,7 +10,6 @@ from ledger.operations.first_start.office_founding import found_office
 from ledger.operations.first_start.usual_bodies import OFFICE_KINDS, proposed_names
 from ledger.questions.organising.directory import roles_of
 from ledger.questions.organising.officials import official_names
-from tests.office.desk.test_ward_journey import Clerk
 from tests.office.enrolment.test_enrolling import (
     ADMIN,
     LIST,
@@ -22,6 +21,7 @@ from tests.office.enrolment.test_enrolling import (
     seated,
     send,
 )
+from tests.pages.clerk import Clerk
 from tests.pages.conftest import HTML
 
 __all__ = ["ledger"]
