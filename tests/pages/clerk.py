@@ -49,10 +49,12 @@ class Clerk:
             data.setdefault(field.attributes["name"], []).extend(value_of(field))
         for name, value in (typed or {}).items():
             options = [o for f in fields if f.attributes["name"] == name for o in f.all("option")]
-            chosen = [o.attributes["value"] for o in options if o.text.startswith(value)]
             assert name in data, name
-            assert chosen or not options, (name, value)
-            data[name] = chosen[:1] or (value if isinstance(value, list) else [value])
+            data[name] = []
+            for one in value if isinstance(value, list) else [value]:
+                chosen = [o.attributes["value"] for o in options if o.text.startswith(one)]
+                assert chosen or not options, (name, one)
+                data[name] += chosen[:1] or [one]
         if "name" in button.attributes:
             data[button.attributes["name"]] = [button.attributes["value"]]
         to = urljoin(str(self.page.response.url), form.attributes.get("action", ""))

@@ -1,14 +1,20 @@
-"""Law 13: every open disagreement or complaint is somebody's turn, and endings take effect."""
+"""Law 13: every open disagreement, complaint or debt is somebody's turn, and endings take effect."""
 
-from ledger.aggregates.complaint import Complaint, ComplaintStage
+from functools import cache
+
+from ledger.acts.steps import rights_among, scopes_of
+from ledger.aggregates.award import Award, AwardCancelled, AwardDecided, AwardReviewClosed
+from ledger.aggregates.complaint import Complaint, ComplaintDecided, ComplaintStage
 from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled, Dispute
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import successors
 from ledger.office.desk.open_matters import takes
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.directory import standing_bodies
+from ledger.questions.owed.debts import debts
 from ledger.questions.working_year.turns import turns
 
 _MOVES_ON = ("dispute.settle", "dispute.escalate", "dispute.decide", "dispute.notify")
@@ -20,6 +26,7 @@ def somebody_has_the_turn(season, walk):
     council = ledger.state(Season, season).council
     clerk = standing_bodies(ledger, ledger.today()).get(council)
 
+    @cache
     def listed(body, role):
         return turns(ledger, season, Actor(person="p", body=body, role=Role(role))) if body else ()
 
@@ -36,11 +43,44 @@ def somebody_has_the_turn(season, walk):
         assert has_task or _is_on_the_card(ledger, state), (
             f"the card lacks the end of {row.dispute}"
         )
-    waiting = {t.asked.get("complaint"): t.act for t in listed(clerk, "STANDING_BODY")}
+    unpaid = debts(ledger.reckoning(), season, ledger.today())
+    for debt in unpaid:
+        desks = (debt.debtor.code, debt.debtor.role), (clerk, "STANDING_BODY"), (council, "COUNCIL")
+        assert any(
+            turn.debt == debt and (not debt.debtor.code or _may(ledger, season, body, role, turn))
+            for body, role in desks
+            for turn in listed(body, role)
+        ), f"nobody who may do it has on a list: {debt}"
+    for code, state in ledger.states(Complaint, season).items():
+        is_owed = any(debt.complaint == code for debt in unpaid)
+        assert is_owed or _has_taken_effect(ledger, state), f"the complaint {code} changed nothing"
+    steps = (turn for turn in listed(clerk, "STANDING_BODY") if not turn.debt)
+    waiting = {turn.asked.get("complaint"): turn.act for turn in steps}
     for code, state in ledger.states(Complaint, season).items() if clerk else ():
         if state.stage in _OPEN:
             assert code in waiting, f"the complaint {code} is on no list"
             assert takes(ledger, waiting[code], {"season": season, "complaint": code})
+
+
+def _may(ledger, season, body, role, turn):
+    """Tell whether a role has the right to a debt's act."""
+    scopes = scopes_of(ledger, Actor(person="p", body=body, role=Role(role)), [season])
+    return any(right.role == role for right in rights_among(scopes, turn.act))
+
+
+def _has_taken_effect(ledger, state):
+    """Tell whether a complaint's last ruling asks for nothing, or its award was decided anew."""
+    rulings = [r for r in state.past if type(r.facts) is ComplaintDecided]
+    if not rulings or rulings[-1].facts.effect == "STANDS":
+        return True
+    past, named = ledger.state(Award, state.code(1), state.matter.unit).past, state.matter.against
+    against = successors(past).get(named) or next((r for r in past if r.position == named), None)
+    return against is None or any(
+        isinstance(r.facts, AwardDecided | AwardCancelled)
+        or (type(r.facts) is AwardReviewClosed and r.facts.complaint == state.code(2))
+        for r in past
+        if r.order > against.order
+    )
 
 
 def _is_on_the_card(ledger, state):
