@@ -6,7 +6,7 @@ conference, which nominates by the figures.
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from functools import cached_property, partial
 from typing import Literal, NamedTuple
@@ -364,7 +364,7 @@ def referred_to(
     if not (body and state.matter):
         return None
     if fact:
-        return _body_of(fact) if is_referred(read, state, fact) else None
+        return replace(_body_of(fact), code=body) if is_referred(read, state, fact) else None
     if named and read.chosen([named])[0].topic.startswith(OUTSIDE_FACTS):
         return None
     if state.matter.kind == "SCORE":

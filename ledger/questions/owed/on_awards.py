@@ -33,7 +33,7 @@ class Overruled(NamedTuple):
 
 def overruled_by(complaint: Complaint, award: Award) -> Overruled | None:
     """Return what a complaint's last ruling overruled among a unit's decisions, until it is met."""
-    ruling = next((r for r in complaint.past if r.position == complaint.decided), None)
+    ruling = next((r for r in complaint.past[::-1] if type(r.facts) is ComplaintDecided), None)
     if not (ruling and isinstance(ruled := ruling.facts, ComplaintDecided) and complaint.matter):
         return None
     steps = {r.position: r for r in award.past} | dict(successors(award.past))
@@ -57,7 +57,8 @@ def overruled_by(complaint: Complaint, award: Award) -> Overruled | None:
 
 @reckoned
 def _decided_complaints(read: Reckoning, season: str) -> tuple[Complaint, ...]:
-    return tuple(one for one in read.states(Complaint, season).values() if one.decided)
+    every = read.states(Complaint, season).values()
+    return tuple(one for one in every if any(type(r.facts) is ComplaintDecided for r in one.past))
 
 
 def overruled(read: Reckoning, award: Award) -> list[Overruled]:

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from functools import partial
 
+from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, Effect, Matter
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import Scorecard
@@ -43,7 +44,7 @@ def referee(
     """Return the body that must carry out a decision which does not let the matter stand."""
     read, matter = leaders.read, state.matter
     if fact := outside_fact(state, read.below):
-        return fact.whose
+        return fact.by.body if _is_clerks(fact) else fact.whose
     if matter is None:
         return None
     if matter.kind == "SCORE":
@@ -93,7 +94,11 @@ def dispute_debts(
         answer = Way("dispute.state-position", place)
         if fact:
             says = f"Hội đồng đề nghị xem xét lại việc {fact.facts.viet_name}"
-            yield debt(says=says, fact=fact.position, ways=(_revising(fact, matter), answer))
+            way = _revising(fact, matter)
+            if _is_clerks(fact):
+                way = Way(way.act, {**way.asked, "on_behalf_of": fact.on_behalf_of or ""})
+                answer, body = Way(answer.act, place, body), leaders.owes(Role.STANDING_BODY, None)
+            yield debt(says=says, fact=fact.position, debtor=body, ways=(way, answer))
         elif matter.kind == "SCORE":
             for paper in returned_papers(read, state, decision.facts.effects):
                 asked = {"season": paper.season, "batch": paper.batch, "code": paper.code}
@@ -124,6 +129,11 @@ def _ties(leaders: Leaders, cluster: str | None, state: Dispute) -> list[str]:
     result = cluster_result(leaders.read, state.code(1), cluster)
     tied, awards = {*tied_units(result, state.matter)}, result.as_asked.placing.awards
     return [code for code, places in awards.items() if tied & {*places.contending}][:1]
+
+
+def _is_clerks(fact: AnyRecorded) -> bool:
+    """Tell whether only the standing body can change a fact, whoever signed its paper."""
+    return Conduct.owns(fact.stream) and fact.author.role is Role.STANDING_BODY
 
 
 def _revising(fact: AnyRecorded, matter: Matter) -> Way:
