@@ -615,7 +615,7 @@ def debt_links(season: str, debt: Debt) -> list[tuple[str, str]]:
     ledger, person = drawing.ledger, drawing.caller.person
     held = at_work(ledger, person, ledger.today(), season).roles
     roles = [Actor(person=person, body=role.body, role=role.role) for role in held]
-    return [(says, address(form)) for says, form in debt_forms(ledger, season, debt, roles)]
+    return [*debt_forms(ledger, season, debt, roles)]
 
 
 def with_events(text: str) -> Markup:

@@ -181,8 +181,7 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     for (by, who), owed in zip(others.items(), boards(ledger, season, [*others]), strict=True):
         for turn in open_turns(ledger, season, by):
             if debt := turn.debt:
-                forms = debt_forms(ledger, season, debt, [hat.actor])
-                ways = tuple((says, address(form)) for says, form in forms)
+                ways = tuple(debt_forms(ledger, season, debt, [hat.actor]))
                 path = page_of_debt(debt, season) + f"#owed-{debt.fact}"
                 yield Awaiting(who, turn.says, path, turn.cluster, turn.units, ways=ways)
                 continue

@@ -96,7 +96,7 @@ def _refers(decision: dispute.CouncilDecisionIssued, stream: str, step: AnyRecor
     if isinstance(facts, dispute.PositionStated):
         return (step.stream, facts.stated_by) == (stream, body)
     is_its_fact = kind_of(step.stream) in _OUTSIDE and matter.unit in units_of(step)
-    return bool(body) and is_its_fact and step.whose == body
+    return bool(body) and is_its_fact and body in {step.whose, step.author.body}
 
 
 def _points_due(
