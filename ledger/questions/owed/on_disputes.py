@@ -94,11 +94,9 @@ def dispute_debts(
         answer = Way("dispute.state-position", place)
         if fact:
             says = f"Hội đồng đề nghị xem xét lại việc {fact.facts.viet_name}"
-            way = _revising(fact, matter)
-            if _is_clerks(fact):
-                way = Way(way.act, {**way.asked, "on_behalf_of": fact.on_behalf_of or ""})
-                answer, body = Way(answer.act, place, body), leaders.owes(Role.STANDING_BODY, None)
-            yield debt(says=says, fact=fact.position, debtor=body, ways=(way, answer))
+            who = leaders.owes(Role.STANDING_BODY, None) if _is_clerks(fact) else body
+            both = _revising(fact, matter), Way(answer.act, place, None if who == body else body)
+            yield debt(says=says, fact=fact.position, debtor=who, ways=both)
         elif matter.kind == "SCORE":
             for paper in returned_papers(read, state, decision.facts.effects):
                 asked = {"season": paper.season, "batch": paper.batch, "code": paper.code}
@@ -140,7 +138,11 @@ def _revising(fact: AnyRecorded, matter: Matter) -> Way:
     act, name = _REVISED_BY[fact.topic.rpartition(".")[0]]
     own = fact.stream.rpartition("/")[2]
     if code := vars(fact.facts).get("code"):
-        return Way(act, {"unit": own, name: code})
+        stead = {"on_behalf_of": fact.on_behalf_of or ""} if _is_clerks(fact) else {}
+        return Way(act, {"unit": own, name: code} | stead)
+    if rater := vars(fact.facts).get("rated_by"):
+        body = vars(fact.facts).get("rated_by_body") or ""
+        return Way(act, {name: own, "rated_by": rater, "rated_by_body": body})
     papers = fact.facts.documents if ReprimandBatch.owns(fact.stream) else ()
     codes = [paper.code for paper in papers if matter.unit in paper.units]
     return Way(act, {name: own} | ({"code": codes[0]} if len(codes) == 1 else {}))
