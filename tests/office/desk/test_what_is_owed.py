@@ -87,7 +87,11 @@ def granted_award(office):
 
 STARTS = {"open": open_card, "locked": locked_card, "granted": granted_award}
 """Each goes on from the one before."""
-on_each_start = pytest.mark.parametrize("start", STARTS)
+
+
+def on_each_start(test):
+    """Give a test every start. A commit runs all its rows on one of them, and the others rest."""
+    return pytest.mark.rotates(parts=len(STARTS))(pytest.mark.parametrize("start", STARTS)(test))
 
 
 @pytest.fixture
