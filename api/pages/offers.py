@@ -27,7 +27,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import MATTERS, cluster_takes, is_for, takes
 from ledger.questions.organising.directory import roles_of, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
-from ledger.questions.owed.debt import Debt
+from ledger.questions.owed.terms import Debt
 from ledger.questions.working_year.turns import Turn, turns
 
 THINGS = frozenset({"season", "cluster", "unit", "dispute", "meeting", "complaint", "position"})

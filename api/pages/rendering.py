@@ -84,7 +84,7 @@ from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.organising.directory import NamesView, names_over_time, season_in_words
 from ledger.questions.organising.officials import official_apart, official_called
 from ledger.questions.organising.present_roles import at_work
-from ledger.questions.owed.debt import Debt
+from ledger.questions.owed.terms import Debt
 from ledger.questions.plain_words import (
     for_officials,
     item_named,

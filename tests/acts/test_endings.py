@@ -41,7 +41,7 @@ def test_settled_points_are_corrected_and_missed_together_with_their_adjustment(
     mended = office.put("dispute.settle", HEAD, outcome="xong", points="72", **YK, **instead_of(first.position))  # fmt: skip
     assert (office.total(A, "review"), waiting(office, HEAD)) == (Decimal("944.50"), [])
     office.put("event.declare-error", HEAD, position=mended.events[-2].position, reason="nhầm")
-    assert "phiếu chưa có 72,00 điểm" in waiting(office, HEAD)[0]
+    assert "Phiếu chưa có 72 điểm" in waiting(office, HEAD)[0]
 
 
 def test_a_locked_card_takes_no_settled_points(office):
@@ -126,7 +126,7 @@ def test_a_disagreement_without_a_head_waits_for_the_council_and_its_standing_bo
 
 def test_the_council_is_told_when_a_card_lacks_the_points_that_it_decided(office):
     def is_told(by):
-        return any("phiếu chưa khớp với quyết định" in task for task in waiting(office, by))
+        return any("chưa có 70 điểm Hội đồng đã quyết định" in task for task in waiting(office, by))
 
     office.agreed(A)
     disagree(office)

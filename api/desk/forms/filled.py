@@ -96,7 +96,9 @@ def of_other_kinds(model: type[BaseModel], filled: Filled, within: str = "") -> 
                     is_tick = type(value) is bool or names_of(other.model_fields[part].annotation)
                     if part not in taken and not is_tick:
                         yield f"{path}.{part}"
-        elif item := row_model(field.annotation):
+        elif (item := row_model(field.annotation)) and any(
+            variants(f.annotation) for f in item.model_fields.values()
+        ):
             for n in filled.rows(path):
                 yield from of_other_kinds(item, filled, f"{path}.{n}.")
 

@@ -165,14 +165,16 @@ def _rows(
     if not ({"criterion", "points"} <= about or item is LineNote) or not choices.one_unit:
         return
     sent_as = choices.sent_as(choices.one_unit)
-    for n, (criterion, leaf) in enumerate(choices.asked_leaves.items()):
+    owed = asked.get("criterion") if "points" in asked else None
+    leaves = sorted(choices.asked_leaves.items(), key=lambda one: one[0] != owed)
+    for n, (criterion, leaf) in enumerate(leaves):
         row = f"{name}.{n}"
         given = {"criterion": criterion}
         if "unit" in item.model_fields:
             given["unit"] = choices.one_unit
         yield f"{row}.{GIVEN}", " ".join(given)
         yield from ((f"{row}.{part}", value) for part, value in given.items())
-        if criterion == asked.get("criterion") and "points" in asked:
+        if criterion == owed:
             yield f"{row}.points", asked["points"]
         elif issubclass(item, SelfScored):
             sent = choices.self_scored.get(criterion) if leaf.rule is None else None

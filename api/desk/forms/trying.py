@@ -105,8 +105,7 @@ def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
 
 def _conflicts(form: Form, filled: Filled) -> dict[str, list[str]]:
     """Return a fault for each typed value that would be lost because another button is ticked."""
-    has_kinds = any(name.endswith(".kind") for name in filled.typed)
-    lost = of_other_kinds(ACTIONS[form.act].body, filled) if has_kinds else ()
+    lost = of_other_kinds(ACTIONS[form.act].body, filled)
     says = "ô này không dùng cho cách đã chọn; hãy chọn lại, hoặc xóa điều đã ghi ở đây"
     return {name: [says] for name in lost} | two_motions(form.typed)
 

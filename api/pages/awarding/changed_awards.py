@@ -8,6 +8,7 @@ from api.pages.rendering import CutAsked, Page, render
 from ledger.kernel.values import Code
 from ledger.questions.awarding.changed_awards import changed_awards
 from ledger.questions.organising.directory import names_in_season, season_listed
+from ledger.questions.owed.debts import debts
 
 router = page_router()
 
@@ -24,6 +25,7 @@ def changed_awards_page(request: Request, ledger: Asked, season: Code, cut: CutA
         "changed_awards.html",
         Page(f"{title}: {listed.name}", *cut, trail=trail),
         answer=changed_awards(ledger, season, **cut._asdict()),
+        owed=debts(ledger.reckoning(ledger.cut(*cut)[0]), season, ledger.today()),
         season=listed,
         names=names_in_season(ledger, season, **cut._asdict()),
     )

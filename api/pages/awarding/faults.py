@@ -5,7 +5,7 @@ from collections.abc import Sequence
 
 from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardProgress
 from ledger.questions.awarding.loose_ends import UNDECIDED, LooseEnd
-from ledger.questions.owed.debt import DEBTS
+from ledger.questions.owed.terms import DEBTS
 from ledger.questions.working_year.findings.kinds import TITLES
 
 FAULT_TITLES: dict[str, str] = {

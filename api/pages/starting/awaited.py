@@ -25,10 +25,11 @@ from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import bodies_of_kinds, names_now
 from ledger.questions.organising.present_roles import leader_title
+from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.awaited_scores import stages_in
 from ledger.questions.working_year.board import LEADS, boards
 from ledger.questions.working_year.calendar import clusters_of
-from ledger.questions.working_year.turns import UPWARD, before_council
+from ledger.questions.working_year.turns import UPWARD, Turn, before_council
 from ledger.rulebook.steps import asks_for_report
 
 _OFFICES = (
@@ -181,9 +182,7 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     for (by, who), owed in zip(others.items(), boards(ledger, season, [*others]), strict=True):
         for turn in open_turns(ledger, season, by):
             if debt := turn.debt:
-                ways = tuple(debt_forms(ledger, season, debt, [hat.actor]))
-                path = page_of_debt(debt, season) + f"#owed-{debt.fact}"
-                yield Awaiting(who, turn.says, path, turn.cluster, turn.units, ways=ways)
+                yield from _debt(ledger, hat, season, who, turn, debt)
                 continue
             is_review = turn.act == "cluster.adjust"
             if turn.voted or (is_review and by.role is Role.DEPUTY):  # the clerk's, or the head's
@@ -192,7 +191,7 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
             path = address(f"/seasons/{season}/disputes/{turn.dispute}/hearing")
             if form := path if turn.dispute else _form(ledger, hat, by, season, turn.act, asked):
                 load = _from_file(hat, "cluster.adjust", season=season, cluster=turn.cluster or "")
-                ways = load if is_review else ()
+                ways: tuple[tuple[str, str], ...] = load if is_review else ()
                 if turn.dispute and by.role is Role.HEAD:
                     ways = _steps_of_dispute(ledger, hat, by, season, turn.dispute)
                 elif turn.dispute and by.role is Role.COUNCIL:
@@ -204,6 +203,15 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
             form = _form(ledger, hat, by, season, work.act, asked)
             if form and work.act and can_be_met(ledger, hat.actor, work.act, season, work.cluster):
                 yield Awaiting(who, work.name, form, work.cluster, work.units, work.due, work.days)
+
+
+def _debt(
+    ledger: Ledger, hat: Hat, season: str, who: str, turn: Turn, debt: Debt
+) -> Iterator[Awaiting]:
+    more = (("căn cứ, cách xử lý khác", page_of_debt(debt, season)),)
+    for _, form in debt_forms(ledger, season, debt, [hat.actor]):
+        if f"/{turn.act}?" in form:
+            yield Awaiting(who, turn.says, form, turn.cluster, turn.units, ways=more)
 
 
 def _others(ledger: Ledger, person: str, season: str) -> Iterator[tuple[Actor, str]]:

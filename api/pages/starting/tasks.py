@@ -18,7 +18,7 @@ from ledger.questions.inspecting.entries import contested
 from ledger.questions.inspecting.inquiries import unanswered
 from ledger.questions.organising.directory import season_in_words
 from ledger.questions.organising.present_roles import STALE
-from ledger.questions.owed.debt import Debt
+from ledger.questions.owed.terms import Debt
 from ledger.questions.working_year.board import WorkView
 from ledger.questions.working_year.turns import Turn
 

@@ -268,9 +268,15 @@ def state_position(
     if points is not None:
         _figure_replaced(desk, season, desk.ledger.state(Dispute, season, dispute), points)
     by = desk.mandate.by.body
-    return desk.on(Dispute, season, dispute).decide(
+    is_answer = desk.ledger.state(Dispute, season, dispute).awaits == by
+    receipt = desk.on(Dispute, season, dispute).decide(
         lambda d: d.state_position(by, statement=statement, documents=documents, points=points)
     )
+    says = (
+        "đây là trả lời cuối cùng cho Hội đồng: việc này sẽ hết chờ, và trả lời không làm đổi điểm "
+        "hay kết quả xét. Còn việc phải thực hiện thì hãy làm trước"
+    )
+    return receipt._replace(notices=(*receipt.notices, says)) if is_answer else receipt
 
 
 @act(
@@ -393,6 +399,11 @@ def settle(
     if outside_fact(known, desk.ledger.journal.below):
         notices.append(
             "việc do nơi khác ghi vẫn giữ nguyên; muốn nơi đó xem lại thì báo cáo Hội đồng"
+        )
+    elif matter and matter.kind in {"RANKING", "ELIGIBILITY"}:
+        notices.append(
+            "việc thống nhất không làm đổi thứ hạng hay kết quả xét; muốn đổi thì điều chỉnh điểm, "
+            "hoặc báo cáo Hội đồng"
         )
     return receipt._replace(notices=(*receipt.notices, *notices))
 
@@ -685,7 +696,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     elif order and matter and result and document and reasons:
         outcome, orders = outcome or outcome_by_order(matter, order), orders_by_award(result, order)
         desk.faults.check(orders, "quy định không giao Hội đồng xếp thứ tự", field="order")
-        read = {card.stream: card.version for card in (result.units[u].card for u in tied)}
+        read = {card.stream: card.version for card in (one.card for one in result.staying)}
         tie = partial(
             Guidance.decide_tie, cluster=result.cluster, meeting=held.stream if held else None,
             document=document, reason=reasons, rules=rules,

@@ -126,7 +126,6 @@ def _monthly(
     about="reprimand.batch",
     may=(OFFICE, FOR_OFFICE),
     stream=BATCH,
-    then=("scorecard.reverse-reprimand",),
     offer=Offering(creates=("reprimand.document-withdrawn.v1",)),
 )
 def withdraw(

@@ -26,8 +26,8 @@ from ledger.questions.answer import Moment
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.disagreements.dispute_list import dispute_rows
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.owed.debt import Debt
 from ledger.questions.owed.debts import debts
+from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands, reprimands_in
 from ledger.questions.supposing.foreseen import before_and_after

@@ -23,9 +23,9 @@ from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts
 from ledger.questions.awarding.obstacles import Contender, Obstacle
 from ledger.questions.awarding.place_views import grades_of_units, is_provisional, unasked_places
 from ledger.questions.awarding.result_steps import ResultStep, result_steps
-from ledger.questions.owed.debt import Debt
 from ledger.questions.owed.debts import debts_around
 from ledger.questions.owed.on_awards import Overruled, overruled
+from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.explanation import Explanation, explanation
 
 AwardStop = Literal["NOMINATION", "BALLOT", "PROPOSAL", "DECISION"]

@@ -14,8 +14,8 @@ from ledger.questions.answer import (
     cut_view,
     version_view,
 )
-from ledger.questions.owed.debt import Debt
 from ledger.questions.owed.debts import debts_around
+from ledger.questions.owed.terms import Debt
 from ledger.rulebook.complaints import INSTANCES, SHORTFALLS, Clock, clocks, shortfalls
 
 

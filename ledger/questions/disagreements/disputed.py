@@ -29,7 +29,7 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import Histories
 from ledger.projections.history import units_of
 from ledger.projections.versions import as_corrected, carried_from
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import LineMoved, ReprimandView
 from ledger.questions.scoring.reprimands import reprimands_in
 
 RATED = ("level", "after")
@@ -94,15 +94,20 @@ def returned_papers(
     raised = {(e.unit, e.criterion): e for e in effects if (e.before or 0) < e.after}
     for paper in reprimands_in(read, dispute.code(1), {u for u, _ in raised}) if raised else ():
         cut = paper.application if paper.state == "APPLIED" else None
-        lines = (
-            [(m.before, raised.get((paper.unit, m.criterion))) for m in cut.lines] if cut else []
-        )
         if (
             cut
             and cut.lost > 0
-            and all(e and (e.before or 0) < (b or 0) <= e.after for b, e in lines)
+            and all(_returns(raised.get((paper.unit, m.criterion)), m) for m in cut.lines)
         ):
             yield paper
+
+
+def _returns(effect: Effect | None, cut: LineMoved) -> bool:
+    """Tell whether a line gets back its points from before a cut, or exactly the cut's size."""
+    if effect is None or effect.before is None or cut.before is None:
+        return False
+    is_its_size = effect.after - effect.before == cut.before - cut.after
+    return effect.before < cut.before and (effect.after >= cut.before or is_its_size)
 
 
 def unapplied_lines(read: Reckoning, dispute: Dispute) -> Iterator[tuple[Scorecard, str, Decimal]]:

@@ -55,8 +55,8 @@ from ledger.questions.disagreements.stake import DisputeStake, stake_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.organising.council_size import ballot_notes, council_size
-from ledger.questions.owed.debt import Debt
 from ledger.questions.owed.debts import debts_around
+from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.scorecard import LineView, scorecard
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import asks_for_report

@@ -72,7 +72,12 @@ def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -
         is_asked = _refers(why, cause.stream, step) and why.referred_to not in answers
     elif isinstance(facts, award.AwardCancelled | award.AwardDecided | award.AwardReviewClosed):
         own = (r.facts for r in since if r.stream == step.stream)
-        ends = (type(one) for one in own if one.level == facts.level)
+        code = cause.stream.rpartition("/")[2] if isinstance(why, ComplaintDecided) else None
+        ends = (
+            type(e)
+            for e in own
+            if e.level == facts.level and vars(e).get("complaint", code) == code
+        )
         if isinstance(why, award.AwardReviewFlagged):
             is_asked = why.level == facts.level and why.after.differs(why.before)
             return is_asked and {type(why), *_REVIEWED}.isdisjoint(ends)

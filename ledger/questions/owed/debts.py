@@ -11,10 +11,10 @@ from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.projections.rosters import bearing_on, rosters
 from ledger.questions.disagreements.dispute_list import Leaders
-from ledger.questions.owed.debt import Debt
 from ledger.questions.owed.on_awards import award_debts
 from ledger.questions.owed.on_cards import card_debts, withdrawal_debts
 from ledger.questions.owed.on_disputes import dispute_debts
+from ledger.questions.owed.terms import Debt
 
 
 def debts(

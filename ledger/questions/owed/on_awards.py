@@ -10,7 +10,7 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, successors
 from ledger.questions.disagreements.dispute_list import Leaders
-from ledger.questions.owed.debt import Debt, Way
+from ledger.questions.owed.terms import Debt, OwedAct
 from ledger.questions.working_year.calendar import OwedBy
 
 
@@ -41,15 +41,16 @@ def overruled_by(complaint: Complaint, award: Award) -> Overruled | None:
         return None
     code, level, is_amended = complaint.code(2), against.facts.level, ruled.effect == "AMENDED"
     is_grant = isinstance(against.facts, AwardDecided) and against.facts.outcome == "GRANTED"
-    for later in (r for r in award.past if r.order > against.order):
-        match later.facts:
-            case AwardDecided() | AwardCancelled() if later.facts.level == level:
-                return None
-            case AwardDecided() if not is_grant and later.order > ruling.order:
-                return None
-            case AwardReviewClosed() as e if is_amended and later.order > ruling.order:
-                if e.complaint == code:
-                    return None
+    later = [r for r in award.past if r.order > against.order]
+    since = [r.facts for r in later if r.order > ruling.order]
+    same = {type(r.facts) for r in later if r.facts.level == level}
+    if AwardDecided in same or (AwardCancelled in same and not is_amended):
+        return None
+    is_grant &= AwardCancelled not in same  # an amendment goes on to a new decision
+    if not is_grant and any(isinstance(e, AwardDecided) for e in since):
+        return None
+    if is_amended and any(isinstance(e, AwardReviewClosed) and e.complaint == code for e in since):
+        return None
     says = f"phải {'sửa đổi' if is_amended else 'hủy'} theo kết quả giải quyết khiếu nại"
     says += ", đang bị khiếu nại lần hai" if complaint.is_undecided else ""
     return Overruled(code, against, level, ruling.position, is_grant, is_amended, says)
@@ -73,10 +74,10 @@ def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
     for one in overruled(leaders.read, award):
         asked, name = {"unit": unit, "level": one.level}, recorded_names(award.past)[one.level]
         grantor, stead = _grantor(leaders, one.decision)
-        ways = [Way("award.cancel" if one.is_grant else "award.decide", asked | stead)]
+        ways = [OwedAct("award.cancel" if one.is_grant else "award.decide", asked | stead)]
         step = "hủy quyết định tặng" if one.is_grant else "quyết định lại"
         if one.may_stay:
-            ways.append(Way("award.close-review", asked | {"complaint": one.complaint}))
+            ways.append(OwedAct("award.close-review", asked | {"complaint": one.complaint}))
             step = "hủy để quyết định lại, hoặc ghi là đã sửa đổi mà vẫn giữ mức khen"
         yield Debt(
             code="COMPLAINT_UPHELD", unit=unit, level=one.level, complaint=one.complaint,
@@ -87,12 +88,15 @@ def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
         asked, grant = {"unit": unit, "level": level}, award.decisions[level]
         granted = next(r for r in award.past if r.position == grant.position)
         grantor, stead = _grantor(leaders, granted)
+        is_unmet = grant.moved and grant.moved[-1].contradicts
+        task = "đơn vị không còn đủ điều kiện, xem có hủy không" if is_unmet else None
+        cancel = OwedAct("award.cancel", asked | stead, grantor, task)
         yield Debt(
             code="MOVED_AFTER_AWARD", unit=unit, level=level,
             says=f"{recorded_names(award.past)[level]} cần xem xét lại vì căn cứ đã thay đổi",
             fact=grant.position, cause=grant.flags[-1], debtor=leaders.owes(Role.COUNCIL, None),
-            step="giữ nguyên hoặc đề nghị hủy",
-            ways=(Way("award.close-review", asked), Way("award.cancel", asked | stead, grantor)),
+            step="ghi là giữ nguyên, trừ khi cấp đã tặng hủy",
+            ways=(OwedAct("award.close-review", asked), cancel),
         )  # fmt: skip
 
 

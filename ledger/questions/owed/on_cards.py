@@ -3,8 +3,16 @@
 from collections.abc import Collection, Iterator, Sequence
 from decimal import Decimal
 
+from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import TAKES, CardStage, Layer, RecomputationFlagged, Scorecard
+from ledger.aggregates.scorecard import (
+    TAKES,
+    CardStage,
+    CriterionAdjusted,
+    Layer,
+    RecomputationFlagged,
+    Scorecard,
+)
 from ledger.aggregates.scorecard.movements import is_set_after, lines_set
 from ledger.aggregates.scorecard.statement import Posting, statement
 from ledger.aggregates.season import Season
@@ -13,7 +21,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import viet_whole
 from ledger.questions.disagreements.dispute_list import Leaders
-from ledger.questions.owed.debt import Debt, Way
+from ledger.questions.owed.terms import Debt, OwedAct
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.working_year.calendar import OwedBy
 
@@ -27,19 +35,22 @@ def setting(
     criterion: str,
     points: Decimal,
     withdrawal: int | None = None,
-) -> tuple[OwedBy, Way] | None:
+) -> tuple[OwedBy, OwedAct] | None:
     """Return who can set a line now, and how; None if the card is unsent, or closed unfinished."""
     unit = {"unit": card.code(2)}
     asked: dict[str, str | int] = {**unit, "criterion": criterion, "points": viet_whole(points)}
     if card.stage is CardStage.SUBMITTED and leaders.has_heads:
-        return leaders.reviewer(cluster), Way("scorecard.open-review", unit)
+        return leaders.reviewer(cluster), OwedAct("scorecard.open-review", unit)
     if card.stage in TAKES:
         act = "scorecard.reverse-reprimand" if withdrawal else "scorecard.adjust"
         asked |= {"withdrawal": withdrawal} if withdrawal else {}
-        return leaders.reviewer(cluster), Way(act, asked)
+        for e in (r.facts for r in card.past if isinstance(r.facts, CriterionAdjusted)):
+            if e.meeting and e.criterion == criterion in card.settled:
+                asked["meeting"] = Meeting.part(e.meeting, "meeting")
+        return leaders.reviewer(cluster), OwedAct(act, asked)
     if card.is_determinable(leaders.rules):
         asked |= {"withdrawals": withdrawal} if withdrawal else {}
-        return leaders.owes(Role.COUNCIL, None), Way("scorecard.determine", asked)
+        return leaders.owes(Role.COUNCIL, None), OwedAct("scorecard.determine", asked)
     return None
 
 
@@ -108,13 +119,15 @@ def withdrawal_debts(
         card, line = read.state(Scorecard, season, paper.unit), paper.application.lines[0]
         now = card.figures(Layer.COUNCIL).get(line.criterion, line.after)
         before = line.after if line.before is None else line.before
+        cut = ", ".join(moved.criterion for moved in paper.application.lines)
         points = max(now, min(before, now + before - line.after))
         if who := setting(leaders, cluster, card, line.criterion, points, paper.withdrawal):
             yield Debt(
                 code="WITHDRAWAL_UNANSWERED", unit=paper.unit,
                 says=f"«{paper.document.printed}» đã thu hồi, chưa xét lại điểm đã trừ",
                 fact=paper.application.position, cause=paper.withdrawal,
-                debtor=who[0], step="trả lại điểm, hoặc ghi lý do giữ nguyên", ways=(who[1],),
+                debtor=who[0], step=f"trả lại điểm {cut}, hoặc ghi lại điểm hiện có",
+                ways=(who[1],),
             )  # fmt: skip
 
 

@@ -8,6 +8,7 @@ from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, Effect, Ma
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD
+from ledger.aggregates.season import Season
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import viet_whole
@@ -16,8 +17,8 @@ from ledger.questions.disagreements.dispute_list import Leaders, referred_to
 from ledger.questions.disagreements.disputed import outside_fact, returned_papers, unapplied_lines
 from ledger.questions.disagreements.hindrances import card_hindrances
 from ledger.questions.disagreements.ties import tied_units
-from ledger.questions.owed.debt import Debt, Way
 from ledger.questions.owed.on_cards import setting
+from ledger.questions.owed.terms import Debt, OwedAct
 
 _REVISED_BY = {
     "party-rating.recorded": ("party-rating.revise", "organisation"),
@@ -50,7 +51,7 @@ def referee(
     if matter.kind == "SCORE":
         batches = read.chosen([paper.forwarded for paper in returned_papers(read, state, effects)])
         return batches[0].whose if batches else None
-    if any(e.before != e.after for e in effects) or _ties(leaders, cluster, state):
+    if effects or _ties(leaders, cluster, state):
         return None
     clerk = leaders.owes(Role.STANDING_BODY, None).code
     return clerk if matter.kind == "ELIGIBILITY" else leaders.reviewer(cluster).code or clerk
@@ -65,15 +66,17 @@ def dispute_debts(
         Debt, unit=matter.unit or matter.raised_by, dispute=state.code(2),
         fact=state.positions[0], cause=state.result,
     )  # fmt: skip
-    reopen = Way("dispute.reopen", place)
+    reopen = OwedAct("dispute.reopen", place)
     if state.is_with_council and matter.unit and matter.criterion:
         card = read.state(Scorecard, season, matter.unit)
-        for first in card_hindrances(leaders, cluster, card)[:1]:
+        # In a closed season no card moves on; the council can still decide without points.
+        is_closed = read.state(Season, season).closed
+        for first in () if is_closed else card_hindrances(leaders, cluster, card)[:1]:
             yield debt(
                 code="HEARING_HINDERED", cause=state.positions[-1], debtor=first.owed_by,
                 says=f"Hội đồng chưa quyết định được điểm tiêu chí {matter.criterion}",
                 step=first.says,
-                ways=(Way(first.act, {"cluster": cluster or "", "unit": matter.unit}),),
+                ways=(OwedAct(first.act, {"cluster": cluster or "", "unit": matter.unit}),),
             )  # fmt: skip
     for card, criterion, points in unapplied_lines(read, state):
         who, way = setting(leaders, cluster, card, criterion, points) or (None, None)
@@ -91,27 +94,31 @@ def dispute_debts(
             says=_ASKS[matter.kind].format(matter.criterion),
             step="xem xét lại, hoặc trả lời là giữ nguyên",
         )  # fmt: skip
-        answer = Way("dispute.state-position", place)
+        answer = OwedAct("dispute.state-position", place)
         if fact:
-            says = f"Hội đồng đề nghị xem xét lại việc {fact.facts.viet_name}"
+            says = f"Hội đồng đề nghị xem xét lại {_called(fact, matter)}"
             who = leaders.owes(Role.STANDING_BODY, None) if _is_clerks(fact) else body
-            both = _revising(fact, matter), Way(answer.act, place, None if who == body else body)
+            both = (
+                _revising(fact, matter),
+                OwedAct(answer.act, place, None if who == body else body),
+            )
             yield debt(says=says, fact=fact.position, debtor=who, ways=both)
         elif matter.kind == "SCORE":
-            for paper in returned_papers(read, state, decision.facts.effects):
+            papers = returned_papers(read, state, decision.facts.effects)
+            for paper in (p for p in papers if read.chosen([p.forwarded])[0].whose == body.code):
                 asked = {"season": paper.season, "batch": paper.batch, "code": paper.code}
                 yield debt(
-                    fact=paper.forwarded, ways=(Way("reprimand.withdraw", asked), answer),
+                    fact=paper.forwarded, ways=(OwedAct("reprimand.withdraw", asked), answer),
                     step=f"thu hồi «{paper.document.printed}» với mọi đơn vị có tên trong đó, "
                     "hoặc trả lời là giữ nguyên",
                 )  # fmt: skip
         else:
             is_head = body == leaders.reviewer(cluster)
             ways = _of_head(leaders, season, cluster, matter) if is_head else ()
-            yield debt(step="thực hiện, rồi trả lời Hội đồng", ways=(answer, *ways))
-    elif state.decision and state.outcome != "STANDS":
+            yield debt(step="thực hiện xong mới trả lời Hội đồng", ways=(answer, *ways))
+    elif state.decision and state.outcome != "STANDS" and not state.decision.effects:
         for level in _ties(leaders, cluster, state):
-            order = Way("guidance.decide-tie", {"cluster": cluster or "", "level": level})
+            order = OwedAct("guidance.decide-tie", {"cluster": cluster or "", "level": level})
             yield debt(
                 code="TIE_UNORDERED", level=level, debtor=leaders.owes(Role.COUNCIL, None),
                 says="Hội đồng đã quyết định về xếp hạng, nhưng suất "
@@ -129,31 +136,39 @@ def _ties(leaders: Leaders, cluster: str | None, state: Dispute) -> list[str]:
     return [code for code, places in awards.items() if tied & {*places.contending}][:1]
 
 
+def _called(fact: AnyRecorded, matter: Matter) -> str:
+    papers = fact.facts.documents if ReprimandBatch.owns(fact.stream) else ()
+    own = (f"«{paper.document.printed}»" for paper in papers if matter.unit in paper.units)
+    return ", ".join(own) or f"việc {fact.facts.viet_name}"
+
+
 def _is_clerks(fact: AnyRecorded) -> bool:
     """Tell whether only the standing body can change a fact, whoever signed its paper."""
     return Conduct.owns(fact.stream) and fact.author.role is Role.STANDING_BODY
 
 
-def _revising(fact: AnyRecorded, matter: Matter) -> Way:
+def _revising(fact: AnyRecorded, matter: Matter) -> OwedAct:
     act, name = _REVISED_BY[fact.topic.rpartition(".")[0]]
     own = fact.stream.rpartition("/")[2]
     if code := vars(fact.facts).get("code"):
         stead = {"on_behalf_of": fact.on_behalf_of or ""} if _is_clerks(fact) else {}
-        return Way(act, {"unit": own, name: code} | stead)
+        return OwedAct(act, {"unit": own, name: code} | stead)
     if rater := vars(fact.facts).get("rated_by"):
         body = vars(fact.facts).get("rated_by_body") or ""
-        return Way(act, {name: own, "rated_by": rater, "rated_by_body": body})
+        return OwedAct(act, {name: own, "rated_by": rater, "rated_by_body": body})
     papers = fact.facts.documents if ReprimandBatch.owns(fact.stream) else ()
     codes = [paper.code for paper in papers if matter.unit in paper.units]
-    return Way(act, {name: own} | ({"code": codes[0]} if len(codes) == 1 else {}))
+    return OwedAct(act, {name: own} | ({"code": codes[0]} if len(codes) == 1 else {}))
 
 
-def _of_head(leaders: Leaders, season: str, cluster: str | None, matter: Matter) -> Iterator[Way]:
+def _of_head(
+    leaders: Leaders, season: str, cluster: str | None, matter: Matter
+) -> Iterator[OwedAct]:
     """Yield the acts by which a head can follow a decision on a criterion or on the ranking."""
     unit = matter.unit or matter.raised_by
     if matter.kind == "RANKING":
-        yield Way("award.nominate", {"unit": unit})
+        yield OwedAct("award.nominate", {"unit": unit})
     elif matter.kind == "CRITERION":
-        yield Way("criteria.issue", {"cluster": cluster or ""})
+        yield OwedAct("criteria.issue", {"cluster": cluster or ""})
         if leaders.read.state(Scorecard, season, unit).stage in OPEN_FOR_HEAD:
-            yield Way("scorecard.adjust", {"unit": unit, "criterion": matter.criterion or ""})
+            yield OwedAct("scorecard.adjust", {"unit": unit, "criterion": matter.criterion or ""})

@@ -46,8 +46,8 @@ from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import is_former_standing_body
 from ledger.questions.organising.present_roles import roles_of_unit
-from ledger.questions.owed.debt import Debt
 from ledger.questions.owed.debts import debts
+from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.awaited_scores import awaited_scores, stages_in
 from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.rulebook.complaints import INSTANCES, clocks
@@ -90,6 +90,8 @@ class Turn:
     voted: bool = False
     """Whether the council has voted on that disagreement, so that its decision can be drafted."""
     debt: Debt | None = None
+    reviews: bool = False
+    """Whether it is about an award whose basis has changed."""
     own_card: bool = False
     """Whether it is on the page of the unit's own card."""
     asked: Mapping[str, str | int] = field(default_factory=dict)
@@ -344,17 +346,22 @@ def _step_of(row: DisputeRow, by: Actor) -> str | None:
 
 
 def _debts(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
-    """Yield what a role owes; the council and its standing body also see what nobody can do."""
+    """Yield what a role owes; those above also see what nobody can do, or what they prepare."""
     clusters = _of_role(ledger, read, season, by) if by.role in _OF_UNITS else None
     for debt in debts(read, season, ledger.today(), clusters):
         says, way = debt.says[0].upper() + debt.says[1:], debt.ways[0]
-        turn = partial(Turn, cluster=debt.cluster, units=(debt.unit,), debt=debt)
+        turn = partial(
+            Turn, cluster=debt.cluster, units=(debt.unit,), dispute=debt.dispute, debt=debt,
+            reviews=debt.code == "MOVED_AFTER_AWARD",
+        )  # fmt: skip
         if debt.debtor.is_owed_by(by):
-            yield turn(
-                says=f"{says}: {debt.step}", act=way.act, asked=way.asked, dispute=debt.dispute
-            )
+            yield turn(says=f"{says}: {debt.step}", act=way.act, asked=way.asked)
+        elif own := next((w for w in debt.ways if w.step and w.by and w.by.is_owed_by(by)), None):
+            yield turn(says=f"{says}: {own.step}", act=own.act, asked=own.asked)
         elif not debt.debtor.code and by.role in {Role.COUNCIL, Role.STANDING_BODY}:
-            yield turn(says=f"{says}: cần phân công {debt.debtor.role_name}", dispute=debt.dispute)
+            yield turn(says=f"{says}: cần phân công {debt.debtor.role_name}")
+        elif by.role is Role.STANDING_BODY and debt.dispute and debt.debtor.role == Role.COUNCIL:
+            yield turn(says=f"{says}: trình Hội đồng")
 
 
 def _complaints(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:

@@ -121,7 +121,8 @@ def test_a_flag_is_closed_from_where_it_is_shown(at_desk, clerk, ruling):
     def ways(browser):
         pages = (f"{OF_A}/scorecard", "/seasons/2024/awards", "/seasons/2024/awards/changed")
         links = (a for path in pages for a in browser.read(path).main.all("a"))
-        return [a.attributes["href"] for a in links if a.text == "Kết thúc xem xét"]
+        forms = (a.attributes["href"] for a in links if a.text.startswith("Kết thúc xem xét"))
+        return [form for form in forms if "level=" in form]
 
     assert "Theo điểm sau quyết định" in mend(clerk, ruling).main.text
     confirm(clerk, checked(clerk, ruling, {"effects.0.points": "30"}))

@@ -352,7 +352,7 @@ def test_a_deducted_reprimand_that_is_withdrawn(office, start, left):
         reason="nhầm đơn vị",
     )  # fmt: skip
     by, act = (HEAD, "scorecard.reverse-reprimand") if start == "open" else setter(start)
-    kept = {"points" if start == "open" else "lines.4.points": "18"}
+    kept = {"points" if start == "open" else "lines.0.points": "18"}
     office.pay(by, (act,), typed=kept if left == 18 else None, code="WITHDRAWAL_UNANSWERED")
     office.pay_all()
     assert points(office, "II.4") == left
@@ -375,7 +375,7 @@ def test_points_that_no_act_bears(office, start, left):
     office.pay(
         by,
         (act,),
-        typed={"points" if by is HEAD else "lines.2.points": str(left)},
+        typed={"points" if by is HEAD else "lines.0.points": str(left)},
         code="REMAINDER",
     )
     office.pay_all()
@@ -419,7 +419,7 @@ def test_a_grant_whose_verdict_moved(office, answer):
     if answer == "kept":
         office.follow(debt, COUNCIL, KEEP)
     elif answer == "cancelled":
-        cancel(office)
+        office.follow(debt, CITY, "award.cancel")
     else:
         conduct("withdraw-shortcoming", COUNCIL, shortcoming="HC", reason="đã rõ")(office)
     assert (office.owed(), holds_flag(office)) == ([], answer != "cancelled")
@@ -481,8 +481,10 @@ def test_every_ending_of_a_complaint(office, decision):
         end_complaint(office, end, f"KN{n}")
         assert holds_flag(office) == (decision == "GRANTED")
         if end not in NOT_UPHELD:
-            office.pay(CITY, REDRESS[decision][end], complaint=f"KN{n}")
+            office.pay(CITY, REDRESS[decision][end], says=office.owed()[0].says)
             assert holds_flag(office) == (decision != "GRANTED")
+            if (decision, end) == ("GRANTED", "AMENDED"):
+                office.pay(CITY, DECIDE_AGAIN[end], complaint=f"KN{n}")
             against = None
         assert office.owed() == []
 
@@ -514,5 +516,6 @@ def test_only_a_decision_of_the_second_instance_replaces_the_first(office, secon
     end_complaint(office, "CANCELLED")
     office.put("complaint.complain-again", member(A), season="2024", complaint="KN", content="sai")
     end_complaint(office, second)
+    assert bool(office.owed()) == (second != "STANDS")
     office.pay_all()
-    assert holds_flag(office) == (second == "STANDS")
+    assert holds_flag(office) == (second in {"STANDS", "AMENDED"})  # amended: granted anew

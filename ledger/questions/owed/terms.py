@@ -26,12 +26,16 @@ name_codes(DebtCode, DEBTS)
 
 
 @dataclass(frozen=True)
-class Way:
-    """An act, and what its form is opened with; `by` only if it is not the debtor's own act."""
+class OwedAct:
+    """An act, and what its form is opened with.
+
+    One that is not the debtor's own is `by` another body; with a `step`, that has it as a task too.
+    """
 
     act: str
     asked: Mapping[str, str | int]
     by: OwedBy | None = None
+    step: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -53,7 +57,7 @@ class Debt:
     cause: int
     debtor: OwedBy
     step: str
-    ways: tuple[Way, ...]
+    ways: tuple[OwedAct, ...]
 
     @property
     def waits(self) -> str:
