@@ -5,7 +5,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.desk.file_flow import Id, expect_clerk, upload_address
-from api.desk.forms.beside_tables import from_heads, hand_form
+from api.desk.forms.beside_tables import hand_form
 from api.desk.forms.places import chosen
 from api.desk.forms.sent import SentForm
 from api.desk.hats import Hat, Worn
@@ -31,6 +31,7 @@ from ledger.office.filling.recognising import (
     UNITS,
     FileGlance,
 )
+from ledger.office.filling.table_papers import from_heads
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_now
 from ledger.rulebook.steps import asks_for_report

@@ -1,42 +1,26 @@
 """An uploaded table as it is understood, and the form of an act that it fills."""
 
-import json
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from functools import cached_property
 
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.desk.file_flow import FORM, FileFlow
-from api.desk.forms.beside_tables import (
-    KEEPS,
-    as_paper,
-    from_heads,
-    hand_form,
-    is_dated,
-    keeping_offer,
-)
-from api.desk.forms.days import DAY, overdue, recorded_papers, with_day_explained
-from api.desk.forms.fields import drawn
+from api.desk.forms.beside_tables import hand_form
 from api.desk.forms.on_page import ON_PAGE
 from api.desk.forms.places import chosen
-from api.desk.forms.proposals import proposed
 from api.desk.forms.sent import Sent
 from api.desk.forms.sheets import SHEETS, action_for
 from api.desk.forms.slips import action_of
 from api.desk.forms.trying import tried
-from api.desk.hats import Hat
-from ledger.acts.act import Action
-from ledger.aggregates.season import Season
-from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.form_fields import Filled, FormField, every
+from ledger.office.desk.days import DAY
+from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed, with_values
 from ledger.office.desk.office_files import TAKEN_BY, explain
 from ledger.office.filling import (
@@ -44,95 +28,42 @@ from ledger.office.filling import (
     KINDS,
     FileKind,
     FilledForm,
-    TableReading,
-    read_sheets,
     reviews,
 )
-from ledger.office.filling.inbox import GLANCE, as_one_file
 from ledger.office.filling.recognising import FileGlance
 from ledger.office.filling.refilling import rows_changed, without_changes
-from ledger.office.filling.row_limits import check_row_limits
-from ledger.office.filling.typed_table import CELLS, PAPER
+from ledger.office.filling.table_papers import KEEPS
+from ledger.office.filling.understanding import NO_DAY, UnderstoodTable, with_reason
 from ledger.questions.organising.directory import names_now
 from ledger.tables.answers import Answers
-from ledger.tables.candidates import YES, choose, years_of
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
-from ledger.tables.overruling import overruled, rulings_said
-from ledger.tables.paper_head import paper_head
-from ledger.tables.printed_sums import is_doubt
-from ledger.tables.sheets import Sheets
-from ledger.tables.table import ask_for_missing
+from ledger.tables.overruling import rulings_said
 
 _CHANGED = "_changed"
 """The key, in a file's answers, of the rows that it changed in its form."""
-_NO_DAY = "Tệp không ghi ngày. Việc này làm ngày nào? Hãy ghi ở đây, hoặc trong tên văn bản"
 _IN_ROW = re.compile(r"\w+\.\d+\.")
-_SINGLE = frozenset({"line", "day", "radio", "select"})
 
 
-class UnderstoodFile(FileFlow):
-    """A file with the form that it fills; without a table in it there is no form."""
+class UnderstoodFile(UnderstoodTable, FileFlow):
+    """A table on its preview, from which it goes into its act's form."""
 
     template, goes_on = "desk/loaded.html", "fill"
 
-    @cached_property
-    def sheets(self) -> Sheets:
-        """Return the sheets of all its files."""
-        return Sheets(self.file.name, ()) if self.is_typed else as_one_file(self.files)
-
-    @property
-    def is_typed(self) -> bool:
-        """Tell whether the table was typed from its paper."""
-        return CELLS in self.file.answers
-
-    @property
-    def headless(self) -> str:
-        """Return the regulation's id if this is a cluster's review, and that has no heads."""
-        rules = self.choices.rules
-        is_clusters = any(plain(head.issuer).startswith(("cum ", "khoi ")) for head in self.heads)
-        is_review = self.file.act == reviews.ACT
-        return rules.id if is_review and is_clusters and not rules.scoring.review else ""
-
-    def _ask_without_heads(self) -> None:
-        """Ask before a cluster's points are recorded as the standing body's."""
-        if self.headless:
-            at = FileFault(self.table.file, 0, "", "quy định đã ghi không có cụm, khối trưởng")
-            asks = "Đây là văn bản của cụm, khối. Sửa quy định trước, hay vẫn ghi?"
-            choose(self.table, at, asks, {YES: "Vẫn ghi, đứng tên Thường trực Hội đồng"})
+    def begun(self) -> Form:
+        """Return the form that the file goes into: the draft that others share, or a new one."""
+        ledger, file = self.ledger, self.file
+        owner = shared.owner(ledger, file.by, file.act, file.place)
+        waiting = shared.waiting(ledger, owner, file.act, file.place) if owner else None
+        form = waiting._replace(by=file.by) if waiting else super().begun()._replace(owner=owner)
+        if form.id != file.answers.get(FORM):
+            return form
+        return form._replace(typed=without_changes(form.typed, file.answers.get(_CHANGED, "{}")))
 
     def read(self, answers: Answers) -> None:
-        """Read the table, and fill the form with it."""
-        ledger, hat, file = self.ledger, self.hat, self.file
-        self.kind = file_kind(file.act)
-        self.action: Action = action_for(hat, file.act)
-        sheets = overruled(self.sheets, answers)
-        self.heads = [paper_head(sheet) for sheet in sheets.visible if not self.files[1:]]
-        self.before = _begun(ledger, hat, self.action, file.place)
-        if self.before.id == file.answers.get(FORM):
-            earlier = without_changes(self.before.typed, file.answers.get(_CHANGED, "{}"))
-            self.before = self.before._replace(typed=earlier)
-        self.choices = Choices(ledger, hat.actor, self.action, file.place)
-        season = ledger.state(Season, self.choices.season)
-        years = years_of(season.starts_on, season.ends_on) if "season" in file.place else ()
-        self.table: TableReading = read_sheets(
-            sheets, self.kind.columns, answers, file.meanings, years
-        )
-        self._lacking = self.table.missing
-        self.form: FilledForm | None = None
-        if not self.kind.has_layouts:
-            ask_for_missing(self.table)
-        if self.is_typed:
-            cells = json.loads(file.answers[CELLS]) | {PAPER: file.answers[PAPER]}
-            self.form = reviews.fill(self.table, self.choices, self.before.typed, cells)
-        elif self.table.parts and (self.kind.has_layouts or not self.table.missing):
-            self.form = self.kind.fill(self.table, self.choices, self.before.typed)
-            check_row_limits(self.table, self.form, self.action)
-            self.table.name_left_out()
-            self._ask_without_heads()
-            differing = [says for says in self.table.remarks if is_doubt(says)]
-            self.form.doubts = [*differing, *self.form.doubts]
-            self.table.remarks = [r for r in self.table.remarks if r not in differing]
+        """Read the table, if the role may submit its act."""
+        action_for(self.hat, file_kind(self.file.act).act)
+        super().read(answers)
         form, self.faults = self.form or FilledForm(()), self.table.faults
         self.state = sorted((name, v) for name, v in form.typed if v and _IN_ROW.match(name))
         self.lines = [*form.read, *form.doubts] + [
@@ -179,14 +110,14 @@ class UnderstoodFile(FileFlow):
         if filled.reason_in and not reason:
             refused["reason"] = ["Hãy ghi lý do thay các số đã gửi"]
         if "_mark" in sent.own and any(f.name == DAY and f.required for f in asked):
-            refused[DAY] = [_NO_DAY]
+            refused[DAY] = [NO_DAY]
         if refused:
             return self.shown(request, refused)
         said = {name: value for name, value in said.items() if value or name in file.answers}
         is_entered = file.act == reviews.ACT and self.choices.only_enters
         said |= {} if file.act in SHEETS and not is_entered else {ON_PAGE: file.id}
         filled.typed = with_values(filled.typed, said)
-        form = _filled(ledger, self, _with_reason(filled, reason))
+        form = _filled(ledger, self, with_reason(filled, reason))
         self._attach(form, asked, keeps=keeps)
         uploads.copy_all(ledger, self.holder, form)
         changed = rows_changed(self.before.typed, form.typed) if form.owner else "{}"
@@ -203,16 +134,7 @@ class UnderstoodFile(FileFlow):
         Where the act demands a signed copy, only its author can say that this file is one.
         """
         ledger, typed = self.ledger, dict(form.typed)
-        cited = (one.name.removesuffix(".upload") for one in asked if one.kind == "upload")
-        files = dict.fromkeys([p for p in cited if typed.get(f"{p}.printed")][:1], self.file)
-        if self.files[1:]:
-            sheets = self.form.papers.items() if self.form else ()
-            files = {
-                p: f for p, sheet in sheets for f in self.files if sheet.endswith(f" ({f.name})")
-            }
-        elif self.form:
-            files |= dict.fromkeys(self.form.papers, self.file)
-        papers = [*filter(None, (as_paper(file, f"{p}.upload") for p, file in files.items()))]
+        papers = self.papers(typed, asked)
         uploads.remove_tables(ledger, form)  # those of an earlier reading
         if not (keeps and papers):
             return
@@ -237,64 +159,6 @@ class UnderstoodFile(FileFlow):
                 if is_said and heading and written[heading] == 1 and means != before:
                     meanings[heading] = means
         return meanings
-
-    def asked(self) -> list[FormField]:
-        """Return the fields for what no table has: its paper, its day, and what else is needed."""
-        ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
-        files = uploads.listed(ledger, self.holder)
-        read = from_heads(self.heads, act, self.choices, names_now(ledger))
-        typed = dict([*self.before.typed, *read.items(), *self.file.answers.items()])
-        reason = FormField("reason", "area", "Lý do thay đổi", required=True)
-        found = (
-            [replace(reason, value=self.file.answers.get("reason", ""))] if form.reason_in else []
-        )
-        for one in drawn(
-            self.action.body, Filled([*typed.items()], None, files), choices=self.choices
-        ):
-            parts = {part.name: replace(part, seldom=False) for part in every(one.parts)}
-            if one.name in recorded_papers(act) or f"{one.name}.printed" in read:
-                label = f"{one.label}: loại, số và ngày"
-                found.append(
-                    replace(parts.pop(f"{one.name}.printed"), label=label, required=one.required)
-                )
-                found += [p for name, p in parts.items() if p.kind == "upload" or name in read]
-            elif one.name == DAY or (one.required and one.kind in _SINGLE):
-                found.append(one)
-            elif one.name in form.asks or (
-                one.name == "on_behalf_of" and (one.name in read or not one.seldom)
-            ):
-                found.append(replace(one, seldom=False))
-        # What the clerk dropped is for all clusters, unless it names one.
-        glance = FileGlance.of(typed[GLANCE]) if GLANCE in typed else None
-        for_all = glance and not (glance.chosen or glance.head.named(self.choices.names("cluster")))
-        for name, says in form.offers.items():
-            ticked = self.file.answers.get(name, "1" if for_all and name == "all_clusters" else "")
-            found.append(FormField(name, "offer", says, value=ticked))
-        cites = form.papers or any(one.kind == "upload" for one in found)
-        if cites and any(map(as_paper, self.files)):
-            found.append(keeping_offer(self.file.answers))
-        # Only the clerk is asked for the day: others mostly record an act on the day they do it.
-        asks = self.file.by.role is Role.STANDING_BODY and not is_dated(act, found, form.typed)
-        return [
-            replace(one, hint=f"{_NO_DAY}.", required=True)
-            if one.name == DAY and asks
-            else replace(one, hint="Theo phần đầu của tệp.")
-            if one.value and read.get(one.name) == one.value
-            else one
-            for one in with_day_explained(found, act, overdue(ledger, self.before))
-        ]
-
-
-def _begun(ledger: Ledger, hat: Hat, action: Action, place: Mapping[str, str]) -> Form:
-    """Return the form that the file goes into: the draft that others share, or a new one."""
-    owner = shared.owner(ledger, hat.actor, action.name, place)
-    if owner and (waiting := shared.waiting(ledger, owner, action.name, place)):
-        return waiting._replace(by=hat.actor)
-    typed = proposed(action, Choices(ledger, hat.actor, action, place), place)
-    cut, at = ledger.cut(None)
-    return Form(
-        "", hat.actor, action.name, place, typed, 0, at.recorded_at, None, cut.position, owner=owner
-    )
 
 
 def _filled(ledger: Ledger, found: UnderstoodFile, filled: Typed) -> Form:
@@ -329,16 +193,6 @@ def _filled(ledger: Ledger, found: UnderstoodFile, filled: Typed) -> Form:
         begun_with=lambda: before.typed,
         opened=before.opened,
     )
-
-
-def _with_reason(filled: FilledForm, reason: str) -> Typed:
-    """Return the fields with the reason for what differs, beside what the file says there."""
-    values = dict(filled.typed)
-    added = {
-        name: f"{reason}. {values[name]}" if values.get(name) else reason
-        for name in filled.reason_in
-    }
-    return with_values(filled.typed, added)
 
 
 def file_kind(act: str) -> FileKind:

@@ -1,6 +1,5 @@
 """Routes for files of documents that acts cite; each is stored under the SHA-256 of its content."""
 
-from collections.abc import Mapping
 from typing import Annotated
 
 from fastapi import Depends, Path
@@ -14,23 +13,9 @@ from api.problems import NotServed
 from ledger.acts.policy import acts_as
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import Value
-from ledger.proofs.paper_signatures.report import from_header
+from ledger.office.desk.paper_files import FILE_BYTES, KINDS, ZIP, is_of_kind
 from ledger.questions.inspecting.signatures import SignaturesView, file_signatures
 
-FILE_BYTES = 10 * 1024 * 1024
-"""The largest file that is stored."""
-
-_OFFICE = "application/vnd.openxmlformats-officedocument"
-_ZIP = b"PK\x03\x04"
-KINDS: Mapping[str, tuple[str, bytes]] = {
-    "application/pdf": ("pdf", b"%PDF-"),
-    f"{_OFFICE}.wordprocessingml.document": ("docx", _ZIP),
-    f"{_OFFICE}.spreadsheetml.sheet": ("xlsx", _ZIP),
-    "image/png": ("png", b"\x89PNG\r\n\x1a\n"),
-    "image/jpeg": ("jpg", b"\xff\xd8\xff"),
-    "text/plain": ("txt", b""),
-}
-"""What may be kept: the ending of its name when it is given out, and how its content begins."""
 _MAIN_PARTS = {b"word/document": "docx", b"xl/workbook": "xlsx"}
 """What tells the two kinds of zip files apart; a zip file has its names uncompressed."""
 _ANY_KIND = "application/octet-stream"
@@ -64,15 +49,9 @@ def _kind_of(body: bytes) -> str:
     last = max(_MAIN_PARTS, key=body.rfind)  # a zip file's own names come after what it embeds
     zipped = _MAIN_PARTS[last] if last in body else None
     for kind, (ending, begins) in KINDS.items():
-        if is_of_kind(body, kind) and (begins != _ZIP or ending == zipped):
+        if is_of_kind(body, kind) and (begins != ZIP or ending == zipped):
             return kind
     raise NotServed(415, f"chỉ nhận các loại tệp: {', '.join(end for end, _ in KINDS.values())}")
-
-
-def is_of_kind(body: bytes, kind: str) -> bool:
-    """Tell whether a file's content is of one of `KINDS`, as far as its beginning shows."""
-    body = from_header(body) if kind == "application/pdf" else body
-    return body.startswith(KINDS[kind][1]) and (kind != "text/plain" or _is_text(body))
 
 
 @router.post(
@@ -155,10 +134,3 @@ def signatures(
 ) -> SignaturesView:
     """Return whether a file's signatures hold, by today's certificates, and who signed when."""
     return file_signatures(ledger, sha256)
-
-
-def _is_text(body: bytes) -> bool:
-    try:
-        return "\x00" not in body.decode()
-    except UnicodeDecodeError:
-        return False

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from api.desk.forms.filled import read_as
+from api.desk.forms.sent import read_as
 from ledger.acts.act import ACTIONS
 from ledger.audit.signals.query import signals
 from ledger.kernel.refusals import Refused

@@ -16,10 +16,10 @@ from starlette.routing import Route
 from api.app import create_app
 from api.desk.forms import sent
 from api.pages.inspecting import proving
-from api.routes.files import FILE_BYTES
 from api.sign_in.identity import identity
 from api.sign_in.provider import HINT_LENGTH
 from api.sign_in.sessions import SECURE_COOKIE
+from ledger.office.desk.paper_files import FILE_BYTES
 from ledger.projections.definition import MAKES_ROWS
 from ledger.tables.limits import MEGABYTE, MOST_BYTES
 from tests.api.test_identity import settings

@@ -4,10 +4,10 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from api.desk.forms.fields import drawn
 from ledger.acts.act import ACTIONS
 from ledger.kernel.actors import Actor, Role
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.fields import drawn
 from ledger.office.desk.form_fields import Filled, every
 
 CARD = "/seasons/2024/units/PB/scorecard"

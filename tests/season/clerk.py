@@ -13,7 +13,6 @@ from functools import partial
 from hashlib import sha256
 from random import Random
 
-from api.desk.forms.fields import drawn
 from api.desk.forms.places import chosen
 from api.desk.forms.sheets import new_form
 from api.desk.forms.trying import place_for, tried
@@ -27,6 +26,7 @@ from ledger.kernel.refusals import LedgerError
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.fields import drawn
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Form
 from ledger.questions.organising.directory import people

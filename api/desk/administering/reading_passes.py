@@ -8,9 +8,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.bodies import Route
-from api.desk.forms.fields import drawn
-from api.desk.forms.filled import names_of_faults, read_as
-from api.desk.forms.sent import SentForm
+from api.desk.forms.sent import SentForm, read_as
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
@@ -20,6 +18,8 @@ from ledger.aggregates.reading_pass import LastDay, PassName, PassNumber
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import Value, viet_day
 from ledger.ledger import Ledger
+from ledger.office.desk.fields import drawn
+from ledger.office.desk.filled import names_of_faults
 from ledger.office.desk.form_fields import Filled
 from ledger.office.reading_passes.overview import listed
 from ledger.office.reading_passes.secret import USUAL_LIFE, NewPass, issue

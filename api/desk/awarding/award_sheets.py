@@ -16,8 +16,6 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import drawn, elsewhere
-from api.desk.forms.rows import FILL
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
@@ -29,9 +27,11 @@ from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.fields import drawn, elsewhere
 from ledger.office.desk.form_fields import Filled, FormField, every
 from ledger.office.desk.forms import Form, kept_until, with_values
 from ledger.office.desk.line_names import LineNames
+from ledger.office.desk.rows import FILL
 from ledger.questions.awarding.award_candidates import AwardCandidate, candidates
 from ledger.questions.awarding.award_register import (
     AwardProgress,

@@ -8,10 +8,7 @@ from starlette.responses import Response
 
 from api.desk.correcting.refilling import act_that_records, main_event
 from api.desk.correcting.wrong_entry import POSITION, REASON, WHOLE, WrongEntry
-from api.desk.forms.days import DAY, recorded_papers
-from api.desk.forms.fields import drawn, elsewhere, wrong_fields
 from api.desk.forms.places import entered_at, place_field
-from api.desk.forms.proposals import without_what_stands
 from api.desk.hats import Hat
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
@@ -21,8 +18,11 @@ from ledger.kernel.events import Event, standing
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.days import DAY, recorded_papers
+from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form
+from ledger.office.desk.proposals import without_what_stands
 from ledger.questions.answer import event_view
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.supposing.foreseen import unit_of

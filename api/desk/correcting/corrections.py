@@ -13,9 +13,8 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, By, page_router
 from api.desk.correcting.refilling import act_that_records, main_event, refilled
 from api.desk.correcting.wrong_entry import POSITION, REASON, WHOLE
-from api.desk.forms.filled import read_as
 from api.desk.forms.recording import described, net_described
-from api.desk.forms.sent import SentForm
+from api.desk.forms.sent import SentForm, read_as
 from api.desk.forms.slips import slip
 from api.desk.hats import Hat, Worn
 from api.pages.mending import role_to_mend, role_to_restore

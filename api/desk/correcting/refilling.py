@@ -6,9 +6,6 @@ from typing import NamedTuple
 
 from pydantic import BaseModel
 
-from api.desk.forms.days import without_days_derived
-from api.desk.forms.fields import SEEN, variants
-from api.desk.forms.filled import typed_from
 from api.desk.hats import Hat
 from ledger.acts.act import Action
 from ledger.acts.correcting.falling import DERIVED
@@ -31,6 +28,9 @@ from ledger.aggregates.scorecard import SelfScored
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.days import without_days_derived
+from ledger.office.desk.fields import SEEN, variants
+from ledger.office.desk.filled import typed_from
 from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.represented import represented

@@ -17,7 +17,6 @@ from api.asking import Asked, By, page_router
 from api.desk.disagreements.hearing_stands import cautions, motion_of, option_of
 from api.desk.disagreements.onward import BALLOT, DECISION, SEND_BACK, next_matter
 from api.desk.disagreements.stake_chart import stake_chart
-from api.desk.forms.fields import drawn, with_file_needed
 from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopened
 from api.desk.hats import Hat
 from api.pages.rendering import CutAsked, Page, called, render
@@ -33,6 +32,7 @@ from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import Code, points
 from ledger.ledger import Ledger
+from ledger.office.desk.fields import drawn, with_file_needed
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, event_view

@@ -5,7 +5,6 @@ from datetime import date
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.desk.forms.filled import typed_from
 from api.desk.forms.slips import slip
 from api.desk.forms.trying import tried
 from api.desk.hats import Hat
@@ -14,6 +13,7 @@ from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, uploads
+from ledger.office.desk.filled import typed_from
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, with_values
 from ledger.office.desk.paper_drafts import STAND_IN, Drafted, drafted, paper_field

@@ -23,6 +23,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf, marks_in, marks_of, plain
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import WITHIN_UNIT, ChoiceGroup, Choices
+from ledger.office.desk.days import with_day_explained
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form
 from ledger.questions.scoring.awaited_scores import stages_in
@@ -75,7 +76,9 @@ def _maker(kinds: Iterable[str]) -> Action | None:
     return next((action for action in ACTIONS.values() if first in action.offer.creates), None)
 
 
-ENVIRONMENT.globals.update(unfillable=unfillable, maker_of=_maker)
+ENVIRONMENT.globals.update(
+    unfillable=unfillable, maker_of=_maker, with_day_explained=with_day_explained
+)
 
 
 @dataclass

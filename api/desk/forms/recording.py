@@ -25,7 +25,6 @@ from api.desk.forms.forewarning import WHY, fault_of, reasons_given
 from api.desk.forms.made_codes import renumbered
 from api.desk.forms.on_page import ON_PAGE, page_of
 from api.desk.forms.places import concerned
-from api.desk.forms.rows import DROP, list_of, with_rows
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.forms.sheets import OPEN, SHEETS, new_form
 from api.desk.forms.signed_files import files_checked
@@ -63,6 +62,7 @@ from ledger.office.desk.forms import Form, with_values
 from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.paper_lines import details_read, lines_read
 from ledger.office.desk.papers import departures, outdated_among
+from ledger.office.desk.rows import DROP, list_of, with_rows
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.awarding.empty_places import places_left

@@ -3,18 +3,24 @@
 The names of the desk's own fields begin with `_`, so that no field of an act can have the same.
 """
 
+import json
 import re
 from collections.abc import Mapping
 from pathlib import PurePath
-from typing import Annotated, NamedTuple
+from typing import Annotated, NamedTuple, TypeVar
 
 from fastapi import Depends
+from fastapi.exceptions import RequestValidationError
+from pydantic import BaseModel, ValidationError
 from starlette.requests import Request
 
-from api.bodies import LimitedRequest
+from api.bodies import LimitedRequest, strict_json
 from api.problems import NotServed
-from api.routes.files import FILE_BYTES, KINDS, is_of_kind
+from ledger.kernel.json_input import in_vietnamese
+from ledger.office.desk.filled import body_of, names_of_faults
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Typed
+from ledger.office.desk.paper_files import FILE_BYTES, SentFile
 
 SENT_BYTES = 5 * FILE_BYTES
 """The largest form that is read, with its files."""
@@ -26,34 +32,7 @@ NAME_LENGTH = 200
 PLACE = "o."
 """Begins the names of fields that say what the act concerns."""
 _ROW = re.compile(r".*\.\d+(?=\.)")
-_BY_ENDING = {ending: kind for kind, (ending, _) in KINDS.items()} | {"jpeg": "image/jpeg"}
-
-
-class SentFile(NamedTuple):
-    """A file that was sent in a field."""
-
-    field: str
-    name: str
-    body: bytes
-
-    @property
-    def kind(self) -> str:
-        """Return its media type, which follows from its name."""
-        return _BY_ENDING.get(PurePath(self.name).suffix.removeprefix(".").lower(), "")
-
-    @property
-    def fault(self) -> str | None:
-        """Return why it is not accepted; None if it is."""
-        if not self.kind:
-            return f"«{self.name}»: chỉ nhận tệp {', '.join(e for e, _ in KINDS.values())}"
-        if not self.body:
-            return f"«{self.name}» là tệp rỗng"
-        if len(self.body) > FILE_BYTES:
-            return f"«{self.name}» lớn hơn {FILE_BYTES // 1024**2} MB"
-        if not is_of_kind(self.body, self.kind):
-            ending = KINDS[self.kind][0]
-            return f"«{self.name}»: nội dung không phải là tệp {ending}; hãy lưu lại đúng loại"
-        return None
+M = TypeVar("M", bound=BaseModel)
 
 
 class Sent(NamedTuple):
@@ -93,3 +72,18 @@ def _within_limits(texts: Typed) -> None:
 
 
 SentForm = Annotated[Sent, Depends(_sent)]
+
+
+def read_as(model: type[M], filled: Filled) -> tuple[M | None, dict[str, list[str]]]:
+    """Return the record that a form makes, or else what is wrong, by the name of the field."""
+    try:
+        return model.model_validate(
+            strict_json(model, json.dumps(body_of(model, filled)).encode())
+        ), {}
+    except (RequestValidationError, ValidationError) as error:
+        body = isinstance(error, RequestValidationError)
+        faults = [
+            (tuple(detail["loc"][1 if body else 0 :]), in_vietnamese(detail))
+            for detail in error.errors()
+        ]
+        return None, names_of_faults(faults, filled)

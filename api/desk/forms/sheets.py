@@ -10,7 +10,6 @@ from typing import NamedTuple
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.desk.forms.proposals import proposed
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS, Action
 from ledger.aggregates.cluster import Cluster
@@ -22,6 +21,7 @@ from ledger.office.desk import shared, uploads
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed
+from ledger.office.desk.proposals import proposed
 
 
 class ActSheet(NamedTuple):

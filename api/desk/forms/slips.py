@@ -17,11 +17,8 @@ from api.desk.correcting.wrong_entry import wrong_entry
 from api.desk.disagreements.onward import DECISION, before_decision
 from api.desk.forms.beside_tables import LETTER, letter_in
 from api.desk.forms.charges import charged, with_tariff
-from api.desk.forms.days import overdue
-from api.desk.forms.fields import drawn, elsewhere, wrong_fields
 from api.desk.forms.made_codes import as_proposed, with_code_folded, with_row_codes_folded
 from api.desk.forms.places import about_one, chosen, concerned, entered_at
-from api.desk.forms.proposals import proposed, without_what_stands
 from api.desk.forms.sheets import SHEETS
 from api.desk.forms.subjects import not_now, subject_of, subjects, usual_first
 from api.desk.hats import Hat, Worn
@@ -36,8 +33,11 @@ from ledger.kernel.values import position_written
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.days import overdue
+from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
+from ledger.office.desk.proposals import proposed, without_what_stands
 from ledger.office.desk.uploads import Upload, listed
 from ledger.questions.inspecting.inquiries import InquiryView, inquiries
 from ledger.questions.organising.coming_season import opened_after

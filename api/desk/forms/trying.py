@@ -10,17 +10,6 @@ from pydantic import BaseModel
 from api.bodies import PartlyReadError, strict_json
 from api.desk.correcting.wrong_entry import WrongEntry, is_correction, wrong_entry
 from api.desk.disagreements.ending_form import two_motions
-from api.desk.forms.days import (
-    DAY,
-    DaySaid,
-    batches_of,
-    day_said,
-    paper_day,
-    session_day,
-    with_paper_day,
-)
-from api.desk.forms.fields import SEEN
-from api.desk.forms.filled import body_of, left_empty, name_of, names_of_faults, of_other_kinds
 from api.desk.forms.made_codes import with_code
 from api.desk.forms.sheets import SHEETS
 from ledger.acts.act import ACTIONS
@@ -33,6 +22,17 @@ from ledger.kernel.refusals import Fault, LedgerError, NotAllowed
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.days import (
+    DAY,
+    DaySaid,
+    batches_of,
+    day_said,
+    paper_day,
+    session_day,
+    with_paper_day,
+)
+from ledger.office.desk.fields import SEEN
+from ledger.office.desk.filled import body_of, left_empty, name_of, names_of_faults, of_other_kinds
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import lines_read, with_details_read

@@ -9,7 +9,6 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, caller_of, page_router
 from api.desk.file_flow import CHECK, Id, expect_clerk
-from api.desk.forms.beside_tables import KEEPS, as_paper, keeping_offer
 from api.desk.forms.sent import SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.inspecting.summary_check import KEEP, CheckedFile
@@ -20,6 +19,7 @@ from ledger.kernel.refusals import Conflict, Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk.office_files import explain, remove_file
 from ledger.office.desk.person_choice import TRIAL
+from ledger.office.filling.table_papers import KEEPS, as_paper, keeping_offer
 from ledger.office.summary_check.scores import unfit_for_cards
 from ledger.questions.organising.directory import names_now
 from ledger.regulation_files.summary import summary

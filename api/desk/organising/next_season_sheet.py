@@ -11,9 +11,6 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import drawn, elsewhere, wrong_fields
-from api.desk.forms.filled import typed_from
-from api.desk.forms.rows import APART
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.menu import NEXT_SEASON
@@ -28,8 +25,11 @@ from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import letterheads, shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
+from ledger.office.desk.filled import typed_from
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Form, Typed
+from ledger.office.desk.rows import APART
 from ledger.questions.organising.coming_season import (
     ComingSeason,
     coming_season,

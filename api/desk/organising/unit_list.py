@@ -9,7 +9,6 @@ from starlette.responses import Response
 from api.asking import Asked, page_router
 from api.desk.administering.invitations import invitation_ways, invited_page
 from api.desk.file_flow import FileFlow, Id, asking_page, expect_clerk
-from api.desk.forms.beside_tables import as_paper, keeping_offer
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received
@@ -26,6 +25,7 @@ from ledger.office.desk.paper_lines import details_in
 from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges, units_listed
 from ledger.office.enrolment.unit_list import UNIT_LIST, read_unit_list, unit_list_template
 from ledger.office.filling.recognising import UNITS
+from ledger.office.filling.table_papers import as_paper, keeping_offer
 from ledger.questions.inspecting.signatures import signatures_of
 from ledger.tables.answers import Answers
 from ledger.tables.cells import BadCell, a_text, typed_day

@@ -14,7 +14,6 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Self
 
-from api.desk.forms.rows import ADD, DROP
 from api.desk.regulation_form.citations import clause_id, split_letter
 from api.desk.regulation_form.entries import RuleEntry, Table
 from api.desk.regulation_form.outline import (
@@ -34,6 +33,7 @@ from api.desk.regulation_form.outline import (
 )
 from ledger.kernel.values import fold_marks
 from ledger.office.desk.forms import Typed
+from ledger.office.desk.rows import ADD, DROP
 from ledger.regulation_files.writing import to_toml
 from ledger.rulebook.regulation import PARTY_LEVELS
 

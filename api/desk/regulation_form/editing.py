@@ -11,7 +11,6 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import drawn, elsewhere, wrong_fields
 from api.desk.forms.recording import Id, opened_form, send
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.forms.sheets import SHEETS, ActSheet, action_for
@@ -38,6 +37,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.adoptions import regulations_named
 from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form
 from ledger.questions.organising.directory import names_now

@@ -5,7 +5,6 @@ from typing import Any
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.desk.forms.fields import drawn, elsewhere, wrong_fields
 from api.desk.forms.sent import Sent
 from api.desk.hats import Hat
 from api.pages.rendering import Page, render
@@ -14,6 +13,7 @@ from ledger.acts.organising.regulations import other_digest
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed
 from ledger.questions.organising.directory import names_now

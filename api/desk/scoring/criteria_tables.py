@@ -14,8 +14,6 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.days import overdue
-from api.desk.forms.fields import drawn
 from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
@@ -26,6 +24,8 @@ from ledger.kernel.values import Code, viet, with_point
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.days import overdue
+from ledger.office.desk.fields import drawn
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.questions.organising.clauses import rules_at_hand

@@ -13,7 +13,6 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import drawn
 from api.desk.forms.on_page import PAGES
 from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
@@ -27,6 +26,7 @@ from ledger.kernel.values import Code, with_point
 from ledger.ledger import Ledger
 from ledger.office.desk import reissues, shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.fields import drawn
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.office.desk.line_names import LineNames

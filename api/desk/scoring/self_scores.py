@@ -10,8 +10,6 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.days import overdue
-from api.desk.forms.fields import drawn, elsewhere
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
@@ -24,6 +22,8 @@ from ledger.kernel.values import Code, with_point
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.days import overdue
+from ledger.office.desk.fields import drawn, elsewhere
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField, FormRow, every
 from ledger.office.desk.forms import Form, kept_until
 from ledger.questions.organising.directory import names_in_season

@@ -7,15 +7,15 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import drawn
-from api.desk.forms.filled import as_typed, read_as
-from api.desk.forms.sent import SentForm
+from api.desk.forms.sent import SentForm, read_as
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import letterheads
+from ledger.office.desk.fields import drawn
+from ledger.office.desk.filled import as_typed
 from ledger.office.desk.form_fields import Filled
 from ledger.questions.organising.directory import names_now
 

@@ -15,8 +15,6 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.days import overdue
-from api.desk.forms.fields import drawn
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
@@ -27,6 +25,8 @@ from ledger.kernel.values import Code, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import ChoiceGroup, Choices
+from ledger.office.desk.days import overdue
+from ledger.office.desk.fields import drawn
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField, every
 from ledger.office.desk.forms import SHARED_DAYS, Form, Typed
 from ledger.questions.organising.coming_season import a_year_later

@@ -16,9 +16,7 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, By, ByIfServed, page_router
 from api.desk.forms.drafting import draft_of, to_draft, with_signed
-from api.desk.forms.fields import drawn
-from api.desk.forms.filled import read_as
-from api.desk.forms.sent import Sent, SentForm
+from api.desk.forms.sent import Sent, SentForm, read_as
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import CutAsked, Page, render
 from api.routes.papers import Format, folder_file, paper_file
@@ -33,6 +31,7 @@ from ledger.kernel.refusals import LedgerError, Refused, Unknown
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import letterheads, paper_drafts, papers, shared
+from ledger.office.desk.fields import drawn
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form, new_id
 from ledger.office.desk.paper_drafts import Drafted

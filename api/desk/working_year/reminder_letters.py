@@ -4,13 +4,13 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.fields import drawn
 from api.desk.forms.on_page import PAGES, reopened
 from api.desk.forms.sheets import action_for
 from api.desk.hats import Worn
 from api.pages.rendering import Page, called, clause_said, render
 from ledger.kernel.values import Code, counted, viet_day
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.fields import drawn
 from ledger.office.desk.form_fields import Filled
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_in_season

@@ -6,10 +6,10 @@ from datetime import date
 import pytest
 from pydantic import BaseModel
 
-from api.desk.forms.fields import drawn
-from api.desk.forms.filled import body_of
 from ledger.acts.act import ACTIONS
 from ledger.kernel.fields import example_of
+from ledger.office.desk.fields import drawn
+from ledger.office.desk.filled import body_of
 from ledger.office.desk.form_fields import Filled, every
 from ledger.office.desk.paper_lines import details_in
 

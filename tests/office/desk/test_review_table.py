@@ -7,7 +7,6 @@ import pytest
 from docx import Document
 from openpyxl import Workbook
 
-from api.desk.forms.days import with_paper_day
 from api.pages.rendering import PageCut
 from api.pages.scoring.unit_course import course_of
 from ledger.acts.act import ACTIONS
@@ -15,6 +14,7 @@ from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.joint_changes import head_alone
 from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.office.desk.days import with_paper_day
 from ledger.questions.scoring.card_page import card_page
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.tables.candidates import NO

@@ -1,27 +1,21 @@
 """What was typed into a form, as the body of an act or another record."""
 
-import json
 import re
 from collections.abc import Iterable, Iterator
 from datetime import date
 from decimal import Decimal
-from typing import Any, TypeVar, get_args, get_origin
+from typing import Any, get_args, get_origin
 
-from fastapi.exceptions import RequestValidationError
-from pydantic import BaseModel, ValidationError
+from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
-from api.bodies import strict_json
-from api.desk.forms.fields import variants
 from ledger.acts.correcting.requests import row_model
 from ledger.kernel.code_names import names_of
 from ledger.kernel.fields import NUMBER, blank_counts, marks_of, plain, words_of
-from ledger.kernel.json_input import in_vietnamese
 from ledger.kernel.refusals import Path
 from ledger.kernel.values import DayMark, viet_day, with_point
+from ledger.office.desk.fields import variants
 from ledger.office.desk.form_fields import Filled
-
-M = TypeVar("M", bound=BaseModel)
 
 _DAY = re.compile(r"(\d{1,2})\s*[/.-]\s*(\d{1,2})\s*[/.-]\s*(\d{4})")
 _MONTH = re.compile(r"(\d{1,2})\s*[/.-]\s*(\d{4})")
@@ -48,21 +42,6 @@ def body_of(model: type[BaseModel], filled: Filled, within: str = "") -> dict[st
     if "represented" in model.model_fields and ":" in found.get("on_behalf_of", ""):
         found["on_behalf_of"], _, found["represented"] = found["on_behalf_of"].partition(":")
     return found and {**blank_counts(model), **found}
-
-
-def read_as(model: type[M], filled: Filled) -> tuple[M | None, dict[str, list[str]]]:
-    """Return the record that a form makes, or else what is wrong, by the name of the field."""
-    try:
-        return model.model_validate(
-            strict_json(model, json.dumps(body_of(model, filled)).encode())
-        ), {}
-    except (RequestValidationError, ValidationError) as error:
-        body = isinstance(error, RequestValidationError)
-        faults = [
-            (tuple(detail["loc"][1 if body else 0 :]), in_vietnamese(detail))
-            for detail in error.errors()
-        ]
-        return None, names_of_faults(faults, filled)
 
 
 def as_typed(record: BaseModel) -> list[tuple[str, str]]:

@@ -16,7 +16,6 @@ from typing import Annotated, Any, Union, get_args, get_origin
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
-from api.desk.forms.hints import beyond_label
 from ledger.acts.awarding.party import RatedUnit
 from ledger.acts.needed import Needed, NeededWhen
 from ledger.acts.organising.new_codes import person_code
@@ -36,6 +35,7 @@ from ledger.kernel.fields import (
 from ledger.kernel.values import KEPT_FILE, DayMark, DocumentRef
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, SCORED, Filled, FormField, FormRow, every
+from ledger.office.desk.hints import beyond_label
 from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME

@@ -12,9 +12,6 @@ from typing import get_args, get_origin
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
-from api.desk.forms.fields import OWN_ADDRESS, SEEN
-from api.desk.forms.filled import typed_from
-from api.desk.forms.rows import APART
 from ledger.acts.act import Action
 from ledger.acts.awarding.award_procedure import CountedVotes
 from ledger.acts.awarding.party import RatedOrganisation, RatedUnit
@@ -28,7 +25,10 @@ from ledger.aggregates.scorecard import Addressee, LineNote, SelfScored
 from ledger.kernel.fields import NEW_CODE, marks_of, names_something, plain
 from ledger.kernel.values import viet_day
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.fields import OWN_ADDRESS, SEEN
+from ledger.office.desk.filled import typed_from
 from ledger.office.desk.form_fields import GIVEN, FormField
+from ledger.office.desk.rows import APART
 from ledger.tables.cells import typed_day
 
 Typed = list[tuple[str, str]]

@@ -12,7 +12,6 @@ from typing import Any, NamedTuple
 
 from pydantic import BaseModel
 
-from api.pages.rendering import ENVIRONMENT
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.kernel.fields import plain
@@ -178,9 +177,6 @@ def with_day_explained(
     if act == _BATCH:
         hints["month"] = "Bỏ trống thì mỗi văn bản vào đợt của tháng ban hành."
     return [replace(field, hint=hints.get(field.name, field.hint)) for field in fields]
-
-
-ENVIRONMENT.globals.update(with_day_explained=with_day_explained)
 
 
 class DaySaid(NamedTuple):

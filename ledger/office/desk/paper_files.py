@@ -1,0 +1,63 @@
+"""The kinds of files that can be stored as the copy of a document (tệp của văn bản)."""
+
+from collections.abc import Mapping
+from pathlib import PurePath
+from typing import NamedTuple
+
+from ledger.proofs.paper_signatures.report import from_header
+
+FILE_BYTES = 10 * 1024 * 1024
+"""The largest file that is stored."""
+
+_OFFICE = "application/vnd.openxmlformats-officedocument"
+ZIP = b"PK\x03\x04"
+KINDS: Mapping[str, tuple[str, bytes]] = {
+    "application/pdf": ("pdf", b"%PDF-"),
+    f"{_OFFICE}.wordprocessingml.document": ("docx", ZIP),
+    f"{_OFFICE}.spreadsheetml.sheet": ("xlsx", ZIP),
+    "image/png": ("png", b"\x89PNG\r\n\x1a\n"),
+    "image/jpeg": ("jpg", b"\xff\xd8\xff"),
+    "text/plain": ("txt", b""),
+}
+"""What may be kept: the ending of its name when it is given out, and how its content begins."""
+_BY_ENDING = {ending: kind for kind, (ending, _) in KINDS.items()} | {"jpeg": "image/jpeg"}
+
+
+class SentFile(NamedTuple):
+    """A file that was sent in a field."""
+
+    field: str
+    name: str
+    body: bytes
+
+    @property
+    def kind(self) -> str:
+        """Return its media type, which follows from its name."""
+        return _BY_ENDING.get(PurePath(self.name).suffix.removeprefix(".").lower(), "")
+
+    @property
+    def fault(self) -> str | None:
+        """Return why it is not accepted; None if it is."""
+        if not self.kind:
+            return f"«{self.name}»: chỉ nhận tệp {', '.join(e for e, _ in KINDS.values())}"
+        if not self.body:
+            return f"«{self.name}» là tệp rỗng"
+        if len(self.body) > FILE_BYTES:
+            return f"«{self.name}» lớn hơn {FILE_BYTES // 1024**2} MB"
+        if not is_of_kind(self.body, self.kind):
+            ending = KINDS[self.kind][0]
+            return f"«{self.name}»: nội dung không phải là tệp {ending}; hãy lưu lại đúng loại"
+        return None
+
+
+def is_of_kind(body: bytes, kind: str) -> bool:
+    """Tell whether a file's content is of one of `KINDS`, as far as its beginning shows."""
+    body = from_header(body) if kind == "application/pdf" else body
+    return body.startswith(KINDS[kind][1]) and (kind != "text/plain" or _is_text(body))
+
+
+def _is_text(body: bytes) -> bool:
+    try:
+        return "\x00" not in body.decode()
+    except UnicodeDecodeError:
+        return False

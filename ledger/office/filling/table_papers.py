@@ -1,0 +1,78 @@
+"""The paper of a table: as its head names it, and its file as the copy."""
+
+from collections.abc import Iterable, Mapping, Sequence
+
+from ledger.kernel.values import printed_day, viet_day
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.days import DAY, DONE_NOW, recorded_papers
+from ledger.office.desk.form_fields import FormField
+from ledger.office.desk.forms import Typed
+from ledger.office.desk.office_files import OfficeFile
+from ledger.office.desk.paper_files import SentFile
+from ledger.office.desk.paper_lines import details_in
+from ledger.questions.organising.issuers import issuer_among, issuer_initials, issuer_name
+from ledger.tables.paper_head import TableHead
+
+KEEPS = "keeps_file"
+
+
+def from_heads(
+    heads: Sequence[TableHead], act: str, choices: Choices, names: Mapping[str, str]
+) -> dict[str, str]:
+    """Return the fields that the heads of a file's tables fill, where the heads agree."""
+    title, document = _only(h.title for h in heads), _only(h.document for h in heads)
+    issuer = _only(issuer_name(h.issuer, names.values(), h.lines) for h in heads)
+    dated = _only(viet_day(h.day) for h in heads if h.day)
+    paper = choices.paper_needed or (*recorded_papers(act), "document")[0]
+    paper = "document" if paper in choices.needless else paper
+    signed = printed_day(document)
+    if dated and signed and viet_day(signed) != dated:
+        document = ""  # that issued the blank form, which was filled in on another day
+    own = f"{title} ngày {dated}" if title and dated else title if choices.paper_needed else ""
+    document = document or _only(h.paper for h in heads)
+    stead = next((code for code, n in choices.entered.items() if n == issuer), "")
+    if choices.behalf and not choices.entered:
+        # Units are among the names: a ward has the same symbol as the committee above it.
+        read = issuer_among(issuer_initials(document, issuer), names) or ""
+        stead = read if read in choices.names("behalf") else ""
+    fields = {
+        f"{paper}.printed": document or own,
+        f"{paper}.issuer": document and issuer,
+        DAY: "" if act in DONE_NOW else dated,
+        "as_of": dated or (viet_day(signed) if signed else ""),
+        "rated_by": issuer,
+        "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",
+        "on_behalf_of": stead,
+    }
+    return {name: value for name, value in fields.items() if value}
+
+
+def _only(texts: Iterable[str]) -> str:
+    said = {*texts} - {""}
+    return said.pop() if len(said) == 1 else ""
+
+
+def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:
+    """Tell whether an act has its day from the fields beside its table, or from all its rows."""
+    lines = [one.value for one in fields if one.name.endswith(".printed")]
+    lines += [one.values[1] for one in fields if one.kind == "upload"]
+    if act in DONE_NOW or any(one.name == DAY and one.value for one in fields):
+        return True
+    row = dict(rows)
+    papers = [name.removesuffix("printed") for name in row if name.endswith(".document.printed")]
+    in_rows = bool(papers) and all(
+        row.get(f"{p}date") or printed_day(row[f"{p}printed"]) for p in papers
+    )
+    return in_rows or any("date" in details_in(line) for line in lines)
+
+
+def as_paper(file: OfficeFile, field: str = "") -> SentFile | None:
+    """Return a table's file as the copy of the document in a field; None: no such file is kept."""
+    paper = SentFile(field, file.name, file.content)
+    return None if paper.fault else paper
+
+
+def keeping_offer(answers: Mapping[str, str]) -> FormField:
+    """Return the check box by which a table's file stays with its entry, ticked at first."""
+    says = "Lưu tệp này kèm văn bản. Tệp đã lưu thì người đọc sổ mở được, và không xóa được"
+    return FormField(KEEPS, "offer", says, value=answers.get(KEEPS, "1"))

@@ -1,0 +1,186 @@
+"""An office's table as it is understood, for the page «Ghi từ tệp» and for `thidua record`."""
+
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property
+
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.season import Season
+from ledger.kernel.actors import Role
+from ledger.ledger import Ledger
+from ledger.office.desk import uploads
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.days import DAY, overdue, recorded_papers, with_day_explained
+from ledger.office.desk.fields import drawn
+from ledger.office.desk.form_fields import Filled, FormField, every
+from ledger.office.desk.forms import Form, Typed, with_values
+from ledger.office.desk.office_files import OfficeFile
+from ledger.office.desk.paper_files import SentFile
+from ledger.office.desk.proposals import proposed
+from ledger.office.filling import (
+    KINDS,
+    FilledForm,
+    TableReading,
+    read_sheets,
+    reviews,
+)
+from ledger.office.filling.inbox import GLANCE, as_one_file
+from ledger.office.filling.recognising import FileGlance
+from ledger.office.filling.row_limits import check_row_limits
+from ledger.office.filling.table_papers import as_paper, from_heads, is_dated, keeping_offer
+from ledger.office.filling.typed_table import CELLS, PAPER
+from ledger.questions.organising.directory import names_now
+from ledger.tables.answers import Answers
+from ledger.tables.candidates import YES, choose, years_of
+from ledger.tables.faults import FileFault
+from ledger.tables.headings import plain
+from ledger.tables.overruling import overruled
+from ledger.tables.paper_head import paper_head
+from ledger.tables.printed_sums import is_doubt
+from ledger.tables.sheets import Sheets
+from ledger.tables.table import ask_for_missing
+
+NO_DAY = "Tệp không ghi ngày. Việc này làm ngày nào? Hãy ghi ở đây, hoặc trong tên văn bản"
+_SINGLE = frozenset({"line", "day", "radio", "select"})
+
+
+class UnderstoodTable:
+    """A file with the form that it fills; without a table in it there is no form."""
+
+    ledger: Ledger
+    file: OfficeFile
+    files: list[OfficeFile]
+    """The file, and those that are read with it."""
+    holder: Form
+    """Has the signed papers that were sent beside the file."""
+
+    @cached_property
+    def sheets(self) -> Sheets:
+        """Return the sheets of all its files."""
+        return Sheets(self.file.name, ()) if self.is_typed else as_one_file(self.files)
+
+    @property
+    def is_typed(self) -> bool:
+        """Tell whether the table was typed from its paper."""
+        return CELLS in self.file.answers
+
+    @property
+    def headless(self) -> str:
+        """Return the regulation's id if this is a cluster's review, and that has no heads."""
+        rules = self.choices.rules
+        is_clusters = any(plain(head.issuer).startswith(("cum ", "khoi ")) for head in self.heads)
+        is_review = self.file.act == reviews.ACT
+        return rules.id if is_review and is_clusters and not rules.scoring.review else ""
+
+    def _ask_without_heads(self) -> None:
+        """Ask before a cluster's points are recorded as the standing body's."""
+        if self.headless:
+            at = FileFault(self.table.file, 0, "", "quy định đã ghi không có cụm, khối trưởng")
+            asks = "Đây là văn bản của cụm, khối. Sửa quy định trước, hay vẫn ghi?"
+            choose(self.table, at, asks, {YES: "Vẫn ghi, đứng tên Thường trực Hội đồng"})
+
+    def begun(self) -> Form:
+        """Return the form that the file goes into."""
+        by, act, place = self.file.by, self.file.act, self.file.place
+        typed = proposed(self.action, Choices(self.ledger, by, self.action, place), place)
+        cut, at = self.ledger.cut(None)
+        return Form("", by, act, place, typed, 0, at.recorded_at, None, cut.position)
+
+    def read(self, answers: Answers) -> None:
+        """Read the table, and fill the form with it."""
+        ledger, file = self.ledger, self.file
+        self.kind, self.action = KINDS[file.act], ACTIONS[file.act]
+        sheets = overruled(self.sheets, answers)
+        self.heads = [paper_head(sheet) for sheet in sheets.visible if not self.files[1:]]
+        self.before = self.begun()
+        self.choices = Choices(ledger, file.by, self.action, file.place)
+        season = ledger.state(Season, self.choices.season)
+        years = years_of(season.starts_on, season.ends_on) if "season" in file.place else ()
+        self.table: TableReading = read_sheets(
+            sheets, self.kind.columns, answers, file.meanings, years
+        )
+        self._lacking = self.table.missing
+        self.form: FilledForm | None = None
+        if not self.kind.has_layouts:
+            ask_for_missing(self.table)
+        if self.is_typed:
+            cells = json.loads(file.answers[CELLS]) | {PAPER: file.answers[PAPER]}
+            self.form = reviews.fill(self.table, self.choices, self.before.typed, cells)
+        elif self.table.parts and (self.kind.has_layouts or not self.table.missing):
+            self.form = self.kind.fill(self.table, self.choices, self.before.typed)
+            check_row_limits(self.table, self.form, self.action)
+            self.table.name_left_out()
+            self._ask_without_heads()
+            differing = [says for says in self.table.remarks if is_doubt(says)]
+            self.form.doubts = [*differing, *self.form.doubts]
+            self.table.remarks = [r for r in self.table.remarks if r not in differing]
+
+    def asked(self) -> list[FormField]:
+        """Return the fields for what no table has: its paper, its day, and what else is needed."""
+        ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
+        files = uploads.listed(ledger, self.holder)
+        read = from_heads(self.heads, act, self.choices, names_now(ledger))
+        typed = dict([*self.before.typed, *read.items(), *self.file.answers.items()])
+        reason = FormField("reason", "area", "Lý do thay đổi", required=True)
+        found = (
+            [replace(reason, value=self.file.answers.get("reason", ""))] if form.reason_in else []
+        )
+        for one in drawn(
+            self.action.body, Filled([*typed.items()], None, files), choices=self.choices
+        ):
+            parts = {part.name: replace(part, seldom=False) for part in every(one.parts)}
+            if one.name in recorded_papers(act) or f"{one.name}.printed" in read:
+                label = f"{one.label}: loại, số và ngày"
+                found.append(
+                    replace(parts.pop(f"{one.name}.printed"), label=label, required=one.required)
+                )
+                found += [p for name, p in parts.items() if p.kind == "upload" or name in read]
+            elif one.name == DAY or (one.required and one.kind in _SINGLE):
+                found.append(one)
+            elif one.name in form.asks or (
+                one.name == "on_behalf_of" and (one.name in read or not one.seldom)
+            ):
+                found.append(replace(one, seldom=False))
+        # What the clerk dropped is for all clusters, unless it names one.
+        glance = FileGlance.of(typed[GLANCE]) if GLANCE in typed else None
+        for_all = glance and not (glance.chosen or glance.head.named(self.choices.names("cluster")))
+        for name, says in form.offers.items():
+            ticked = self.file.answers.get(name, "1" if for_all and name == "all_clusters" else "")
+            found.append(FormField(name, "offer", says, value=ticked))
+        cites = form.papers or any(one.kind == "upload" for one in found)
+        if cites and any(map(as_paper, self.files)):
+            found.append(keeping_offer(self.file.answers))
+        # Only the clerk is asked for the day: others mostly record an act on the day they do it.
+        asks = self.file.by.role is Role.STANDING_BODY and not is_dated(act, found, form.typed)
+        return [
+            replace(one, hint=f"{NO_DAY}.", required=True)
+            if one.name == DAY and asks
+            else replace(one, hint="Theo phần đầu của tệp.")
+            if one.value and read.get(one.name) == one.value
+            else one
+            for one in with_day_explained(found, act, overdue(ledger, self.before))
+        ]
+
+    def papers(self, typed: Mapping[str, str], asked: Sequence[FormField]) -> list[SentFile]:
+        """Return for each paper of the form the file that it was read from."""
+        cited = (one.name.removesuffix(".upload") for one in asked if one.kind == "upload")
+        files = dict.fromkeys([p for p in cited if typed.get(f"{p}.printed")][:1], self.file)
+        if self.files[1:]:
+            sheets = self.form.papers.items() if self.form else ()
+            files = {
+                p: f for p, sheet in sheets for f in self.files if sheet.endswith(f" ({f.name})")
+            }
+        elif self.form:
+            files |= dict.fromkeys(self.form.papers, self.file)
+        return [*filter(None, (as_paper(file, f"{p}.upload") for p, file in files.items()))]
+
+
+def with_reason(filled: FilledForm, reason: str) -> Typed:
+    """Return the fields with the reason for what differs, beside what the file says there."""
+    values = dict(filled.typed)
+    added = {
+        name: f"{reason}. {values[name]}" if values.get(name) else reason
+        for name in filled.reason_in
+    }
+    return with_values(filled.typed, added)
