@@ -26,7 +26,7 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.directory import standing_bodies
 from ledger.questions.organising.present_roles import at_work, seasons_of
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.steps import has_meeting
+from ledger.rulebook.steps import agreeing_meeting, has_meeting
 from ledger.rulebook.tariffs import line_name
 
 _FOUNDERS = (DISTRICT, standing_body(BodyKind.DISTRICT, BodyKind.CITY, required=False))
@@ -131,7 +131,7 @@ def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
         "evaluator": rules.is_shipped,
         "all_clusters": not rules.is_shipped or act != "criteria.issue",
         "meeting": (
-            (kinds != AT_PREPARATORY or has_meeting(rules, "PREPARATORY"))
+            (kinds != AT_PREPARATORY or agreeing_meeting(rules))
             and (kinds != AT_CONFERENCE or has_meeting(rules, "YEAREND"))
         ),
     }

@@ -6,7 +6,7 @@ They are no faults: the letter may well have them. The summary names each, so no
 from collections.abc import Iterator
 
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.steps import has_meeting
+from ledger.rulebook.steps import agrees_at_conference, has_meeting
 from ledger.rulebook.tariffs import REPORTS
 
 _Lines = Iterator[tuple[str, str | None]]
@@ -69,6 +69,10 @@ def _of_steps(rules: Regulation) -> _Lines:
         "NOTICE": not scoring.review and no_head,
         "PREPARATORY": not scoring.agreed and "không có bước thống nhất điểm",
     }
+    if agrees_at_conference(rules):
+        lacking["PREPARATORY"] = "điểm được thống nhất tại hội nghị tổng kết"
+    elif scoring.at_conference:
+        yield "Thống nhất điểm tại hội nghị tổng kết: không có bước thống nhất điểm", None
     for row in rules.deadlines + rules.leads:
         if why := lacking.get(row.code):
             yield f"{row.name}: {why}", row.clause

@@ -29,6 +29,7 @@ from ledger.rulebook.regulation import (
     ShareLimit,
     ShortcomingName,
 )
+from ledger.rulebook.steps import agrees_at_conference
 
 _Lines = Iterator[tuple[str, str | None]]
 """Sentences, each with the id of its clause."""
@@ -199,10 +200,12 @@ def _scale(rules: Regulation) -> _Lines:
 
 def _scoring(rules: Regulation) -> _Lines:
     stated = {key.replace("agreed", "agree") for key in rules.scoring.model_fields_set}
+    where = " tại hội nghị tổng kết" if agrees_at_conference(rules) else ""
+    stated |= {"agree"} if where else set()
     for has, step, topic in (
         (rules.scoring.self, "đơn vị tự chấm điểm", "score.self"),
         (rules.scoring.review, "cụm trưởng, khối trưởng rà soát điểm", "score.review"),
-        (rules.scoring.agreed, "cụm, khối họp thống nhất điểm", "score.agree"),
+        (rules.scoring.agreed, f"cụm, khối họp thống nhất điểm{where}", "score.agree"),
         (True, "Hội đồng quyết định điểm", "score.council"),
     ):
         is_stated = rules.is_shipped or topic.partition(".")[2] in stated

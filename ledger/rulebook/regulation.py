@@ -278,6 +278,8 @@ class ScoringSteps(Value):
     self: bool = True
     review: bool = True
     agreed: bool = True
+    at_conference: bool = False
+    """Scores are agreed at the year-end conference, and there is no preparatory meeting."""
 
 
 class QuorumShare(Parameter):

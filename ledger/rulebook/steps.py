@@ -13,11 +13,30 @@ from ledger.rulebook.regulation import Regulation, ScoringSteps
 ClusterMeeting = Literal["PREPARATORY", "YEAREND"]
 
 
+def agreeing_meeting(rules: Regulation) -> ClusterMeeting | None:
+    """Return the meeting at which clusters agree their scores; None if they need none."""
+    if not rules.scoring.agreed:
+        return None
+    if rules.scoring.at_conference:
+        return "YEAREND"
+    dated = any(lead.code == "PREPARATORY" for lead in rules.leads)
+    return "PREPARATORY" if dated or rules.asks_for("score.agree") else None
+
+
+def agrees_at_conference(rules: Regulation) -> bool:
+    """Tell whether the year-end conference agrees the scores."""
+    return agreeing_meeting(rules) == "YEAREND"
+
+
+def scoring_meeting(rules: Regulation) -> ClusterMeeting:
+    """Return the kind of meeting that an agreement or an adjustment may name, needed or not."""
+    return agreeing_meeting(rules) or "PREPARATORY"
+
+
 def has_meeting(rules: Regulation, kind: ClusterMeeting) -> bool:
     """Tell whether clusters agree their scores, or nominate, at a meeting of this kind."""
-    if kind == "PREPARATORY":
-        dated = any(lead.code == kind for lead in rules.leads)
-        return rules.scoring.agreed and (dated or rules.asks_for("score.agree"))
+    if (agrees := kind == agreeing_meeting(rules)) or kind == "PREPARATORY":
+        return agrees
     return any(day.code == kind for day in rules.deadlines) or rules.asks_for("meeting.yearend")
 
 

@@ -153,7 +153,7 @@ def test_an_adjustment_at_a_meeting_is_of_the_agreed_layer():
 @pytest.mark.clause("B.II.4")
 def test_the_head_alone_does_not_move_again_what_a_meeting_settled():
     settled = (*REVIEWED, adjusted("I.1", "590", "595", layer="AGREED"))
-    card(*settled).when(adjust(seen="595.00")).refused(under="B.II.4", saying="họp trừ bị")
+    card(*settled).when(adjust(seen="595.00")).refused(under="B.II.4", saying="tại cuộc họp")
 
 
 def test_a_meeting_may_move_again_what_a_meeting_settled():

@@ -202,6 +202,10 @@ _SCORING = _plain(
         means=_UNLESS,
     ),
     RuleEntry("scoring.agreed", "Cụm, khối họp thống nhất điểm", "check", means=_UNLESS),
+    RuleEntry(
+        "scoring.at_conference", "Thống nhất điểm ngay tại hội nghị tổng kết", "check",
+        "Khi không có cuộc họp riêng trước hội nghị.",
+    ),
     _citing("score.self", "Điều khoản về tự chấm"),
     _citing("score.review", "Điều khoản về rà soát"),
     _citing("score.agree", "Điều khoản về họp thống nhất"),

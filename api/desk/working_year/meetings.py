@@ -38,6 +38,7 @@ from ledger.questions.working_year.cluster_meeting import (
 )
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import VIET_ITEM, VIET_PART
+from ledger.rulebook.steps import agreeing_meeting
 
 router = page_router("/desk/{hat}")
 
@@ -63,7 +64,9 @@ class MemberRow(NamedTuple):
     disputed: Mapping[str, str]
     """The criteria on which there is an open disagreement: its code by criterion."""
     result: int = 0
-    """The number of its row among the cards or the votes."""
+    """The number of its row among the votes."""
+    card: int = 0
+    """The number of its row among the cards."""
 
 
 @router.get(_PATHS[PREPARATORY])
@@ -111,6 +114,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         rows=rows,
         settled=_numbers(filled, "settled", "dispute", [one.dispute for one in answer.disputes]),
         preparatory=form.act == PREPARATORY,
+        agrees=kind == agreeing_meeting(choices.rules),
         attendance=[fields[name] for name in _ATTENDANCE if name in fields],
         minutes=[fields[name] for name in _MINUTES if name in fields],
         changes=[fields[name] for name in ("lines", "reason") if name in fields],
@@ -156,8 +160,7 @@ def _rows(answer: ClusterMeeting, filled: Filled) -> list[MemberRow]:
     """Return the members, each with the same number as in the stored form."""
     units = [member.unit for member in answer.members]
     attendance = _numbers(filled, "attendance", "unit", units)
-    results = "cards" if answer.kind is MeetingKind.PREPARATORY else "elected"
-    result = _numbers(filled, results, "unit", units)
+    votes, cards = (_numbers(filled, rows, "unit", units) for rows in ("elected", "cards"))
     rows = []
     for member in answer.members:
         disputed = {
@@ -165,7 +168,8 @@ def _rows(answer: ClusterMeeting, filled: Filled) -> list[MemberRow]:
             for one in answer.disputes
             if one.unit == member.unit and one.criterion
         }
-        rows.append(MemberRow(attendance[member.unit], member, disputed, result[member.unit]))
+        unit = member.unit
+        rows.append(MemberRow(attendance[unit], member, disputed, votes[unit], cards[unit]))
     return rows
 
 
@@ -196,7 +200,10 @@ def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Type
     rows = _rows(answer, Filled())
     for row in rows:
         typed += _attended(row)
-    typed += _agreed(answer, rows) if act == PREPARATORY else _elected(answer, rows, choices.rules)
+    if KINDS[act] == agreeing_meeting(choices.rules):
+        typed += _agreed(answer, rows)
+    if act == CONFERENCE:
+        typed += _elected(answer, rows, choices.rules)
     return typed
 
 
@@ -260,7 +267,7 @@ def _wrong(
     units = {
         f"{of}.{n}": called(row.member.unit, names)
         for row in rows
-        for of, n in (("attendance", row.number), ("cards", row.result), ("elected", row.result))
+        for of, n in (("attendance", row.number), ("cards", row.card), ("elected", row.result))
     }
     labels = {field.name: field.label for field in every([*fields.values()])}
     for name, messages in filled.faults.items():

@@ -99,7 +99,7 @@ from ledger.questions.disagreements.ties import orders_by_award, outcome_by_orde
 from ledger.questions.organising.season_streams import season_of
 from ledger.questions.owed.on_disputes import referee
 from ledger.questions.working_year.dossier import Upto
-from ledger.rulebook.steps import asks_for_report
+from ledger.rulebook.steps import asks_for_report, scoring_meeting
 
 DISPUTE = Dispute.stream_template
 OF_DISPUTE = "seasons/{season}/disputes/{dispute}"
@@ -366,7 +366,7 @@ def settle(
     *,
     outcome: Annotated[Settlement | None, Needed("phải nêu kết quả thống nhất")] = None,
     points: Annotated[SettledPoints | None, NeededWhen("khi thống nhất một mức điểm")] = None,
-    documents: Annotated[Documents, NeededWhen("khi đổi điểm ngoài họp trừ bị")] = (),
+    documents: Annotated[Documents, NeededWhen("khi đổi điểm ngoài cuộc họp thống nhất điểm")] = (),
     meeting: MeetingCode | None = None,
     with_deputy: WithDeputy = False,
 ) -> Receipt:
@@ -383,7 +383,7 @@ def settle(
         whole.put(
             "scorecard.adjust", (), unit=matter.unit, criterion=matter.criterion, points=points,
             seen=figure, reason=outcome or "-", documents=documents or [*dict.fromkeys(shown)],
-            meeting=meeting if at and at.kind is MeetingKind.PREPARATORY else None,
+            meeting=meeting if at and at.kind == scoring_meeting(desk.scope.rules) else None,
             with_deputy=with_deputy,
         )  # fmt: skip
     decision = partial(

@@ -41,6 +41,7 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.values import Value, numbers_cited
+from ledger.rulebook.steps import scoring_meeting
 
 AGREED_FOR_GOOD = (
     "Sau khi thống nhất, cụm, khối không điều chỉnh được điểm nữa; chỉ Hội đồng TĐKT còn quyết "
@@ -50,7 +51,7 @@ AGREED_FOR_GOOD = (
 
 
 class Agreed(Value):
-    """One card as a preparatory meeting agreed it; lines in `unsettled` wait for the council."""
+    """One card as the cluster agreed it; lines in `unsettled` wait for the council."""
 
     unit: UnitCode
     unsettled: Unsettled = ()
@@ -74,7 +75,9 @@ def agree(
     season: SeasonCode,
     cluster: ClusterCode,
     *,
-    meeting: Annotated[MeetingCode | None, NeededWhen("khi quy định có họp trừ bị")] = None,
+    meeting: Annotated[
+        MeetingCode | None, NeededWhen("khi quy định có họp thống nhất điểm")
+    ] = None,
     cards: Annotated[
         tuple[Agreed, ...],
         Called("Các phiếu", "Từng đơn vị có phiếu được thống nhất."),
@@ -82,9 +85,9 @@ def agree(
     ],
     document: Document | None = None,
 ) -> Receipt:
-    """Agree cards at the cluster's preparatory meeting; this locks them for the cluster."""
+    """Agree cards at the meeting that the regulation names; this locks them for the cluster."""
     del cluster  # it is the scope
-    held = cluster_meeting(desk, season, meeting, "PREPARATORY")
+    held = cluster_meeting(desk, season, meeting, scoring_meeting(desk.scope.rules))
     at, quorate = (held.stream, held.quorate) if held else (None, True)
     units = [c.unit for c in cards]
     desk.faults.once(units, field="cards")

@@ -66,6 +66,7 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.topics import clause_about
 from ledger.rulebook.quorum import too_few
+from ledger.rulebook.steps import agrees_at_conference, scoring_meeting
 
 OF_CLUSTER = "seasons/{season}/clusters/{cluster}"
 REPRIMANDS = clause_about("reprimand.batch")
@@ -196,7 +197,7 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
             documents=documents,
             meeting=at,
             explanation=explanation,
-            by_meeting=desk.by_meeting,
+            by_meeting=_by_meeting(desk, meeting),
             with_deputy=with_deputy,
             conflict=conflict(desk, unit),
         ),
@@ -257,7 +258,7 @@ def adjust_all(  # noqa: PLR0913 — each is a field of the body
         return card.adjust_all(
             adjusted,
             meeting=at,
-            by_meeting=desk.by_meeting,
+            by_meeting=_by_meeting(desk, meeting),
             with_deputy=with_deputy,
             conflict=conflict(desk, unit),
         )
@@ -305,8 +306,13 @@ def acts_on_lines(
     ]
 
 
+def _by_meeting(desk: Desk, meeting: str | None) -> bool | None:
+    """Tell whether a figure is a meeting's own, as is each one changed at the conference."""
+    return True if meeting and agrees_at_conference(desk.scope.rules) else desk.by_meeting
+
+
 def _at_meeting(desk: Desk, season: str, meeting: str | None) -> tuple[str | None, dict[str, int]]:
-    """Return the preparatory meeting at which an adjustment is made, and the versions relied on.
+    """Return the meeting at which an adjustment is made, and the versions relied on.
 
     A meeting without a quorum agrees nothing, so no figure can be changed at it either (A.I.3,
     R-05).
@@ -314,7 +320,7 @@ def _at_meeting(desk: Desk, season: str, meeting: str | None) -> tuple[str | Non
     if meeting is None:
         return None, {}
     stream = Meeting.stream_id(season, meeting)
-    held = meeting_named(desk, season, meeting, MeetingKind.PREPARATORY)
+    held = meeting_named(desk, season, meeting, MeetingKind(scoring_meeting(desk.scope.rules)))
     desk.faults.check(
         held is None or held.quorate,
         f"cuộc họp {too_few(held.quorum_of if held else None)} nên không điều chỉnh điểm được",

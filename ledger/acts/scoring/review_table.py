@@ -26,7 +26,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import CriterionCode, CriterionPoints, NewCode, ReasonText, UnitCode
 from ledger.kernel.values import DocumentRef, PastDay, Points, Value
-from ledger.rulebook.steps import has_meeting
+from ledger.rulebook.steps import agrees_at_conference, has_meeting, scoring_meeting
 
 SelfScoredOn = Annotated[
     PastDay | None, Called("Ngày tự chấm", "Bỏ trống là ngày của việc.", "2024-11-20")
@@ -113,6 +113,8 @@ def record_table(
     units, faults, whole = [row.unit for row in table], desk.faults, Combined(desk)
     faults.once(units, field="table")
     with_cards_here(desk, units, "table")
+    is_extra = agrees_at_conference(desk.scope.rules) and any(row.at_preparatory for row in table)
+    faults.check(not is_extra, "quy định không có họp trừ bị", field="table")
     faults.refuse()
     paper = desk.mandate.source or next(iter(documents), None)
     rows = [(("table", n), row) for n, row in enumerate(table)]
@@ -135,11 +137,13 @@ def record_table(
     if completed := [row.unit for row in table if row.completed]:
         whole.put("cluster.complete-reviews", ("table",), units=completed, with_deputy=with_deputy)
 
-    met = _meeting(whole, desk, MeetingKind.PREPARATORY, table, paper)
+    kind = MeetingKind(scoring_meeting(desk.scope.rules))
+    met = _meeting(whole, desk, kind, table, paper)
     if cards := [{"unit": row.unit, "unsettled": row.unsettled} for row in table if row.agreed]:
         whole.put("cluster.agree-scores", ("table",), cards=cards, **met)
-    prepared, met = met["meeting"], _meeting(whole, desk, MeetingKind.YEAREND, table, paper)
-    _dissents(whole, desk, table, paper, prepared or met["meeting"])
+    agreed_at, last = met["meeting"], MeetingKind.YEAREND
+    met = met if kind is last else _meeting(whole, desk, last, table, paper)
+    _dissents(whole, desk, table, paper, agreed_at or met["meeting"])
     for at, row in rows:
         for level in row.nominated:
             whole.put("award.nominate", at, unit=row.unit, level=level, **met)
@@ -226,7 +230,8 @@ def _meeting(
         ours[on] = ours.get(None) or next(free)
         held: dict[str, Any] = {"kind": kind, "chair": desk.mandate.by.body, "present": came}
         whole.put("meeting.hold", ("table",), meeting=ours[on], minutes=paper, **held)
-    decides = any(row.nominated if is_last else row.agreed for row in table)
+    agrees = kind == scoring_meeting(desk.scope.rules)
+    decides = any((is_last and row.nominated) or (agrees and row.agreed) for row in table)
     if decides and has_meeting(desk.scope.rules, "YEAREND" if is_last else "PREPARATORY"):
         says = f"bảng không phải biên bản {kind.viet}, nên chưa ghi được kết quả của cuộc họp đó"
         desk.faults.check(on in ours, says, under=kind.clause, field="table")

@@ -55,6 +55,7 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, Points, Value, viet
 from ledger.rulebook.leadership import LeadingRole
 from ledger.rulebook.sessions import AgendaItem, lacking
+from ledger.rulebook.steps import agrees_at_conference
 
 MEMBERS = clause_about("cluster.members")
 
@@ -123,6 +124,21 @@ Concluded = Annotated[
     Content | None, NeededWhen("khi ghi nội dung đã bàn mà không dẫn biên bản cuộc họp")
 ]
 Invited = Annotated[Guests, MANY]
+ChangedHere = Annotated[
+    tuple[Adjusted, ...],
+    Called("Điểm sửa tại cuộc họp", "Các tiêu chí mà cuộc họp thống nhất điểm khác."),
+    Field(max_length=5_000),
+]
+WhyChanged = Annotated[ReasonText | None, NeededWhen("khi có điểm sửa không nêu lý do riêng")]
+Settlements = Annotated[
+    tuple[SettledHere, ...],
+    Called("Ý kiến đã thống nhất", "Các ý kiến khác nhau đã thống nhất tại cuộc họp."),
+]
+AgreedCards = Annotated[
+    tuple[AgreedAsSeen, ...],
+    Called("Các phiếu", "Từng đơn vị có phiếu được thống nhất."),
+    Field(max_length=1_000),
+]
 
 
 @act(
@@ -150,23 +166,10 @@ def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
     minutes: Minutes | None = None,
     items: Treated = (),
     content: Concluded = None,
-    lines: Annotated[
-        tuple[Adjusted, ...],
-        Called("Điểm sửa tại cuộc họp", "Các tiêu chí mà cuộc họp thống nhất điểm khác."),
-        Field(max_length=5_000),
-    ] = (),
-    reason: Annotated[
-        ReasonText | None, NeededWhen("khi có điểm sửa không nêu lý do riêng")
-    ] = None,
-    settled: Annotated[
-        tuple[SettledHere, ...],
-        Called("Ý kiến đã thống nhất", "Các ý kiến khác nhau đã thống nhất tại cuộc họp."),
-    ] = (),
-    cards: Annotated[
-        tuple[AgreedAsSeen, ...],
-        Called("Các phiếu", "Từng đơn vị có phiếu được thống nhất."),
-        Field(max_length=1_000),
-    ] = (),
+    lines: ChangedHere = (),
+    reason: WhyChanged = None,
+    settled: Settlements = (),
+    cards: AgreedCards = (),
 ) -> Receipt:
     """Record the preparatory meeting: who came, the figures changed at it, and the cards agreed.
 
@@ -179,24 +182,7 @@ def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
         chair=chair, guests=guests, standing_body=standing_body_present, minutes=minutes,
         items=items, content=content,
     )  # fmt: skip
-    _as_seen(desk, season, cards)
-    if lines:
-        with whole.part() as part:
-            adjust_all(
-                part, season, cluster, lines=lines, reason=reason, meeting=meeting,
-                documents=(minutes,) if minutes else (),
-            )  # fmt: skip
-    for n, one in enumerate(settled):
-        at = resolve(
-            desk.ledger, {"season": season, "dispute": one.dispute}, desk.mandate.on, strict=False
-        )
-        says = f"ý kiến {one.dispute} không thuộc cụm, khối {cluster}"
-        if desk.faults.check(at.cluster == cluster, says, under=MEMBERS, path=("settled", n)):
-            with whole.part("settled", n) as part:
-                settle(part, season, one.dispute, outcome=one.outcome, meeting=meeting)
-    if cards:
-        with whole.part() as part:
-            agree(part, season, cluster, meeting=meeting, cards=cards, document=minutes)
+    _agree(whole, desk, season, cluster, meeting, minutes, lines, reason, settled, cards)
     return whole.record()
 
 
@@ -242,11 +228,16 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     for_season: Annotated[
         SeasonCode | None, NeededWhen("khi giới thiệu cụm, khối trưởng, cụm, khối phó năm sau")
     ] = None,
+    lines: ChangedHere = (),
+    reason: WhyChanged = None,
+    settled: Settlements = (),
+    cards: AgreedCards = (),
 ) -> Receipt:
     """Record the year-end conference: who came, the ballots, the nominations, the next leadership.
 
     Those who are absent and sent their opinion in writing count as voting in writing. Ballots rest
-    on the minutes of the conference if there is no paper of their own.
+    on the minutes of the conference if there is no paper of their own. Where the regulation agrees
+    scores here, `lines`, `settled` and `cards` are as at a preparatory meeting, and come first.
     """
     whole = Combined(desk)
     if items and introduced:
@@ -259,6 +250,11 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     paper, in_writing = document or minutes, sum(one.in_writing for one in attendance)
     desk.faults.once((one.unit for one in elected), field="elected")
     rules = desk.scope.rules
+    if agrees_at_conference(rules):
+        _agree(whole, desk, season, cluster, meeting, minutes, lines, reason, settled, cards)
+    else:
+        says = "quy định không thống nhất điểm tại hội nghị tổng kết"
+        desk.faults.check(not (lines or settled or cards), says, field="cards")
     for n, one in enumerate(elected):
         if one.in_favour is not None:
             votes = CountedVotes(
@@ -285,6 +281,39 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
                     for_season=for_season or "", meeting=meeting, document=minutes,
                 )  # fmt: skip
     return whole.record()
+
+
+def _agree(  # noqa: PLR0913, PLR0917 — each is a fact of the meeting
+    whole: Combined,
+    desk: Desk,
+    season: str,
+    cluster: str,
+    meeting: str,
+    minutes: DocumentRef | None,
+    lines: tuple[Adjusted, ...],
+    reason: str | None,
+    settled: Sequence[SettledHere],
+    cards: tuple[AgreedAsSeen, ...],
+) -> None:
+    """Add the figures changed at a meeting, the disagreements settled, and the cards agreed."""
+    _as_seen(desk, season, cards)
+    if lines:
+        with whole.part() as part:
+            adjust_all(
+                part, season, cluster, lines=lines, reason=reason, meeting=meeting,
+                documents=(minutes,) if minutes else (),
+            )  # fmt: skip
+    for n, one in enumerate(settled):
+        at = resolve(
+            desk.ledger, {"season": season, "dispute": one.dispute}, desk.mandate.on, strict=False
+        )
+        says = f"ý kiến {one.dispute} không thuộc cụm, khối {cluster}"
+        if desk.faults.check(at.cluster == cluster, says, under=MEMBERS, path=("settled", n)):
+            with whole.part("settled", n) as part:
+                settle(part, season, one.dispute, outcome=one.outcome, meeting=meeting)
+    if cards:
+        with whole.part() as part:
+            agree(part, season, cluster, meeting=meeting, cards=cards, document=minutes)
 
 
 def _meet(  # noqa: PLR0913 — each is a fact of the meeting

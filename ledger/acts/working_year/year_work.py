@@ -35,6 +35,7 @@ from ledger.questions.organising.directory import standing_bodies
 from ledger.questions.working_year.dossier import Upto, dossier
 from ledger.questions.working_year.duties import duties as duties_of
 from ledger.questions.working_year.duties import must_be_named
+from ledger.rulebook.steps import scoring_meeting
 
 
 @act(
@@ -160,7 +161,8 @@ def report_agreed(
 ) -> Receipt:
     """Report the scores agreed at a preparatory meeting before the year-end conference."""
     at = Meeting.stream_id(season, meeting)
-    held = held_meeting(desk, at, MeetingKind.PREPARATORY, own=sent_on, field="sent_on")
+    kind = MeetingKind(scoring_meeting(desk.scope.rules))
+    held = held_meeting(desk, at, kind, own=sent_on, field="sent_on")
     units = _agreed_at(desk, season, held.stream)
     return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.report_agreed(

@@ -668,7 +668,7 @@ class ScoresAgreed(
     about="score.agree",
     called="thống nhất điểm tại họp trừ bị",
 ):
-    """The preparatory meeting (họp trừ bị) agreed the card, or the cluster where it has none.
+    """The cluster agreed the card: at a preparatory meeting (họp trừ bị), its conference, or none.
 
     Lines in `unsettled` are reserved for the council.
     """
@@ -687,11 +687,13 @@ class ScoresAgreed(
     unsettled: Unsettled = ()
     document: Document | None = None
     by_meeting: FromMinutes = None
+    at_conference: Annotated[Literal[True] | None, Called("Tại hội nghị tổng kết")] = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         rest = f", còn ý kiến khác nhau ở {', '.join(self.unsettled)}" if self.unsettled else ""
-        who = "Họp trừ bị" if self.meeting else "Cụm, khối"
+        meeting = "Hội nghị tổng kết" if self.at_conference else "Họp trừ bị"
+        who = meeting if self.meeting else "Cụm, khối"
         return f"{who} thống nhất tổng {viet(self.total)} điểm{rest}"
 
 

@@ -227,7 +227,7 @@ class Review(Computing):
         layer = Layer.AGREED if meeting else Layer.REVIEW
         if criterion in self.settled and not meeting:
             raise Refused(
-                f"tiêu chí {criterion} đã sửa tại họp trừ bị, chỉ cuộc họp sửa lại được",
+                f"tiêu chí {criterion} đã sửa tại cuộc họp, chỉ cuộc họp sửa lại được",
                 under=AGREEMENT,
                 field="meeting",
             )

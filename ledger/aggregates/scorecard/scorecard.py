@@ -84,7 +84,7 @@ from ledger.rulebook.leaf import Leaf, Others
 from ledger.rulebook.quorum import too_few
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
-from ledger.rulebook.steps import stages_under
+from ledger.rulebook.steps import agrees_at_conference, stages_under
 from ledger.rulebook.tariffs import TARIFF_LINE
 
 __all__ = ["CardStage", "Layer", "Leaf", "Leaves", "Scorecard"]
@@ -258,7 +258,7 @@ class Scorecard(
         quorum_of: tuple[int, int] | None = None,
         by_meeting: bool | None = None,
     ) -> ScoresAgreed:
-        """Agree the card at a preparatory meeting with a quorum (A.I.3); this locks it."""
+        """Agree the card at a meeting with a quorum (A.I.3); this locks it."""
         if self.stage is CardStage.AGREED or self.stage is CardStage.VERIFIED:
             raise WrongStage(
                 f"{self.stands(CardStage.AGREED)}, không thống nhất lại được", under=AGREEMENT
@@ -287,6 +287,7 @@ class Scorecard(
             lacking=lacking,
             unsettled=tuple(unsettled),
             by_meeting=True if by_meeting and not meeting else None,
+            at_conference=True if meeting and rules and agrees_at_conference(rules) else None,
             document=document,
         )
 

@@ -109,7 +109,7 @@ class Work(State):
         """Report the scores agreed at a preparatory meeting to the council (A.II.3.N-3)."""
         if not units:
             raise Refused(
-                "cuộc họp trừ bị này chưa thống nhất điểm của đơn vị nào",
+                "cuộc họp này chưa thống nhất điểm của đơn vị nào",
                 under=BEFORE_YEAREND,
                 field="meeting",
             )

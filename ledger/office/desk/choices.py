@@ -69,6 +69,7 @@ from ledger.questions.working_year.duties import UNDATED
 from ledger.rulebook.eligibility import condition_name, effect_of, to_confirm
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
+from ledger.rulebook.steps import agrees_at_conference
 from ledger.rulebook.total_line import before_name
 
 LATEST = 200
@@ -272,7 +273,8 @@ class Choices(KnownPlace):
         if names == names_of(MeetingKind):
             role = Role.HEAD if self.only_enters else role
             kinds = kinds_for(role) if self.rules.scoring.review else frozenset(MeetingKind)
-            return kinds if self.rules.scoring.agreed else kinds - {MeetingKind.PREPARATORY}
+            may_prepare = self.rules.scoring.agreed and not agrees_at_conference(self.rules)
+            return kinds if may_prepare else kinds - {MeetingKind.PREPARATORY}
         if names == names_of(Authority) and role in {Role.CITY, Role.DISTRICT}:
             return {role.value}
         if names == names_of(Authority):

@@ -342,7 +342,9 @@ class KnownPlace:
     @cached_property
     def _meetings(self) -> Mapping[str, Meeting]:
         """Return the meetings that the act can name, by code."""
-        return {one.code(2): one for one in self._held if offered(self._action.name, one)}
+        return {
+            one.code(2): one for one in self._held if offered(self._action.name, one, self.rules)
+        }
 
     @cached_property
     def _held(self) -> list[Meeting]:

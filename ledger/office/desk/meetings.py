@@ -1,11 +1,13 @@
 """Meetings (cuộc họp) that a form offers: those that the act can name."""
 
-from ledger.acts.offering import offer_of
+from ledger.acts.offering import AT_CONFERENCE, AT_PREPARATORY, offer_of
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.kernel.actors import Role
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.steps import agrees_at_conference
 
 
-def offered(act: str, meeting: Meeting) -> bool:
+def offered(act: str, meeting: Meeting, rules: Regulation | None = None) -> bool:
     """Tell whether a meeting can be named in the form of an act.
 
     >>> signing = Meeting(stream="meeting/2024/HOP-01", kind=MeetingKind.SIGNING)
@@ -15,7 +17,10 @@ def offered(act: str, meeting: Meeting) -> bool:
     offer = offer_of(act)
     if offer.before_meeting:
         return meeting.held_on is None
-    return not offer.meetings or (meeting.held_on is not None and meeting.kind in offer.meetings)
+    kinds = offer.meetings
+    if kinds == AT_PREPARATORY and rules and agrees_at_conference(rules):
+        kinds = AT_CONFERENCE
+    return not kinds or (meeting.held_on is not None and meeting.kind in kinds)
 
 
 def kinds_for(role: Role) -> frozenset[MeetingKind]:

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 from decimal import Decimal
 from functools import partial
 from typing import Any
@@ -36,7 +37,7 @@ from ledger.office.filling.filled_form import (
 from ledger.office.filling.reprimands import lacking_reprimands, numbers_meant
 from ledger.office.filling.totals import TotalsTable
 from ledger.office.filling.typed_table import PAPER, typed_cards
-from ledger.rulebook.steps import has_meeting
+from ledger.rulebook.steps import agrees_at_conference, has_meeting
 from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import TOTAL_LINE, total_leaves
 from ledger.tables.faults import FileFault
@@ -78,6 +79,8 @@ def fill(
     totals = {} if cards or cells else review.totals()
     units = {*cards, *totals}
     form, paper = review.form, review.kind_of_paper() if units else _RESULT
+    cards = cards if cells else review.with_unchanged(cards, paper)
+    units |= cards.keys()
     for unit, name in choices.names_of_units.items():
         if unit in cards and any(of[unit].is_stopped for of in (cards, repeated) if unit in of):
             review.stop(unit, cards[unit], _OUTDATED if cells else STOPPED)
@@ -152,9 +155,9 @@ class _Review:
     def kind_of_paper(self) -> str:
         """Ask which kind of paper the table is; only the regulation's kinds are offered."""
         rules, options = self._choices.rules, dict(_PAPERS)
-        if not rules.scoring.agreed:
+        if not rules.scoring.agreed or agrees_at_conference(rules):
             del options[_AGREEMENT]
-        elif not has_meeting(rules, "PREPARATORY"):
+        if self._agrees(_CONFERENCE):
             options[_CONFERENCE] += ", có thống nhất điểm (ghi xong thì phiếu khóa)"
         if not has_meeting(rules, "YEAREND"):
             del options[_CONFERENCE]
@@ -165,6 +168,38 @@ class _Review:
         return self.ask(
             "bang", "Bảng này là (chọn sẵn vì văn bản đề «Biên bản»)", options, first=likely
         )
+
+    def _agrees(self, paper: str) -> bool:
+        """Tell whether a kind of paper agrees the scores."""
+        rules = self._choices.rules
+        at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
+        return paper == _AGREEMENT or (paper == _CONFERENCE and at_conference)
+
+    def with_unchanged(self, cards: dict[str, ReadCard], paper: str) -> dict[str, ReadCard]:
+        """Return whole cards for minutes that list only the changed lines; others as they are.
+
+        A table with one whole card is no such list. One with most of all lines has more likely
+        lost a row, and one with an unread cell a change, so there the clerk has to choose this.
+        """
+        if not (cards and self._agrees(paper)) or any(
+            all(code in card.lines or leaf.may_be_blank for code, leaf in card.leaves.items())
+            for card in cards.values()
+        ):
+            return cards
+        stored = {unit: self._choices.card_of(unit) for unit in self._names}
+        listed = sum(len(card.lines) for card in cards.values())
+        is_short = 2 * listed < sum(len(card.leaves) for card in stored.values())
+        options = {_YES: "Giữ điểm trong sổ, thống nhất cả phiếu", _NO: "Chưa thống nhất"}
+        asked = "con-lai", "Tiêu chí, đơn vị mà biên bản không nêu", options
+        if self.ask(*asked, first=_YES if is_short and not self._table.faults else _NO) != _YES:
+            return cards
+        whole = dict(cards)
+        for unit, card in stored.items():
+            if card.stage in TAKES and not card.is_total_only:
+                read = cards.get(unit) or ReadCard(card.leaves)
+                lines = {code: ReadLine(figure=n) for code, n in _points_of(card).items()}
+                whole[unit] = replace(read, lines=lines | read.lines)
+        return whole
 
     def totals(self) -> dict[str, dict[str | None, Decimal]]:
         """Return the totals by unit and layer, if the table has no points by criterion."""
@@ -250,8 +285,7 @@ class _Review:
             return
         if paper != _UNFINISHED and stage is not CardStage.REVIEWED:
             self._put(unit, completed="1")
-        at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
-        if paper == _AGREEMENT or (paper == _CONFERENCE and at_conference):
+        if self._agrees(paper):
             self._put(unit, agreed="1", unsettled="\n".join(sorted(disputed)))
             total = sum(choices.figures_of(unit).values(), Decimal(0))
             self._put(unit, points_before="" if is_new else line_of(total).points)

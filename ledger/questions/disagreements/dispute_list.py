@@ -48,6 +48,7 @@ from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.working_year.calendar import OwedBy
 from ledger.questions.working_year.dossier import meeting_days
 from ledger.rulebook.deadlines import due_before
+from ledger.rulebook.steps import has_meeting
 
 StateAsked = Literal["OPEN", "CLOSED"]
 name_codes(StateAsked, {"OPEN": "đang chờ", "CLOSED": "đã xong"})
@@ -245,7 +246,7 @@ class Leaders:
         if (
             stage is DisputeStage.RAISED
             and before
-            and of.agreement_clause
+            and has_meeting(of.rules, "PREPARATORY")
             and not (met and met.valid)
         ):
             return _Deadline(before.last, "họp trừ bị")

@@ -10,7 +10,7 @@ from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute_list import DisputeRow, Leaders
 from ledger.questions.working_year.calendar import OwedBy
-from ledger.rulebook.steps import asks_for_report, has_meeting
+from ledger.rulebook.steps import agrees_at_conference, asks_for_report, has_meeting
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -56,6 +56,8 @@ def card_hindrances(leaders: Leaders, cluster: str | None, card: Scorecard) -> l
         at, act = "", "cluster.agree-scores"
         if has_meeting(rules, "PREPARATORY"):
             at, act = " tại họp trừ bị", "cluster.hold-preparatory"
+        elif agrees_at_conference(rules):
+            at, act = " tại hội nghị tổng kết", "cluster.hold-conference"
         steps.append(Hindrance(says=f"thống nhất điểm của đơn vị{at}", owed_by=head, act=act))
     return steps
 

@@ -11,6 +11,7 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, ScoresAgreed
+from ledger.aggregates.scorecard.stages import before_agreement
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
@@ -46,11 +47,8 @@ class MemberThere:
     open: tuple[str, ...] = ()
     by_place: tuple[str, ...] = ()
     """The award and the titles that its place gives it."""
-
-    @property
-    def is_ready(self) -> bool:
-        """Tell whether the meeting can agree the card."""
-        return self.stage is CardStage.REVIEWED
+    is_ready: bool = False
+    """Whether the meeting can agree the card."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -161,6 +159,7 @@ def _members(
                 leads=leads.get(unit),
                 sends=lacking(kind.value, unit, (), head=head, host=None, rules=rules),
                 stage=card.stage,
+                is_ready=card.stage in before_agreement(rules),
                 own=card.sum(Layer.SELF)[0],
                 total=total,
                 lacking=tuple(missing),

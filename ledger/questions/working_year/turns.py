@@ -52,7 +52,7 @@ from ledger.questions.scoring.awaited_scores import awaited_scores, stages_in
 from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.rulebook.complaints import INSTANCES, clocks
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.steps import ClusterMeeting, first_points, has_meeting
+from ledger.rulebook.steps import ClusterMeeting, agreeing_meeting, first_points, has_meeting
 
 UPWARD = "upward"
 """Asks the sheet of proposals for the awards that the office passes on."""
@@ -166,10 +166,10 @@ def _closing(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterato
         stages = {*stages_in(read, season, cluster).values()}
         if stages & {CardStage.SUBMITTED, CardStage.REVIEW} or stages <= _UNSENT:
             continue
-        agrees_outside = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
+        held = {m.kind.value for m in meetings if m.cluster == cluster and m.held_on and m.kind}
+        agrees_outside = rules.scoring.agreed and agreeing_meeting(rules) in {None, *held}
         if agrees_outside and CardStage.REVIEWED in stages:
             yield Turn(says="Thống nhất điểm", cluster=cluster, act="cluster.agree-scores")
-        held = {m.kind.value for m in meetings if m.cluster == cluster and m.held_on and m.kind}
         ahead = [one for one in _CLOSING if has_meeting(rules, one[0]) and one[0] not in held]
         for kind, says, act in ahead[:1] if "YEAREND" not in held else ():
             if not _has_day(ledger, season, kind):

@@ -65,6 +65,7 @@ from ledger.rulebook.deadlines import (
 )
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.regulation import Duty as DutyCode
+from ledger.rulebook.steps import has_meeting
 
 CONFERENCES: dict[DutyCode, MeetingKind] = {
     "SIGNING": MeetingKind.SIGNING,
@@ -423,7 +424,7 @@ def results(of: Dossier) -> Iterator[Duty]:
             done_by_all(done_by(council[unit]) for unit in members),
             begun=any(council[unit] for unit in members), **counted,
         )  # fmt: skip
-    if not (clause := of.agreement_clause):
+    if not (has_meeting(of.rules, "PREPARATORY") and (clause := of.agreement_clause)):
         return
     lead = of.rules.lead("PREPARATORY")
     yield duty(
