@@ -49,7 +49,11 @@ def _kind_of(body: bytes) -> str:
     last = max(_MAIN_PARTS, key=body.rfind)  # a zip file's own names come after what it embeds
     zipped = _MAIN_PARTS[last] if last in body else None
     for kind, (ending, begins) in KINDS.items():
-        if is_of_kind(body, kind) and (begins != ZIP or ending == zipped):
+        is_told = ending not in {
+            "csv",
+            "xls",
+        }  # any encoding is a CSV, and a .doc begins as an .xls
+        if is_told and is_of_kind(body, kind) and (begins != ZIP or ending == zipped):
             return kind
     raise NotServed(415, f"chỉ nhận các loại tệp: {', '.join(end for end, _ in KINDS.values())}")
 

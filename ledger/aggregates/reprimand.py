@@ -29,7 +29,7 @@ from ledger.kernel.dependence import needs
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import NEW_CODE, Called
 from ledger.kernel.refusals import Faults, Refused, WrongStage
-from ledger.kernel.terms import Document, SentOn, UnitCode
+from ledger.kernel.terms import Document, Listing, SentOn, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DayMark, DocumentRef, Value, viet_day
 
@@ -124,6 +124,7 @@ class ReprimandBatchForwarded(
     documents: PapersForwarded = ()
     direct: Annotated[Literal[True] | None, Called("Ghi theo chính văn bản")] = None
     """Nobody forwarded the documents; `sent_on` is then only the day from which they count."""
+    listing: Listing | None = None
 
     @property
     def called_in_short(self) -> str:
@@ -241,6 +242,7 @@ class ReprimandBatch(
         sent_on: date,
         nil: bool = False,
         direct: bool = False,
+        listing: DocumentRef | None = None,
     ) -> ReprimandBatchForwarded:
         """Forward a month's documents, or state with `nil` that there are none."""
         if self.position:
@@ -269,7 +271,12 @@ class ReprimandBatch(
         )
         faults.refuse()
         return ReprimandBatchForwarded(
-            month=month, sent_on=sent_on, nil=nil, documents=tuple(documents), direct=direct or None
+            month=month,
+            sent_on=sent_on,
+            nil=nil,
+            documents=tuple(documents),
+            direct=direct or None,
+            listing=listing,
         )
 
     def withdraw(

@@ -17,7 +17,7 @@ from ledger.kernel.dependence import mentions
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import FOR_PROGRAMS, Called, Link, Topics
 from ledger.kernel.refusals import Faults, Refused
-from ledger.kernel.terms import Document, UnitCode
+from ledger.kernel.terms import Document, Listing, UnitCode
 from ledger.kernel.values import Code, DocumentRef, EffectiveDay, OneLine, Position, fold_marks
 
 ResultKind = Literal["AWARD", "GRADE", "PARTY_RATING", "NOTHING"]
@@ -109,6 +109,7 @@ class ResultRecorded(Event, topic="results.recorded.v1", called="ghi thành tíc
     name: ResultName | None = None
     code: Annotated[Code | None, Called("Mã trong quy định"), FOR_PROGRAMS] = None
     document: Document | None = None
+    listing: Listing | None = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""

@@ -93,6 +93,7 @@ ReasonText = Annotated[
     Text, Called("Lý do", "Lý do của việc này.", "Số liệu đối chiếu với báo cáo quý IV.")
 ]
 
+Listing = Annotated[DocumentRef, Called("Bảng kê", "Bảng liệt kê các văn bản này, nếu có.")]
 Document = Annotated[
     DocumentRef, Called("Văn bản", "Văn bản làm căn cứ, ghi như trên bản giấy.", _EXAMPLE), BASIS
 ]

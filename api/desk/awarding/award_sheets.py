@@ -148,7 +148,7 @@ def page(
     """Return the sheet of a step with the draft that the people of the office share."""
     form = begun(ledger, hat, step.act, place)
     if not form.id:
-        known = {_FOR, UPWARD, "document.printed", "on"}
+        known = {_FOR, UPWARD, "document.printed", "document.issuer", "on"}
         named = {n: v for n, v in request.query_params.items() if v and n in known}
         form = form._replace(typed=with_values(form.typed, named))
     return draw(step, request, ledger, hat, form, as_stored(ledger, form))

@@ -10,11 +10,12 @@ from ledger.ledger import Ledger
 from ledger.office.desk import forms, uploads
 from ledger.office.desk.days import DAY
 from ledger.office.desk.forms import Form
-from ledger.office.desk.office_files import office_file
+from ledger.office.desk.office_files import explain, office_file
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.filling import reprimands
+from ledger.office.filling.inbox import letters_cited
 from ledger.office.filling.recognising import DISAGREEMENT, POSITION
-from ledger.office.filling.table_papers import as_paper
+from ledger.office.filling.table_papers import KEEPS, as_paper
 from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.paper_head import TableHead
 
@@ -46,6 +47,17 @@ def letter_in(ledger: Ledger, hat: Hat, given: Mapping[str, str]) -> list[SentFi
     is_named = _UPLOAD.fullmatch(field) and id_.isalnum()
     file = office_file(ledger, id_, hat.actor) if is_named else None
     return [paper] if file and (paper := as_paper(file, field)) else []
+
+
+def keep_letters(ledger: Ledger, form: Form, unwanted: str) -> None:
+    """Give each paper without a file the dropped letter that it cites, unless that was removed."""
+    for paper, file in letters_cited(ledger, form).items():
+        field, has_file = f"{paper}.upload", bool(dict(form.typed).get(f"{paper}.file"))
+        has_file |= any(kept.field == field for kept in uploads.listed(ledger, form))
+        if field == unwanted:
+            explain(ledger, file, {**file.answers, KEEPS: ""}, file.meanings)
+        elif file.answers.get(KEEPS, "1") and not has_file and (copy := as_paper(file)):
+            uploads.keep(ledger, form, field, copy.name, copy.kind, copy.body)
 
 
 def keep_papers(

@@ -18,7 +18,7 @@ from api.desk.correcting.wrong_entry import is_correction, left_as_typed
 from api.desk.disagreements.ending_form import with_motion
 from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
-from api.desk.forms.beside_tables import letter_in
+from api.desk.forms.beside_tables import keep_letters, letter_in
 from api.desk.forms.cited_again import with_details
 from api.desk.forms.drafting import to_draft
 from api.desk.forms.forewarning import WHY, fault_of, reasons_given
@@ -105,8 +105,11 @@ def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -
     if refused := {file.field: [file.fault] for file in sent.files if file.fault}:
         filled = Filled(form.typed, refused, uploads.listed(ledger, form))
         return slip(request, ledger, hat.about(form.place.get("season")), form, filled)
+    removed = ""
     if unwanted := sent.own.get("_remove"):
-        uploads.remove(ledger, form, _stored_name(ledger, form, sent, unwanted))
+        uploads.remove(ledger, form, removed := _stored_name(ledger, form, sent, unwanted))
+    if not is_correction(form.typed):
+        keep_letters(ledger, form, removed)
     for kept in uploads.listed(ledger, form) if do.startswith(DROP) else ():
         row = _stored_name(ledger, form, sent, f"{do.removeprefix(DROP)}.")
         if row and kept.field.startswith(row):

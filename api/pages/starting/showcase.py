@@ -82,7 +82,11 @@ def _doors(ledger: Ledger) -> Iterator[Door]:
 
 
 def _disagreed(ledger: Ledger, cast: Cast) -> int:
-    raised = own_disagreements(ledger, cast["season"], cast["unit"]) if "unit" in cast else ()
+    raised = (
+        own_disagreements(ledger, cast["season"], cast["unit"])
+        if "criterion" in cast and "unit" in cast
+        else ()
+    )
     return sum(one.row.criterion == cast["criterion"] for one in raised)
 
 

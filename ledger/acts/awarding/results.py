@@ -28,7 +28,7 @@ from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import NotAllowed, Refused
-from ledger.kernel.terms import Document, ReasonText, UnitCode
+from ledger.kernel.terms import Document, Listing, ReasonText, UnitCode
 from ledger.kernel.values import DocumentRef, Value
 from ledger.ledger import Ledger
 from ledger.questions.awarding.unit_years import seasons_of_units
@@ -142,6 +142,7 @@ def record(
     document: Annotated[
         Document | None, Called("Văn bản chung", "Dùng cho các dòng không ghi văn bản riêng.")
     ] = None,
+    listing: Listing | None = None,
 ) -> Receipt:
     """Record results from papers, all of them or none; one that is known already is skipped."""
     registered_units(desk, [line.unit for line in lines], "lines")
@@ -152,7 +153,7 @@ def record(
         paper = line.document or (None if line.kind == "NOTHING" else document)
         with desk.faults.at("lines", n):
             if event := listed.take(line.unit, line.year, line.kind, line.name, paper):
-                acts.append(_recording(event))
+                acts.append(_recording(event.model_copy(update={"listing": listing})))
             else:
                 again.append(str(n + 1))
     desk.faults.refuse()

@@ -1,6 +1,6 @@
 """Acts on the office's monthly batches of reprimands and reminders (phê bình, nhắc nhở; C.3-2)."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from datetime import date
 from functools import partial
 from itertools import count
@@ -18,12 +18,13 @@ from ledger.aggregates.reprimand import (
     PaperCode,
     PapersForwarded,
     ReprimandBatch,
+    ReprimandBatchForwarded,
     batch_named,
 )
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
-from ledger.kernel.terms import SeasonCode, SentOn
+from ledger.kernel.terms import Listing, SeasonCode, SentOn
 from ledger.kernel.values import Code
 from ledger.rulebook.deadlines import in_batch_of
 
@@ -41,7 +42,7 @@ BATCH = ReprimandBatch.stream_template
     then=("scorecard.apply-reprimand",),
     offer=Offering(shared=True, creates=("batch", "reprimand")),
 )
-def forward(
+def forward(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
     season: SeasonCode,
     batch: Annotated[Code, NEW_CODE],
@@ -54,6 +55,7 @@ def forward(
         bool,
         Called("Chia theo tháng", "Mỗi văn bản vào một đợt mới của tháng ban hành văn bản đó."),
     ] = False,
+    listing: Listing | None = None,
 ) -> Receipt:
     """Forward a month's documents, or state that there are none.
 
@@ -68,7 +70,7 @@ def forward(
     direct = is_own and bool(documents) and not is_sent
     decision = partial(
         ReprimandBatch.forward, month=month, documents=documents,
-        sent_on=sent_on or desk.mandate.on, nil=nil, direct=direct,
+        sent_on=sent_on or desk.mandate.on, nil=nil, direct=direct, listing=listing,
     )  # fmt: skip
     named = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
     registered_units(desk, [unit for _, unit in named], "documents", [n for n, _ in named])
@@ -77,7 +79,7 @@ def forward(
         # As one batch first, so that a fault names its document's place in the request.
         decision(ReprimandBatch(stream=ReprimandBatch.stream_id(season, batch)))
         if documents:
-            receipt = desk.record([*_monthly(desk, season, documents, sent_on, direct=direct)])
+            receipt = desk.record([*_monthly(desk, season, documents, sent_on, decision)])
             return receipt._replace(notices=twice)
     receipt = desk.on(ReprimandBatch, season, batch).decide(decision)
     elsewhere = (
@@ -102,7 +104,11 @@ def _entered_twice(desk: Desk, documents: PapersForwarded) -> Iterator[str]:
 
 
 def _monthly(
-    desk: Desk, season: str, documents: PapersForwarded, sent_on: date | None, *, direct: bool
+    desk: Desk,
+    season: str,
+    documents: PapersForwarded,
+    sent_on: date | None,
+    whole: Callable[..., ReprimandBatchForwarded],
 ) -> Iterator[Act[ReprimandBatch]]:
     """Yield the forwarding of a new batch for each month in which documents were issued."""
     taken = desk.ledger.journal.streams(ReprimandBatch.stream_prefix(season))
@@ -112,9 +118,7 @@ def _monthly(
         codes = (month if n == 1 else f"{month}-{n}" for n in count(1))
         streams = (ReprimandBatch.stream_id(season, code) for code in codes)
         day = sent_on or max(days)
-        decision = partial(
-            ReprimandBatch.forward, month=month, documents=papers, sent_on=day, direct=direct
-        )
+        decision = partial(whole, month=month, documents=papers, sent_on=day)
         yield Act(ReprimandBatch, next(s for s in streams if s not in taken), decision, on=day)
 
 

@@ -241,8 +241,9 @@ def adjust_all(  # noqa: PLR0913 — each is a field of the body
     other steps that the same paper shows, from self-scores to nominations; each needs the right to
     its own act. That paper is `source`, or else the first of `documents`.
     """
-    if table:
+    if table or not meeting:
         documents = documents or tuple(filter(None, [desk.mandate.source]))
+    if table:
         grounds = dict[str, Any](reason=reason, documents=documents, with_deputy=with_deputy)
         alone = partial(
             adjust_all, season=season, cluster=cluster, lines=lines, meeting=meeting, **grounds

@@ -1,5 +1,6 @@
 """The kinds of files that can be stored as the copy of a document (tệp của văn bản)."""
 
+from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Mapping
 from pathlib import PurePath
 from typing import NamedTuple
@@ -18,6 +19,9 @@ KINDS: Mapping[str, tuple[str, bytes]] = {
     "image/png": ("png", b"\x89PNG\r\n\x1a\n"),
     "image/jpeg": ("jpg", b"\xff\xd8\xff"),
     "text/plain": ("txt", b""),
+    "text/csv": ("csv", b""),
+    "application/vnd.ms-excel": ("xls", b"\xd0\xcf\x11\xe0"),
+    "application/vnd.oasis.opendocument.spreadsheet": ("ods", ZIP),
 }
 """What may be kept: the ending of its name when it is given out, and how its content begins."""
 _BY_ENDING = {ending: kind for kind, (ending, _) in KINDS.items()} | {"jpeg": "image/jpeg"}
@@ -52,6 +56,8 @@ class SentFile(NamedTuple):
 
 def is_of_kind(body: bytes, kind: str) -> bool:
     """Tell whether a file's content is of one of `KINDS`, as far as its beginning shows."""
+    if kind == "text/csv":  # in whichever encoding a spreadsheet saved it
+        return b"\0" not in body or body.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
     body = from_header(body) if kind == "application/pdf" else body
     return body.startswith(KINDS[kind][1]) and (kind != "text/plain" or _is_text(body))
 

@@ -144,8 +144,8 @@ def without_what_stands(
     if not choices.records_session:
         needless |= {"secretary", "appointment"}
     # Names are typed on the page of the session, which makes their codes.
-    # Files fill the next two, and a debt's link the last.
-    elsewhere = {"persons", "papers", "table", "complaint"}
+    # Files fill the next three, and a debt's link the last.
+    elsewhere = {"persons", "papers", "table", "listing", "complaint"}
     needless |= {field.name for field in fields if field.name in elsewhere and not field.filled}
     return tuple(
         replace(field, kind="hidden") if field.name in besides and not field.faults else field

@@ -8,8 +8,9 @@ from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import FormField
-from ledger.office.desk.forms import Typed
+from ledger.office.desk.forms import Typed, with_values
 from ledger.tables import Column
+from ledger.tables.paper_head import paper_head
 from ledger.tables.questions import CHOICE
 from ledger.tables.table import TableReading
 
@@ -71,6 +72,13 @@ class FilledForm:
     """Whether a part is left out for now, so that the file is to be read again."""
     prose: Sequence[str] = ()
     """The paragraphs around its table, where they bear on what is recorded."""
+
+    def cite_as_listing(self, table: TableReading) -> None:
+        """Name a table whose rows cite papers of their own, so that its file can be kept."""
+        for sheet in (part.sheet for part in table.parts[:1]):
+            printed = paper_head(sheet).paper or f"Bảng kê «{table.file}»"
+            self.typed = with_values(self.typed, {"listing.printed": printed})
+            self.papers["listing"] = sheet.name
 
     def ask(
         self,

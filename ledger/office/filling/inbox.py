@@ -19,7 +19,7 @@ from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
-from ledger.office.desk.forms import new_id
+from ledger.office.desk.forms import Form, new_id
 from ledger.office.desk.office_files import (
     OfficeFile,
     explain,
@@ -28,7 +28,7 @@ from ledger.office.desk.office_files import (
     office_file,
 )
 from ledger.office.filling import criteria, reviews
-from ledger.office.filling.letters import recorded_letters
+from ledger.office.filling.letters import is_cited, recorded_letters
 from ledger.office.filling.recognising import (
     DISAGREEMENT,
     HOLDS,
@@ -115,6 +115,19 @@ def _dropped(ledger: Ledger, by: Actor) -> list[DroppedFile]:
     typed = recorded_letters(ledger, by, {f.id: f.glance for f in files if not f.is_recorded})
     files = [file._replace(is_recorded=True) if file.id in typed else file for file in files]
     return [file for file in files if file.glance.has_rulings or not file.is_recorded]
+
+
+def letters_cited(ledger: Ledger, form: Form) -> dict[str, OfficeFile]:
+    """Return the dropped letters that a form cites, by the name of each paper's field."""
+    cited = {n.removesuffix(".printed"): v for n, v in form.typed if v and n.endswith(".printed")}
+    files = files_with(ledger, form.by, GLANCE) if cited else ()
+    glances = {id_: FileGlance.of(written) for id_, _, written, _ in files}
+    found = {}
+    for field, printed in cited.items():
+        meant = [id_ for id_, glance in glances.items() if is_cited(glance, printed)]
+        if len(meant) == 1 and (file := office_file(ledger, meant[0], form.by)):
+            found[field] = file
+    return found
 
 
 def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:

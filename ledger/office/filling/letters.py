@@ -10,12 +10,13 @@ from collections.abc import Mapping
 from ledger.acts.act import ACTIONS
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import printed_number
+from ledger.kernel.values import printed_day, printed_number
 from ledger.ledger import Ledger
 from ledger.office.desk.office_files import forms_recorded_since
 from ledger.office.filling.recognising import DISAGREEMENT, LETTERS, POSITION, FileGlance
 from ledger.projections.papers import every_paper
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.tables.headings import plain
 
 
 def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance]) -> set[str]:
@@ -42,6 +43,16 @@ def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance])
     return recorded
 
 
+def is_cited(letter: FileGlance, printed: str) -> bool:
+    """Tell whether a typed line names a letter: by its number, or else by its kind and day."""
+    own, day = letter.head.paper or letter.head.document, printed_day(printed)
+    if letter.kind or letter.fault or not own or day not in {None, letter.day}:
+        return False
+    if number := printed_number(own):
+        return _number(printed_number(printed)) == _number(number)
+    return bool(day) and plain(printed).split()[:2] == plain(own).split()[:2]
+
+
 def disagreement_begun(ledger: Ledger, place: Mapping[str, str]) -> str:
     """Return the one open disagreement of a letter's unit that names no figure, as from minutes.
 
@@ -53,9 +64,10 @@ def disagreement_begun(ledger: Ledger, place: Mapping[str, str]) -> str:
 
 
 def _cites(event: AnyRecorded, number: Mapping[str, str]) -> bool:
-    """Tell whether an event cites a paper of this number and symbol; «05» is «5»."""
-    wanted = number["number"].lstrip("0"), number["symbol"].casefold()
-    return any(
-        ((paper.number or "").lstrip("0"), (paper.symbol or "").casefold()) == wanted
-        for paper in every_paper(event.facts, event.source)
-    )
+    papers = every_paper(event.facts, event.source)
+    return any(_number(vars(paper)) == _number(number) for paper in papers)
+
+
+def _number(paper: Mapping[str, str]) -> tuple[str, str]:
+    """Return a paper's number and symbol as they are compared; «05» is «5»."""
+    return (paper.get("number") or "").lstrip("0"), (paper.get("symbol") or "").casefold()

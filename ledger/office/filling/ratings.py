@@ -1,12 +1,14 @@
 """Fill in the ratings of party organisations (xếp loại tổ chức đảng) from the office's list.
 
-Many lists have a column for each level, with a mark in one of them. Some have two such blocks,
+Many lists have a column for each level, with a mark in one of them; others have each level as a
+heading above its organisations. Some have two blocks of columns,
 the organisation's own rating and the superior's: a person then says which is to be recorded.
 """
 
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 
 from ledger.office.desk.choices import Choices
@@ -16,12 +18,12 @@ from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, F
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
 from ledger.tables import Column
 from ledger.tables.candidates import NO, at_header, choose, column_of, confirmed_unit
-from ledger.tables.cells import a_text
+from ledger.tables.cells import a_text, words
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import Header, is_total, plain
 from ledger.tables.names import unit_named
 from ledger.tables.printed_sums import DIFFERS, figure, on_line
-from ledger.tables.sheets import letters
+from ledger.tables.sheets import Cell, letters
 from ledger.tables.table import RowReading, SheetLayout, TableReading
 
 ACT, OF_UNITS = "party-rating.record-all", "party-rating.record-units"
@@ -60,6 +62,11 @@ _NO_MARKS = frozenset({"", "☐", "false"})
 _OWN = re.compile(r"\btu (?:xep|danh gia|nhan|cham)\b|\bde nghi\b")
 _OF_UNIT = re.compile(r"^(?:đảng bộ|chi bộ|đảng ủy|tổ chức đảng)(?: cơ sở)?\s+", re.IGNORECASE)
 _KINDS = {"chi bo": "Chi bộ", "dang bo": "Đảng bộ"}
+_AROUND_LEVEL = re.compile(
+    r"^(?:(?:[ivx]+|[a-e]|\d+|cac|chi bo|dang bo|to chuc|co so|dang|duoc|xep loai|muc) )*"
+    r"|(?: gom| co)? \d+\b.*"
+)
+_OTHER_HEADING = re.compile(r"^(?:[ivx]+|[a-e]) |\b(?:xep loai|danh gia|hoan thanh)\b")
 
 _UNKNOWN = "không rõ là tổ chức đảng nào trong sổ"
 _NAMED = 10
@@ -140,8 +147,10 @@ def _blocks(part: SheetLayout) -> Iterator[dict[str, int]]:
     """Yield the places of each rating: columns of marks side by side, or a column of levels."""
     header, marks = part.header, dict[str, int]()
     stated = _stated(header)
+    names = column_of(part.sheet, header, header.places["organisation"])
     for at, heading in enumerate(header.headings):
-        level, cells = _named(heading), column_of(part.sheet, header, at)
+        beside = zip(names, column_of(part.sheet, header, at), strict=True)
+        level, cells = _named(heading), [cell for name, cell in beside if name not in {"", cell}]
         above = header.blocks.get(at)
         if marks and (not level or level in marks or above != header.blocks.get(at - 1)):
             yield marks
@@ -182,7 +191,7 @@ def _read(
     unclear: set[str] = set()
     for part in table.parts:
         totals, counted = [], Counter[str]()
-        for row in table.rows(part):
+        for row in _under_headings(table, part):
             name = row.text("organisation")
             code, others = unit_named(name, names, whole=True), list[str]()
             if by == "unit" and not code:
@@ -218,6 +227,36 @@ def _read(
             _compare(row, counted)
     table.remarks += [f"chưa ghi {names[c]}: có hai mức khác nhau" for c in levels if c in unclear]
     return {code: level for code, level in levels.items() if code not in unclear}, new_names
+
+
+def _under_headings(table: TableReading, part: SheetLayout) -> Iterator[RowReading]:
+    """Yield a table's rows. Without a column of levels, each has that of the heading above it.
+
+    Another heading, such as «III. Không xếp loại», ends the group.
+    """
+    has_column, level = bool(part.places.keys() & {"level", *PARTY_LEVELS}), None
+    for row in table.rows(part):
+        named = None if has_column else level_heading(row.cells)
+        if named or (level and not row.ruled and _OTHER_HEADING.search(plain(_line(row.cells)))):
+            level = named
+            row.took("group")
+        elif level and row.text("organisation"):
+            yield row._replace(part=replace(part, stated={"level": PARTY_LEVELS[level]}))
+        else:
+            yield row
+
+
+def level_heading(cells: Sequence[Cell]) -> PartyLevel | None:
+    """Return the level that a row names as the heading of a group.
+
+    >>> level_heading(["II. Các chi bộ hoàn thành tốt nhiệm vụ (12 chi bộ)"])
+    'GOOD'
+    """
+    return _named(_AROUND_LEVEL.sub("", plain(_line(cells))))
+
+
+def _line(cells: Sequence[Cell]) -> str:
+    return " ".join(dict.fromkeys(map(words, cells)))
 
 
 def _name(row: RowReading) -> str:

@@ -183,7 +183,7 @@ def _step_to_award(sheet: Sheet, head: TableHead) -> str:
 
 def _kind(sheet: Sheet, above: str) -> str:
     """Return the kind of a sheet's table; empty if it is of none."""
-    top = (plain(" ".join(map(words, row.cells or ()))) for row in sheet.rows[:_TEXTS])
+    top = [plain(" ".join(map(words, row.cells or ()))) for row in sheet.rows[:_TEXTS]]
     is_minutes = "bien ban" in above and OWN not in layers_in(above)
     if is_minutes and any(re.search("don vi .*tieu chi 1 .*tieu chi 2", row) for row in top):
         return reviews.ACT
@@ -206,13 +206,17 @@ def _kind(sheet: Sheet, above: str) -> str:
     if proposed and any(one.layer for one in read_summary(Sheets("", (sheet,))) or ()):
         return ""  # a summary of scores; its awards may be only the cluster's wish
     rated = _header(sheet, ratings.ACT)
+    is_grouped = any(ratings.level_heading(row.cells or ()) for row in sheet.rows[:_TEXTS])
+    is_grouped &= bool(
+        re.search(r"\b(?:chi bo|dang bo|dang uy|co so dang|to chuc dang)\b", " ".join(top))
+    )
     columns = plain(" ".join(listed.headings)) if listed else ""
     is_other = re.search(r"(?<!du )\blich (?:truc|hop|cong tac|lam viec)|bien ban", above)
     fits = {
         results.ACT: _header(sheet, results.ACT) or re.search("cao thanh tich|nam truoc", above),
         proposals.ACT: proposed,
         reprimands.ACT: _header(sheet, reprimands.ACT),
-        ratings.OF_UNITS: rated and rated.places.keys() & {"level", *PARTY_LEVELS},
+        ratings.OF_UNITS: is_grouped or (rated and rated.places.keys() & {"level", *PARTY_LEVELS}),
         reviews.ACT: REVIEWED in layers_in(f"{above} {columns}"),
         MANY: OWN in layers_in(above),
         UNITS: listed

@@ -102,6 +102,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         code = choices.new_code("documents", nth=n)
         filled += _fields(f"documents.{n}.", printed, paper, code)
     form.typed = filled
+    form.cite_as_listing(table)
     form.read.append(f"{len(papers)} văn bản")
     _of_their_month(form, papers.values(), choices)
     if again:

@@ -109,6 +109,8 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
                     lines.append(line)  # the form asks for what the table lacks
     rows = [(f"lines.{n}.{k}", v) for n, line in enumerate(lines) for k, v in line.items() if v]
     form.typed = [*form.typed, *rows]
+    if any(line.get("document.printed") for line in lines):
+        form.cite_as_listing(table)
     units = {line["unit"] for line in lines} - {""}
     form.read.append(f"{len(lines)} kết quả của {len(units)} đơn vị")
     if again:

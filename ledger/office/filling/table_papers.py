@@ -74,5 +74,6 @@ def as_paper(file: OfficeFile, field: str = "") -> SentFile | None:
 
 def keeping_offer(answers: Mapping[str, str]) -> FormField:
     """Return the check box by which a table's file stays with its entry, ticked at first."""
-    says = "Lưu tệp này kèm văn bản. Tệp đã lưu thì người đọc sổ mở được, và không xóa được"
+    says = "Lưu tệp này kèm văn bản, nếu có ghi tên văn bản. "
+    says += "Tệp đã lưu thì người đọc sổ mở được, và không xóa được"
     return FormField(KEEPS, "offer", says, value=answers.get(KEEPS, "1"))
