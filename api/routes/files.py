@@ -16,8 +16,10 @@ from ledger.kernel.values import Value
 from ledger.office.desk.paper_files import FILE_BYTES, KINDS, ZIP, is_of_kind
 from ledger.questions.inspecting.signatures import SignaturesView, file_signatures
 
-_MAIN_PARTS = {b"word/document": "docx", b"xl/workbook": "xlsx"}
-"""What tells the two kinds of zip files apart; a zip file has its names uncompressed."""
+_MAIN_PARTS = {b"word/document": "docx", b"xl/workbook": "xlsx", b"opendocument.spreadsheet": "ods"}
+"""What tells the kinds of zip files apart; a zip file has its names uncompressed."""
+_MARKS = {"xls": "Workbook".encode("utf-16-le"), "csv": "\r\n".encode("utf-16-le")}
+"""What tells an .xls from a .doc, and a spreadsheet's Unicode text from any bytes."""
 _ANY_KIND = "application/octet-stream"
 
 router = api_router("/v1/files", "files")
@@ -49,11 +51,11 @@ def _kind_of(body: bytes) -> str:
     last = max(_MAIN_PARTS, key=body.rfind)  # a zip file's own names come after what it embeds
     zipped = _MAIN_PARTS[last] if last in body else None
     for kind, (ending, begins) in KINDS.items():
-        is_told = ending not in {
-            "csv",
-            "xls",
-        }  # any encoding is a CSV, and a .doc begins as an .xls
-        if is_told and is_of_kind(body, kind) and (begins != ZIP or ending == zipped):
+        if (
+            _MARKS.get(ending, b"") in body
+            and is_of_kind(body, kind)
+            and (begins != ZIP or ending == zipped)
+        ):
             return kind
     raise NotServed(415, f"chỉ nhận các loại tệp: {', '.join(end for end, _ in KINDS.values())}")
 

@@ -3,6 +3,7 @@
 from concurrent.futures import ThreadPoolExecutor
 from hashlib import sha256
 from io import BytesIO
+from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
@@ -14,6 +15,7 @@ from tests.api.office import ADJUSTED, CARD, HEAD, LINES, UNIT
 from tests.api.test_acts import problem
 
 OFFICE = "application/vnd.openxmlformats-officedocument"
+SAVED = Path(__file__).parents[1] / "tables" / "saved"
 PDF = b"%PDF-1.7\n..."
 
 
@@ -160,6 +162,8 @@ def test_the_kind_of_a_file_that_is_sent_as_bytes_is_read_from_its_content(fresh
         b"\x89PNG\r\n\x1a\n",
         b"\xff\xd8\xff",
         "Biên bản".encode(),
+        "Đơn vị\tĐiểm\r\n".encode("utf-16"),
+        *(min(SAVED.glob(f"*.{ending}")).read_bytes() for ending in ("xls", "ods")),
     )
     answers = [send(fresh, file, "application/octet-stream").json() for file in files]
     assert [answer["media_type"] for answer in answers] == [*KINDS]

@@ -5,8 +5,11 @@ import re
 import docx
 import pytest
 
+from api.pages.starting.showcase import showcase
 from ledger.demo.places import RUNNING
+from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import viet
+from ledger.public import put
 from ledger.questions.scoring.explanation import explanation
 from tests.demo.whole import demo_application, whole_demo
 from tests.pages.axe import violations
@@ -145,3 +148,11 @@ def test_a_tour_leads_back_to_its_way_and_can_be_left(open_page):
     here = page.url
     page.click(".tour >> text=Thôi, tự xem")
     assert (page.url, page.locator(".tour").count()) == (here, 0)
+
+
+def test_the_first_page_opens_after_the_inspected_unit_disagrees(open_page, ledger):
+    unit = next(door.cast["unit"] for door in showcase(ledger).doors if door.name == "inspector")
+    by = Actor(person=f"p-{unit.lower()}", body=unit, role=Role.MEMBER)
+    raised = {"code": "YK-90", "kind": "RANKING", "reason": "Xếp sai"}
+    put(ledger, "dispute.raise", {"season": RUNNING, "cluster": "KHOI-02"}, raised, by=by)
+    assert open_page(signed_in=False).locator("main .door").count() >= 3
