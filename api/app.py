@@ -77,7 +77,7 @@ def create_app(  # noqa: PLR0913 — all but two are optional
     """
     incidents = incidents or Incidents()
     app = FastAPI(
-        title="Sổ cái thi đua",
+        title="Thidua",  # generators name the client's package after it, so it is ASCII
         version=VERSION,
         description=_SAYS,
         docs_url=None,

@@ -133,9 +133,12 @@ async def _acting(
 
 
 def acting(caller: Caller, acting_as: str) -> Actor:
-    """Return the person who acts, with their body and role."""
+    """Return the person who acts, with their body and role. NotAllowed: not their pass's role."""
     body, _, role = acting_as.partition(":")
-    return Actor(person=caller.person, body=body, role=Role(role))
+    by = Actor(person=caller.person, body=body, role=Role(role))
+    if caller.acting_pass and by != (own := caller.acting_pass.actor):
+        raise NotAllowed(f"khóa này chỉ dùng với «Acting-As: {own.body}:{own.role.value}»")
+    return by
 
 
 Acting = Annotated[Actor, Depends(_acting)]

@@ -137,7 +137,11 @@ def _described(app: FastAPI) -> dict[str, Any]:
         schemas[model.__name__] = schema
     schemas.update(row_schemas())
     parts["securitySchemes"] = {
-        "bearer": {"type": "http", "scheme": "bearer", "bearerFormat": "at+jwt (RFC 9068)"},
+        "bearer": {
+            "type": "http",
+            "scheme": "bearer",
+            "bearerFormat": "at+jwt (RFC 9068), hoặc khóa ghi sổ (thidua_…)",
+        },
         "session": {"type": "apiKey", "in": "cookie", "name": COOKIE},
         "readingPass": {
             "type": "http",

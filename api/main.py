@@ -456,11 +456,16 @@ def _say(line: str) -> None:
     sys.stdout.flush()
 
 
+DEMO_ONLY = (
+    "thẻ của lệnh này chỉ dành cho bản trình diễn; ở sổ của cơ quan, chương trình dùng khóa ghi "
+    "sổ: cấp ở trang «Khóa ghi sổ», hoặc «thidua acting-pass issue TÊN --as NGƯỜI:CƠ_QUAN:VAI_TRÒ»"
+)
+
+
 def demo_token(settings: Settings, person: str) -> str:
     """Return a token of the demo's issuer for a person. CannotServe: it would not be believed."""
     if believed(settings).demo is None:
         raise CannotServe(
-            "lệnh này chỉ cấp thẻ cho bản trình diễn; ở sổ này, mọi người đăng nhập trên trang "
-            "web, còn chương trình lấy thẻ từ nơi cấp danh tính của cơ quan (THIDUA_ISSUER)"
+            f"{DEMO_ONLY}. Nếu có nơi cấp danh tính (THIDUA_ISSUER), thẻ của nơi đó cũng dùng được"
         )
     return demo_issuer(settings.data, settings.audience).issue(person)

@@ -85,7 +85,7 @@ async def _issued(
     """Return the issued regulation that is asked for. Only those who may read the ledger get it."""
 
     def for_a_reader() -> Regulation | None:
-        caller, ledger = caller_on_open_path(request), ledger_of(request)
+        caller, ledger = request.state.caller or caller_on_open_path(request), ledger_of(request)
         reads = caller is not None and may_read(ledger, caller.person, ledger.today())
         return ledger.regulations.by_id(regulation) if reads else None
 

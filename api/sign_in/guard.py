@@ -1,7 +1,7 @@
 """The guard: it requires credentials, and sets the security headers of every response.
 
 Without credentials only the open paths are served. All others, unknown paths included, get status
-401. A reading pass counts only where `pass_opens` says so.
+401. A reading pass counts only where `pass_opens` says so, an acting pass only under `/v1`.
 
 A browser's request that changes something must come from our own pages. This follows the algorithm
 of Go's CrossOriginProtection and is stricter for requests with a session.
@@ -22,12 +22,13 @@ from api.problems import RETRY_AFTER_SECONDS, has_pages, problem, respond, wants
 from api.sign_in.cookies import own_cookies
 from api.sign_in.identity import NOT_BEARER, Caller, Identity, NotLinked
 from api.sign_in.keys import KeysAway
-from api.sign_in.programs import CHALLENGE, navigates, pass_in, pass_opens
+from api.sign_in.programs import CHALLENGE, navigates, offers_acting_pass, pass_in, pass_opens
 from api.sign_in.sessions import session_id
 from api.sign_in.tokens import Unauthenticated
 from ledger.acts.policy import may_read
+from ledger.kernel.actors import PASS_IN_USE, ActingPass
 from ledger.ledger import DATABASE_AWAY, Ledger
-from ledger.office.reading_passes.secret import PREFIX, admit
+from ledger.office.reading_passes.secret import PREFIX, admitted
 
 OPEN = frozenset(
     {"/", "/sign-in", "/healthz", "/readyz", "/openapi.json", "/docs", "/v1/assessments"}
@@ -48,7 +49,10 @@ _OPENS_NOTHING = (
     "khóa đọc số liệu không đúng, đã hết hạn hoặc đã thu hồi; hãy dán khóa vào ô mật khẩu, hoặc "
     "xin người quản trị cấp khóa khác"
 )
-_NOT_FOR_PASSES = "khóa đọc số liệu chỉ dùng để tải bảng số liệu và báo cáo"
+_NOT_FOR_PASSES = (
+    "khóa không đúng, đã hết hiệu lực hoặc không dùng được ở đây: khóa đọc số liệu chỉ dùng để tải "
+    "bảng số liệu và báo cáo; khóa ghi sổ chỉ gửi dạng «Bearer …» tới /v1"
+)
 
 POLICY = (
     "default-src 'self'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; "
@@ -90,9 +94,8 @@ class Guard:
         freely = path in self.open or path.startswith(OPEN_BELOW)
         caller, refusal = None, _UNNAMED
         # Without credentials no thread is needed; all may be waiting for the database.
-        if _names_somebody(request) and not (
-            freely and path not in _TELLING_WHO and request.method in SAFE
-        ):
+        for_anybody = freely and path not in _TELLING_WHO and request.method in SAFE
+        if _names_somebody(request) and (not for_anybody or offers_acting_pass(request)):
             caller, refusal = await run_in_threadpool(self._recognised, request, monotonic())
         away = refusal.status == 503 and request.method in SAFE  # noqa: PLR2004 — as HTTP has it
         if caller is None and not freely and refusal is _UNNAMED and _opens_page(request):
@@ -113,7 +116,11 @@ class Guard:
             if caller is not None and request.method in SAFE:  # others may record something
                 request.app.state.ledger.kept.go_on()
             state["unknown"] = "" if refusal is _UNNAMED else refusal.says
-            await self.app(scope, receive, send)
+            before = PASS_IN_USE.set(caller.acting_pass if caller else None)
+            try:
+                await self.app(scope, receive, send)
+            finally:
+                PASS_IN_USE.reset(before)
 
     def _sends_form(self, request: Request) -> bool:
         """Return whether one of our own pages sends what somebody typed for an act."""
@@ -187,16 +194,23 @@ def _names_somebody(request: Request) -> bool:
 
 
 def _program(request: Request, ledger: Ledger, secret: str, came: float) -> Caller | None:
-    """Return the program that shows a reading pass. Unauthenticated: it opens nothing here.
+    """Return the program that shows a pass. Unauthenticated: it opens nothing here.
 
     None: the session decides, since a browser goes on sending a password that it was once given.
     """
-    if not pass_opens(request.method, request.scope["path"]):
+    reading, acting = pass_opens(request.method, request.scope["path"]), offers_acting_pass(request)
+    if reading or acting:
+        ledger.kept.look(came)
+        if issued := admitted(ledger, secret, reading=reading, acting=acting):
+            facts, by = issued.facts, issued.by
+            if not facts.acting:
+                # No person's code has a space, so a program has no role and sees no names.
+                return Caller(f"pass {facts.number}", by_session=False, reads=True)
+            caller = Caller(by.person, by_session=False, chosen=bool(facts.on_trial), reads=True)
+            if not request.app.state.identity.outlasted(caller, request, ledger):
+                return caller._replace(acting_pass=ActingPass(facts.number, by))
+    if not reading:
         raise Unauthenticated(_NOT_FOR_PASSES if secret.startswith(PREFIX) else NOT_BEARER)
-    ledger.kept.look(came)
-    if (number := admit(ledger, secret)) is not None:
-        # No person's code has a space, so a program has no role and sees no names.
-        return Caller(f"pass {number}", by_session=False, reads=True)
     if session_id(own_cookies(request)) is None:
         raise Unauthenticated(_OPENS_NOTHING)
     return None

@@ -16,6 +16,7 @@ from api.sign_in.keys import keys_at
 from api.sign_in.provider import Provider
 from api.sign_in.sessions import BrowserSessions
 from api.sign_in.tokens import Issuer, Keys, Unauthenticated, proven
+from ledger.kernel.actors import ActingPass
 from ledger.ledger import Ledger
 from ledger.office.desk import person_choice
 from ledger.office.desk.local_accounts import LOCAL
@@ -61,6 +62,7 @@ class Caller(NamedTuple):
     """Whether the session began by choosing a person without credentials."""
     reads: bool = False
     """Whether they hold a role today, without which nobody may read."""
+    acting_pass: ActingPass | None = None
 
 
 class NotLinked(Exception):  # noqa: N818 — an answer, as those of the ledger

@@ -1,4 +1,4 @@
-"""Programs with a reading pass: what it opens, and how it is sent and asked for."""
+"""Programs with a pass: what it opens, and how it is sent and asked for."""
 
 import re
 from base64 import b64decode
@@ -15,6 +15,13 @@ _OPENED = re.compile(r"/v1/feeds/|/v1/seasons/[^/]+/reports/")
 def pass_opens(method: str, path: str) -> bool:
     """Return whether a reading pass is accepted here: for reading a feed or a report."""
     return method in {"GET", "HEAD"} and _OPENED.match(path) is not None
+
+
+def offers_acting_pass(request: Request) -> bool:
+    """Return whether a pass comes as an acting one must: as a Bearer token, under `/v1`."""
+    given = request.headers.get("authorization", "")
+    is_bearer = given.lower().startswith("bearer ") and pass_in(given) is not None
+    return is_bearer and request.scope["path"].startswith("/v1/")
 
 
 def pass_in(authorization: str) -> str | None:

@@ -215,6 +215,8 @@ def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
     raise Unauthenticated(
         "thẻ không do nơi cấp danh tính được tin cậy cấp: phần nơi cấp (iss) phải đúng từng ký tự "
         "như THIDUA_ISSUER"
+        if issuers
+        else "sổ này không nhận thẻ truy cập; chương trình dùng khóa ghi sổ («thidua acting-pass»)"
     )
 
 

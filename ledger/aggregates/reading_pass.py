@@ -2,14 +2,15 @@
 
     PassIssued -> PassRevoked
 
-The ledger gets only the secret's SHA-256. A pass belongs to the office, not to the administrator
-who issued it. Passes are numbered from 1, and revoking is final. One stream: `reading-pass/1`.
+The ledger gets only the secret's SHA-256. A reading pass belongs to the office, not to the
+administrator who issued it. An acting pass (khóa ghi sổ) acts as the author of its event. Passes
+are numbered from 1, and revoking is final. One stream: `reading-pass/1`.
 """
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
-from typing import Annotated, Self
+from typing import Annotated, Literal, Self
 
 from pydantic import Field
 
@@ -37,10 +38,15 @@ PassName = Annotated[OneLine, _NAME]
 LastDay = Annotated[
     EffectiveDay, Called("Dùng đến hết ngày", "Lâu nhất là hai năm kể từ hôm nay.", "2025-12-31")
 ]
+_Acting = Annotated[Literal[True] | None, Called("Khóa ghi sổ")]
 
 
-class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa đọc số liệu"):
-    """A program may read feeds and reports until a day; only the hash of its secret is kept."""
+def _called(number: int, acting: _Acting) -> str:
+    return f"khóa {'ghi sổ' if acting else 'đọc số liệu'} số {number}"
+
+
+class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa cho chương trình"):
+    """A program may read feeds and reports, or act as the author, until a day."""
 
     identity = ("number",)
     sets = ()
@@ -50,33 +56,39 @@ class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa đ�
     pass_sha256: PassHash
     until: LastDay
     name: Annotated[OneLine | None, _NAME, ERASABLE, STATED] = None
+    acting: _Acting = None
+    by_operator: Annotated[Literal[True] | None, Called("Do người vận hành cấp")] = None
+    on_trial: Annotated[Literal[True] | None, Called("Cấp khi chưa phải đăng nhập")] = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return f"Cấp khóa đọc số liệu số {self.number}, dùng đến hết ngày {viet_day(self.until)}"
+        verb = "Người vận hành cấp" if self.by_operator else "Cấp"
+        called = _called(self.number, self.acting)
+        return f"{verb} {called}, dùng đến hết ngày {viet_day(self.until)}"
 
 
-class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khóa đọc số liệu"):
-    """A reading pass was revoked."""
+class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khóa của chương trình"):
+    """A pass was revoked."""
 
     identity = ("number",)
     sets = ()
     rests_on = ()
 
     number: PassNumber
+    acting: _Acting = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return f"Thu hồi khóa đọc số liệu số {self.number}"
+        return f"Thu hồi {_called(self.number, self.acting)}"
 
 
 @dataclass(frozen=True, kw_only=True)
-class ReadingPasses(State, kind="reading-pass", key=("number",), called="các khóa đọc số liệu"):
+class ReadingPasses(
+    State, kind="reading-pass", key=("number",), called="các khóa của chương trình"
+):
     """All passes that were ever issued, and the numbers of those that were revoked."""
 
-    final = (
-        "việc cấp, thu hồi khóa đọc số liệu không tuyên bố ghi nhầm; hãy thu hồi hoặc cấp khóa khác"
-    )
+    final = "việc cấp, thu hồi khóa không tuyên bố ghi nhầm; hãy thu hồi hoặc cấp khóa khác"
 
     revoked: frozenset[int] = frozenset()
 
@@ -112,7 +124,7 @@ class ReadingPasses(State, kind="reading-pass", key=("number",), called="các kh
         """Revoke a pass."""
         if number in self.revoked or number > len(self.issued):
             raise Refused(f"khóa số {number} không có hoặc đã thu hồi", field="pass_number")
-        return PassRevoked(number=number)
+        return PassRevoked(number=number, acting=self.issued[number - 1].facts.acting)
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Return the passes after one more event."""

@@ -4,6 +4,7 @@ Migrate, rebuild, erasure, init, appoint-admin, start, serve, token.
 """
 
 import sys
+from contextlib import suppress
 from datetime import datetime
 from shlex import quote
 from typing import Annotated
@@ -18,7 +19,7 @@ from ledger.cli.writing import role
 from ledger.demo.seeding import share_loaded
 from ledger.journal.erasure import reapply
 from ledger.kernel.values import DocumentRef
-from ledger.ledger import Ledger
+from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.office.desk.local_accounts import LOCAL
 from ledger.office.season_files import init
 from ledger.office.season_files.founding import appoint_administrator
@@ -39,6 +40,7 @@ from ledger.operations.first_start.address import forget_used, new_address
 from ledger.projections.rebuilding import Progress
 from ledger.projections.shipped import PROJECTIONS
 from ledger.proofs.signing.keys import origin_of
+from ledger.questions.organising.accounts import started_by_page
 from ledger.settings import FIRST_START, Settings, office_data_directory
 
 erasure = typer.Typer(help="Lệnh xóa theo luật.", no_args_is_help=True)
@@ -277,9 +279,20 @@ def token_command(
     ] = None,
 ) -> None:
     """In một thẻ truy cập của bản trình diễn cho một người."""
-    from api.main import demo_token  # noqa: PLC0415 — only this command needs the web
+    from api.main import DEMO_ONLY, demo_token  # noqa: PLC0415 — only this needs the web
 
     settings = Settings()
     refuse_many(settings)
-    for holder in (person, *(others or ())):
-        say(demo_token(settings, holder))
+    tokens = [demo_token(settings, holder) for holder in (person, *(others or ()))]
+    started = is_own = False
+    if not settings.demo:
+        started = (settings.data / FIRST_START).exists()
+        # A token can be made before there is a ledger.
+        with suppress(CannotRun, *DATABASE_AWAY), configured(settings) as ledger:
+            started = started or started_by_page(ledger)
+            is_own = demo.seed_state(ledger) not in {"EMPTY", "BEGUN", "TOLD"}
+    if started:
+        raise CannotRun(DEMO_ONLY)
+    if is_own:  # `thidua serve` on this machine takes the token, `thidua start` does not
+        say(DEMO_ONLY, err=True)
+    say("\n".join(tokens))

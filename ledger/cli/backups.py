@@ -288,8 +288,8 @@ def _say_restored(done: RestoreResult, position: int, made_at: str) -> None:
         )
     if done.passes_in_doubt:
         say(
-            "khóa đọc số liệu bị thu hồi sau lúc sao lưu nay lại dùng được; trước khi mở dịch vụ, "
-            "hãy xem «thidua reading-pass list» và thu hồi lại"
+            "khóa đọc số liệu, khóa ghi sổ bị thu hồi hoặc mất vai trò sau lúc sao lưu nay lại "
+            "dùng được; trước khi mở dịch vụ, hãy xem «thidua reading-pass list» và thu hồi lại"
         )
     if done.kept_log:
         say("nhật ký có sẵn trong thư mục dữ liệu được giữ nguyên, không thay bằng bản sao lưu")

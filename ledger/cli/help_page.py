@@ -23,7 +23,7 @@ GROUPS = {
     ),
     "Người vận hành": (
         "init account person role backup restore reopen migrate rebuild keys log witness signer"
-        " reading-pass reports erasure ledgers"
+        " reading-pass acting-pass reports erasure ledgers"
     ),
     "Người lập trình": "act feed token",
 }

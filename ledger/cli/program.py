@@ -35,7 +35,7 @@ _MODULES = {
     "writing": "act season role",
     "regulations": "regulation",
     "accounts": "person account",
-    "reading_passes": "reading-pass",
+    "reading_passes": "reading-pass acting-pass",
     "ledgers": "ledgers",
     "reports": "reports",
     "backups": "backup restore reopen",

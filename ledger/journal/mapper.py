@@ -14,7 +14,7 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from ledger.journal.canonical import canonical, canonical_event
-from ledger.kernel.actors import Actor, Role
+from ledger.kernel.actors import Actor, Role, pass_correlation
 from ledger.kernel.events import TOPICS, AnyRecorded, Event, InPlace, Recorded
 from ledger.kernel.values import DocumentRef
 from ledger.proofs.merkle.reading import base64_of
@@ -53,7 +53,7 @@ class Mandate:
     on: date
     on_behalf_of: str | None = None
     command: str | None = None
-    correlation: str | None = None
+    correlation: str | None = field(default_factory=pass_correlation)
     causation: int | None = None
     regulation: str | None = None
     dated: bool | None = None

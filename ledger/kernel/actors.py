@@ -1,8 +1,9 @@
 """Actors: in which role of which body a person acts. A person is a code without a name here."""
 
 from collections.abc import Mapping
+from contextvars import ContextVar
 from enum import StrEnum
-from typing import Annotated, Any
+from typing import Annotated, Any, NamedTuple
 
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called, CodeOf
@@ -85,6 +86,22 @@ class Actor(Value):
         CodeOf("unit", "body", "council"),
     ]
     role: Annotated[Role, Called("Vai trò", "Vai trò mà người này giữ ở nơi đó.", "STANDING_BODY")]
+
+
+class ActingPass(NamedTuple):
+    """An acting pass (khóa ghi sổ): its number, and as whom it acts."""
+
+    number: int
+    actor: Actor
+
+
+PASS_IN_USE: ContextVar[ActingPass | None] = ContextVar("pass in use", default=None)
+"""The acting pass that the current request came with (ADR 48)."""
+
+
+def pass_correlation() -> str | None:
+    """Return the correlation id of events that are recorded with the pass in use, if any."""
+    return f"pass/{used.number}" if (used := PASS_IN_USE.get()) else None
 
 
 def must_not_be_the_citys(code: str, *, under: str | None = None) -> None:

@@ -41,6 +41,8 @@ RECORDING = {
     "log begin": ("log", "begin", *ADMIN),
     "person link": ("person", "link", "p-pho", "pho@don-vi.vn", *ADMIN, "--issuer", "https://x"),
     "person unlink": ("person", "unlink", "p-pho", *ADMIN),
+    "acting-pass issue": ("acting-pass", "issue", "Văn thư", *ADMIN),
+    "acting-pass revoke": ("acting-pass", "revoke", "1", *ADMIN),
     "reading-pass issue": ("reading-pass", "issue", "Excel", *ADMIN),
     "reading-pass revoke": ("reading-pass", "revoke", "1", *ADMIN),
     "regulation issue": ("regulation", "issue", EXAMPLE, *ADMIN, "--document", "05/QĐ"),
@@ -78,7 +80,7 @@ NOTHING_RECORDED = {
     *READING, "assess", "awards", "backup", "calendar", "check", "compare-criteria", "complaint", "consistency",
     "dispute", "double-effect", "eligibility", "erasure reapply", "feed", "findings",
     "hearing-file", "keys new", "keys prepare", "keys show", "leadership", "lineage", "log rebuild", "log run",
-    "log move-here", "log status", "migrate", "outcomes", "person list", "reading-pass list", "rebuild", "reopen", "reprimands", "restore", "season sample", "signals", "signatures", "signer", "standings",
+    "log move-here", "log status", "migrate", "outcomes", "person list", "acting-pass list", "reading-pass list", "rebuild", "reopen", "reprimands", "restore", "season sample", "signals", "signatures", "signer", "standings",
     "token", "verify", "what-if", "witness", "year", "reports admit", "reports reader", "reports run",
     "ledgers reports", "ledgers witness", "log release-witness", "reports dismiss",
 }  # fmt: skip

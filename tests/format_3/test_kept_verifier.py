@@ -3,10 +3,13 @@
 import lzma
 import subprocess
 import sys
+from contextvars import copy_context
 from pathlib import Path
 
 from ledger.audit.evidence.bundle import bundle
-from tests.acts.conftest import COUNCIL, INSPECTOR, PAPER, STANDING, A
+from ledger.kernel.actors import PASS_IN_USE, ActingPass
+from ledger.office.reading_passes.secret import issue_acting
+from tests.acts.conftest import COUNCIL, INSPECTOR, PAPER, STANDING, A, member
 from tests.acts.test_corrections import as_administrator_too, first_of, take_back
 from tests.acts.test_evidence_bundles import ACT, MAKE, log, scored  # noqa: F401 — a fixture
 from tests.office.desk.conftest import office, stand  # noqa: F401 — fixtures
@@ -37,6 +40,15 @@ def test_it_accepts_a_ballot_by_two_thirds_without_a_quorum(office, log, tmp_pat
     ).events  # fmt: skip
     assert (voted.facts.needed, voted.facts.met, voted.facts.short_of) == (10, True, (2, 3))
     is_accepted(ward, log, tmp_path, ward.put(MAKE, INSPECTOR, **ACT | ward.of(A)).position)
+
+
+def test_it_accepts_what_was_recorded_with_an_acting_pass(office, log, tmp_path):  # noqa: F811
+    issue_acting(office.stand.ledger, "Máy", by=member(A))
+    request = copy_context()
+    request.run(PASS_IN_USE.set, ActingPass(1, member(A)))
+    request.run(office.submitted, A)
+    assert office.card(A).past[-1].correlation == "pass/1"
+    is_accepted(office, log, tmp_path, office.put(MAKE, INSPECTOR, unit=A, **ACT).position)
 
 
 def is_accepted(office, log, tmp_path, made):  # noqa: F811

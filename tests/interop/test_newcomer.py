@@ -196,10 +196,11 @@ def test_a_generated_client_has_every_operation_and_asks_and_records(demo, run, 
         "import gc; gc.set_threshold(200_000); from openapi_python_client.cli import app; app()",
         "generate",
         "--path=openapi.json",
-        "--meta=none",
-        "--output-path=made",
+        "--meta=setup",
         "--config=config.yml",
     )
+    offline = ("--no-index", "--no-deps", "--no-build-isolation", "--no-compile")
+    run(sys.executable, "-m", "pip", "install", *offline, "--target=.", "./thidua-client")
     program = Path(__file__).with_name("generated_client.py.txt").read_text("utf-8")
     clerk = demo_issuer(demo.data, "thidua-ledger").issue("p-noi-vu")
     done = json.loads(

@@ -1,12 +1,15 @@
-"""The administrator's page on reading passes: those in use, a new one, and revoking."""
+"""The pages on passes: the administrator's of all, and each person's of those that act as them."""
 
+import re
+from collections.abc import Callable
+from functools import partial
 from typing import Annotated
 
 from fastapi import Form
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, page_router
+from api.asking import ROLE_OF_BODY, Asked, By, acting, page_router
 from api.bodies import Route
 from api.desk.forms.sent import SentForm, read_as
 from api.desk.hats import Hat, Worn
@@ -15,50 +18,86 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.administering.report_sharing import shares_reports
 from ledger.acts.submitting import put
 from ledger.aggregates.reading_pass import LastDay, PassName, PassNumber
-from ledger.kernel.refusals import Refused
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.values import Value, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.fields import drawn
 from ledger.office.desk.filled import names_of_faults
 from ledger.office.desk.form_fields import Filled
-from ledger.office.reading_passes.overview import listed
-from ledger.office.reading_passes.secret import USUAL_LIFE, NewPass, issue
+from ledger.office.reading_passes.overview import listed, own_passes, revoke_own
+from ledger.office.reading_passes.secret import USUAL_LIFE, NewPass, issue, issue_acting
 from ledger.questions.organising.directory import names_now
+from ledger.questions.organising.present_roles import at_work
 
-router = page_router("/desk/{hat}/reading-passes", Route)
+router = page_router(route_class=Route)
+_ALL, _OWN = "/desk/{hat}/reading-passes", "/acting-passes"
 
 
 class WantedPass(Value):
-    """What an administrator types for a new pass."""
+    """What is typed for a new pass."""
 
     name: PassName
     until: LastDay
 
 
-@router.get("")
+@router.get(_ALL)
 def show(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the passes, and the form for another."""
     return _page(request, ledger, hat)
 
 
-@router.post("")
+@router.post(_ALL)
 def make(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
     """Issue a pass and show its secret, once. Sent again, the form is refused for its name."""
-    filled = Filled(sent.typed)
+    return _issued(request, ledger, hat, Filled(sent.typed), partial(issue, by=hat.actor))
+
+
+@router.get(_OWN)
+def show_own(request: Request, ledger: Asked) -> Response:
+    """Return the passes that act as the caller, and the form for another."""
+    return _page(request, ledger, None)
+
+
+@router.post(_OWN)
+def make_own(request: Request, ledger: Asked, caller: By, sent: SentForm) -> Response:
+    """Issue an acting pass. A short-lived access token cannot be traded for one."""
+    role = dict(sent.typed).get("role", "")
+    if not caller.by_session or not re.fullmatch(ROLE_OF_BODY, role):
+        raise NotAllowed("hãy đăng nhập trên trang web và chọn một vai trò để cấp khóa")
+    issuer = partial(issue_acting, by=acting(caller, role), on_trial=caller.chosen)
+    return _issued(request, ledger, None, Filled(sent.typed), issuer, role)
+
+
+@router.post(_OWN + "/revocations")
+def end_own(ledger: Asked, caller: By, number: Annotated[PassNumber, Form()]) -> Response:
+    """Revoke one of the caller's passes."""
+    revoke_own(ledger, number, caller.person)
+    return RedirectResponse(f"{_OWN}?revoked={number}", 303)
+
+
+def _issued(
+    request: Request,
+    ledger: Ledger,
+    hat: Hat | None,
+    filled: Filled,
+    issuer: Callable[..., NewPass],
+    role: str = "",
+) -> Response:
     wanted, filled.faults = read_as(WantedPass, filled)
     if wanted is None:
-        return _page(request, ledger, hat, filled)
+        return _page(request, ledger, hat, filled, role=role)
     try:
-        new = issue(ledger, wanted.name, wanted.until, by=hat.actor)
+        new = issuer(ledger, wanted.name, wanted.until)
     except Refused as refused:
         filled.faults = names_of_faults(((f.path, f.says) for f in refused.errors), filled)
         if not filled.faults.keys() <= WantedPass.model_fields.keys():
             raise
-        return _page(request, ledger, hat, filled)
-    return _page(request, ledger, hat, new=new)
+        return _page(request, ledger, hat, filled, role=role)
+    return _page(request, ledger, hat, new=new, role=role)
 
 
-@router.post("/revocations")
+@router.post(_ALL + "/revocations")
 def revoke(ledger: Asked, hat: Worn, number: Annotated[PassNumber, Form()]) -> Response:
     """Revoke a pass; one that is revoked already stays so."""
     if not any(row.number == number and row.revoked_at for row in listed(ledger, by=hat.actor)):
@@ -70,20 +109,26 @@ def revoke(ledger: Asked, hat: Worn, number: Annotated[PassNumber, Form()]) -> R
 def _page(
     request: Request,
     ledger: Ledger,
-    hat: Hat,
+    hat: Hat | None,
     filled: Filled | None = None,
     new: NewPass | None = None,
+    role: str = "",
 ) -> Response:
-    rows = listed(ledger, by=hat.actor)
+    person = request.state.caller.person
+    rows = listed(ledger, by=hat.actor) if hat else own_passes(ledger, person)
+    held = at_work(ledger, person, ledger.today()).roles
     filled = filled or Filled([("until", viet_day(ledger.today() + USUAL_LIFE))])
-    at_first = request.app.state.shares_at_first
+    at_first = request.app.state.shares_at_first if hat else None
     revoked = request.query_params.get("revoked")
     return render(
         request,
         "desk/reading_passes.html",
-        Page("Khóa đọc số liệu"),
+        Page("Khóa đọc số liệu" if hat else "Khóa ghi sổ"),
         status=422 if filled.faults else 200,
         hat=hat,
+        own_address=hat.link("/reading-passes") if hat else _OWN,
+        offered={f"{r.body}:{r.role.value}": r.viet for r in held if r.role is not Role.ADMIN},
+        acting_as=role,
         names=names_now(ledger),
         rows=rows,
         revoked=next((row for row in rows if row.revoked_at and str(row.number) == revoked), None),

@@ -13,6 +13,8 @@ from ledger.aggregates.reading_pass import (
 from ledger.journal.journal import Receipt
 from ledger.ledger import Ledger
 
+NAME_TAKEN = "đã có khóa đang dùng mang tên này; hãy đặt tên khác, hoặc thu hồi khóa đó trước"
+
 
 def passes_of(ledger: Ledger) -> ReadingPasses:
     """Return all passes as they are now, with their names."""
@@ -30,8 +32,8 @@ def issue(desk: Desk, *, name: PassName, until: LastDay, pass_sha256: PassHash) 
     """Issue a pass whose secret only the author knows; the ledger gets its SHA-256."""
     today, known = desk.ledger.today(), passes_of(desk.ledger)
     desk.faults.check(  # not in the decision, which does not see erasable fields
-        all(name != other.facts.name for other in known.valid(today)),
-        "đã có khóa đang dùng mang tên này; hãy đặt tên khác, hoặc thu hồi khóa đó trước",
+        all(name != other.facts.name for other in known.valid(today) if not other.facts.acting),
+        NAME_TAKEN,
         field="name",
     )
     return desk.decide(

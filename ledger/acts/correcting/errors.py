@@ -62,7 +62,7 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Position
 from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
-from ledger.questions.organising.directory import roles_of
+from ledger.questions.organising.directory import usable_roles
 from ledger.rulebook.steps import stages_under
 
 LOCKED = frozenset({CardStage.AGREED, CardStage.VERIFIED, CardStage.CLOSED})
@@ -237,7 +237,7 @@ def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str
         says = f"chưa khôi phục được «{of.events[position].facts.words()}»: {cause.why}"
         desk.faults.check(False, says, field="position")  # noqa: FBT003
     desk.faults.refuse()
-    held = roles_of(ledger, by.person).held(on)
+    held = usable_roles(ledger, by.person, on)
     place = next((one.body for one in held if one.role is Role.ADMIN), None)
     admin = Actor(person=by.person, body=place, role=Role.ADMIN) if place else by
     authors, fell_along = {}, _fell_with_own(ledger, by, of)

@@ -1,4 +1,4 @@
-"""The secret of a reading pass: made here, shown once, and recognised by its hash."""
+"""The secret of a pass: made here, shown once, and recognised by its hash."""
 
 import re
 import secrets
@@ -6,13 +6,18 @@ from datetime import date, timedelta
 from hashlib import sha256
 from typing import NamedTuple
 
-from ledger.acts.act import ACTIONS
-from ledger.acts.administering.reading_passes import passes_of
+from ledger.acts.act import ACTIONS, Desk
+from ledger.acts.administering.reading_passes import NAME_TAKEN, passes_of
+from ledger.acts.scope import Scope
 from ledger.acts.submitting import put
-from ledger.aggregates.reading_pass import STREAM, PassIssued
+from ledger.aggregates.reading_pass import STREAM, PassIssued, ReadingPasses
+from ledger.journal.journal import Mandate
 from ledger.journal.server.replication import UNCONFIRMED
-from ledger.kernel.actors import Actor
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import Recorded
+from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.ledger import Ledger
+from ledger.office.reading_passes.tenure import has_lapsed, held_since
 
 PREFIX = "thidua_"
 """Begins every secret. It tells a pass from an access token, and lets scanners find a lost one."""
@@ -45,21 +50,64 @@ def issue(ledger: Ledger, name: str, until: date | None = None, *, by: Actor) ->
     return NewPass(recorded.facts, secret)
 
 
+def issue_acting(
+    ledger: Ledger,
+    name: str,
+    until: date | None = None,
+    *,
+    by: Actor,
+    by_operator: bool = False,
+    on_trial: bool = False,
+) -> NewPass:
+    """Issue a pass that acts as `by`. It is not in the table of acts, so `/v1` has no route to it.
+
+    `on_trial`: the person was chosen without credentials. NotAllowed: the role is the
+    administrator's, or not held today. Refused: the name is in use, or the day is out of range.
+    """
+    today, secret = ledger.today(), PREFIX + secrets.token_hex(32)
+    if by.role is Role.ADMIN:
+        raise NotAllowed("không cấp khóa ghi sổ cho vai trò quản trị")
+    if not held_since(ledger, by, today, ledger.journal.head()[0]):
+        raise NotAllowed(f"hôm nay người này không giữ vai trò {by.role.viet} của {by.body}")
+    known = passes_of(ledger)
+    own = [r.facts.name for r in known.valid(today) if r.by == by and not has_lapsed(ledger, r)]
+    flags = {"acting": True, "by_operator": by_operator or None, "on_trial": on_trial or None}
+
+    def decide(passes: ReadingPasses) -> PassIssued:
+        new = passes.issue(_hash(secret), name=name, until=until or today + USUAL_LIFE, today=today)
+        if new.name in own:
+            raise Refused(NAME_TAKEN, field="name")
+        return new.model_copy(update=flags)
+
+    desk = Desk(ledger, Mandate(by=by, on=today), Scope())
+    receipt = desk.decide(ReadingPasses, STREAM, decide, relies_on={STREAM: known.version})
+    return NewPass(receipt.events[0].facts, secret)
+
+
 def admit(ledger: Ledger, secret: str) -> int | None:
-    """Return the number of the valid pass that has this secret, and note its use; else None."""
+    """Return the number of the valid reading pass with this secret, and note its use; else None."""
+    issued = admitted(ledger, secret, reading=True, acting=False)
+    return issued.facts.number if issued else None
+
+
+def admitted(
+    ledger: Ledger, secret: str, *, reading: bool, acting: bool
+) -> Recorded[PassIssued] | None:
+    """Return the valid pass with this secret, if its kind is accepted, and note its use."""
     if not _SECRET.fullmatch(secret):
         return None
     today = ledger.today()
     valid = ledger.kept.answer(
-        {STREAM},
+        {STREAM, "erasure"},
         ("valid passes", today),
-        lambda: {r.facts.pass_sha256: r.facts.number for r in passes_of(ledger).valid(today)},
+        lambda: {r.facts.pass_sha256: r for r in passes_of(ledger).valid(today)},
     )
-    number = valid.get(_hash(secret))
-    if number is not None:
-        with ledger.glancing() as connection:
-            connection.execute(_USED, {"number": number})
-    return number
+    issued = valid.get(_hash(secret))
+    if not issued or not (acting if issued.facts.acting else reading) or has_lapsed(ledger, issued):
+        return None
+    with ledger.glancing() as connection:
+        connection.execute(_USED, {"number": issued.facts.number})
+    return issued
 
 
 def _hash(secret: str) -> str:

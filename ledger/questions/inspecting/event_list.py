@@ -82,7 +82,7 @@ KINDS: dict[str, str] = {
     "erasure": "lệnh xóa theo luật",
     "name-register": "sổ tên",
     "calendar-feed": "địa chỉ lịch nghĩa vụ",
-    "reading-pass": "khóa đọc số liệu",
+    "reading-pass": "khóa của chương trình",
     "report-sharing": "gửi số liệu sang kho báo cáo chung",
 }
 name_codes(Kind, KINDS)

@@ -11,11 +11,11 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.meeting.terms import member_called
-from ledger.aggregates.role_binding import ALSO_OF_UNITS, RoleBinding
+from ledger.aggregates.role_binding import ALSO_OF_UNITS, LEADS, Held, RoleBinding
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
-from ledger.kernel.actors import CITY, Actor, Role
+from ledger.kernel.actors import CITY, PASS_IN_USE, Actor, Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value, viet_day
 from ledger.ledger import Ledger
@@ -422,6 +422,15 @@ def roles_of(ledger: Ledger, person: str) -> RoleBinding:
     """Return every role that a person was ever given."""
     key = RoleBinding.stream_id(person)
     return ledger.kept.answer({"role"}, key, lambda: ledger.state(RoleBinding, person))
+
+
+def usable_roles(ledger: Ledger, person: str, on: date) -> tuple[Held, ...]:
+    """Return the roles that count for the caller: with an acting pass, only the pass's own."""
+    roles = roles_of(ledger, person).held(on)
+    if (used := PASS_IN_USE.get()) is None:
+        return roles
+    own = Held(used.actor.body, Role.MEMBER if used.actor.role in LEADS else used.actor.role)
+    return (own,) if own in roles else ()
 
 
 def councils_served(

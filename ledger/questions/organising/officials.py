@@ -10,7 +10,7 @@ from ledger.journal.names import persons_in_conduct
 from ledger.kernel.actors import Role
 from ledger.kernel.values import on_one_line
 from ledger.ledger import Ledger
-from ledger.questions.organising.directory import names_now, people, roles_of
+from ledger.questions.organising.directory import names_now, people, roles_of, usable_roles
 from ledger.questions.organising.persons import seer
 from ledger.questions.plain_words import role_at
 
@@ -53,7 +53,7 @@ def official_called(ledger: Ledger, person: str, reader: str) -> str:
     if stored is None:
         return _by_role(ledger).get(person, "")
     today = ledger.today()
-    own = roles_of(ledger, reader).held(today)
+    own = usable_roles(ledger, reader, today)
     places = [binding.what.body for binding in roles_of(ledger, person).bindings]
     near = any(held.role is Role.ADMIN or held.body in places for held in own)
     near = person == reader or (near and person not in _in_conduct(ledger))

@@ -14,7 +14,7 @@ from ledger.aggregates.season import Season
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
-from ledger.questions.organising.directory import roles_of, standing_bodies
+from ledger.questions.organising.directory import standing_bodies, usable_roles
 
 
 @dataclass(frozen=True)
@@ -35,7 +35,7 @@ NOBODY = Seer()
 
 def seer(ledger: Ledger, person: str, on: date) -> Seer:
     """Return what a person may see by the roles bound to them that day."""
-    roles = roles_of(ledger, person).held(on)
+    roles = usable_roles(ledger, person, on)
     councils = {held.body for held in roles if held.role is Role.COUNCIL}
     if any(held.role is Role.STANDING_BODY for held in roles):
         standing = standing_bodies(ledger, on).items()

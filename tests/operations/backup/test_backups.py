@@ -16,7 +16,7 @@ from ledger.journal.server import logins, roles
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import Refused
 from ledger.office.desk.local_accounts import accept, signed_in
-from ledger.office.reading_passes.secret import admit
+from ledger.office.reading_passes.secret import admit, admitted
 from ledger.operations import bootstrap
 from tests.opening import open_ledger
 from tests.operations.backup.conftest import answer
@@ -96,12 +96,15 @@ def test_a_reading_pass_survives_a_restore_which_warns_of_lost_revocations(
 ):
     admin, file = ("--as", "p-quan-tri:PNV:ADMIN"), tmp_path / "so.backup"
     secret = thidua(stored, "reading-pass", "issue", "Excel", *admin)[1].splitlines()[-1]
+    said = thidua(stored, "acting-pass", "issue", "Văn thư", "--as", "p-van-phong:VP:OFFICE")[1]
+    acting = said.splitlines()[-1]
     assert thidua(stored, "backup", file)[0] == 0
     place = elsewhere(stored)
     status, said, complained = thidua(place, "restore", file)
     assert (status, "thidua reading-pass list" in said) == (0, True), complained
     with closing(bootstrap.open_ledger(place.owner, None, pool=1)) as ledger:
         assert admit(ledger, secret) == 1
+        assert admitted(ledger, acting, reading=False, acting=True).by.person == "p-van-phong"
 
 
 def test_people_sign_in_to_a_restored_ledger_as_before(stored, elsewhere, thidua, tmp_path):

@@ -125,7 +125,10 @@ def session(twin, by=CLERK):
 
 def credentials(twin):
     token = DemoIssuer(KEY, twin.settings.audience).issue("an")
-    bearers = ({"Authorization": f"Bearer {secret}"} for secret in (token, twin.reading_pass))
+    bearers = (
+        {"Authorization": f"Bearer {secret}"}
+        for secret in (token, twin.reading_pass, twin.acting_pass)
+    )
     return [session(twin), *bearers]
 
 

@@ -16,7 +16,7 @@ from ledger.office.case_files.cases import open_case
 from ledger.office.desk import forms, letters, local_accounts, sessions
 from ledger.office.desk.office_files import keep_file
 from ledger.office.filling.inbox import drop_files, waiting_files
-from ledger.office.reading_passes.secret import issue
+from ledger.office.reading_passes.secret import issue, issue_acting
 from ledger.operations.bootstrap import addresses, keyring, open_log
 from ledger.operations.bootstrap.opening import configured, today
 from ledger.projections.papers import paper_code
@@ -56,6 +56,7 @@ class Twin(Federation):
         self.sessions = {by: sessions.begin(ledger, by.person, self.name) for by in READERS}
         ledger.today = today  # the service that is asked for the pass has the real calendar
         self.reading_pass = issue(ledger, self.name, by=ADMIN).secret
+        self.acting_pass = issue_acting(ledger, self.name, by=CLERK).secret
         self.put("account.link", ADMIN, person=CLERK.person, identity_issuer=ISSUER, account="an")
         self.own = self._secrets() | self._ids()
         with addresses(settings) as where:
