@@ -27,6 +27,7 @@ from bench import (
     matters,
     memory,
     office,
+    own_files,
     proofs,
     questions,
     readers,
@@ -155,6 +156,11 @@ PARTS = (
     Part(
         summary_check.NAMES,
         lambda _on, plan, rng, _wanted: summary_check.figures(plan.rounds, rng),
+        on_history=False,
+    ),
+    Part(
+        own_files.NAMES,
+        lambda on, plan, _rng, _wanted: own_files.figures(on, plan.rounds),
         on_history=False,
     ),
     Part(

@@ -100,7 +100,7 @@ def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded wi
     body: BaseModel,
     *,
     by: Actor,
-    command: str,
+    command: str | None,
     marks: Sequence[str],
     beside: Sequence[Write] = (),
     along: Sequence[Act[Any]] = (),

@@ -12,10 +12,11 @@ from typing import Annotated
 import typer
 
 from ledger import demo
+from ledger.aggregates.body import BodyKind
 from ledger.aggregates.council import Level
 from ledger.cli.console import say
 from ledger.cli.opening import day, recording
-from ledger.cli.writing import role
+from ledger.cli.writing import name_and_value, role
 from ledger.demo.seeding import share_loaded
 from ledger.journal.erasure import reapply
 from ledger.kernel.values import DocumentRef
@@ -132,9 +133,17 @@ def init_command(
     body_name: Annotated[
         str, typer.Option(help="Tên cơ quan thường trực.")
     ] = "Thường trực Hội đồng Thi đua - Khen thưởng",
+    clerk: Annotated[bool, typer.Option("--clerk", help="Người đó làm cả Thường trực.")] = False,
+    others: Annotated[
+        list[str] | None,
+        typer.Option("--body", metavar="LOẠI=TÊN", help="Cơ quan khác, như OFFICE=Văn phòng."),
+    ] = None,
 ) -> None:
     """Mở sổ cái trống: hội đồng, cơ quan thường trực và người quản trị đầu tiên."""
     person, body = _person_of_body(who)
+    bodies = dict(map(name_and_value, others or ()))
+    if len(bodies.keys() & {*BodyKind}) != len(others or ()):
+        raise typer.BadParameter(f"--body nhận mỗi loại một lần: {', '.join(BodyKind)}")
     with recording(as_owner=True) as ledger:
         receipt = init(
             ledger,
@@ -145,6 +154,8 @@ def init_command(
             body_name=body_name,
             level=level,
             from_day=day(from_day),
+            is_clerk=clerk,
+            bodies=bodies,
         )
     done = "sổ cái đã mở từ trước" if receipt.again else "đã mở sổ cái"
     say(f"{done}: {len(receipt.events)} sự kiện; {person} là quản trị của {body}")

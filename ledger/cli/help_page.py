@@ -19,7 +19,8 @@ GROUPS = {
     ),
     "Thanh tra, người ngoài: kiểm chứng": "verify signatures bundle policy proof consistency",
     "Cơ quan: quy định, bảng tính, văn bản": (
-        "regulation assess season self-score-form results paper meeting-papers calendar-address"
+        "regulation assess season record self-score-form results paper meeting-papers"
+        " calendar-address"
     ),
     "Người vận hành": (
         "init account person role backup restore reopen migrate rebuild keys log witness signer"

@@ -33,6 +33,7 @@ _MODULES = {
     "documents": "paper meeting-papers",
     "administration": "migrate rebuild init start serve token erasure role",  # it adds to `role`
     "writing": "act season role",
+    "recording_files": "record",
     "regulations": "regulation",
     "accounts": "person account",
     "reading_passes": "reading-pass acting-pass",

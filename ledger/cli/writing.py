@@ -3,16 +3,18 @@
 Each names a person and a role with `--as`, and the policy of rights applies.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from json import dumps
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
 import typer
+from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import refused_besides
+from ledger.acts.rehearsal import record_as_seen, rehearse
 from ledger.acts.submitting import put
 from ledger.cli.console import (
     complain,
@@ -30,7 +32,9 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.json_input import FaultyInput, InputEntry, PartlyRead, judged, lines_of
 from ledger.kernel.refusals import LedgerError
+from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
+from ledger.office.desk.paper_files import FILE_BYTES, SentFile
 from ledger.office.desk.papers import with_outdated
 from ledger.office.season_files import season_load
 from ledger.office.season_files.comparing import compare_summary
@@ -85,11 +89,15 @@ def act_command(
     command: Annotated[
         str | None, typer.Option("--key", help="Mã lệnh; lặp lại cùng mã thì không ghi hai lần.")
     ] = None,
+    attach: Annotated[
+        list[str] | None,
+        typer.Option(metavar="MỤC=TỆP", help="Kèm tệp cho một văn bản, như document=qd.pdf."),
+    ] = None,
 ) -> None:
     """Làm một việc trong bảng việc: cùng nội dung, cùng quyền như API."""
     if name not in ACTIONS:
         raise typer.BadParameter(f"không có việc {name}; có: {', '.join(sorted(ACTIONS))}")
-    path = dict(_pair(given) for given in where or [])
+    path = dict(name_and_value(given) for given in where or [])
     if missing := [p for p in ACTIONS[name].parameters if p not in path]:
         raise typer.BadParameter(f"thiếu --in {missing[0]}=…")
     text = text_of(file)
@@ -100,12 +108,44 @@ def act_command(
         if isinstance(faulty, PartlyRead):
             _say_refused_besides(name, path, faulty, text, who)
         raise typer.Exit(2) from None
+    papers = [paper_file(Path(to), field) for field, to in map(name_and_value, attach or ())]
+    for paper in papers:
+        body = _with_file(body, paper.field.split("."), paper)
     with recording() as ledger:
+        by = actor(who, ledger)
         try:
-            receipt = put(ledger, name, path, body, by=actor(who, ledger), command=command)
+            if papers and not (command and ledger.journal.of_command(by.person, command)):
+                storing = ledger.expecting(paper.sha256 for paper in papers)
+                marks = rehearse(storing, name, path, body, by=by).marks
+                receipt = record_as_seen(
+                    storing, name, path, body, by=by, command=command, marks=marks,
+                    beside=[paper.storing for paper in papers],
+                )  # fmt: skip
+            else:
+                receipt = put(ledger, name, path, body, by=by, command=command)
         except LedgerError as answer:
             raise _at_lines(answer, name, text) from None
-        _say_receipt(with_outdated(ledger, body, receipt))
+        say_receipt(with_outdated(ledger, body, receipt))
+
+
+def paper_file(path: Path, field: str = "") -> SentFile:
+    """Return a file to attach. BadParameter: the ledger does not store such a file."""
+    paper = SentFile(field, path.name, content_of(path, FILE_BYTES + 1))
+    if paper.fault:
+        raise typer.BadParameter(paper.fault)
+    return paper
+
+
+def _with_file(part: object, steps: Sequence[str], paper: SentFile) -> Any:  # noqa: ANN401 — any part
+    """Return a part of a body in which the document at a path names a file."""
+    match part, steps:
+        case DocumentRef(file=None) as document, []:
+            return DocumentRef(**document.model_dump(exclude_unset=True) | {"file": paper.sha256})
+        case BaseModel() as record, [name, *rest] if name in dict(record):
+            return record.model_copy(update={name: _with_file(dict(record)[name], rest, paper)})
+        case tuple(rows), [step, *rest] if step.isdecimal() and (n := int(step)) < len(rows):
+            return (*rows[:n], _with_file(rows[n], rest, paper), *rows[n + 1 :])
+    raise typer.BadParameter(f"mục «{paper.field}» không ghi văn bản nào, hoặc đã có tệp")
 
 
 def _say_refused_besides(
@@ -131,14 +171,16 @@ def _at_lines(answer: LedgerError, name: str, text: str) -> LedgerError:
     return answer
 
 
-def _pair(given: str) -> tuple[str, str]:
+def name_and_value(given: str) -> tuple[str, str]:
+    """Return both sides of an option such as `season=2024`."""
     name, sign, value = given.partition("=")
     if not sign:
         raise typer.BadParameter(f"«{given}» phải có dạng tên=giá trị")
     return name, value
 
 
-def _say_receipt(receipt: Receipt) -> None:
+def say_receipt(receipt: Receipt) -> None:
+    """Print the events of an act, and its notices."""
     if receipt.again:
         say("đã ghi từ trước:")
     for recorded in receipt.events:
@@ -164,7 +206,7 @@ def record_act(
 ) -> None:
     """Execute an act whose body has these fields, without those that are None, and print it."""
     body = ACTIONS[name].body(**{k: v for k, v in fields.items() if v is not None})
-    _say_receipt(put(ledger, name, path, body, by=by))
+    say_receipt(put(ledger, name, path, body, by=by))
 
 
 @season.command("load")

@@ -15,6 +15,7 @@ from functools import cached_property
 from inspect import unwrap
 from itertools import pairwise
 from typing import Any, NamedTuple
+from unicodedata import normalize
 
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import (
@@ -161,7 +162,7 @@ class RowReading(NamedTuple):
 
     def text(self, column: str) -> str:
         """Return a cell as people see it; empty if the file has no such column."""
-        written = words(cell_at(self, self.part.places.get(column)))
+        written = normalize("NFC", words(cell_at(self, self.part.places.get(column))))
         return written or self.part.stated.get(column, "")
 
     def said(self, column: str) -> str:

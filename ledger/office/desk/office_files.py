@@ -77,6 +77,12 @@ class OfficeFile:
         return Form(self.id, self.by, act, {BESIDE_TABLE: self.id}, (), 0, self.sent, None)
 
 
+def known_meanings(ledger: Ledger, by: Actor, act: str) -> dict[str, str]:
+    """Return what an office has said that the headings in its files for an act mean."""
+    with ledger.glancing() as connection:
+        return dict(connection.execute(_KNOWN, (by.body, act)).fetchall())
+
+
 def keep_file(
     ledger: Ledger,
     *,
@@ -88,10 +94,9 @@ def keep_file(
     answers: Mapping[str, str] = {},
 ) -> str:
     """Store a file, with what its office said about such columns before; return its id."""
-    id_ = new_id()
+    id_, known = new_id(), known_meanings(ledger, by, act)
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
-        known = dict(connection.execute(_KNOWN, (by.body, act)).fetchall())
         where, meanings, said = (json.dumps(dict(one)) for one in (place, known, answers))
         given = (act, where, name, content, meanings, said)
         connection.execute(_KEEP, (id_, by.person, by.body, by.role.value, *given))

@@ -2,9 +2,12 @@
 
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Mapping
+from hashlib import sha256
 from pathlib import PurePath
 from typing import NamedTuple
 
+from ledger.journal.document_files import storing
+from ledger.journal.statements import Write
 from ledger.proofs.paper_signatures.report import from_header
 
 FILE_BYTES = 10 * 1024 * 1024
@@ -33,6 +36,16 @@ class SentFile(NamedTuple):
     field: str
     name: str
     body: bytes
+
+    @property
+    def sha256(self) -> str:
+        """Return the address by which a document names it."""
+        return sha256(self.body).hexdigest()
+
+    @property
+    def storing(self) -> Write:
+        """Return the statement that stores it in an act's transaction."""
+        return storing(self.body, self.kind)
 
     @property
     def kind(self) -> str:

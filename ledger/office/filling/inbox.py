@@ -132,8 +132,13 @@ def letters_cited(ledger: Ledger, form: Form) -> dict[str, OfficeFile]:
 
 def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
     """Return the waiting files, grouped by recording, in the order in which to record them."""
-    if not (files := _dropped(ledger, by)):
-        return []
+    return placed_files(ledger, by, files) if (files := _dropped(ledger, by)) else []
+
+
+def placed_files(
+    ledger: Ledger, by: Actor, files: Iterable[DroppedFile]
+) -> list[list[DroppedFile]]:
+    """Return files with their seasons and owners, grouped and ordered as `waiting_files` does."""
     choices, known = Choices(ledger, by, ACTIONS[MANY], {}), cache(partial(_Known, ledger))
     seasons = {code: ledger.state(Season, code) for code in choices.names("season")}
     years = {c: {day.year for day in (s.starts_on, s.ends_on) if day} for c, s in seasons.items()}

@@ -91,6 +91,7 @@ WHOLE_CLUSTER = "CHUNG"
 SCORERS = frozenset(SCORERS_NAMED)
 """The roles that may score a criterion; a body is named by its code."""
 
+_UNREAD = f"không đọc tệp này, {LOOK_AGAIN}; bảng khác ghi bằng «Ghi từ tệp» hoặc thidua record"
 _MISSING = "không có tệp này trong thư mục"
 _FROM = ("Từ ngày", "Ngày bắt đầu", "Từ")
 _TO = ("Đến ngày", "Đến hết ngày", "Ngày kết thúc", "Đến")
@@ -322,11 +323,13 @@ def _find_by_content(
         if isinstance(content, FileFault) and content.says == _MISSING
     }
     taken = {name for name, _ in found}
-    others = sorted(directory.iterdir()) if missing else []
     fitting: dict[str, list[tuple[str, bytes | FileFault]]] = {name: [] for name in missing}
     left_out = []
-    for path in others:
+    for path in sorted(directory.iterdir()):
         if not path.is_file() or path.name in taken or path.name.startswith((".", "~$")):
+            continue
+        if not missing:
+            left_out.append(f"{path.name}: {_UNREAD}")
             continue
         name, raw = _read(path)
         try:

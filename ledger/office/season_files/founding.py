@@ -4,12 +4,14 @@ These are a council, its standing body, the link between them, and the person wh
 further roles. If no such person can work any more, the owner appoints another.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
+from functools import partial
 from typing import Any
 
 from ledger.acts.act import Desk
+from ledger.acts.organising.new_codes import NewCodes
 from ledger.acts.organising.persons import ROLES
 from ledger.acts.policy import LEDGER_INIT, Scope
 from ledger.aggregates.body import Body, BodyKind
@@ -31,7 +33,7 @@ ALREADY = (
 )
 
 
-def init(
+def init(  # noqa: PLR0913 — the options of its command
     ledger: Ledger,
     *,
     person: str,
@@ -41,9 +43,12 @@ def init(
     body_name: str = "Thường trực Hội đồng Thi đua - Khen thưởng",
     level: Level = "DISTRICT",
     from_day: date | None = None,
+    is_clerk: bool = False,
+    bodies: Mapping[str, str] = {},
 ) -> Receipt:
     """Found the ledger: the council, its standing body, and that body's first ADMIN.
 
+    `is_clerk` gives that person the standing body's role too; `bodies` has further names by kind.
     `from_day` is the first day for all of them, today if omitted. NotAllowed: this is not the
     owner's connection. Refused: something is recorded already. In both cases nothing was recorded.
     """
@@ -52,7 +57,7 @@ def init(
             "lập sổ cái chỉ làm được qua kết nối của chủ cơ sở dữ liệu (DATABASE_URL), "
             "không qua kết nối của dịch vụ"
         )
-    if says := damage_typed(f"{council_name}\n{body_name}"):
+    if says := damage_typed("\n".join([council_name, body_name, *bodies.values()])):
         raise Refused(f"tên {says}")
     on = from_day or ledger.today()
     by = Actor(person=person, body=body, role=Role.ADMIN)
@@ -64,6 +69,8 @@ def init(
             "from_day": from_day.isoformat() if from_day else None,
             "level": level,
             **given,
+            **bodies,
+            **({"is_clerk": True} if is_clerk else {}),
         }
     )
     under = Mandate(by=by, on=on, command=LEDGER_INIT.act)
@@ -76,6 +83,7 @@ def init(
     if ledger.journal.head()[0]:
         raise Refused(ALREADY)
     plan = founding_plan(by, council, council_name, body_name, level, on)
+    plan_office(plan, ledger, by, council, bodies, on, is_clerk=is_clerk)
     return ledger.journal.record(first_acts(plan), under=under, content=content)
 
 
@@ -105,6 +113,29 @@ def founding_plan(
         on=on,
     )
     return plan
+
+
+def plan_office(
+    plan: Plan,
+    ledger: Ledger,
+    by: Actor,
+    council: str,
+    bodies: Mapping[str, str],
+    on: date,
+    *,
+    is_clerk: bool,
+) -> None:
+    """Plan the founder as clerk, and bodies by kind; all but the one above serve the council."""
+    if is_clerk:
+        role = partial(RoleBinding.grant, body=by.body, role=Role.STANDING_BODY, from_day=on)
+        plan.put(RoleBinding, RoleBinding.stream_id(by.person), role, on=on)
+    codes = NewCodes(ledger, (council, by.body))
+    for kind, name in bodies.items():
+        stream = Body.stream_id(codes.of(name))
+        register = partial(Body.register, name=name, kind=BodyKind(kind), from_day=on)
+        plan.put(Body, stream, register, on=on)
+        if kind != BodyKind.CITY:
+            plan.put(Body, stream, partial(Body.bind, council=council, from_day=on), on=on)
 
 
 def first_acts(plan: Plan) -> list[Act[Any]]:

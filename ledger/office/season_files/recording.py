@@ -157,7 +157,7 @@ def season_load(
     while season and (first := ledger.journal.first_answer(mandate, content)):
         begun = first.events[0]
         if command or begun.position not in voided(ledger.journal.history(begun.stream)):
-            return Loaded(season, first.events, again=True)
+            return Loaded(season, first.events, again=True, remarks=found.left_out)
         # That load was taken back, so this one is another command.
         mandate = replace(mandate, command=f"{SEASON_LOAD.act}.{begun.position}.{digest[:32]}")
     council = of_season["council"]

@@ -8,12 +8,11 @@ from datetime import date
 from functools import partial
 
 from ledger.acts.organising.names import REGISTER
-from ledger.acts.organising.new_codes import NewCodes, person_code
+from ledger.acts.organising.new_codes import person_code
 from ledger.aggregates.account import Accounts
-from ledger.aggregates.body import Body, BodyKind
+from ledger.aggregates.body import BodyKind
 from ledger.aggregates.council import Council
 from ledger.aggregates.name_register import NameRegister
-from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.journal import Mandate
 from ledger.journal.names import named
 from ledger.kernel.actors import Actor, Role
@@ -22,8 +21,7 @@ from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import local_accounts
 from ledger.office.enrolment.officials import checked_name
-from ledger.office.season_files.founding import first_acts, founding_plan
-from ledger.office.season_files.plan import Plan
+from ledger.office.season_files.founding import first_acts, founding_plan, plan_office
 from ledger.operations.first_start.usual_bodies import OfficeKind
 from ledger.questions.organising.accounts import STARTED, STREAM
 from ledger.tables.cells import typed_day
@@ -55,10 +53,7 @@ def found_office(ledger: Ledger, kind: OfficeKind, typed: Mapping[str, str]) -> 
     plan = founding_plan(by, COUNCIL, council, standing, kind.level, first)
     keeping = partial(Council.keep_ledger_from, kept_from=kept_from, first_day=today)
     plan.put(Council, Council.stream_id(COUNCIL), keeping, on=first)
-    if typed.get("standing"):
-        role = partial(RoleBinding.grant, body=STANDING, role=Role.STANDING_BODY, from_day=first)
-        plan.put(RoleBinding, RoleBinding.stream_id(person), role, on=first)
-    _plan_bodies(plan, names, NewCodes(ledger, (COUNCIL, STANDING)), first)
+    plan_office(plan, ledger, by, COUNCIL, names, first, is_clerk=bool(typed.get("standing")))
     naming = partial(NameRegister.name, person=person, known=False, erased=False)
     plan.put(NameRegister, REGISTER.format(council=COUNCIL), naming, on=today)
     plan.put(Accounts, STREAM.format(person=person), lambda a: a.link(mark), on=today)
@@ -69,16 +64,6 @@ def found_office(ledger: Ledger, kind: OfficeKind, typed: Mapping[str, str]) -> 
         writes=[named(COUNCIL, person, full_name), *account],
     )
     return person
-
-
-def _plan_bodies(plan: Plan, names: Mapping[str, str], codes: NewCodes, first: date) -> None:
-    """Plan bodies by their kinds; all but the one above the office serve its council."""
-    for kind, name in names.items():
-        stream = Body.stream_id(codes.of(name))
-        register = partial(Body.register, name=name, kind=BodyKind(kind), from_day=first)
-        plan.put(Body, stream, register, on=first)
-        if kind != BodyKind.CITY:
-            plan.put(Body, stream, partial(Body.bind, council=COUNCIL, from_day=first), on=first)
 
 
 def _day(faults: Faults, typed: Mapping[str, str], field: str, today: date) -> date:

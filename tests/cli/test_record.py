@@ -1,0 +1,172 @@
+"""An office's papers go in by command as they do by page: whole, and once."""
+
+import json
+import re
+import shlex
+import shutil
+import subprocess
+from types import SimpleNamespace
+from unicodedata import normalize
+
+import pytest
+from starlette.testclient import TestClient
+
+from ledger.office.desk import sessions
+from tests.conftest import standing
+from tests.office.desk.conftest import Browser, application
+from tests.pages.clerk import Clerk
+from tests.server import CLONE
+
+SEASON = CLONE / "examples/season"
+PAPERS = [
+    SEASON / f"papers/{name}.csv"
+    for name in ("reprimands", "adjustments", "party_ratings", "awards")
+]
+AS = "--as", "lan:PNV:STANDING_BODY"
+PDF = b"%PDF-1.7 signed"
+
+
+def readme_commands():
+    """Return the arguments of each line of «Your own data», as a shell expands them."""
+    section = (CLONE / "README.md").read_text("utf-8").partition("## Your own data")[2]
+    script = re.search(r"(?s)```sh\n(.*?)```", section)[1].replace(".venv/bin/thidua", "words")
+    script = "words() { printf '%s\\t' \"$@\"; echo; }\n" + script
+    printed = subprocess.check_output(["/bin/sh", "-ec", script], cwd=CLONE, text=True)
+    return [line.split("\t")[:-1] for line in printed.splitlines()]
+
+
+@pytest.fixture
+def loaded(thidua, monkeypatch, tmp_path):
+    """Run the README's lines up to the self-scores; return what runs further commands."""
+    monkeypatch.chdir(CLONE)
+
+    def load(stand):
+        def run(*words, status=0, **more):
+            monkeypatch.setenv("THIDUA_DATA", str(tmp_path / str(id(stand))))
+            ended, *said = thidua(SimpleNamespace(stand=stand), *words, **more)
+            assert ended == status, said
+            return "".join(said)
+
+        for words in readme_commands()[:2]:
+            run(*words)
+        return run
+
+    return load
+
+
+@pytest.fixture
+def run(loaded, stand):
+    return loaded(stand)
+
+
+def stored(stand):
+    with stand.ledger.glancing() as connection:
+        return connection.execute(
+            "select (select count(*) from ledger.events), (select count(*) from ledger.files),"
+            " (select count(*) from desk.forms), (select count(*) from desk.office_files)"
+        ).fetchone()
+
+
+def facts(stand):
+    events = map(stand.ledger.journal.at, range(1, stored(stand)[0] + 1))
+    return [(e.stream, e.on, e.by, e.on_behalf_of, e.source, e.facts) for e in events]
+
+
+def changed(folder, paper, old, new):
+    (file := folder / paper.name).write_text(paper.read_text("utf-8").replace(old, new), "utf-8")
+    return file
+
+
+def test_the_readmes_lines_lead_to_a_history_a_verdict_and_a_feed(run, stand, tmp_path):
+    _, history, verdict, feed = (run(*words) for words in readme_commands()[2:])
+    assert "432,50" in history
+    assert "Hai công trình vi phạm" in history
+    assert "952,50" in verdict
+    assert re.search(r"SEN.*952\.50", feed)
+    before = stored(stand)
+    assert run("record", *PAPERS, *AS).count("đã ghi từ trước") == 4
+    saved_again = [changed(tmp_path, paper, "\n", "\r\n") for paper in PAPERS]
+    assert "không có việc nào để ghi" in run("record", saved_again.pop(1), *AS, status=1)
+    assert run("record", *saved_again, *AS).count("sổ đã có cả") == 3
+    assert stored(stand) == before
+
+
+def test_page_and_command_record_the_same_facts(run, loaded, stand, postgres, template):
+    run("record", *PAPERS, *AS)
+    with standing(postgres, template) as other:
+        loaded(other)
+        app = application(other.ledger)
+        browser = Browser(other.ledger, app, TestClient(app))
+        browser.client.cookies.set("thidua-session", sessions.begin(other.ledger, "lan"))
+        clerk = Clerk(browser.client)
+        for paper in PAPERS:
+            sent = [("files", (paper.name, paper.read_bytes()))]
+            clerk.page = browser.send("/desk/PNV:STANDING_BODY/inbox", files=sent)
+            clerk.click(next(a.text for a in clerk.page.main.all("a") if paper.name in a.text))
+            clerk.press("Đưa vào phiếu")
+            clerk.press("Ghi vào sổ", dict.fromkeys(clerk.named("_sure"), "1"))
+        assert facts(other) == facts(stand)
+        assert stored(other)[1] == stored(stand)[1]
+
+
+def test_a_dry_run_and_a_refused_file_store_nothing(run, stand, tmp_path):
+    before = stored(stand)
+    assert "từ 440,50 thành 432,50" in run("record", *PAPERS, *AS, "--dry-run")
+    for paper in PAPERS:
+        faulty = changed(tmp_path, paper, "Mẫu Sen" if "award" in paper.name else "Mẫu Mai", "Lạ")
+        assert "phường Lạ" in run("record", faulty, *AS, status=1)
+    for slip in ("chon-san-bang=rasoat", "ngay=14/12/2024", "source.day=14/12/2024"):
+        assert f"không có lựa chọn {slip}" in run(
+            "record", PAPERS[1], *AS, "--choose", slip, status=1
+        )
+    assert stored(stand) == before
+
+
+def test_a_refusal_prints_the_command_that_answers_it(run, stand, tmp_path):
+    file = changed(tmp_path, PAPERS[1], "Hai công trình vi phạm chưa xử lý xong", "")
+    (again,) = re.findall(r"(?m)^  thidua (.*)", run("record", PAPERS[0], file, *AS, status=1))
+    run(*shlex.split(again), status=2)
+    run(*shlex.split(again.replace("…", "Theo kết quả kiểm tra")))
+    assert "Theo kết quả kiểm tra" in run("explain", "2024", "SEN", "I.2")
+
+
+def test_a_signed_copy_is_stored_with_its_act_and_not_without(run, stand, tmp_path):
+    (copy := tmp_path / "qd.pdf").write_bytes(PDF)
+    body = {"name": "Thanh tra", "kind": "INSPECTORATE", "from_day": "2024-01-01"}
+    body["document"] = {"printed": "Quyết định số 5/QĐ-UBND ngày 01/01/2024"}
+    act = "act", "body.register", "-", *AS, "--key", "k", "--attach"
+    run(*act, f"document={copy}", given=json.dumps(body | {"code": "PNV"}), status=1)
+    run(*act, f"name={copy}", given=json.dumps(body | {"code": "TT"}), status=2)
+    assert stored(stand)[1] == 0
+    for _ in range(2):
+        run(*act, f"document={copy}", given=json.dumps(body | {"code": "TT"}))
+    assert stand.ledger.file(facts(stand)[-1][-1].document.file)[1] == PDF
+    copy.write_bytes(PDF * 2)
+    run("record", PAPERS[3], *AS, "--attach", copy)
+    assert stand.ledger.file(facts(stand)[-1][-1].document.file)[1] == PDF * 2
+
+
+def test_a_load_names_the_tables_that_it_does_not_read(run, tmp_path):
+    folder = shutil.copytree(SEASON, tmp_path / "season")
+    shutil.copytree(SEASON / "papers", folder, dirs_exist_ok=True)
+    said = run("season", "load", folder, *AS)
+    assert {*re.findall(r"(\S+): không đọc tệp này", said)} == {paper.name for paper in PAPERS}
+
+
+def test_letters_typed_with_separate_marks_are_read_alike(run, tmp_path):
+    file = changed(tmp_path, PAPERS[2], "Đảng bộ", normalize("NFD", "Đảng bộ"))
+    assert "Đăng ký tổ chức đảng Đảng bộ phường Mẫu Sen" in run("record", file, *AS)
+
+
+def test_a_doubt_holds_a_file_back_until_it_is_answered(run, tmp_path):
+    file = changed(tmp_path, PAPERS[1], "I.1,450", "I.1,")
+    assert "--choose anyway=co" in run("record", file, *AS, status=1)
+    assert "thành 432,50" in run("record", file, *AS, "--choose", "anyway=co")
+
+
+def test_a_file_that_was_taken_back_is_recorded_anew_once(run, stand, tmp_path):
+    file = changed(tmp_path, PAPERS[0], "16/09", "16/05")
+    run("record", file, *AS)
+    where = "--in", f"position={stored(stand)[0]}"
+    run("act", "event.declare-error", "-", *where, *AS, given='{"reason": "Nhầm tệp"}')
+    assert ["từ trước" in run("record", file, *AS) for _ in range(2)] == [False, True]
