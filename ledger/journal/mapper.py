@@ -68,7 +68,8 @@ class Mandate:
 
     def clause_of(self, event: Event) -> str | None:
         """Return the clause of the regulation in force that an event falls under."""
-        return (self.rules or regulation()).cite(event.happens_under())
+        award = getattr(event, "level", None)
+        return (self.rules or regulation()).cite_for(award, event.happens_under())
 
 
 def seal(

@@ -7,7 +7,7 @@ a step that a card may go through, and need not.
 from collections.abc import Mapping
 from typing import Literal
 
-from ledger.kernel.terms import SCORECARD_STAGES
+from ledger.kernel.terms import LAYERS, SCORECARD_STAGES, Layer
 from ledger.rulebook.regulation import Regulation, ScoringSteps
 
 ClusterMeeting = Literal["PREPARATORY", "YEAREND"]
@@ -64,6 +64,12 @@ def with_last_layer(names: Mapping[str, str], rules: Regulation) -> dict[str, st
     """Return names of layers; in an office's own regulation the last is the standing body's too."""
     own = {} if rules.is_shipped else {"COUNCIL": "Điểm sau cùng"}
     return {code: own.get(code, name) for code, name in names.items()}
+
+
+def layer_in_words(layer: Layer, rules: Regulation) -> str:
+    """Return who set a layer's points, as it follows «điểm»."""
+    is_elsewhere = layer == "AGREED" and not has_meeting(rules, "PREPARATORY")
+    return "thống nhất" if is_elsewhere else LAYERS[layer]
 
 
 def first_points(scoring: ScoringSteps) -> str:

@@ -27,7 +27,7 @@ from ledger.aggregates.criteria import (
     TableRows,
     WhenNotApplicable,
 )
-from ledger.aggregates.criteria.criteria import with_tariff_line
+from ledger.aggregates.criteria.criteria import with_limits, with_tariff_line
 from ledger.aggregates.scorecard import SCORERS
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Role
@@ -121,7 +121,9 @@ def issue(  # noqa: PLR0913 — each is a field of the body
     body records one for either, by default for the Head. With `all_clusters` it is also that of
     each other cluster that has none yet, and by default that of its document's issuer.
     `tariff_line` adds a line for the regulation's tariffs to a table that has no deductions.
+    A deduction without `max` gets the sum of the other maxima.
     """
+    criteria = with_limits(criteria)
     if tariff_line:
         criteria = with_tariff_line(criteria, rules(desk))
     _check_scorers(desk, criteria)

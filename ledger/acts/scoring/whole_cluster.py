@@ -342,7 +342,8 @@ def _each(
 
 def none_waits(cards: Sequence[Scorecard]) -> WrongStage:
     """Return the refusal of an act for which no card waits; it counts the cards by stage."""
-    stages = Counter(card.stage.viet for card in cards)
+    names = {CardStage.AGREED: "đã thống nhất điểm"}  # true of any meeting, and of none
+    stages = Counter(names.get(card.stage, card.stage.viet) for card in cards)
     where = "; ".join(f"{n} phiếu ở bước «{stage}»" for stage, n in stages.items())
     return WrongStage(
         f"chưa có phiếu nào để làm việc này: {where or 'cụm, khối chưa có đơn vị'}",

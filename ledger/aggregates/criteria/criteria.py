@@ -373,6 +373,16 @@ def with_tariff_line(criteria: Sequence[Criterion], rules: Regulation) -> tuple[
     return *criteria, line
 
 
+def with_limits(criteria: Sequence[Criterion]) -> tuple[Criterion, ...]:
+    """Return a table in which a deduction without a maximum can take all of its points."""
+    gains = (c.max or NOTHING for c in criteria if c.type not in {None, "penalty"})
+    most = min(sum(gains, NOTHING), MOST_POINTS)
+    return tuple(
+        c.model_copy(update={"max": most}) if c.type == "penalty" and c.max is None else c
+        for c in criteria
+    )
+
+
 def _rows(criteria: Sequence[Criterion]) -> list[CriterionRow]:
     return [CriterionRow(c.code, c.parent, c.max or NOTHING, c.type, c.cap) for c in criteria]
 

@@ -689,6 +689,11 @@ class ScoresAgreed(
     by_meeting: FromMinutes = None
     at_conference: Annotated[Literal[True] | None, Called("Tại hội nghị tổng kết")] = None
 
+    @property
+    def called_in_short(self) -> str:
+        """Return its name, without a meeting that did not agree it."""
+        return "thống nhất điểm" if self.at_conference else super().called_in_short
+
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         rest = f", còn ý kiến khác nhau ở {', '.join(self.unsettled)}" if self.unsettled else ""

@@ -26,6 +26,7 @@ from ledger.office.season_files.issued_criteria import (
     COLUMNS,
     DEFAULTS,
     ReadCriterion,
+    as_issued,
     criteria_rows,
     lack_said,
     lacking,
@@ -78,7 +79,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
             filled.append((_LINE, "1"))
             if now and not now.pop(TARIFF_LINE, None):
                 form.sent.append(FileDifference("Dòng điểm trừ", "không có", name))
-    form.sent += _differences(now, rows)
+    form.sent += _differences(now, as_issued(rows))
     form.reason_in = ["reason"] if now and form.sent else []
     if others := choices.clusters_lacking_criteria:
         names = ", ".join(choices.names("cluster").get(code, code) for code in others)

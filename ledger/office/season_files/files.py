@@ -32,6 +32,7 @@ from ledger.office.season_files.issued_criteria import (
     COLUMNS,
     DEFAULTS,
     ReadCriterion,
+    as_issued,
     criteria_rows,
     lack_said,
     lacking,
@@ -459,7 +460,7 @@ def _issued_table(table: TableReading, clusters: Mapping[str, str], scale: objec
         of_group.setdefault(key, []).append(row)
     rows: list[FileRow] = []
     for (cluster, group), given in of_group.items():
-        read = read_criteria(table, given, scale)
+        read = as_issued(read_criteria(table, given, scale))
         for column, (called, taken) in DEFAULTS.items():
             if codes := lacking(read, column):
                 way_out = f"muốn khác thì ghi ở cột «{called.capitalize()}»"

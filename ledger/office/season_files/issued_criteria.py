@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from ledger.aggregates.criteria import LeafType, RewardedFact
 from ledger.aggregates.scorecard.stages import SCORERS
 from ledger.kernel.code_names import names_of
-from ledger.kernel.values import viet
+from ledger.kernel.values import MOST_POINTS, viet
 from ledger.office.season_files.numbering import Numbering
 from ledger.office.season_files.rules import a_rule, of_type
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
@@ -371,7 +371,8 @@ def _with_groups(table: TableReading, rows: dict[str, ReadCriterion]) -> dict[st
             most = str(sum(figure(row.cap or row.max) or _NONE for row in within)).replace(".", ",")
             remark(table, f"mục {code} không ghi điểm tối đa, lấy tổng các dòng của nó: {most}")
         elif not most and not within:
-            remark(table, f"mục {code} «{shown(one.name)}» không ghi điểm tối đa, {LOOK_AGAIN}")
+            then = "nên không có mức trừ tối đa riêng" if one.type == "penalty" else LOOK_AGAIN
+            remark(table, f"mục {code} «{shown(one.name)}» không ghi điểm tối đa, {then}")
         rows[code] = one._replace(max=most)
         below.setdefault(one.parent, []).append(rows[code])
     groups = {one.parent for one in rows.values()}
@@ -394,6 +395,16 @@ def lack_said(codes: Sequence[str], column: str) -> str:
     """Return in Vietnamese of which criteria a file does not say something."""
     named = ", ".join(codes[:_NAMED]) + ("…" if len(codes) > _NAMED else "")
     return f"tệp không ghi {DEFAULTS[column][0]} của {len(codes)} tiêu chí ({named})"
+
+
+def as_issued(rows: Mapping[str, ReadCriterion]) -> dict[str, ReadCriterion]:
+    """Return the rows with the maximum that issuing gives to a deduction without one."""
+    gains = (figure(row.max) or _NONE for row in rows.values() if row.type not in {"", "penalty"})
+    most = str(min(sum(gains, _NONE), MOST_POINTS)).replace(".", ",")
+    return {
+        code: row._replace(max=row.max or most) if row.type == "penalty" else row
+        for code, row in rows.items()
+    }
 
 
 def total_of(rows: Mapping[str, ReadCriterion]) -> Decimal:

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from datetime import date
 
 from ledger.aggregates.scorecard import Layer
-from ledger.kernel.terms import LAYERS
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view
 from ledger.questions.awarding.unit_result import result_in
@@ -20,6 +19,7 @@ from ledger.questions.reporting.feed_definitions.declaration import (
 )
 from ledger.questions.reporting.feed_definitions.shared_columns import OF_UNIT
 from ledger.questions.reporting.feeds import FeedRow, whole_feed
+from ledger.rulebook.steps import layer_in_words
 
 RESULTS = declare(
     "Kết quả của đơn vị",
@@ -59,6 +59,7 @@ def result_rows(
     read = ledger.reckoning(ledger.cut(whole.at.position, valid_on)[0])
     for codes, unit in sorted(units.items()):
         result = result_in(read, cut_view(whole.at), *codes)
+        rules = read.regulations.by_id(result.regulation)
         kinds = {obstacle.kind for obstacle in result.obstacles}
         yield {
             "season": result.season, "unit": result.unit,
@@ -70,6 +71,7 @@ def result_rows(
             "needed": next((f"{o.needed:.2f}" for o in result.obstacles if o.needed), None),
             "provisional": result.provisional, "says": result.says,
             **{column.name: unit[column.name] for column in OF_UNIT},
-            "layer": result.layer, "layer_name": result.layer and LAYERS[Layer(result.layer).value],
+            "layer": result.layer,
+            "layer_name": result.layer and layer_in_words(Layer(result.layer).value, rules),
             "stopped_at": result.stopped_at,
         }  # fmt: skip

@@ -25,7 +25,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     head_alone,
 )
-from ledger.aggregates.scorecard.stages import scores_as
+from ledger.aggregates.scorecard.stages import before_agreement, scores_as
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor, Role
@@ -51,6 +51,7 @@ from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.awaited_scores import awaited_scores, stages_in
 from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.rulebook.complaints import INSTANCES, clocks
+from ledger.rulebook.eligibility import to_confirm
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import ClusterMeeting, agreeing_meeting, first_points, has_meeting
 
@@ -109,7 +110,8 @@ def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
         *_changed_points(*alone), *_debts(*in_clusters), *_disputes(*alone),
         *_complaints(*in_clusters), *_meetings(*in_clusters),
         *_reviews(*in_clusters), *_changes(*in_clusters), *_cards(*in_clusters),
-        *_closing(*in_clusters), *_guidance(*alone), *_grades(*in_clusters), *_awards(*alone),
+        *_closing(*in_clusters), *_guidance(*alone), *_conditions(*in_clusters),
+        *_grades(*in_clusters), *_awards(*alone),
     )  # fmt: skip
 
 
@@ -159,16 +161,19 @@ _CLOSING: tuple[tuple[ClusterMeeting, str, str], ...] = (
 
 def _closing(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the next of a head's two closing meetings, once the cluster's cards are reviewed."""
-    if by.role is not Role.HEAD or all(_has_day(ledger, season, kind) for kind, *_ in _CLOSING):
+    rules = rules_at_hand(ledger, season)
+    if by.role is not (Role.HEAD if rules.scoring.review else Role.STANDING_BODY):
         return
-    rules, meetings = rules_at_hand(ledger, season), [*read.states(Meeting, season).values()]
+    if all(_has_day(ledger, season, kind) for kind, *_ in _CLOSING):
+        return
+    ready, meetings = before_agreement(rules), [*read.states(Meeting, season).values()]
     for cluster in _of_role(ledger, read, season, by):
         stages = {*stages_in(read, season, cluster).values()}
-        if stages & {CardStage.SUBMITTED, CardStage.REVIEW} or stages <= _UNSENT:
+        if stages & (TAKES - ready) or stages <= _UNSENT:
             continue
         held = {m.kind.value for m in meetings if m.cluster == cluster and m.held_on and m.kind}
         agrees_outside = rules.scoring.agreed and agreeing_meeting(rules) in {None, *held}
-        if agrees_outside and CardStage.REVIEWED in stages:
+        if agrees_outside and stages & ready:
             yield Turn(says="Thống nhất điểm", cluster=cluster, act="cluster.agree-scores")
         ahead = [one for one in _CLOSING if has_meeting(rules, one[0]) and one[0] not in held]
         for kind, says, act in ahead[:1] if "YEAREND" not in held else ():
@@ -249,11 +254,12 @@ def _reviews(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterato
     if by.role not in ({Role.HEAD, Role.DEPUTY} if scoring.review else {Role.STANDING_BODY}):
         return
     begun = _TO_REVIEW if scoring.self else {CardStage.EMPTY, *_TO_REVIEW}
+    needless = () if scoring.review else ("cluster.open-reviews", "cluster.complete-reviews")
     for cluster in _of_role(ledger, read, season, by):
         if begun.isdisjoint(stages_in(read, season, cluster).values()):
             continue
         awaited = cluster_review(ledger, season, cluster).awaited
-        waiting = [one for one in awaited if one.act not in {None, *_SHOWN_ELSEWHERE}]
+        waiting = [one for one in awaited if one.act not in {None, *_SHOWN_ELSEWHERE, *needless}]
         if waiting:
             says = f"Rà soát điểm ({len(waiting)} việc cần xem)"
             yield Turn(says=says, cluster=cluster, act="cluster.adjust")
@@ -428,6 +434,31 @@ def _open_cards(
     agreed = tuple(u for u, stage in stages.items() if u in ready or stage is CardStage.AGREED)
     scorers = {leaf.scored_by for card in cards.values() for leaf in card.leaves.values()}
     return agreed, [*cards.values()], scorers
+
+
+def _conditions(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the units whose conditions a person has to confirm before awards are decided.
+
+    Until a cluster's first decision that is each unit with final points, as any may move up.
+    """
+    asked = {condition.code for condition in to_confirm(rules_at_hand(ledger, season))}
+    if by.role not in {Role.COUNCIL, Role.STANDING_BODY} or not asked:
+        return
+    for cluster in _of_role(ledger, read, season, by):
+        members = cluster_result(read, season, cluster).units
+        is_open = not any(member.award.decisions for member in members.values())
+        units = tuple(
+            unit
+            for unit, stage in stages_in(read, season, cluster).items()
+            if not (award := members[unit].award).decisions
+            and (award.proposals or (is_open and (award.nominated or stage is CardStage.VERIFIED)))
+            and asked - {answer.code for answer in members[unit].facts.confirmed}
+        )
+        if units:
+            yield Turn(
+                says="Xác nhận điều kiện trước khi khen thưởng", cluster=cluster, units=units,
+                act="conduct.confirm-conditions", asked={"unit": units[0]},
+            )  # fmt: skip
 
 
 def _grades(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:

@@ -656,3 +656,26 @@ def test_criteria_get_the_regulations_line_which_no_later_table_needs(stand, off
     assert "TRU-QD" not in seen.page.main.text
     record(seen, MINUTES | WHY)
     assert stand.ledger.state(Scorecard, SEASON, A).own == {"1": 60, "2": 40, "TRU-QD": 0}
+
+
+@pytest.mark.parametrize("rest", [{}, {"con_lai": NO}])
+def test_minutes_of_the_changed_lines_agree_whole_cards(stand, at_desk, rest):
+    ward = under(stand, RULES + "scoring = { at_conference = true }", HUNDRED)
+    typed_in(ward, EARLY, A, B, C)
+    book = workbook(
+        ("BIÊN BẢN",),
+        ("Mã đơn vị", "Mã tiêu chí", "Điểm"),
+        (A, 2, 18),
+        (B, 1, 49),
+    )
+    browser = at_desk(STANDING.person)
+    seen = Previewing(browser, load(browser, "PNV:STANDING_BODY", "cluster.adjust", book, **C1))
+    record(seen, MINUTES | WHY, **rest)
+    if rest:
+        assert [steps(ward, unit) for unit in (A, C)] == ["submitted opened adjusted", "submitted"]
+        return
+    assert [past(ward, unit)[-1].facts.words() for unit in (A, B, C)] == [
+        f"Hội nghị tổng kết thống nhất tổng {total},00 điểm" for total in (68, 69, 70)
+    ]
+    [[held]] = stand.ledger.journal.below(f"meeting/{SEASON}/").values()
+    assert (held.facts.kind, held.stream) == ("YEAREND", past(ward, C)[-1].facts.meeting)

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TypedDict
 
+from ledger.aggregates.award.wording import EventOnAwards
 from ledger.kernel.events import AnyRecorded
 from ledger.rulebook.regulation import SHIPPED, Regulation
 
@@ -47,4 +48,5 @@ def clause_of(recorded: AnyRecorded, rules: Regulation) -> str | None:
     """Return an event's clause in a regulation, which may have replaced the event's own."""
     if rules.is_shipped and recorded.regulation in {None, *SHIPPED}:
         return recorded.clause
-    return rules.cite(recorded.facts.happens_under())
+    is_its_own = recorded.regulation == rules.id and isinstance(recorded.facts, EventOnAwards)
+    return (is_its_own and recorded.clause) or rules.cite(recorded.facts.happens_under())
