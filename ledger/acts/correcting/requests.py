@@ -255,6 +255,7 @@ def _recorded_in(ledger: Ledger, recorded: AnyRecorded, coming: str | None) -> s
 def _rows(item: type[BaseModel], known: Sequence[Known]) -> list[Known]:
     """Return as rows the events that say most of what a row has, and all that it needs."""
     needed = {name for name, field in item.model_fields.items() if field.is_required()} - {"seen"}
+    needed |= item.model_fields.keys() & {"unsettled"}  # naming a unit does not agree its card
     fitting = [one for one in known if needed <= one.keys()]
     shared = [len(item.model_fields.keys() & one.keys()) for one in fitting]
     return [one for one, n in zip(fitting, shared, strict=True) if n == max(shared)]

@@ -664,9 +664,9 @@ def test_minutes_of_the_changed_lines_agree_whole_cards(stand, at_desk, rest):
     typed_in(ward, EARLY, A, B, C)
     book = workbook(
         ("BIÊN BẢN",),
-        ("Mã đơn vị", "Mã tiêu chí", "Điểm"),
-        (A, 2, 18),
-        (B, 1, 49),
+        ("TT", "Nội dung", f"Phường {A}", f"Phường {B}"),
+        (1, "Tiêu chí 1", None, 49),
+        (2, "Tiêu chí 2", 18, None),
     )
     browser = at_desk(STANDING.person)
     seen = Previewing(browser, load(browser, "PNV:STANDING_BODY", "cluster.adjust", book, **C1))

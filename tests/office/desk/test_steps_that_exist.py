@@ -8,6 +8,7 @@ from itertools import product
 
 import pytest
 
+from ledger.acts.correcting.requests import acts_that_record, request_of
 from ledger.aggregates.scorecard import Scorecard
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.acts.conftest import DISTRICT, HEAD, PAPER, STANDING, UNITS, A, member
@@ -144,5 +145,19 @@ def test_the_tasks_are_the_steps_of_the_regulation(stand, at_desk, on, optional)
     assert [one.says for one in findings_of_season(stand.ledger, SEASON).findings] == []
     decided = [stand.ledger.journal.history(f"award/{SEASON}/{a['unit']}")[-1] for a in AWARDS]
     assert [(r.facts.outcome, r.clause) for r in decided] == [("GRANTED", "1"), ("GRANTED", "2")]
-    card = clerk.open(f"/seasons/{SEASON}/units/{A}/scorecard")
+    card = " ".join(r.facts.words() for r in stand.ledger.state(Scorecard, SEASON, A).past)
     assert ("trừ bị" in card) == ("cluster.hold-preparatory" in steps)
+
+
+@pytest.mark.parametrize("agreed", [[], [A]])
+def test_a_conference_is_read_back_with_only_the_cards_that_it_agreed(office, agreed):
+    text = RULES % ("review = false, at_conference = true", "before = []", "")
+    first_points(ward := under(office.stand, text, CRITERIA), "scorecard.submit")
+    events = ward.put(
+        "cluster.hold-conference", STANDING, meeting="TK", chair=A, elected=AWARDS, minutes=PAPER,
+        attendance=[{"unit": unit, "came": ["LEADER"]} for unit in UNITS],
+        cards=[{"unit": unit} for unit in agreed], **C1,
+    ).events  # fmt: skip
+    act, *_ = acts_that_record(events)
+    cards = request_of(office.stand.ledger, act, events)["cards"]
+    assert (act.name, [card["unit"] for card in cards]) == ("cluster.hold-conference", agreed)
