@@ -371,7 +371,7 @@ def _with_groups(table: TableReading, rows: dict[str, ReadCriterion]) -> dict[st
             most = str(sum(figure(row.cap or row.max) or _NONE for row in within)).replace(".", ",")
             remark(table, f"mục {code} không ghi điểm tối đa, lấy tổng các dòng của nó: {most}")
         elif not most and not within:
-            then = "nên không có mức trừ tối đa riêng" if one.type == "penalty" else LOOK_AGAIN
+            then = f"nếu có giới hạn thì {LOOK_AGAIN}" if one.type == "penalty" else LOOK_AGAIN
             remark(table, f"mục {code} «{shown(one.name)}» không ghi điểm tối đa, {then}")
         rows[code] = one._replace(max=most)
         below.setdefault(one.parent, []).append(rows[code])

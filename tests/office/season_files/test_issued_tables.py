@@ -168,7 +168,7 @@ def test_an_unknown_column_of_numbers_and_rows_without_one_are_each_asked_about_
 def test_a_criterion_without_a_maximum_is_named_at_once():
     _, table = tree([("STT", "Nội dung", "Điểm chuẩn"), ("I", "Thu", "9"), ("II", "Điểm trừ", "")])
     assert [*filter(is_doubt, table.remarks)] == [
-        "mục II «Điểm trừ» không ghi điểm tối đa, nên không có mức trừ tối đa riêng"
+        "mục II «Điểm trừ» không ghi điểm tối đa, nếu có giới hạn thì hãy xem lại"
     ]
 
 
