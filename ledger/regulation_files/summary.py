@@ -29,7 +29,6 @@ from ledger.rulebook.regulation import (
     ShareLimit,
     ShortcomingName,
 )
-from ledger.rulebook.steps import agrees_at_conference
 
 _Lines = Iterator[tuple[str, str | None]]
 """Sentences, each with the id of its clause."""
@@ -200,7 +199,7 @@ def _scale(rules: Regulation) -> _Lines:
 
 def _scoring(rules: Regulation) -> _Lines:
     stated = {key.replace("agreed", "agree") for key in rules.scoring.model_fields_set}
-    where = " tại hội nghị tổng kết" if agrees_at_conference(rules) else ""
+    where = " tại hội nghị tổng kết" if rules.scoring.at_conference else ""
     stated |= {"agree"} if where else set()
     for has, step, topic in (
         (rules.scoring.self, "đơn vị tự chấm điểm", "score.self"),
