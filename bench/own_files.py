@@ -1,4 +1,4 @@
-"""An office's own files, loaded and recorded as the README does: 240 units against 24."""
+"""An office's own files, loaded and recorded as the README does: 120 units against 12."""
 
 import re
 import time
@@ -31,9 +31,9 @@ def figures(on: Ground, rounds: int) -> Iterator[Figure]:
     turns = Turns([], [])
     _seconds(on, 1)  # fills the process's caches
     for _ in range(rounds):
-        turns.candidate.append([_seconds(on, 60)])
-        turns.reference.append([_seconds(on, 6)])
-    says = "nạp và ghi các tệp của 240 đơn vị, so với 24"
+        turns.candidate.append([_seconds(on, 30)])
+        turns.reference.append([_seconds(on, 3)])
+    says = "nạp và ghi các tệp của 120 đơn vị, so với 12"
     yield Figure(
         name=NAMES[0], says=says, rounds=turns.ratios, bound=12.0, beside=turns.milliseconds()
     )

@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from datetime import date
 
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
@@ -19,7 +20,7 @@ from api.desk.forms.trying import tried
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
-from ledger.office.desk.days import DAY
+from ledger.office.desk.days import DAY, overdue
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed, with_values
 from ledger.office.desk.office_files import TAKEN_BY, explain
@@ -71,6 +72,10 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
             for where, differences in (("sổ", form.sent), ("bản nháp", form.drafted))
             for one in differences
         ]
+
+    def missed_day(self) -> date | None:
+        """Return the first due day of the act that has passed."""
+        return overdue(self.ledger, self.before)
 
     def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
         """Return each file that has errors with its own."""

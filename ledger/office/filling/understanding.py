@@ -3,6 +3,7 @@
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from datetime import date
 from functools import cached_property
 
 from ledger.acts.act import ACTIONS
@@ -11,7 +12,7 @@ from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.office.desk import uploads
 from ledger.office.desk.choices import Choices
-from ledger.office.desk.days import DAY, overdue, recorded_papers, with_day_explained
+from ledger.office.desk.days import DAY, recorded_papers, with_day_explained
 from ledger.office.desk.fields import drawn
 from ledger.office.desk.form_fields import Filled, FormField, every
 from ledger.office.desk.forms import Form, Typed, with_values
@@ -116,6 +117,10 @@ class UnderstoodTable:
             self.form.doubts = [*differing, *self.form.doubts]
             self.table.remarks = [r for r in self.table.remarks if r not in differing]
 
+    def missed_day(self) -> date | None:
+        """Return the due day that a hint names; only a page reads all clusters' duties for it."""
+        return None
+
     def asked(self) -> list[FormField]:
         """Return the fields for what no table has: its paper, its day, and what else is needed."""
         ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
@@ -159,7 +164,7 @@ class UnderstoodTable:
             else replace(one, hint="Theo phần đầu của tệp.")
             if one.value and read.get(one.name) == one.value
             else one
-            for one in with_day_explained(found, act, overdue(ledger, self.before))
+            for one in with_day_explained(found, act, self.missed_day())
         ]
 
     def papers(self, typed: Mapping[str, str], asked: Sequence[FormField]) -> list[SentFile]:
