@@ -78,6 +78,8 @@ class Desk(ActContext):
     """Versions of streams that the author saw (If-Match); the act is refused if one has changed."""
     faults: Faults = field(default_factory=Faults)
     """Errors found before the decision, reported together with those of the decision."""
+    implies_opening: bool = False
+    """Whether a review is opened only so that the act's other steps can be recorded."""
     by_meeting: bool | None = None
     """Whether the figures are from a meeting's minutes; None until a table or correction says."""
     replays: bool = False

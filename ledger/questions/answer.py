@@ -116,6 +116,8 @@ class EventView:
     represented_name: str | None = None
     by_meeting: bool = False
     """Whether a cluster's meeting scored, agreed or nominated; the author then only chaired it."""
+    implied: bool = False
+    """Whether the ledger added it to reach the next step; author and paper are that step's."""
     says: str
     reason: str | None = None
     erased: bool = False
@@ -235,6 +237,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
         fields["represented"], fields["represented_name"] = author.role, author.role_name
     fields["conflict"] = own["conflict"] if conflict else None
     fields["by_meeting"] = bool(own.get("by_meeting") or (meeting and own["meeting"]))
+    fields["implied"] = bool(own.get("implied"))
     fields["voided_by"] = voided_by
     return fields
 

@@ -174,7 +174,8 @@ def unit_in_head(head: Iterable[str], title: str, units: Mapping[str, str]) -> s
     >>> unit_in_head(["Đơn vị: UBND PHƯỜNG MẪU HƯNG"], "", {"A": "phường Mẫu Hưng", "B": "Mẫu"})
     'A'
     """
-    named = {code for text in head for code in _within(text, units)}
+    own = (text for text in head if not text.casefold().startswith("kính gửi"))  # the addressee
+    named = {code for text in own for code in _within(text, units)}
     if named:
         return (named.pop() or None) if len(named) == 1 else None
     return unit_named(title, units)

@@ -7,6 +7,7 @@ from itertools import takewhile
 from typing import NamedTuple
 from unicodedata import normalize
 
+from ledger.kernel.values import printed_day
 from ledger.tables.cells import typed_day, words
 from ledger.tables.headings import LOOKED_AT, Header, is_figure, plain
 from ledger.tables.names import Namesakes, is_collective, unit_in_head, unit_named
@@ -19,7 +20,8 @@ _CITES = re.compile(r"\b(?:kem theo|can cu)\b.*|^theo\b.*")
 _TITLE = re.compile(r"(?i)((?:bảng|phiếu|danh sách|kết quả|báo cáo|biên bản|tổng hợp|tờ trình) .*)")
 _ISSUER = re.compile(r"(?i)((?:ubnd|(?:ủy|uỷ) ban|hội đồng|ban|đảng bộ|\w+ (?:ủy|uỷ)) .*)")
 _OFFICE = re.compile(
-    _ISSUER.pattern + "|(?:(?:văn )?phòng|sở|trường|trạm|trung tâm|khối|cụm|thôn|tổ dân phố"
+    _ISSUER.pattern
+    + "|(?:(?:văn )?phòng|sở|thanh tra|trường|trạm|trung tâm|khối|cụm|thôn|tổ dân phố"
     "|chi (?:bộ|đoàn|hội)|công (?:an|đoàn)|đoàn|hội(?! nghị)) .*"
 )
 _BELOW_LETTERHEAD = re.compile(r"(?i)số ?:|quyết định|biên bản|v/v|kính gửi|.*\bnăm 20\d\d$")
@@ -65,6 +67,16 @@ class TableHead(NamedTuple):
         kind = next(kinds, "Công văn" if "V/v" in " ".join(self.lines) else "Văn bản")
         return f"{kind} số {number}" + (f" ngày {self.day:%d/%m/%Y}" if self.day else "")
 
+    @property
+    def sent_as(self) -> tuple[str, date | None]:
+        """Return its paper and day, or else those of the report to which it is attached.
+
+        Any other paper to which it is attached has more likely issued the blank form.
+        """
+        if self.paper or self.day or not self.document.casefold().startswith("báo cáo"):
+            return self.paper, self.day
+        return self.document.partition(" của ")[0], printed_day(self.document)
+
     def named(self, names: Mapping[str, str]) -> str | None:
         """Return the code of the only unit or cluster among some that it names exactly."""
         return unit_in_head(self.lines, "", names)
@@ -96,6 +108,8 @@ def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
     # In Word, the dateline and the signatures of one table stand above the next.
     signed = max((n for n, line in enumerate(lines) if _SIGNER.match(line)), default=0)
     around = "\n".join(cells[signed:] + _texts(takewhile(_is_prose, end))).split("\n")
+    if _first(_NUMBER, lines[:signed]) and not _first(_NUMBER, lines[signed:]):
+        around += lines  # the table is the annex of the paper that is signed above it
     title = _first(_TITLE, lines)
     return TableHead(
         lines,

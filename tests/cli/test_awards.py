@@ -31,7 +31,7 @@ def test_an_award_says_its_state_its_points_and_that_its_file_was_late():
         file_late=True, review_flagged=True,
     )  # fmt: skip
     assert awards._award(told) == (
-        "PA        Bằng khen Thành phố   được đề nghị, 938,50 điểm; hồ sơ đủ, muộn; cần xem xét lại"
+        "PA        Bằng khen Thành phố   được đề nghị, 938,50 điểm; hồ sơ đã nhận, muộn; cần xem xét lại"
     )
 
 

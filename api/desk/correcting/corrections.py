@@ -100,7 +100,8 @@ def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
     listed = [act for act, _ in zip(own, range(_LISTED), strict=False)]
     listed = [[r for r in act if r.corrects and r.corrects.changes] or act for act in listed]
     names = names_now(ledger)
-    firsts = described(ledger, [act[0] for act in listed], names)
+    named_by = [min(act, key=lambda r: bool(vars(r.facts).get("implied"))) for act in listed]
+    firsts = described(ledger, named_by, names)
     acts_listed = [*zip(firsts, map(len, listed), strict=True)]
     page = Page("Sửa sai")
     return render(request, "desk/corrections.html", page, hat=hat, names=names, acts=acts_listed)

@@ -264,9 +264,12 @@ class _Rewriting:
         numbers = {r.position: next(self._unused) for r in right}
         numbers |= {position: old.position for position, old in pairs.items()}
         places = dict[str, AnyRecorded]()
+        # Alone, steps that the ledger added are corrected by the act of one who takes them.
+        is_implied = all(vars(r.facts).get("implied") for r in wrong)
         for made in right:
             old = pairs.get(made.position)
-            facts = renumbered(made.facts, numbers).model_copy(update=_verdict_kept(old, made))
+            kept = {"implied": True} if old and is_implied else _verdict_kept(old, made)
+            facts = renumbered(made.facts, numbers).model_copy(update=kept)
             own = {
                 "position": numbers[made.position],
                 "causation": numbers.get(made.causation or 0),

@@ -41,9 +41,10 @@ class HeadsLine(Value):
 
 
 class ReprimandedLine(Cited, HeadsLine):
-    """The points that a reprimand leaves on a criterion."""
+    """The points that a reprimand leaves on a criterion; without `reason`, it has the act's."""
 
     seen: Seen = None
+    reason: ReasonText | None = None
 
 
 class DisputedLine(Value):
@@ -109,7 +110,8 @@ def record_table(
 ) -> Receipt:
     """Record a table's steps, all or none; a stage is tried only if those before it are sound."""
     has_met = any(row.agreed or row.at_preparatory or row.at_conference for row in table)
-    desk = replace(desk, by_meeting=has_met if desk.by_meeting is None else desk.by_meeting)
+    by_meeting = has_met if desk.by_meeting is None else desk.by_meeting
+    desk = replace(desk, by_meeting=by_meeting, implies_opening=True)
     units, faults, whole = [row.unit for row in table], desk.faults, Combined(desk)
     faults.once(units, field="table")
     with_cards_here(desk, units, "table")
@@ -132,7 +134,7 @@ def record_table(
             adjust(part)
     for at, row in rows:
         for n, line in enumerate(row.reprimands):
-            cut = dict(line, unit=row.unit, reason=reason, with_deputy=with_deputy)
+            cut = dict(line, unit=row.unit, reason=line.reason or reason, with_deputy=with_deputy)
             whole.put("scorecard.apply-reprimand", (*at, "reprimands", n), **cut)
     if completed := [row.unit for row in table if row.completed]:
         whole.put("cluster.complete-reviews", ("table",), units=completed, with_deputy=with_deputy)

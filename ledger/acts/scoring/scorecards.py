@@ -145,7 +145,8 @@ def _first_points(
             unsent=unsent,
             by_meeting=desk.by_meeting,
         )
-        return (sent, ReviewOpened(submission=sent.submission)) if entered_by else sent
+        opened = ReviewOpened(submission=sent.submission, implied=True)
+        return (sent, opened) if entered_by else sent
 
     return desk.on(Scorecard, season, unit).decide(
         decision, relies_on={criteria.stream: criteria.version, **versions}

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
 from typing import Annotated
 
 from pydantic import Field
@@ -82,7 +83,8 @@ def open_reviews(
 ) -> Receipt:
     """Begin the review of several cards."""
     del cluster  # it is the scope
-    return _each(desk, season, units, _at(CardStage.SUBMITTED), lambda card: card.open_review())
+    opening = partial(Scorecard.open_review, implied=desk.implies_opening)
+    return _each(desk, season, units, _at(CardStage.SUBMITTED), opening)
 
 
 @act(
@@ -110,7 +112,7 @@ def complete_reviews(
 ) -> Receipt:
     """Close the reviews of several cards, each with its total; with `opening`, begin them first."""
     if opening:
-        whole = Combined(desk)
+        whole = Combined(replace(desk, implies_opening=True))
         with whole.part() as part:
             open_reviews(part, season, cluster, units=units)
         desk.faults.refuse()
@@ -119,8 +121,9 @@ def complete_reviews(
         return whole.record()
 
     def closing(card: Scorecard) -> Event:
-        own = None if desk.by_meeting else conflict(desk, card.code(2))
-        return card.complete_review(with_deputy=with_deputy, conflict=own)
+        if desk.by_meeting:
+            return card.complete_review(with_deputy=with_deputy, implied=True)
+        return card.complete_review(with_deputy=with_deputy, conflict=conflict(desk, card.code(2)))
 
     return _each(desk, season, units, _at(CardStage.REVIEW), closing)
 

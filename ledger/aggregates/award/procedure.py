@@ -34,7 +34,7 @@ DOSSIER = clause_about("award.file")
 
 FileState = Literal["COMPLETE", "INCOMPLETE", "RETURNED"]
 FILE_STATES: dict[str, str] = {
-    "COMPLETE": "đủ",
+    "COMPLETE": "đã nhận",  # nothing is known to be missing, but perhaps nobody looked
     "INCOMPLETE": "chưa đủ",
     "RETURNED": "đã trả lại",
 }

@@ -206,13 +206,13 @@ class FileReceived(
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         lacking = f", còn thiếu: {', '.join(self.missing)}" if self.missing else ""
+        listed = f", gồm: {', '.join(self.items)}" if self.items else ""
         late = ""
         if self.late and self.deadline is not None:
             late = f", MUỘN so với hạn ngày {viet_day(self.deadline)}"
         return (
             f"Nhận hồ sơ đề nghị {self.said.award(self.level)} ngày "
-            f"{viet_day(self.received_on)}{late}, "
-            f"gồm: {', '.join(self.items) or 'không có giấy tờ nào'}{lacking}"
+            f"{viet_day(self.received_on)}{late}{listed}{lacking}"
         )
 
 

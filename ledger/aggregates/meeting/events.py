@@ -137,10 +137,10 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
         until = f" đến ngày {viet_day(self.ended_on)}" if self.ended_on else ""
         part, whole = self.quorum_of
         enough = f", {'đủ' if self.quorate else 'không đủ'} {part}/{whole}" if part else ""
-        came = "có" if self.standing_body_present else "không có"
         appointed = f"; thành viên theo {self.appointment.printed}" if self.appointment else ""
         of_council = self.kind is MeetingKind.COUNCIL  # there the standing body is at home
-        standing = "" if of_council else f"; {came} đại diện Thường trực Hội đồng"
+        came = self.standing_body_present and not of_council  # False also where minutes are silent
+        standing = "; có đại diện Thường trực Hội đồng" if came else ""
         writing = (
             f"; vắng, gửi ý kiến bằng văn bản: {', '.join(self.absent_in_writing)}"
             if self.absent_in_writing

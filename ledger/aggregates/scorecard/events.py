@@ -137,6 +137,9 @@ _CHAIR_RAISED = " (nâng điểm của đơn vị chủ trì)"
 ByMeeting = Annotated[Literal[True] | None, Called("Do cuộc họp chấm")]
 THE_MEETING = "Cuộc họp"
 """Begins the sentence of every figure that is `by_meeting`."""
+Implied = Annotated[Literal[True] | None, Called("Bước do sổ tự thêm")]
+"""The ledger added the step to reach the next one; no paper says that anybody took it."""
+THE_LEDGER = "Sổ tự thêm"
 
 
 class SelfScoreSubmitted(
@@ -280,11 +283,20 @@ class ReviewOpened(
     identity = ()
     sets = ()
     rests_on = (ON_THE_SELF_SCORE,)
+    as_known = ("implied",)
 
     submission: Submission
+    implied: Implied = None
+
+    @property
+    def called_in_short(self) -> str:
+        """Return what it is called; a step that the ledger added is nobody's review."""
+        return "bước do sổ tự thêm" if self.implied else self.viet_name
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
+        if self.implied:
+            return f"{THE_LEDGER} để ghi bước sau: mở phiếu (lần gửi {self.submission})"
         return f"Mở rà soát phiếu (lần gửi {self.submission})"
 
 
@@ -484,17 +496,25 @@ class ReviewCompleted(
     sets = ()
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
     goes_by_total = "REVIEW"
+    as_known = ("implied",)
 
     total: TotalPoints | None = None
     lacking: Lacking = ()
     with_deputy: WithDeputy = False
     conflict: Conflicted = None
+    implied: Implied = None
+
+    @property
+    def called_in_short(self) -> str:
+        """Return what it is called; a step that the ledger added is nobody's review."""
+        return "bước do sổ tự thêm" if self.implied else self.viet_name
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         lacking = f", còn thiếu điểm {', '.join(self.lacking)}" if self.lacking else ""
         own = _own(self.conflict, "rà soát")
-        return f"Hoàn thành rà soát: tổng {viet(self.total)} điểm{lacking}{own}"
+        did = f"{THE_LEDGER} để ghi bước sau" if self.implied else "Hoàn thành rà soát"
+        return f"{did}: tổng {viet(self.total)} điểm{lacking}{own}"
 
 
 AddresseeKind = Literal["UNIT", "COUNCIL"]

@@ -104,11 +104,11 @@ class Review(Computing):
         must(reason, "trả lại phiếu phải nêu lý do", REVIEW)
         return ScorecardReturned(submission=self.submission, no_head=no_head or None, reason=reason)
 
-    def open_review(self) -> ReviewOpened:
+    def open_review(self, *, implied: bool = False) -> ReviewOpened:
         """Begin the review of the latest submission."""
         if self.stage is not CardStage.SUBMITTED:
             raise WrongStage(f"không mở rà soát được: {self.stands()}", under=SELF_SCORE_FIRST)
-        return ReviewOpened(submission=self.submission)
+        return ReviewOpened(submission=self.submission, implied=implied or None)
 
     def awaits(self, scorers: Collection[str]) -> tuple[str, ...]:
         """Return the criteria that still need their first points from one of these scorers."""
@@ -433,14 +433,18 @@ class Review(Computing):
         )
 
     def complete_review(
-        self, *, with_deputy: bool = False, conflict: Conflicted = None
+        self, *, with_deputy: bool = False, conflict: Conflicted = None, implied: bool = False
     ) -> ReviewCompleted:
         """Close the review with its total, or with the lines that still lack a figure."""
         if self.stage is not CardStage.REVIEW:
             raise WrongStage(f"không hoàn thành rà soát được: {self.stands()}", under=REVIEW)
         sum_, lacking = self.sum(Layer.REVIEW)
         return ReviewCompleted(
-            total=sum_, lacking=lacking, with_deputy=with_deputy, conflict=conflict
+            total=sum_,
+            lacking=lacking,
+            with_deputy=with_deputy,
+            conflict=conflict,
+            implied=implied or None,
         )
 
     def confirm_changes(

@@ -12,6 +12,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_STAKE, STAKES, SignalKind, SignalView
+from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.values import DocumentRef, printed_day, viet_day
 from ledger.questions.answer import documents_of
@@ -22,6 +23,8 @@ POSTDATED = SignalKind(
     "Văn bản được ký sau cuộc họp, hoặc gõ nhầm ngày.",
 )
 _CITING: tuple[type[State], ...] = (Scorecard, Award, Conduct)
+_NOTICE_DAYS = 7
+"""The council's conclusions are announced after its session, usually within so many days."""
 
 
 def postdated(record: ClusterRecord) -> Iterator[SignalView]:
@@ -49,6 +52,11 @@ def postdated(record: ClusterRecord) -> Iterator[SignalView]:
         main = units[min(units, key=lambda u: [*STAKES].index(stakes[u].level))]
         changes, points = moved[main.code]
         others = f" và {len(units) - 1} đơn vị khác" if len(units) > 1 else ""
+        is_notice = (
+            paper.printed.casefold().startswith("thông báo")
+            and all(r.author.role is Role.COUNCIL for r, _ in cited)
+            and (day - min(r.on for r, _ in cited)).days <= _NOTICE_DAYS
+        )
         yield POSTDATED.seen(
             f"Việc ngày {viet_day(first.on)} của {main.name}{others} dẫn một văn bản mà "
             f"{(day - first.on).days} ngày sau mới ban hành: {paper.printed}.",
@@ -56,7 +64,7 @@ def postdated(record: ClusterRecord) -> Iterator[SignalView]:
             units=[*dict.fromkeys((main.code, *units))],
             about=[cluster, str(first.stands_at), f"{day:%Y%m%d}"],
             positions=positions,
-            strong=stakes[main.code].is_award,
+            strong=stakes[main.code].is_award and not is_notice,
             points=points,
             stake=stakes[main.code],
             figures=main.figures(changes),

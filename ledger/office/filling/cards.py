@@ -124,7 +124,7 @@ def read_cards(
         if of not in cards:
             cards[of] = ReadCard(choices.leaves_of(of), sheet=row.part.sheet)
             if head := heads.get(row.part.sheet):
-                cards[of].paper, cards[of].day = head.paper, head.day
+                cards[of].paper, cards[of].day = head.sent_as
         card = cards[of]
         code = row["code"]
         if code and (other := first.setdefault((of, code), row)) is not row:

@@ -19,9 +19,10 @@ _RULING = re.compile(r"\b(?:kien nghi|khieu nai|y kien khac nhau|khong (?:nhat t
 
 
 def has_rulings(sheet: Sheet) -> bool:
-    """Tell whether a sheet is the council's minutes, and speaks of disagreements."""
+    """Tell whether a sheet is the council's minutes or conclusions, and speaks of disagreements."""
     head = paper_head(sheet)
-    is_minutes = any(plain(line).startswith("bien ban") for line in (head.paper, *head.lines))
+    titles = "bien ban", "ket luan phien hop", "ket luan cuoc hop", "thong bao ket luan"
+    is_minutes = any(plain(line).startswith(titles) for line in (head.paper, *head.lines))
     if not (is_minutes and plain(head.issuer).startswith("hoi dong")):
         return False
     return any(_RULING.search(plain(words(c))) for row in sheet.rows for c in row.cells or ())

@@ -54,7 +54,7 @@ LETTERS = {
     DISAGREEMENT: ("kiến nghị về điểm", _COMPLAINT),  # first, as it may cite any of the others
     REGULATION: (
         "quyết định ban hành quy chế",
-        r"^quyet dinh (?:(?!can cu|dieu 1|tang ).)*\bban hanh quy (?:che|dinh)\b",
+        r"^quyet dinh (?:(?!can cu|dieu 1|tang ).)*\b(?:ban hanh|quyet dinh) quy (?:che|dinh)\b",
     ),
     reprimands.ACT: ("văn bản phê bình, nhắc nhở", "(?:v v|ve viec) (?:phe binh|nhac nho)"),
     proposals.BALLOT: ("kết quả bỏ phiếu", "hoi dong.* bien ban .*phieu"),
@@ -139,11 +139,12 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
             kind = ""
         elif not any(is_figure(cell) for row in sheet.rows for cell in row.cells or ()):
             is_letter = head.paper.startswith("Công văn") and "bien ban" not in plain(head.title)
-            if by_hand == verifications.ACT or (is_letter and kind in {reviews.ACT, MANY}):
+            is_prose = is_letter or by_hand == REGULATION
+            if by_hand == verifications.ACT or (is_prose and kind in {reviews.ACT, MANY}):
                 kind = ""
         elif verifications.is_verification(sheet, head, is_review=kind == reviews.ACT):
             kind = verifications.ACT
-        elif not kind and _is_of_cluster_meeting(head):
+        elif kind in {"", MANY} and _is_of_cluster_meeting(head):
             kind = reviews.ACT
         if kind in {"", UNITS, proposals.ACT}:
             kind = _step_to_award(sheet, head) or kind
@@ -164,7 +165,8 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
 
 def _is_of_cluster_meeting(head: TableHead) -> bool:
     """Tell whether a paper is a cluster's minutes on scores."""
-    on_scores = re.search("bien ban .*(?:thong nhat|cham) diem", plain(" ".join(head.lines)))
+    says = plain(" ".join(head.lines))
+    on_scores = re.search("bien ban .*(?:thong nhat|(?<!tu )cham|dieu chinh(?: cac)?) diem", says)
     return bool(on_scores) and plain(head.issuer).startswith(("cum ", "khoi "))
 
 

@@ -472,13 +472,13 @@ class _Review:
                 link = self._correction(unit, {code: line}) if is_raised else ""
                 both = viet(now[code]), viet(line.figure)
                 form.sent.append(FileDifference(what, *both, correction=link))
+                asked = f"ly-do-{unit}-{code}", f"Lý do ({what}), theo ghi chú của bảng"
+                if why := line.note and self.ask(*asked, kind="line", first=line.note):
+                    given["reason"] = why
+                else:
+                    form.reason_in = ["reason"]
                 if (cited := papers.get(code)) is None:
                     given |= {GIVEN: "unit criterion seen", "unit": unit}
-                    asked = f"ly-do-{unit}-{code}", f"Lý do ({what}), theo ghi chú của bảng"
-                    if why := line.note and self.ask(*asked, kind="line", first=line.note):
-                        given["reason"] = why
-                    else:
-                        form.reason_in = ["reason"]
                     note, key = line.note if code in cuts else "", f"so-{unit}-{code}"
                     given["cited_numbers"] = numbers_meant(self._choices, unit, note, key, self.ask)
                     self.fields |= {row + part: value for part, value in given.items()}
@@ -489,7 +489,6 @@ class _Review:
                     "batch_season": cited.season,
                 }
                 self._put(unit, f"reprimands.{n}.", **given)
-                form.reason_in = ["reason"]
             self.replaced += (row,)
         return lacking
 
