@@ -243,7 +243,7 @@ def self_scores(units: list[str]) -> bytes:
 def found_office(clerk: Official, year: int = YEAR, office: str = "Phường Mẫu") -> None:
     clerk.type("Tên cơ quan", office)
     clerk.type("Năm thi đua cần ghi", str(year))
-    clerk.tick("Xã" if office.startswith("Xã") else "Phường")
+    clerk.tick(next(filter(office.startswith, ("Xã", "Tỉnh")), "Phường"))
     clerk.click("Tiếp tục")
     clerk.type("Họ và tên", "Nguyễn Văn Mẫu")
     clerk.type("Tên đăng nhập", "van.mau")

@@ -216,6 +216,7 @@ def test_a_paper_is_dated_after_the_act_that_cites_it(days, points, strength):
     [
         ({"printed": f"Biên bản ngày {REVIEW_DAY:%d/%m/%Y}"}, None),
         ({"printed": "Biên bản ngày 31 tháng 12 năm 2099"}, "STRONG"),
+        ({"printed": "Thông báo của cụm", "date": REVIEW_DAY + timedelta(1)}, "STRONG"),
         ({"printed": "Biên bản ngày 31/12/2099", "date": REVIEW_DAY}, None),
         ({"printed": "Biên bản ngày 31/11/2099"}, None),
         ({"printed": "Biên bản về việc hội thi ngày 31/12/2099"}, None),
