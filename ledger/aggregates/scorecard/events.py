@@ -296,7 +296,7 @@ class ReviewOpened(
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         if self.implied:
-            return f"{THE_LEDGER} để ghi bước sau: mở phiếu (lần gửi {self.submission})"
+            return f"{THE_LEDGER} để ghi bước sau: mở phiếu"
         return f"Mở rà soát phiếu (lần gửi {self.submission})"
 
 
