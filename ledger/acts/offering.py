@@ -76,6 +76,8 @@ class Offering(NamedTuple):
     """The kinds of meetings at which it is done; its form lists those that were held."""
     before_meeting: bool = False
     """Whether it is about a meeting that was not held yet."""
+    done_now: bool = False
+    """Whether it is done in the ledger itself, so that its paper allows it but gives it no day."""
     shared: bool = False
     """Whether colleagues fill in one form together."""
     creates: tuple[str, ...] = ()

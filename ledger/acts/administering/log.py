@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from ledger.acts.act import Desk, act
 from ledger.acts.needed import Reason
+from ledger.acts.offering import Offering
 from ledger.acts.policy import KEY_RECOVER, Scope, require
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.log import STREAM, AppKey, FirstDoubtful, LastDoubtful, Log
@@ -37,6 +38,7 @@ def begin_log(desk: Desk) -> Receipt:
     says="Thay khóa ký của ứng dụng",
     may=(ADMIN,),
     locks="Khóa đang dùng ký việc này là lần cuối; sau đó sổ chỉ nhận khóa mới.",
+    offer=Offering(done_now=True),
 )
 def replace_app_key(
     desk: Desk,

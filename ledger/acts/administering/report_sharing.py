@@ -1,6 +1,7 @@
 """Acts on report sharing (gửi số liệu): the ledger's own administrator agrees, or withdraws."""
 
 from ledger.acts.act import Desk, act
+from ledger.acts.offering import Offering
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.report_sharing import STREAM, ReportSharing
 from ledger.journal.journal import Receipt
@@ -20,6 +21,7 @@ def shares_reports(ledger: Ledger, *, at_first: bool) -> bool:
     says="Đồng ý gửi số liệu sang kho báo cáo chung",
     may=(ADMIN,),
     stream=STREAM,
+    offer=Offering(done_now=True),
 )
 def agree(desk: Desk, *, document: Document | None = None) -> Receipt:
     """Let the reporting tables of all seasons be copied; they hold no persons and no free text."""
@@ -32,6 +34,7 @@ def agree(desk: Desk, *, document: Document | None = None) -> Receipt:
     says="Thôi gửi số liệu sang kho báo cáo chung",
     may=(ADMIN,),
     stream=STREAM,
+    offer=Offering(done_now=True),
 )
 def withdraw(desk: Desk, *, document: Document | None = None) -> Receipt:
     """Stop the copying, and have the rows removed from the shared reporting database."""

@@ -129,7 +129,7 @@ def _code(rules: Regulation, kind: ResultKind, name: str | None) -> str | None:
     says="Ghi thành tích các năm trước theo văn bản",
     records="results.recorded",
     may=(REGISTRY,),
-    offer=Offering(creates=("results.recorded.v1",)),
+    offer=Offering(done_now=True, creates=("results.recorded.v1",)),
 )
 def record(
     desk: Desk,
@@ -185,6 +185,7 @@ def _recording(event: ResultRecorded) -> Act[UnitResults]:
     says="Hủy thành tích đã ghi theo văn bản",
     records="results.cancelled",
     may=(REGISTRY,),
+    offer=Offering(done_now=True),
 )
 def cancel(
     desk: Desk, *, result: ResultMeant, document: Paper = None, reason: ReasonText | None = None

@@ -6,6 +6,7 @@ from pydantic import Field
 
 from ledger.acts.act import Desk, act
 from ledger.acts.needed import Needed, Paper
+from ledger.acts.offering import Offering
 from ledger.acts.policy import TABLE, require
 from ledger.acts.rights import COUNCIL, INSPECTOR, STANDING_BODY
 from ledger.acts.scope import scope_of
@@ -30,6 +31,7 @@ APPROVES = (COUNCIL, STANDING_BODY, INSPECTOR)
     may=(COUNCIL, STANDING_BODY),
     entering="NEVER",
     locks="Phần đã xóa không lấy lại được bằng bất cứ cách nào; sự kiện và số liệu vẫn còn.",
+    offer=Offering(done_now=True),
 )
 def order_erasure(
     desk: Desk,

@@ -23,6 +23,7 @@ from ledger.acts.correcting.erased_names import (
 )
 from ledger.acts.correcting.remaining_names import remaining
 from ledger.acts.needed import Needed, Paper, Reason
+from ledger.acts.offering import Offering
 from ledger.acts.rights import STANDING_BODY
 from ledger.aggregates.name_register import ERASED, NameRegister
 from ledger.journal.journal import Act, Receipt
@@ -97,6 +98,7 @@ def name_person(
     says="Xóa tên người khỏi kho tên theo quy định",
     may=(STANDING_BODY,),
     locks="Tên và tài khoản đăng nhập đã xóa không lấy lại được; mã người vẫn còn trong sổ.",
+    offer=Offering(done_now=True),
 )
 def erase_person(
     desk: Desk,

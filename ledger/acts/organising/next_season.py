@@ -79,7 +79,7 @@ class NextTable(Value):
     about="council.standing-body",
     may=(STANDING_BODY,),
     stream=SEASON,
-    offer=Offering(shared=True),
+    offer=Offering(done_now=True, shared=True),
 )
 def open_next(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

@@ -25,7 +25,7 @@ ROLES = RoleBinding.stream_template
     may=(ADMIN,),
     stream=ROLES,
     looks_ahead=True,
-    offer=Offering(creates=("member", "person")),
+    offer=Offering(done_now=True, creates=("member", "person")),
 )
 def grant(
     desk: Desk,

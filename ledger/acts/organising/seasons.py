@@ -122,6 +122,7 @@ def adopt(
         "Sau khi kết thúc, không ai mở rà soát, chấm hay điều chỉnh điểm của năm thi đua này "
         "được nữa."
     ),
+    offer=Offering(done_now=True),
 )
 def close(
     desk: Desk, season: SeasonCode, *, reason: Reason = None, document: Document | None = None

@@ -216,6 +216,7 @@ def without_criteria(ledger: Ledger, season: str, *, but: str) -> list[str]:
     stream=CRITERIA,
     ends_with_season=True,
     looks_ahead=True,
+    offer=Offering(done_now=True),
 )
 def clone(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

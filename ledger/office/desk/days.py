@@ -26,18 +26,10 @@ from ledger.questions.working_year.board import boards
 DAY = "on"
 _PAPERS = ("source", "replacement", "letter", "recall", "minutes", "document", "certificate")
 """Fields for the paper that an act records, the strongest first. Lists of papers are evidence."""
-DONE_NOW = frozenset(
-    {"app-key.replace", "criteria.clone", "erasure.order", "person.erase", "report-sharing.agree",
-     "report-sharing.withdraw", "results.cancel", "results.record", "role.grant", "season.close",
-     "season.open-next"}
-)  # fmt: skip
-"""Acts that are done in the ledger itself; their paper is only what allows them."""
 _OWN_DAYS = ("sent_on", "held_on", "adopted_on", "registered_on", "received_on")
 """Fields that say when a duty was met."""
-_BATCH, _ROLL, _REVIEW = "reprimand.forward", "meeting.hold", "cluster.adjust"
 _MINUTES = re.compile(r"(?i)biên bản (?!.*(?:kiểm tra|thanh tra|vi phạm|làm việc))")
 """Among the papers that a review cites, the minutes of its own meeting."""
-_VOTES = frozenset({"award.record-ballot", "cluster.record-ballot", "dispute.record-ballot"})
 
 
 class PaperDay(NamedTuple):
@@ -58,7 +50,7 @@ def recorded_papers(act: str) -> tuple[str, ...]:
     False
     """
     fields = ACTIONS[act].body.model_fields
-    cites = act in DONE_NOW or "received_on" in fields or act.startswith("paper.")
+    cites = ACTIONS[act].offer.done_now or "received_on" in fields or act.startswith("paper.")
     papers = {name for name, field in fields.items() if plain(field.annotation) is DocumentRef}
     return tuple(name for name in _PAPERS if name in papers and not (cites and name == "document"))
 
@@ -66,10 +58,10 @@ def recorded_papers(act: str) -> tuple[str, ...]:
 def paper_day(act: str, body: BaseModel) -> PaperDay | None:
     """Return the day of the paper that an act records; of a batch of papers, the last one's."""
     papers: list[DocumentRef | None] = [getattr(body, name) for name in recorded_papers(act)]
-    if act == _REVIEW:
+    if act == "cluster.adjust":
         cited, has_table = dict(body)["documents"], dict(body)["table"]
         papers += cited[:1] if has_table else [p for p in cited if _MINUTES.match(p.printed)]
-    rows = dict(body).get("documents" if act == _BATCH else "papers", ())
+    rows = dict(body).get("documents" if act == "reprimand.forward" else "papers", ())
     if all(batch := [one.document for one in rows]):
         batch.sort(key=lambda paper: paper.date or date.min, reverse=True)
         papers += batch
@@ -87,9 +79,13 @@ def with_paper_day(act: str, body: BaseModel) -> BaseModel:
 def session_day(ledger: Ledger, form: Form, body: BaseModel) -> date | None:
     """Return the day of the session whose roll a form records, or at which its vote was taken."""
     given = dict(body)
-    if form.act in _VOTES and given["meeting"]:
+    if form.act.endswith(".record-ballot") and given["meeting"]:
         return ledger.state(Meeting, form.place["season"], given["meeting"]).held_on
-    return given["held_on"] if form.act == _ROLL and given["kind"] is MeetingKind.COUNCIL else None
+    return (
+        given["held_on"]
+        if form.act == "meeting.hold" and given["kind"] is MeetingKind.COUNCIL
+        else None
+    )
 
 
 def without_days_derived(act: str, typed: Typed) -> Typed:
@@ -106,7 +102,7 @@ def without_days_derived(act: str, typed: Typed) -> Typed:
     }
     derived = {name for name, value in read.items() if _same(given.get(name, ""), value)}
     days = [day for name in recorded_papers(act) if (day := given.get(f"{name}.date"))]
-    if act == _BATCH:
+    if act == "reprimand.forward":
         batch = [v for n, v in typed if n.endswith(".document.date")]
         days += sorted(batch, key=lambda day: day.split("/")[::-1], reverse=True)
         if {"-".join(day.split("/")[:0:-1]) for day in batch} == {given.get("month")}:
@@ -115,7 +111,11 @@ def without_days_derived(act: str, typed: Typed) -> Typed:
     optional = [n for n in (DAY, *_OWN_DAYS) if n in given and not fields[n].is_required()]
     if days and all(given[name] == days[0] for name in (DAY, *_OWN_DAYS) if name in given):
         derived.update(optional)
-    if act == _ROLL and given.get("kind") == "COUNCIL" and given.get(DAY) == given.get("held_on"):
+    if (
+        act == "meeting.hold"
+        and given.get("kind") == "COUNCIL"
+        and given.get(DAY) == given.get("held_on")
+    ):
         derived.add(DAY)
     return [(name, value) for name, value in typed if name not in derived]
 
@@ -131,7 +131,7 @@ def _own_days(body: BaseModel) -> list[date]:
 
 def batches_of(act: str, given: Mapping[str, Any]) -> dict[str, Any]:
     """Return the fields that put each reprimand into its own month, if a form names no month."""
-    if act != _BATCH or "month" in given:
+    if act != "reprimand.forward" or "month" in given:
         return {}
     days = (row.get("document", {}).get("date", "") for row in given.get("documents", ()))
     months = {found[0] for day in days if (found := re.match(r"20\d\d-(0[1-9]|1[0-2])", day))}
@@ -163,18 +163,18 @@ def with_day_explained(
     fields: Sequence[FormField], act: str, due: date | None = None
 ) -> list[FormField]:
     """Return fields in which the day says what a blank means, and asks once `due` has passed."""
-    has_paper = act == _BATCH or recorded_papers(act)
+    has_paper = act == "reprimand.forward" or recorded_papers(act)
     if due:
         hint = f"Hạn {viet_day(due)} đã qua. Việc này làm ngày nào?"
         hint += " Văn bản có ghi ngày thì bỏ trống được." if has_paper else ""
-    elif act in _VOTES:
+    elif act.endswith(".record-ballot"):
         hint = "Bỏ trống là ngày của phiên họp, nếu không thì của văn bản, hoặc hôm nay."
     elif has_paper:
         hint = "Bỏ trống là ngày của văn bản; văn bản không ghi ngày thì là hôm nay."
     else:
         hint = "Bỏ trống là hôm nay."
     hints = {DAY: hint}
-    if act == _BATCH:
+    if act == "reprimand.forward":
         hints["month"] = "Bỏ trống thì mỗi văn bản vào đợt của tháng ban hành."
     return [replace(field, hint=hints.get(field.name, field.hint)) for field in fields]
 

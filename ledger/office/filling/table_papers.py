@@ -2,9 +2,10 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 
+from ledger.acts.act import ACTIONS
 from ledger.kernel.values import printed_day, viet_day
 from ledger.office.desk.choices import Choices
-from ledger.office.desk.days import DAY, DONE_NOW, recorded_papers
+from ledger.office.desk.days import DAY, recorded_papers
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.office_files import OfficeFile
@@ -38,7 +39,7 @@ def from_heads(
     fields = {
         f"{paper}.printed": document or own,
         f"{paper}.issuer": document and issuer,
-        DAY: "" if act in DONE_NOW else dated,
+        DAY: "" if ACTIONS[act].offer.done_now else dated,
         "as_of": dated or (viet_day(signed) if signed else ""),
         "rated_by": issuer,
         "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",
@@ -56,7 +57,7 @@ def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:
     """Tell whether an act has its day from the fields beside its table, or from all its rows."""
     lines = [one.value for one in fields if one.name.endswith(".printed")]
     lines += [one.values[1] for one in fields if one.kind == "upload"]
-    if act in DONE_NOW or any(one.name == DAY and one.value for one in fields):
+    if ACTIONS[act].offer.done_now or any(one.name == DAY and one.value for one in fields):
         return True
     row = dict(rows)
     papers = [name.removesuffix("printed") for name in row if name.endswith(".document.printed")]

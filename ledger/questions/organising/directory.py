@@ -408,9 +408,9 @@ def body_above(ledger: Ledger) -> str:
 def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
     """Return the names of the units at which somebody was given the role of such an office."""
     roles = {role for role in ALSO_OF_UNITS if role.value in kinds}
-    if not roles:
+    places = roles and {r.body for one in people(ledger) for r in one.roles if r.role in roles}
+    if not places:
         return {}
-    places = {r.body for person in people(ledger) for r in person.roles if r.role in roles}
     with ledger.reading() as connection:
         rows = connection.execute(
             "select unit, name from reading.unit where unit = any(%s) order by unit", ([*places],)
