@@ -51,6 +51,8 @@ def say_source(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> No
         + (f" ({event.represented_name})" if event.represented else "")
         + (f", {clauses[event.position]}" if event.position in clauses else "")
     )
+    if (made_by := event.correlation or "").startswith("pass/"):
+        say(f"             chương trình ghi, bằng khóa ghi sổ số {made_by.removeprefix('pass/')}")
     if event.reason or event.erased:
         say(f"             lý do: {event.reason or why_erased(event)}")
     if papers:

@@ -112,12 +112,13 @@ def a_code(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
 
 
 def a_criterion(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
-    """Return a criterion's code; people also write a dot at its end.
+    """Return a criterion's code; people also write a dot at its end, and its name after that.
 
-    >>> a_criterion("I.1.")
-    'I.1'
+    >>> a_criterion("I.1."), a_criterion("I.2. Thu ngân sách")
+    ('I.1', 'I.2')
     """
-    return a_code(words(cell).rstrip("."))
+    named = re.match(r"(\w+(?:\.\d+)+)\.? [^\W\d]{2,} ", words(cell))
+    return a_code(named[1] if named else words(cell).rstrip("."))
 
 
 def a_text(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:

@@ -12,13 +12,24 @@ from collections import Counter
 from collections.abc import Container, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import pairwise
 
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import column_of, with_named_columns
+from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
-from ledger.tables.file_table import FileTable
+from ledger.tables.file_table import FileTable, Layout
 from ledger.tables.grids import IGNORED
-from ledger.tables.headings import Header, header_of, is_figure, is_number, numbered, show_header
+from ledger.tables.headings import (
+    LOOKED_AT,
+    Header,
+    header_of,
+    is_figure,
+    is_number,
+    numbered,
+    plain,
+    show_header,
+)
 from ledger.tables.issued import Issued
 from ledger.tables.left_out import sheets_left_out
 from ledger.tables.meant_rows import meant_rows
@@ -48,7 +59,7 @@ def find_self_scores(
     sheets: Sheets, issued: Issued, answers: Answers = NOTHING_ANSWERED
 ) -> FileTable:
     """Return the scores of a file: one table of lines, a summary, or printed forms."""
-    known = {c.name: (c.name, *c.headings) for c in SELF_SCORES.columns}
+    known = {c.name: (c.name, *c.headings) for c in _layout(sheets, issued).columns}
     lines = ((sheet, header_of(sheet, known, _OF_LINES)) for sheet in sheets.visible)
     has_lines = any(h and _has_lines(s, h, issued) for s, h in lines)
     if issued.layer == OWN and has_lines:
@@ -96,9 +107,26 @@ def find_self_scores(
     return _finished(reading, sheets, {MARKS, *(sheet.name for sheet, _ in forms)}, issued.layer)
 
 
+def _layout(sheets: Sheets, issued: Issued) -> Layout:
+    """Return the table of lines; a column «Tiêu chí» whose cells begin with codes has its codes."""
+    below = {
+        words(cell).partition(" ")[0].rstrip(".")
+        for sheet in sheets.visible
+        for upper, lower in pairwise(sheet.rows[:LOOKED_AT])
+        for heading, cell in zip(upper.cells or (), lower.cells or (), strict=False)
+        if plain(heading) == "tieu chi" and not is_figure(cell)
+        if {"don vi", "ten don vi"} & {*map(plain, upper.cells or ())}
+    }
+    if not (below and any(c.code in below for unit in issued.units for c in issued.criteria(unit))):
+        return SELF_SCORES
+    unit, code, *others = SELF_SCORES.columns
+    code = code._replace(headings=(*code.headings, "Tiêu chí"))
+    return replace(SELF_SCORES, columns=(unit, code, *others))
+
+
 def _lines(sheets: Sheets, issued: Issued, answers: Answers) -> FileTable:
     """Return the scores in a table of lines. A review's column is found by its layer."""
-    layout = accepting_names(SELF_SCORES, {"unit": issued.units})
+    layout = accepting_names(_layout(sheets, issued), {"unit": issued.units})
     if issued.layer != OWN:
         columns = (c._replace(optional=c.optional or c.name == "points") for c in layout.columns)
         layout = replace(layout, columns=tuple(columns))

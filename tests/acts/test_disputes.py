@@ -182,7 +182,9 @@ def test_a_meeting_before_the_disagreement_is_recorded_with_a_warning(office, na
         office.put("dispute.settle", HEAD, later, meeting="TB", outcome="giữ nguyên", **OF),
     ):
         said = "10/12/2024, trước ngày ý kiến được nêu (12/12/2024)"
-        assert [said in says for says in receipt.notices] == [True] * warned
+        others = [says for says in receipt.notices if "không làm đổi thứ hạng" not in says]
+        assert [said in says for says in others] == [True] * warned
+    assert len(receipt.notices) == len(others) + 1
 
 
 @pytest.mark.parametrize("named", [0, 1])

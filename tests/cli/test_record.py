@@ -170,3 +170,32 @@ def test_a_file_that_was_taken_back_is_recorded_anew_once(run, stand, tmp_path):
     where = "--in", f"position={stored(stand)[0]}"
     run("act", "event.declare-error", "-", *where, *AS, given='{"reason": "Nhầm tệp"}')
     assert ["từ trước" in run("record", file, *AS) for _ in range(2)] == [False, True]
+
+
+def test_a_corrected_file_is_not_recorded_again_and_takes_no_late_copy(run, stand, tmp_path):
+    file = changed(tmp_path, PAPERS[0], "16/09", "16/05")
+    run("record", file, *AS)
+    batch = stand.ledger.journal.at(stored(stand)[0])
+    right = batch.facts.model_dump(mode="json", include={"month", "documents"})
+    right["documents"][0]["document"] |= {"printed": "54/UBND-VP", "number": "54"}
+    right["on_behalf_of"] = batch.on_behalf_of
+    right |= {"corrects": {"position": batch.position, "reason": "Gõ nhầm số"}}
+    where = "--in", "season=2024", "--in", "batch=2024-05"
+    run("act", "reprimand.forward", "-", *where, *AS, given=json.dumps(right))
+    before = stored(stand)
+    assert "từ trước" in run("record", file, *AS)
+    (signed := tmp_path / "ky.pdf").write_bytes(PDF)
+    assert "không lưu «ky.pdf»" in run("record", file, *AS, "--attach", signed, status=1)
+    assert stored(stand) == before
+
+
+@pytest.mark.parametrize("line", ["I.2", "I.2. Trật tự đô thị"])
+def test_changed_lines_are_read_under_their_everyday_headings(run, tmp_path, line):
+    head = PAPERS[1].read_text("utf-8").partition("Đơn vị,")[0].replace(",,,", ",,,,")
+    rows = "Đơn vị,Tiêu chí,Tự chấm,Cụm chấm,Lý do\nUBND phường Mẫu Sen,I.2,440.5,430,Lấn vỉa hè\n"
+    (file := tmp_path / "bien-ban.csv").write_text(
+        head + "Vắng: UBND phường Mẫu Cúc.,,,,\n" + rows.replace("I.2", line), "utf-8"
+    )
+    assert "thành 430,00" in (said := run("record", file, *AS))
+    assert "3 trên 4" in said
+    assert "Lấn vỉa hè" in run("explain", "2024", "SEN", "I.2")

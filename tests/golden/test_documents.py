@@ -40,6 +40,7 @@ def test_minutes_and_the_papers_of_a_batch_are_among_them():
         sample(TOPICS["meeting.held.v1"]),
         sample(TOPICS["reprimand.batch-forwarded.v1"]),
     )
+    assert batch.documents
     assert event_view(sealed(meeting)[0]).documents == (meeting.minutes, meeting.appointment)
     assert event_view(sealed(batch)[0]).documents == (
         *(d.document for d in batch.documents),

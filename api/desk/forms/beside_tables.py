@@ -13,7 +13,7 @@ from ledger.office.desk.forms import Form
 from ledger.office.desk.office_files import explain, office_file
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.filling import reprimands
-from ledger.office.filling.inbox import letters_cited
+from ledger.office.filling.inbox import letters_cited, letters_miscited
 from ledger.office.filling.recognising import DISAGREEMENT, POSITION
 from ledger.office.filling.table_papers import KEEPS, as_paper
 from ledger.questions.organising.issuers import issuer_name
@@ -51,6 +51,8 @@ def letter_in(ledger: Ledger, hat: Hat, given: Mapping[str, str]) -> list[SentFi
 
 def keep_letters(ledger: Ledger, form: Form, unwanted: str) -> None:
     """Give each paper without a file the dropped letter that it cites, unless that was removed."""
+    for field in letters_miscited(ledger, form, uploads.listed(ledger, form)):
+        uploads.remove(ledger, form, field)
     for paper, file in letters_cited(ledger, form).items():
         field, has_file = f"{paper}.upload", bool(dict(form.typed).get(f"{paper}.file"))
         has_file |= any(kept.field == field for kept in uploads.listed(ledger, form))

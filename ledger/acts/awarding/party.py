@@ -251,7 +251,7 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     receipt = whole.record()
     notices = (
         f"{many} tổ chức đảng mới được tính cho đơn vị từ ngày {viet_day(day)}: "
-        "ngày này do anh/chị chọn, không theo văn bản xếp loại"
+        "văn bản xếp loại không nêu ngày này"
         for day, many in Counter(days).items()
     )
     return receipt._replace(notices=(*receipt.notices, *notices))

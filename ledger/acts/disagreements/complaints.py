@@ -90,8 +90,8 @@ def receive(  # noqa: PLR0913 — each is a field of the body
     )
     by = desk.mandate.by
     if by.role is Role.MEMBER and (person is not None or complainant not in {None, by.body}):
-        says = "đơn vị chỉ khiếu nại nhân danh chính mình; hãy để trống ô này"
-        raise Refused(says, field="complainant" if person is None else "person")
+        says = "đơn vị chỉ khiếu nại nhân danh chính mình; không nêu cá nhân hay đơn vị khác"
+        raise Refused(says, field="complainant")
     who = by.body if by.role is Role.MEMBER else complainant
     registered_units(desk, [who] if who else [], "complainant")
     matter = Matter(unit=unit, against=against, complainant=who)

@@ -148,6 +148,16 @@ def take_file_as(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -
         connection.execute(_TAKEN, {"id": id_, "act": act, "place": json.dumps(dict(place))})
 
 
+def release_files(ledger: Ledger, form: str) -> None:
+    """Let the files that filled a form wait again, since another takes their place in it."""
+    with ledger.glancing() as connection:
+        connection.execute(
+            "update desk.office_files set answers = answers - %(key)s::text"
+            " where answers ->> %(key)s::text = %(form)s",
+            {"key": TAKEN_BY, "form": form},
+        )
+
+
 def explain(
     ledger: Ledger, file: OfficeFile, answers: Mapping[str, str], meanings: Mapping[str, str]
 ) -> None:

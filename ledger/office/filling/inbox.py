@@ -5,7 +5,7 @@ when the list is shown.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from functools import cache, partial
@@ -17,6 +17,7 @@ from ledger.acts.scoring.criteria import without_criteria
 from ledger.acts.scoring.verification import VERIFY
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor
+from ledger.kernel.values import printed_number
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Form, new_id
@@ -27,6 +28,7 @@ from ledger.office.desk.office_files import (
     keep_file,
     office_file,
 )
+from ledger.office.desk.uploads import Upload
 from ledger.office.filling import criteria, reviews
 from ledger.office.filling.letters import is_cited, recorded_letters
 from ledger.office.filling.recognising import (
@@ -124,10 +126,23 @@ def letters_cited(ledger: Ledger, form: Form) -> dict[str, OfficeFile]:
     glances = {id_: FileGlance.of(written) for id_, _, written, _ in files}
     found = {}
     for field, printed in cited.items():
-        meant = [id_ for id_, glance in glances.items() if is_cited(glance, printed)]
+        meant = [id_ for id_, glance in glances.items() if is_cited(glance, printed, form.act)]
         if len(meant) == 1 and (file := office_file(ledger, meant[0], form.by)):
             found[field] = file
     return found
+
+
+def letters_miscited(ledger: Ledger, form: Form, files: Sequence[Upload]) -> Iterator[str]:
+    """Yield the fields that hold a dropped letter, though their paper has another number."""
+    dropped = files_with(ledger, form.by, GLANCE) if files else ()
+    glances = {
+        g.digest: g for _, _, written, _ in dropped if not (g := FileGlance.of(written)).kind
+    }
+    for file in (file for file in files if file.sha256 in glances):
+        typed = dict(form.typed).get(file.field.replace(".upload", ".printed"), "")
+        both = [printed_number(line) for line in (typed, glances[file.sha256].head.paper)]
+        if all(both) and len({one["number"].lstrip("0") for one in both}) > 1:
+            yield file.field
 
 
 def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:

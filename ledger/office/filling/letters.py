@@ -43,14 +43,18 @@ def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance])
     return recorded
 
 
-def is_cited(letter: FileGlance, printed: str) -> bool:
-    """Tell whether a typed line names a letter: by its number, or else by its kind and day."""
-    own, day = letter.head.paper or letter.head.document, printed_day(printed)
-    if letter.kind or letter.fault or not own or day not in {None, letter.day}:
+def is_cited(letter: FileGlance, printed: str, act: str) -> bool:
+    """Tell whether a typed line names a letter: by its number, or else by its kind and day.
+
+    Bodies share numbers, so a number without a day counts only in the letter's own kind of act.
+    """
+    own, day = letter.head.paper or letter.head.title, printed_day(printed)
+    is_its_act = letter.by_hand and ACTIONS[letter.by_hand].records == ACTIONS[act].records
+    if letter.kind or letter.fault or not (day == letter.day if day else is_its_act):
         return False
-    if number := printed_number(own):
-        return _number(printed_number(printed)) == _number(number)
-    return bool(day) and plain(printed).split()[:2] == plain(own).split()[:2]
+    if letter.head.paper:
+        return _number(printed_number(printed)) == _number(printed_number(own))
+    return bool(day and is_its_act) and plain(printed).split()[:2] == plain(own).split()[:2]
 
 
 def disagreement_begun(ledger: Ledger, place: Mapping[str, str]) -> str:

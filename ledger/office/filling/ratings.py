@@ -66,7 +66,8 @@ _AROUND_LEVEL = re.compile(
     r"^(?:(?:[ivx]+|[a-e]|\d+|cac|chi bo|dang bo|to chuc|co so|dang|duoc|xep loai|muc) )*"
     r"|(?: gom| co)? \d+\b.*"
 )
-_OTHER_HEADING = re.compile(r"^(?:[ivx]+|[a-e]) |\b(?:xep loai|danh gia|hoan thanh)\b")
+_SECTION = re.compile(r"(?:[IVX]+|[A-E])(?:[.)]|$)")
+_ABOUT_RATING = re.compile(r"\b(?:xep loai|danh gia|hoan thanh|moi thanh lap)\b")
 
 _UNKNOWN = "không rõ là tổ chức đảng nào trong sổ"
 _NAMED = 10
@@ -237,13 +238,20 @@ def _under_headings(table: TableReading, part: SheetLayout) -> Iterator[RowReadi
     has_column, level = bool(part.places.keys() & {"level", *PARTY_LEVELS}), None
     for row in table.rows(part):
         named = None if has_column else level_heading(row.cells)
-        if named or (level and not row.ruled and _OTHER_HEADING.search(plain(_line(row.cells)))):
+        if named or (level and not row.ruled and _is_heading(row)):
             level = named
             row.took("group")
         elif level and row.text("organisation"):
             yield row._replace(part=replace(part, stated={"level": PARTY_LEVELS[level]}))
         else:
             yield row
+
+
+def _is_heading(row: RowReading) -> bool:
+    name, first = row.text("organisation"), words(row.cells[0])
+    if not name or (name == first and row.part.places["organisation"]):
+        return not first.isdecimal()  # text alone, or merged across the columns
+    return bool(_SECTION.match(first) or _ABOUT_RATING.search(plain(name)))
 
 
 def level_heading(cells: Sequence[Cell]) -> PartyLevel | None:

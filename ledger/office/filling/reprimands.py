@@ -40,7 +40,9 @@ COLUMNS = (
         headings=("Ngày ban hành", "Ngày văn bản", "Ngày", "Ngày tháng"),
     ),
     Column("kind", a_text, optional=True, headings=("Loại", "Hình thức", "Phê bình hay nhắc nhở")),
-    Column("subject", a_text, optional=True, headings=("Trích yếu", "Nội dung", "Về việc")),
+    Column("subject", a_text, optional=True,
+        headings=("Trích yếu", "Nội dung", "Về việc", "Nội dung phê bình"),
+    ),
     Column("issuer", a_text, optional=True, headings=("Cơ quan ban hành", "Nơi ban hành")),
 )  # fmt: skip
 NOT_FOR_IT = "Bảng không trừ theo văn bản này"
@@ -292,4 +294,4 @@ def _kinds(text: str) -> list[str]:
     return [kind for kind, word in named if word in plain(text)]
 
 
-KINDS[ACT] = FileKind(ACT, "văn bản phê bình, nhắc nhở", COLUMNS, fill)
+KINDS[ACT] = FileKind(ACT, "văn bản phê bình, nhắc nhở", COLUMNS, fill, replaces_draft=True)

@@ -277,4 +277,6 @@ def _units(choices: Choices) -> list[tuple[str]]:
 
 
 _HEADINGS = [column.headings[0] for column in COLUMNS if column.name not in {"title", "person"}]
-KINDS[ACT] = FileKind(ACT, "thành tích các năm trước", COLUMNS, fill, _HEADINGS, _units)
+KINDS[ACT] = FileKind(
+    ACT, "thành tích các năm trước", COLUMNS, fill, _HEADINGS, _units, replaces_draft=True
+)

@@ -42,6 +42,7 @@ from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import TOTAL_LINE, total_leaves
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
+from ledger.tables.names import units_mentioned
 from ledger.tables.paper_head import paper_head
 from ledger.tables.summary.rows import SAYS
 from ledger.tables.table import TableReading
@@ -60,6 +61,7 @@ _PAPERS = {
 _RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE = _PAPERS
 _OUTDATED = "sổ đã đổi sau khi gõ; hãy bấm «Sửa điểm đã gõ»"
 _LINES = {TOTAL_LINE: "", TARIFF_LINE: ", điểm trừ"}
+_ABSENT = re.compile(r"(?i)\bvắng(?: mặt)? ?: ?([^.;\n]+)")
 _OF_UNIT = re.compile(r"table\.\d+\.unit")
 _OF_MINUTES = re.compile(r"table\.\d+\.(?:at_|agreed|unsettled|dissents|nominated|points_before)")
 """What another file has left of these in the draft, this paper does not bear out."""
@@ -324,9 +326,15 @@ class _Review:
             {_YES: "Dự họp", _NO: "Vắng"} if prepares or confers else {_YES: "Chưa ghi suy tôn"}
         )
         options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
+        lines = (line for sheet in self._table.sheets.visible for line in paper_head(sheet).lines)
+        absent = units_mentioned("; ".join(_ABSENT.findall("\n".join(lines))), self._names)
         for unit, name in choices.names_of_units.items() if len(options) > 1 else ():
             answer = self.ask(
-                f"hop-{unit}", name, options, "select" if len(options) > _FEW else "radio"
+                f"hop-{unit}",
+                name,
+                options,
+                "select" if len(options) > _FEW else "radio",
+                first=_NO if unit in absent and _NO in options else _YES,
             )
             if answer != _NO and paper == _CONFERENCE:
                 self._put(unit, at_conference="1")

@@ -5,6 +5,7 @@ The file is read as its preview reads it. Where the page would record a part, it
 
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from hashlib import sha256
 
 from pydantic import BaseModel
@@ -15,9 +16,9 @@ from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import record_as_seen, rehearse
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import voided
+from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.json_input import faults_of_form, in_vietnamese
-from ledger.kernel.refusals import Invalid, LedgerError
+from ledger.kernel.refusals import Invalid, LedgerError, Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.days import batches_of, with_paper_day
@@ -70,13 +71,11 @@ class WholeFile(UnderstoodTable):
         Nothing is stored if it is `dry`, or after a LedgerError.
         """
         act, place = self.glance.kind, self._place(ledger, by)
-        command = sha256(json.dumps([act, place]).encode() + self._content).hexdigest()
-        while events := ledger.journal.of_command(by.person, command):
-            pasts = ledger.journal.histories([*{event.stream for event in events}])
-            void = {p for past in pasts.values() for p in voided(past)}
-            if any(event.position not in void for event in events):
-                return Receipt(events, again=True)
-            command = f"{command[:64]}.{events[0].position}"  # that entry was taken back
+        digest = sha256(json.dumps([act, place]).encode() + self._content).hexdigest()
+        command, events = _entered(ledger, by, digest)
+        if events:
+            self._expect_stored(ledger, signed)
+            return Receipt(events, again=True)
         self.file = OfficeFile(
             id="", by=by, act=act, place=place, name=self.name, content=self._content,
             answers=self._answers, meanings=known_meanings(ledger, by, act),
@@ -85,7 +84,10 @@ class WholeFile(UnderstoodTable):
         self.ledger, self.files, self.holder = ledger, [self.file], self.file.holder(act)
         self.read(answered(self._answers, preview := Preview()))
         if (form := self._whole_form()).is_known:
+            self._expect_stored(ledger, signed)
             return None
+        if command == digest and _is_stored(ledger, self._content):
+            form.doubts.append("tệp này đã được lưu kèm một lần ghi khác")
         asked = self.asked()
         typed = self._answered(form, asked)
         papers = self._copies(dict(typed), asked, signed)
@@ -110,6 +112,10 @@ class WholeFile(UnderstoodTable):
             ledger, act, place, body, by=by, command=command, marks=seen.marks,
             beside=[p.storing for p in papers], along=noting_rulings(by, rulings_said(preview)),
         )  # fmt: skip
+
+    def _expect_stored(self, ledger: Ledger, signed: SentFile | None) -> None:
+        if signed and not _is_stored(ledger, signed.body):
+            raise Invalid(f"sổ đã có việc này nên không lưu «{signed.name}»; kèm thêm bằng sửa sai")
 
     def _refuse(self, faults: Iterable[object], questions: Iterable[FormField] = ()) -> None:
         """Raise Invalid if there is an error or a question."""
@@ -199,6 +205,24 @@ class WholeFile(UnderstoodTable):
         faults = faults_of_form(model, given, json.dumps(given))
         self._refuse((), (_question(name_of(f["loc"], filled), in_vietnamese(f)) for f in faults))
         return with_paper_day(act, model.model_validate(given))
+
+
+def _entered(ledger: Ledger, by: Actor, digest: str) -> tuple[str, tuple[AnyRecorded, ...]]:
+    """Return a file's command, and its events if they stand, corrected or not."""
+    command = digest
+    while events := ledger.journal.of_command(by.person, command):
+        pasts = ledger.journal.histories([*{event.stream for event in events}]).values()
+        valid = [r for past in pasts for r in standing(past)]
+        if {r.position for r in events} & {*(r.position for r in valid), *successors(valid)}:
+            break
+        command = f"{digest}.{events[0].position}"  # that entry was taken back
+    return command, events
+
+
+def _is_stored(ledger: Ledger, content: bytes) -> bool:
+    with suppress(Unknown):
+        return bool(ledger.file(sha256(content).hexdigest()))
+    return False
 
 
 def _question(name: str, asks: str, options: Mapping[str, str] = {}) -> FormField:

@@ -172,6 +172,8 @@ def test_a_letter_is_attached_to_a_form_that_only_cites_it(office, at_desk, numb
     text, typed, _ = BY_HAND["reprimand.forward"]
     clerk = opened(browser := at_desk(STANDING.person), "a.txt", f"sep=;\n{text}".encode())
     clerk.open(f"{DESK}/acts/reprimand.forward?season=2024")
+    clerk.press("Kiểm tra", {"documents.0.document.printed": "CV số 31/UBND-VP"})  # lacks the rest
+    assert "Đã nhận: a.txt" in clerk.page.main.text
     cited = {"documents.0.document.printed": f"CV số {number}/UBND-VP ngày 21/12/2024"}
     [batch] = recorded(browser, clerk, typed | cited)
     is_attached = batch.facts.documents[0].document.file is not None
@@ -190,7 +192,7 @@ def test_an_unfinished_review_rests_on_the_paper_that_it_is_entered_from(office,
 def test_ratings_are_read_from_the_headings_above_them(office, at_desk):
     text = (
         f"{DECISION}TT;Tên tổ chức cơ sở đảng;Ghi chú\nI;Hoàn thành xuất sắc nhiệm vụ\n"
-        "1;Phường PX01\n2;Phường PX02\nII. Không hoàn thành nhiệm vụ (01 đảng bộ)\n1;Phường PX03\n"
+        "1;Phường PX01\n2;Phường PX02;hoàn thành 100%\nII. Không hoàn thành nhiệm vụ (01 đảng bộ)\n1;Phường PX03\n"
         "III;Chưa xếp loại\n1;Phường PX04"
     )
     clerk = opened(browser := at_desk(STANDING.person), "a.xlsx", as_workbook(text))
@@ -198,3 +200,22 @@ def test_ratings_are_read_from_the_headings_above_them(office, at_desk):
     assert {e.concerns()[0]: e.level for e in rated if type(e) is PartyRatingRecorded} == {
         A: "EXCELLENT", "PX02": "EXCELLENT", "PX03": "NOT_COMPLETED",
     }  # fmt: skip
+
+
+def test_a_list_that_another_replaced_in_the_draft_still_waits(office, at_desk):
+    browser, listed = (
+        at_desk(STANDING.person),
+        "Số văn bản;Ngày;Đơn vị\n{}/UBND;21/11/2024;Phường PX01",
+    )
+    browser.send(
+        f"{DESK}/inbox",
+        files=[("files", (f"{n}.csv", listed.format(n).encode())) for n in (45, 46)],
+    )
+    clerk = Clerk(browser.client)
+    for [file] in waiting_files(browser.ledger, STANDING):
+        clerk.open(f"{DESK}/inbox/{file.id}")
+        clerk.press("Đưa vào phiếu", {"on_behalf_of": "VP"})
+    [batch] = recorded(browser, clerk, {".kind": "PHE_BINH"})
+    assert (batch.facts.month, batch.facts.documents[0].document.number) == ("2024-11", "46")
+    assert batch.facts.listing.file
+    assert [file.name for [file] in waiting_files(browser.ledger, STANDING)] == ["45.csv"]

@@ -356,7 +356,7 @@ def test_a_new_party_organisation_has_the_name_in_the_list(office, at_desk, head
     clerk.press("Ghi vào sổ")
     clerk.click("Xếp loại tổ chức đảng: dang")
     shown = clerk.press("Đưa vào phiếu", {"on_behalf_of": "QU", "covered_from": "08/11/2024"})
-    assert "từ ngày 08/11/2024: ngày này do anh/chị chọn" in shown
+    assert "từ ngày 08/11/2024: văn bản xếp loại không nêu ngày này" in shown
     since = browser.recorded
     clerk.press("Ghi vào sổ")
     made, covered, rated = (browser.ledger.journal.at(since + n) for n in (1, 2, 3))
