@@ -245,10 +245,12 @@ def _of_their_month(form: FilledForm, papers: Iterable[_Paper], choices: Choices
     if len(months) > 1:
         form.typed = [(name, value) for name, value in form.typed if name != "month"]
         form.read.append(f"ghi vào {len(months)} đợt, theo tháng ban hành")
-    elif len(months) == 1 and choices.free_batch(month := months.pop()) == month:
+    elif len(months) == 1 and choices.free_batch(month := min(months)) == month:
         written = f"{month[5:]}/{month[:4]}"
         form.typed = with_values(form.typed, {"month": written})
         form.read.append(f"ghi vào đợt tháng {written}, theo ngày ban hành")
+    elif months and (later := dict(form.typed).get("month")):
+        form.read.append(f"tháng ban hành đã có đợt văn bản, nên ghi vào đợt tháng {later}")
 
 
 def _units(
