@@ -9,7 +9,7 @@ cannot be declared entered in error. Stream: `erasure/<council>`.
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
-from typing import Annotated, Self
+from typing import Annotated, Literal, Self
 
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, Event, State
@@ -51,6 +51,7 @@ class ErasureOrdered(Event, topic="erasure.ordered.v1", called="xóa theo luật
     document: Document
     approver: Approver
     units: tuple[UnitCode, ...] = ()
+    with_copies: Annotated[Literal[True] | None, Called("Gồm mọi sự kiện chép lại lời đó")] = None
 
     def concerns(self) -> tuple[str, ...]:
         """Return the units that the events concern."""
@@ -86,6 +87,7 @@ class ErasureRegister(
         document: DocumentRef | None,
         approver: Actor | None,
         by: Actor,
+        with_copies: bool = False,
     ) -> ErasureOrdered:
         """Order erasable parts to be erased; `erasable` are the positions that have one."""
         faults = Faults()
@@ -112,6 +114,7 @@ class ErasureRegister(
             document=paper,
             approver=second,
             units=tuple(units),
+            with_copies=with_copies or None,
         )
 
     def after(self, recorded: AnyRecorded) -> Self:

@@ -4,7 +4,7 @@ Migrate, rebuild, erasure, init, appoint-admin, start, serve, token.
 """
 
 import sys
-from contextlib import suppress
+from contextlib import closing, suppress
 from datetime import datetime
 from shlex import quote
 from typing import Annotated
@@ -12,6 +12,7 @@ from typing import Annotated
 import typer
 
 from ledger import demo
+from ledger.acts.correcting.copied_texts import missed_copies
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.council import Level
 from ledger.cli.console import say
@@ -112,12 +113,21 @@ def _report(progress: Progress) -> None:
 
 @erasure.command("reapply")
 def erasure_reapply() -> None:
-    """Thi hành lại mọi lệnh xóa sau khi phục hồi từ bản sao lưu (theo địa chỉ của chủ sở hữu)."""
+    """Thi hành lại mọi lệnh xóa, khóa và viết lại các bảng (theo địa chỉ của chủ sở hữu)."""
     with addresses(Settings(), there=True) as where:
-        again = reapply(where.owner)
+        say("viết lại các bảng có thể có tên người; bảng đang viết bị khóa cả đọc và ghi", err=True)
+        again = reapply(where.owner, lambda says: say(says, err=True))
+        with closing(open_ledger(where.owner, None, pool=1)) as ledger:
+            for says in missed_copies(ledger):
+                say(says)
     say(f"đã xóa lại {again.parts} phần nội dung của sự kiện và {again.names} tên người")
     if again.accounts:
         say(f"đã xóa lại {again.accounts} tài khoản đăng nhập")
+    say(
+        "nhật ký WAL còn giữ phần đã xóa đến khi bị ghi đè, thường là trước khi ghi thêm đủ "
+        "max_wal_size (mặc định 1 GB); sổ ít việc thì có thể mất nhiều năm",
+        err=True,
+    )
 
 
 def init_command(

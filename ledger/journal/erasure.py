@@ -5,6 +5,8 @@ holds the erased data, so after a restore the owner applies every order again, a
 names and accounts.
 """
 
+from collections.abc import Callable
+from time import sleep
 from typing import Any, NamedTuple
 
 from psycopg import Connection
@@ -12,6 +14,30 @@ from psycopg import Connection
 from ledger.journal.accounts import IssuerAccount, all_accounts, erased
 from ledger.journal.server.connecting import connect
 
+REWRITTEN = (
+    "ledger.erasable", "ledger.commands", "ledger.names", "ledger.earlier_names", "ledger.accounts",
+    "ledger.local_accounts", "desk.sessions", "desk.guesses", "desk.known_browsers", "desk.forms",
+    "desk.saves", "desk.uploads", "desk.letters", "desk.without_letters", "desk.letterheads",
+    "desk.papers", "desk.office_files", "desk.column_meanings", "desk.cases", "desk.case_pins",
+    "desk.case_inspectors", "desk.case_notes", "desk.case_closings", "desk.certificates",
+    "desk.pdf_reports",
+)  # fmt: skip
+"""The tables whose files can hold an erased name or text."""
+
+_WAIT_SECONDS = 5
+_CLEARS_SAMPLES = 180_000
+"""From this version on, PostgreSQL can drop the samples of an empty table; ANALYZE keeps them."""
+_SAMPLES = """
+    select pg_clear_attribute_stats(schemaname, tablename, attname, inherited) from pg_stats
+     where schemaname || '.' || tablename = any(%s)
+"""
+_OLDER_READERS = """
+    select from (select backend_xid from pg_stat_activity
+                 union all select xmin from pg_replication_slots
+                 union all select backend_xmin from pg_stat_activity
+                            where datname is null or datname = current_database()) held (since)
+     where age(since) >= age(%s::xid)
+"""
 _PARTS = """
     select coalesce(sum(ledger.erase(ordered)), 0)
       from (select distinct ordered from ledger.erasures) orders
@@ -48,17 +74,26 @@ class Erased(NamedTuple):
     accounts: int = 0
 
 
-def reapply(owner: str) -> Erased:
-    """Apply every recorded order again in one transaction, then free the space in the files."""
+def reapply(owner: str, warn: Callable[[str], object] = lambda _: None) -> Erased:
+    """Apply every recorded order again, then rewrite the tables' files, locking each in turn.
+
+    A rewrite keeps the rows that an older transaction can see; `warn` is told if there is one.
+    """
+    tables = ", ".join(REWRITTEN)
     with connect(owner) as connection:
         again = erase_again(connection)
     with connect(owner, autocommit=True) as connection:
-        connection.execute(
-            "vacuum ledger.erasable, ledger.commands, ledger.names, ledger.accounts,"
-            " ledger.local_accounts, desk.forms, desk.saves, desk.uploads, desk.letterheads,"
-            " desk.papers, desk.cases, desk.case_inspectors, desk.case_pins, desk.case_notes,"
-            " desk.case_closings, ledger.earlier_names"
-        )
+        if connection.info.server_version >= _CLEARS_SAMPLES:
+            connection.execute(_SAMPLES, ([*REWRITTEN],))
+        connection.execute(f"analyze {tables}")  # the planner's samples have names too
+        [now] = connection.execute("select pg_current_xact_id()::xid::text")
+        for _ in range(_WAIT_SECONDS * 10):
+            if not connection.execute(_OLDER_READERS, now).rowcount:
+                break
+            sleep(0.1)
+        else:
+            warn("tệp có thể còn phần đã xóa, vì một phiên khác đang giữ dữ liệu cũ; hãy chạy lại")
+        connection.execute(f"vacuum full {tables}, pg_statistic")
     return again
 
 

@@ -5,6 +5,7 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
+from ledger.acts.correcting.copied_texts import missed_copies, with_copies
 from ledger.acts.needed import Needed, Paper
 from ledger.acts.offering import Offering
 from ledger.acts.policy import TABLE, require
@@ -13,15 +14,20 @@ from ledger.acts.scope import scope_of
 from ledger.acts.scoring.recomputing import versions
 from ledger.aggregates.erasure_register import Approver, ErasedAt, ErasureRegister
 from ledger.aggregates.name_register import NameRegister
-from ledger.journal.journal import Receipt
+from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.terms import CouncilCode, LegalBasis
-from ledger.questions.inspecting.corrected import copies_from
 
 APPROVES = (COUNCIL, STANDING_BODY, INSPECTOR)
 """The roles in which a second person may approve an order."""
+_CORRECTING_DRAFTS = """
+    delete from desk.forms where recorded is null and exists (
+        select from jsonb_array_elements(typed) field, ledger.events erased
+          join ledger.events of_act using (recorded_at)
+         where erased.notification_id = any(%s)
+           and field = jsonb_build_array('corrects.position', of_act.notification_id::text))
+"""
 
 
 @act(
@@ -44,17 +50,23 @@ def order_erasure(
 ) -> Receipt:
     """Erase the free text and the references to persons in events permanently.
 
-    Events and figures remain. A second person must approve the order, in a role that they hold on
-    that day: of the council, of its standing body, or as an inspector.
+    The order also names every event into which an act copied these texts. Events and figures
+    remain. A second person must approve the order, in a role that they hold on that day: of the
+    council, of its standing body, or as an inspector.
     """
     desk.faults.once(map(str, positions), field="positions")
-    streams = sorted({r.stream for r in desk.ledger.journal.chosen(positions)})
-    read = versions(desk.ledger.journal.histories(streams))  # a correction may be copying them
-    positions = (*positions, *_copies(desk, positions))
+    ledger, on = desk.ledger, desk.mandate.on
+    streams = sorted({r.stream for r in with_copies(ledger, positions)})
+    read = versions(ledger.journal.histories(streams))  # an act may be copying them, so look again
+    copies = [r for r in with_copies(ledger, positions) if r.position not in positions]
+    own = [r.position for r in copies if scope_of(ledger, r, on).council in {None, council}]
+    positions = (*positions, *own)
     erasable, units = _meant(desk, council, positions)
     if approver is not None:
         _must_approve(desk, approver)
-    return desk.on(ErasureRegister, council).decide(
+    order = Act(
+        ErasureRegister,
+        ErasureRegister.stream_id(council),
         lambda register: register.order(
             positions,
             erasable=erasable,
@@ -63,25 +75,11 @@ def order_erasure(
             document=document,
             approver=approver,
             by=desk.mandate.by,
+            with_copies=len(own) == len(copies),
         ),
-        relies_on=read,
     )
-
-
-def _copies(desk: Desk, positions: tuple[int, ...]) -> list[int]:
-    """Return the other entries of the same steps, into which corrections copied their texts."""
-    journal, copies = desk.ledger.journal, set[int]()
-    steps = [{r.position, *r.corrects.replaced} for r in copies_from(desk.ledger, 1) if r.corrects]
-    for step in (step for step in steps if not step.isdisjoint(positions)):
-        texts = {r.position: _texts(r) for r in journal.chosen([*step])}
-        erased = set[object]().union(*(texts[at] for at in step.intersection(positions)))
-        copies |= {at for at, own in texts.items() if own & erased}
-    return sorted(copies.difference(positions))
-
-
-def _texts(recorded: AnyRecorded) -> set[object]:
-    values = (getattr(recorded.facts, name) for name in recorded.facts.erasable)
-    return {one for v in values if v for one in (v if isinstance(v, tuple) else (v,))}
+    receipt = desk.record([order], relies_on=read, beside=[(_CORRECTING_DRAFTS, ([*positions],))])
+    return receipt._replace(notices=(*receipt.notices, *missed_copies(ledger, positions)))
 
 
 def _meant(
