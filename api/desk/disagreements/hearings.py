@@ -49,7 +49,7 @@ from ledger.questions.organising.directory import (
 )
 from ledger.questions.organising.persons import seer
 from ledger.questions.organising.present_roles import at_work
-from ledger.questions.working_year.calendar import OwedBy
+from ledger.questions.owed.terms import OwedBy
 
 router = page_router()
 

@@ -41,11 +41,10 @@ from ledger.questions.disagreements.disputed import (
     returned_papers,
     unapplied_lines,
 )
-from ledger.questions.disagreements.ending import ending_of
-from ledger.questions.disagreements.hearing import COURSE
+from ledger.questions.disagreements.ending import COURSE, ending_of
 from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.inspecting.attribution import attribution
-from ledger.questions.working_year.calendar import OwedBy
+from ledger.questions.owed.terms import OwedBy
 from ledger.questions.working_year.dossier import meeting_days
 from ledger.rulebook.deadlines import due_before
 from ledger.rulebook.steps import has_meeting

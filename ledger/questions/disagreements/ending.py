@@ -4,10 +4,23 @@ from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled, Dispute
+from ledger.aggregates.dispute import (
+    CouncilDecisionIssued,
+    DisagreementEscalated,
+    DisagreementReopened,
+    DisagreementSentBack,
+    DisagreementSettled,
+    DisagreementWithdrawn,
+    Dispute,
+)
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.journal.reckoning import Reckoning
 
+COURSE = (
+    DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, DisagreementSentBack,
+    CouncilDecisionIssued, DisagreementReopened,
+)  # fmt: skip
+"""The events by which a disagreement moves on after it was raised."""
 ENDINGS = {
     "SETTLED": "Cụm, khối tự thống nhất",
     "WITHDRAWN": "Đơn vị rút ý kiến",

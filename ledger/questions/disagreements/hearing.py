@@ -15,13 +15,7 @@ from typing import NamedTuple
 from ledger.aggregates.award import Award, AwardReviewClosed, AwardReviewFlagged
 from ledger.aggregates.dispute import (
     CardHeard,
-    CouncilDecisionIssued,
-    DisagreementEscalated,
     DisagreementRaised,
-    DisagreementReopened,
-    DisagreementSentBack,
-    DisagreementSettled,
-    DisagreementWithdrawn,
     Dispute,
     EvidenceHeard,
     FindingHeard,
@@ -63,6 +57,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.projections.versions import carried_from
 from ledger.questions.answer import documents_of
+from ledger.questions.disagreements.ending import COURSE
 from ledger.questions.working_year.dossier import DossierSources, dossier, regulations_in
 from ledger.questions.working_year.findings.year import READING, findings_to_seal
 
@@ -71,11 +66,6 @@ Read = Callable[[Sequence[str]], Histories]
 Readings = Callable[[Cut], DossierSources]
 """Where the journal is read up to a cut."""
 
-COURSE = (
-    DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, DisagreementSentBack,
-    CouncilDecisionIssued, DisagreementReopened,
-)  # fmt: skip
-"""The events by which a disagreement moves on after it was raised."""
 _DISTRICTS = re.compile("(UBND|Hội đồng TĐKT) quận")
 _BEFORE_REVIEW = frozenset(
     {CardStage.EMPTY, CardStage.MISSING, CardStage.RETURNED, CardStage.SUBMITTED}

@@ -48,7 +48,8 @@ from ledger.questions.answer import (
 )
 from ledger.questions.disagreements.dispute_list import DisputeRow, arose_on, dispute_rows
 from ledger.questions.disagreements.dispute_options import DisputeOptions, options_in
-from ledger.questions.disagreements.hearing import COURSE, papers
+from ledger.questions.disagreements.ending import COURSE
+from ledger.questions.disagreements.hearing import papers
 from ledger.questions.disagreements.hindrances import Hindrance, hindrances
 from ledger.questions.disagreements.like_cases import LikeCase, like_cases
 from ledger.questions.disagreements.stake import DisputeStake, stake_of

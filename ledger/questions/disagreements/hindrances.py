@@ -9,7 +9,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute_list import DisputeRow, Leaders
-from ledger.questions.working_year.calendar import OwedBy
+from ledger.questions.owed.terms import OwedBy
 from ledger.rulebook.steps import agrees_at_conference, asks_for_report, has_meeting
 
 

@@ -10,8 +10,7 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, successors
 from ledger.questions.disagreements.dispute_list import Leaders
-from ledger.questions.owed.terms import Debt, OwedAct
-from ledger.questions.working_year.calendar import OwedBy
+from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 
 
 class Overruled(NamedTuple):

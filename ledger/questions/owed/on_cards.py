@@ -21,9 +21,8 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import viet_whole
 from ledger.questions.disagreements.dispute_list import Leaders
-from ledger.questions.owed.terms import Debt, OwedAct
+from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 from ledger.questions.scoring.reprimands import reprimands_in
-from ledger.questions.working_year.calendar import OwedBy
 
 _UNSETTLING = {EnteredInError, RecomputationFlagged}
 

@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Literal
 
+from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import name_codes
-from ledger.questions.working_year.calendar import OwedBy
 
 DebtCode = Literal[
     "COMPLAINT_UPHELD", "MOVED_AFTER_AWARD", "REFERRED", "TIE_UNORDERED", "UNAPPLIED_POINTS",
@@ -23,6 +23,21 @@ DEBTS: dict[DebtCode, str] = {
     "HEARING_HINDERED": "Hội đồng chưa quyết định điểm được",
 }
 name_codes(DebtCode, DEBTS)
+
+
+@dataclass(frozen=True, kw_only=True)
+class OwedBy:
+    """Who owes a duty."""
+
+    role: str
+    role_name: str
+    code: str | None = None
+
+    def is_owed_by(self, by: Actor) -> bool:
+        """Tell whether it is a role's. An office is known by its code: old entries name no role."""
+        of_units = {Role.HEAD, Role.DEPUTY, Role.MEMBER}
+        is_office = self.role not in of_units and by.role not in {*of_units, Role.ADMIN}
+        return self.code == by.body and (is_office or self.role == by.role)
 
 
 @dataclass(frozen=True)

@@ -13,12 +13,13 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.actors import Actor, Role
+from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import counted
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
+from ledger.questions.owed.terms import OwedBy
 from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.findings import Finding, findings
@@ -30,21 +31,6 @@ from ledger.questions.working_year.findings.signed_papers import of_signed_paper
 from ledger.questions.working_year.findings.year import as_of_its_day
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
-
-
-@dataclass(frozen=True, kw_only=True)
-class OwedBy:
-    """Who owes a duty."""
-
-    role: str
-    role_name: str
-    code: str | None = None
-
-    def is_owed_by(self, by: Actor) -> bool:
-        """Tell whether it is a role's. An office is known by its code: old entries name no role."""
-        of_units = {Role.HEAD, Role.DEPUTY, Role.MEMBER}
-        is_office = self.role not in of_units and by.role not in {*of_units, Role.ADMIN}
-        return self.code == by.body and (is_office or self.role == by.role)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -15,7 +15,8 @@ from ledger.kernel.code_names import name_codes
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
-from ledger.questions.working_year.calendar import DutyView, OwedBy, duties_by_cluster
+from ledger.questions.owed.terms import OwedBy
+from ledger.questions.working_year.calendar import DutyView, duties_by_cluster
 
 Lateness = Literal["MISSING", "LATE", "COMING"]
 LATENESS: dict[str, str] = {

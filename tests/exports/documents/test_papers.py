@@ -103,7 +103,7 @@ def test_a_hearing_paper_asks_for_no_vote_once_the_council_has_decided(told, dra
     file = hearing_file(told.ledger, "2024", "BD1")
     letter = drawing.letter(WantedPaper(PaperKind.HEARING_PAPER, "BD1"), Particulars())
     places = drawing.scores("C1").places
-    waits = sheet.model_copy(update={"decision": None})
+    waits = hearing_sheet(told.ledger, "2024", "BD1", as_of=sheet.decision.position - 1)
     decided, open_ = (hearing_paper(one, file, places, letter).parts for one in (sheet, waits))
     assert Heading("Hội đồng đã quyết định") in decided
     assert not [part for part in decided if isinstance(part, BlankBallot)]
