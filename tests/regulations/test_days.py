@@ -155,7 +155,7 @@ def test_the_province_has_only_the_duties_that_it_names_and_no_quorum_or_term(st
     ward = under(stand, PROVINCE, None)
     held = met(ward, "SIGNING", date(2026, 3, 17), [HEAD_UNIT])
     assert held.facts.quorate
-    assert "1 trên 7 thành viên dự;" in held.facts.words()
+    assert held.facts.words().endswith("1 trên 7 thành viên dự")
     duties = calendar(stand.ledger, SEASON, "C1").duties
     assert {(duty.name, duty.clause, duty.due) for duty in duties} == {
         ("Ký giao ước thi đua", "3.1", date(2026, 3, 15)),

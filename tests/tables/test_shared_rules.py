@@ -113,7 +113,7 @@ def test_a_day_that_cannot_be_read_stops_its_row():
     listed = sheets([("Số văn bản", "Đơn vị", "Ngày"), *rows])
     table = read_sheets(listed, reprimands.COLUMNS, Answers(), {})
     typed = reprimands.fill(table, season_of(NAMES, ()), []).typed
-    assert [value for name, value in typed if name.endswith("printed")] == ["46/UBND-VP"]
+    assert [value for name, value in typed if name.endswith("document.printed")] == ["46/UBND-VP"]
     assert [fault.cell for fault in table.faults] == ["C2"]
 
 
@@ -220,7 +220,7 @@ def test_an_organisation_with_two_levels_gets_neither(again, kept):
 )
 def test_a_reprimand_waits_as_a_whole_for_a_cell_that_cannot_be_used(spoilt):
     rows = [("Số văn bản", "Đơn vị", "Trích yếu"), *spoilt, ("46/UBND-VP", "B", "")]
-    values, faults = in_form(KINDS[reprimands.ACT], rows, "printed", "units")
+    values, faults = in_form(KINDS[reprimands.ACT], rows, "document.printed", "units")
     assert (values, len(faults)) == (["46/UBND-VP", "B"], 1)
 
 
