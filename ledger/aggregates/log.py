@@ -148,7 +148,8 @@ class SuccessorBegun(
     `before` is the name of the old log, `position` the last event that both have and `root` the
     RFC 6962 root over the events up to it, in base64; `origin` and `log` are the name and the
     public key of the new log. `seen` is all that is known of the events that this ledger lacks,
-    `copied_at` when the backup was made that it came from, where that is known.
+    `copied_at` when the backup was made that it came from, where that is known. With neither,
+    nothing is missing, but a key of the old log is lost.
     """
 
     identity = ()
@@ -169,6 +170,8 @@ class SuccessorBegun(
     def lacks(self) -> str:
         """Return in Vietnamese which events of the old log are missing here."""
         copy = f"bản sao lưu lúc {self.copied_at}" if self.copied_at else "một bản cũ hơn"
+        if not self.seen and not self.copied_at:
+            return "khóa của nhật ký cũ hoặc của nhân chứng tại chỗ đã mất"
         if not self.seen:
             return f"sổ được phục hồi từ {copy}, có thể thiếu những gì ghi sau đó"
         first, last = self.position + 1, max(one.size for one in self.seen)
@@ -247,6 +250,7 @@ class Behind(NamedTuple):
     root: str
     seen: tuple[Seen, ...]
     copied_at: str | None = None
+    keyless: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -353,8 +357,9 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         document: DocumentRef | None,
         reason: str | None,
     ) -> SuccessorBegun:
-        """Begin the log that follows the one whose events this ledger lacks."""
-        if not behind.copied_at and all(one.size <= behind.position for one in behind.seen):
+        """Begin the log that follows one whose events this ledger lacks, or whose key is lost."""
+        lacks = any(one.size > behind.position for one in behind.seen)
+        if not (lacks or behind.copied_at or behind.keyless):
             raise Refused(
                 "sổ không thiếu sự kiện nào mà nhật ký đã có; nhật ký đang dùng đi tiếp được, "
                 "không mở nhật ký mới"

@@ -4,7 +4,7 @@ import shutil
 import sys
 import tempfile
 from collections.abc import Iterator
-from contextlib import closing, contextmanager, nullcontext, suppress
+from contextlib import ExitStack, closing, contextmanager, nullcontext, suppress
 from datetime import datetime
 from pathlib import Path
 from typing import Annotated, BinaryIO
@@ -13,9 +13,16 @@ import psycopg
 import typer
 
 from ledger.cli.console import expect_writable, say
-from ledger.cli.restore_dialogue import ask_keys, ask_place, ask_to_go_on, next_command
+from ledger.cli.restore_dialogue import (
+    AFTER_LOSS,
+    ask_keys,
+    ask_place,
+    ask_to_go_on,
+    how_to_open,
+    next_command,
+)
 from ledger.journal.server.closing import close, reopen
-from ledger.kernel.durable import Differs
+from ledger.kernel.durable import Differs, write_once
 from ledger.kernel.system_errors import is_there, why
 from ledger.kernel.values import viet_moment
 from ledger.log.alarm import CannotRun
@@ -29,7 +36,13 @@ from ledger.operations.backup.archive import (
     read_summary,
 )
 from ledger.operations.backup.last_backup import note_backup
-from ledger.operations.backup.restoring import RestoreResult, checked, migrations_of, restore
+from ledger.operations.backup.restoring import (
+    Backup,
+    RestoreResult,
+    checked,
+    migrations_of,
+    restore,
+)
 from ledger.operations.backup.taking import LedgerPlace, new_file, take
 from ledger.operations.bootstrap import (
     first_log,
@@ -41,10 +54,12 @@ from ledger.operations.bootstrap import (
     signing_app,
     warn,
 )
+from ledger.operations.bootstrap.keys import keys_on_trial
 from ledger.operations.bootstrap.log import missing_events
 from ledger.operations.database_checks import recorded
 from ledger.operations.hosting.listing import LISTING
 from ledger.operations.hosting.outcomes import note_outcome
+from ledger.operations.successor_log import lost_keys
 from ledger.proofs.signing.keys import (
     APP,
     LOG,
@@ -62,6 +77,10 @@ _LOG_ELSEWHERE = (
     "run» ở đó trước khi mở dịch vụ; nó từ chối nếu sổ thiếu điều đã ký, khi đó chạy "
     "«thidua log succeed» ở máy đó"
 )
+_OTHER_KEYS = (
+    "trong {} đã có khóa khác, và khóa không bao giờ bị ghi đè. Chưa phục hồi gì. Nếu đó là sổ "
+    "trống vừa mở bằng «thidua start»: hãy dừng nó, đổi tên cả thư mục dữ liệu của nó, rồi chạy lại"
+)
 File = Annotated[
     Path, typer.Argument(metavar="TỆP", help="Tệp sao lưu; - là đầu ra, đầu vào chuẩn.")
 ]
@@ -72,7 +91,7 @@ Complete = Annotated[
     ),
 ]
 WithoutKeys = Annotated[
-    bool, typer.Option("--without-keys", help="Chỉ để xem và kiểm chứng, khi chưa có khóa.")
+    bool, typer.Option("--without-keys", help="Chỉ để xem và kiểm chứng, hoặc khóa đã mất hẳn.")
 ]
 
 
@@ -207,7 +226,7 @@ def restore_from(
 
     `asks`: somebody is at a terminal, so after a loss the command asks and does what is left.
     """
-    with _read(file) as opened:
+    with _read(file) as opened, ExitStack() as held:
         backup = checked(opened)
         summary = backup.summary
         migrations_of(summary)
@@ -215,63 +234,89 @@ def restore_from(
         if check:
             say(f"bản sao lưu nguyên vẹn: đến sự kiện số {summary.position}, lúc {made_at}")
             return
-        if asks := asks and not (complete or without_keys or summary.last):
-            settings = ask_place(settings)
-        keys = keyring(settings)
-        if saved_keys or (asks and (APP in keys.missing() or _lacking(keys, summary))):
-            _bring_keys(saved_keys or ask_keys(), keys, summary)
-        if backup.is_dump:  # which does not list its keys
-            backup = backup._replace(summary=summary.model_copy(update={"origin": _origin(keys)}))
-        elif is_there(settings.data / LISTING):
-            _expect_same_ledger(settings.data.name, keys, summary)
-        if not without_keys:
-            if backup.is_dump:
-                keys.app()
-            _expect_keys(keys, summary)
-        with owned(settings, restores=True) as owner:
+        settings = ask_place(settings) if asks else settings
+        keys, asks = keyring(settings), asks and not (complete or without_keys)
+        lacking = _unmet(keys, backup)
+        waited = bool(lacking) and summary.origin in {*map(origin_of, keys.known_apps())}
+        if asks and lacking and not saved_keys:
+            saved_keys = ask_keys()
+            without_keys = saved_keys is None
+        with keys_on_trial(keys):
+            if is_there(settings.data / LISTING):
+                _expect_same_ledger(settings.data.name, keys, summary)
+            _bring_keys(saved_keys, keys, backup, without_keys=without_keys)
+            if backup.is_dump:  # which does not name its log
+                named = summary.model_copy(update={"origin": _origin(keys)})
+                backup = backup._replace(summary=named)
+            owner = held.enter_context(owned(settings, restores=True))
             place = LedgerPlace(owner, settings.data, keys.folder, settings.shared)
-            if not (asks and _is_restored(settings, owner, summary)):
+            if not ((asks or saved_keys) and _is_restored(settings, owner, summary, waited=waited)):
                 done = restore(place, backup, complete=complete or summary.last, report=_progress)
                 _progress("xong", end="\n")
                 _say_restored(done, summary.position, made_at)
                 if done.log_elsewhere and not restored(first_log(settings)):
                     say(_LOG_ELSEWHERE)
-            _go_on(settings, owner, made_at, asks=asks, has_keys=not without_keys)
+        _go_on(settings, owner, made_at, asks=asks, has_keys=not _unmet(keys, backup))
 
 
 def _go_on(settings: Settings, owner: str, made_at: str, *, asks: bool, has_keys: bool) -> None:
     """Prepare a restored ledger for work; begin the successor log that it needs, or say how."""
     left, mark = prepare_restored(owner, settings), restored(first_log(settings))
-    behind = has_keys and not left and (mark or missing_events(settings, owner))
+    keyless = not has_keys and lost_keys(settings, keyring(settings)) - {APP}
+    behind = not left and (mark or keyless or missing_events(settings, owner))
     if behind and asks:
-        ask_to_go_on(settings, owner, made_at)
+        ask_to_go_on(settings, owner, made_at, lost_key=not has_keys)
         return
     if mark:
         say(mark.says())
-    if behind:
-        say(next_command(settings, owner))
     if left:
         raise CannotRun(f"Sổ đã phục hồi trọn vẹn; còn một việc trước khi mở dịch vụ: {left}")
+    if not has_keys:
+        say("Tìm được khóa thì chạy lại kèm --keys THƯ_MỤC. Lệnh sau chỉ dùng khi khóa mất hẳn.")
+        say(next_command(settings, owner, AFTER_LOSS if behind else "keys recover"))
+    elif behind:
+        say(next_command(settings, owner))
+    if not settings.database_url:
+        say(how_to_open(settings, owner))
 
 
-def _bring_keys(source: Path, keys: Keyring, summary: Summary) -> None:
-    """Copy saved keys in, once they are known to be the backup's. KeyUnusable."""
-    folder = source / "keys" if (source / "keys").is_dir() else source
-    _expect_keys(Keyring(folder, keys.given, keys.origin), summary)
-    try:
-        keys.copy_from(folder)
-    except Differs:
+def _bring_keys(source: Path | None, keys: Keyring, backup: Backup, *, without_keys: bool) -> None:
+    """Copy saved keys in, if they are the backup's. KeyUnusable names each missing one."""
+    folder = source / "keys" if source and (source / "keys").is_dir() else source
+    saved = Keyring(folder, keys.given, keys.origin) if folder else keys
+    if (lacking := _unmet(saved, backup)) and not without_keys:
         raise KeyUnusable(
-            f"trong {keys.folder} đã có khóa khác, và khóa không bao giờ bị ghi đè. Chưa phục hồi "
-            "gì. Nếu đó là sổ trống vừa mở bằng «thidua start»: hãy dừng nó, đổi tên cả thư mục "
-            "dữ liệu của nó, rồi chạy lại"
-        ) from None
+            f"thiếu khóa ký {lacking}. Chưa ghi gì; hãy chép khóa từ nơi giữ riêng vào đúng chỗ "
+            "rồi chạy lại, hoặc thêm --keys THƯ_MỤC. "
+            "Chỉ cần xem và kiểm chứng, hoặc khóa đã mất hẳn, thì thêm --without-keys"
+        )
+    if _are_foreign(keys, backup):
+        raise KeyUnusable(_OTHER_KEYS.format(keys.folder))
+    if folder and _are_foreign(saved, backup):
+        say(f"không dùng khóa trong {folder}: đó là khóa của sổ khác")
+    elif folder:
+        try:
+            keys.copy_from(folder)
+        except Differs:
+            raise KeyUnusable(_OTHER_KEYS.format(keys.folder)) from None
+    if not keys.known_apps():
+        keys.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+        apps = {k: f"{app.text()}\n".encode() for k, app in backup.signers.items() if app}
+        write_once({keys.folder / f"{APP}-{k}.vkey": vkey for k, vkey in apps.items()})
 
 
-def _is_restored(settings: Settings, owner: str, summary: Summary) -> bool:
-    """Say whether this backup was restored here before, and only waits for its successor log."""
+def _are_foreign(keys: Keyring, backup: Backup) -> bool:
+    """Say whether there are application keys, and all are another ledger's."""
+    apps, origin = keys.known_apps(), backup.summary.origin
+    is_own = any(app.key_id.hex() in backup.signers or origin_of(app) == origin for app in apps)
+    return bool(apps and (origin or backup.signers)) and not is_own
+
+
+def _is_restored(settings: Settings, owner: str, summary: Summary, *, waited: bool) -> bool:
+    """Say whether this backup is here already, and `waited` for keys or waits for its new log."""
     mark = restored(first_log(settings))
-    return bool(mark and mark.made_at == summary.made_at and recorded(owner) == summary.position)
+    is_same = mark.made_at == summary.made_at if mark else waited
+    return is_same and recorded(owner) == summary.position
 
 
 def _say_restored(done: RestoreResult, position: int, made_at: str) -> None:
@@ -372,23 +417,18 @@ def _expect_same_ledger(name: str, keys: Keyring, summary: Summary) -> None:
         )
 
 
-def _expect_keys(keys: Keyring, summary: Summary) -> None:
-    """Check that the keys needed by the ledger are here. KeyUnusable names each missing one.
+def _unmet(keys: Keyring, backup: Backup) -> str:
+    """Name the keys that a backup needs and that are not here; empty if there is none.
 
     The application's key may have been replaced since; the old one is stored next to the new one.
     """
     here = {key.which for key in _needed(keys)}
-    if not (lacking := _lacking(keys, summary)):
-        return
-    files = ", ".join(
-        f"{keys.file(key.which)} (khóa {key.vkey.rpartition('+')[0]}"
-        f"{'; đang có một khóa khác' if key.which in here else ''})"
-        for key in lacking
-    )
-    raise KeyUnusable(
-        f"thiếu khóa ký {files}. Chưa ghi gì; hãy chép khóa từ nơi giữ riêng vào đúng chỗ rồi chạy "
-        "lại, hoặc thêm --keys THƯ_MỤC. "
-        "Chỉ cần xem và kiểm chứng, hoặc khóa đã mất hẳn, thì thêm --without-keys"
+    lacking = {key.which: key.vkey.rpartition("+")[0] for key in _lacking(keys, backup.summary)}
+    if backup.is_dump and (APP not in here or _are_foreign(keys, backup)):
+        lacking[APP] = ", ".join(sorted(backup.signers)) or "ứng dụng"
+    return ", ".join(
+        f"{keys.file(which)} (khóa {name}{'; đang có một khóa khác' if which in here else ''})"
+        for which, name in lacking.items()
     )
 
 

@@ -1,5 +1,6 @@
 """Commands for the signing keys: create them, print public keys, replace the application's key."""
 
+from contextlib import closing
 from enum import StrEnum
 from functools import partial
 from typing import Annotated
@@ -11,8 +12,22 @@ from ledger.acts.administering.log import recover
 from ledger.acts.submitting import put
 from ledger.cli.console import complain, say
 from ledger.cli.opening import As, actor, recording
+from ledger.cli.restore_dialogue import AFTER_LOSS, next_command
 from ledger.kernel.values import DocumentRef
-from ledger.operations.bootstrap import keyring, log_key, refuse_missing_owner, refuse_stranger
+from ledger.log.restored import restored
+from ledger.operations.bootstrap import (
+    CannotRun,
+    addresses,
+    first_log,
+    keyring,
+    log_key,
+    open_ledger,
+    refuse_missing_owner,
+    refuse_stranger,
+)
+from ledger.operations.bootstrap.keys import keys_on_trial
+from ledger.operations.bootstrap.log import refuse_behind
+from ledger.operations.successor_log import lost_keys, replace_lost
 from ledger.proofs.signing.keys import APP, LOG, NEXT, WITNESS, AppKey, KeyMissing
 from ledger.settings import Settings
 
@@ -113,10 +128,21 @@ def recover_command(who: As, reason: Grounds, document: Paper) -> None:
     """
     settings = Settings()
     keys = keyring(settings)
-    keys.make(APP)
-    with recording(as_owner=True, recovers=True) as ledger:
-        receipt = recover(ledger, actor(who, ledger), reason, DocumentRef(printed=document))
-        say(receipt.events[-1].facts.words())
+    paper = DocumentRef(printed=document)
+    with addresses(settings, there=True) as where:
+        lost, mark = lost_keys(settings, keys), restored(first_log(settings))
+        if APP not in lost and not mark:
+            refuse_behind(settings, where.service, keys)
+        if mark or LOG in lost or lost == {WITNESS}:
+            command = next_command(settings, where.owner, AFTER_LOSS)
+            raise CannotRun(f"Chưa ghi gì: sổ này cần cả nhật ký mới. {command}")
+        with closing(open_ledger(where.owner, None, pool=1)) as ledger:
+            by = actor(who, ledger)
+        with keys_on_trial(keys):
+            replace_lost(keys, lost & {APP})
+            with recording(as_owner=True, recovers=True) as ledger:
+                receipt = recover(ledger, by, reason, paper)
+    say(receipt.events[-1].facts.words())
     keys.publish_app()
     _tell(settings, keys.app())
 

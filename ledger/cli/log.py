@@ -88,7 +88,7 @@ def succeed_command(
     ] = None,
     lost_key: Annotated[
         bool,
-        typer.Option("--lost-key", help="Không còn khóa ứng dụng nào mà bản phục hồi này biết."),
+        typer.Option("--lost-key", help="Khóa ký đã mất hẳn: tạo và công bố khóa mới thay thế."),
     ] = False,
     log: Annotated[
         str | None,
@@ -125,11 +125,14 @@ def succeed_command(
             )  # fmt: skip
             for recorded in receipt.events:
                 say(recorded.facts.words())
-    say_new_key(settings)
+    say_new_key(settings, lost_key=lost_key)
 
 
-def say_new_key(settings: Settings) -> None:
+def say_new_key(settings: Settings, *, lost_key: bool = False) -> None:
     """Print the public key of a successor log, and who must be told."""
+    if lost_key:
+        folder = keyring(settings).folder
+        say(f"Hãy cất riêng các khóa mới trong {folder}, và trao lại chính sách kiểm chứng.")
     if name_of(log_directory(settings)) and (policy := log_view(settings).policy()):
         say(TELL_WITNESSES.format(policy.logs[-1].text()))
         if settings.witness is not None:

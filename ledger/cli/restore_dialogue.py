@@ -1,11 +1,14 @@
 """What `thidua restore` asks on a terminal, and the command that it prints in place of that."""
 
 import shlex
+import shutil
+import sys
 from contextlib import closing, suppress
 from pathlib import Path
 
 import typer
 
+from ledger import demo
 from ledger.acts.administering.log import administrators
 from ledger.cli.console import say
 from ledger.cli.log import say_new_key
@@ -18,6 +21,7 @@ from ledger.operations.hosting.listing import LISTING
 from ledger.operations.successor_log import succeed
 from ledger.settings import Settings, office_data_directory
 
+AFTER_LOSS = "log succeed --lost-key"
 _REASON = "Phục hồi sổ từ bản sao lưu"
 _NO_PAPER = "Bản sao lưu, không có văn bản riêng"
 _AGREES = {"có": True, "co": True, "c": True, "không": False, "khong": False, "k": False}
@@ -31,10 +35,12 @@ def ask_place(settings: Settings) -> Settings:
     return settings.model_copy(update={"data": office_data_directory()})
 
 
-def ask_keys() -> Path:
-    """Return the folder of the saved keys; it may be quoted, as when dragged into the terminal."""
+def ask_keys() -> Path | None:
+    """Return the folder of the saved keys, quoted or not; None: they are lost."""
     while True:
-        typed = _ask("Thư mục khóa (keys) đã cất riêng nằm ở đâu?")
+        typed = _ask("Thư mục khóa (keys) đã cất riêng nằm ở đâu? (Mất hẳn thì gõ «mất»)")
+        if known_as(typed) in {"mất", "mat"}:
+            return None
         readings = [typed]
         with suppress(ValueError):
             readings.append(" ".join(shlex.split(typed)))
@@ -45,7 +51,7 @@ def ask_keys() -> Path:
         say("Không có thư mục đó. Hãy gõ lại, hoặc bấm Ctrl+C để thôi.")
 
 
-def ask_to_go_on(settings: Settings, owner: str, made_at: str) -> None:
+def ask_to_go_on(settings: Settings, owner: str, made_at: str, *, lost_key: bool = False) -> None:
     """Say what may be lost, and begin the successor log in the name of an administrator."""
     say(
         f"\nNhững gì ghi sau {made_at} không có trong bản này: phải ghi lại theo văn bản, trước "
@@ -61,22 +67,34 @@ def ask_to_go_on(settings: Settings, owner: str, made_at: str) -> None:
         paper = DocumentRef(printed=_ask("Theo văn bản nào?", _NO_PAPER))
         with addresses(settings, there=True) as where:
             keys = keyring(settings)
-            begun = succeed(settings, where, keys, by=by, reason=reason, document=paper)
+            begun = succeed(
+                settings, where, keys, by=by, reason=reason, document=paper, lost_key=lost_key
+            )
     finally:
         if begun is None:
             say("\nSổ đã phục hồi nhưng chưa ghi tiếp được. Chạy lại lệnh vừa rồi để trả lời lại.")
-            say(next_command(settings, owner))
+            say(next_command(settings, owner, AFTER_LOSS if lost_key else "log succeed"))
     say(f"\nĐã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {begun.position}.")
-    say_new_key(settings)
-    start = f"Mở sổ bằng: {_program(settings).removesuffix(' --office')} start"
-    say(f"\nSổ đã ghi tiếp được. {'Hãy mở lại dịch vụ.' if settings.database_url else start}")
+    say_new_key(settings, lost_key=lost_key)
+    say(f"\nSổ đã ghi tiếp được. {how_to_open(settings, owner)}")
 
 
-def next_command(settings: Settings, owner: str) -> str:
-    """Return the command that begins the successor log, ready to run, for each administrator."""
+def how_to_open(settings: Settings, owner: str) -> str:
+    """Return where a restored ledger is, and the command that serves it."""
+    if settings.database_url:
+        return "Hãy mở lại dịch vụ."
+    with closing(open_ledger(owner, None, pool=1)) as ledger:
+        verb = "serve" if demo.seed_state(ledger) in {"BEGUN", "TOLD"} else "start"
+    command = f"{_program(settings)} {verb}".replace("--office start", "start")
+    aside = "" if settings.data == office_data_directory() else ", nên phải gõ cả THIDUA_DATA"
+    return f"Sổ nằm trong {settings.data}{aside}. Mở sổ bằng:\n  {command}"
+
+
+def next_command(settings: Settings, owner: str, command: str = "log succeed") -> str:
+    """Return the command that lets the ledger record again, in full, for each administrator."""
     actors = [f"{login}:{by.body}:ADMIN" for by, login in _administrators(owner).items()]
     return "Lệnh để ghi tiếp (sửa lý do, văn bản cho đúng):" + "".join(
-        f"\n  {_program(settings)} log succeed "
+        f"\n  {_program(settings)} {command} "
         + shlex.join(["--as", who, "--reason", _REASON, "--document", _NO_PAPER])
         for who in actors or ["NGƯỜI:CƠ_QUAN:ADMIN"]
     )
@@ -105,13 +123,15 @@ def _ask_who(admins: dict[Actor, str]) -> Actor:
 
 def _program(settings: Settings) -> str:
     """Return how a command for this ledger begins."""
+    off_path = Path(sys.argv[0]).name == "thidua" and not shutil.which("thidua")
+    thidua = shlex.quote(sys.argv[0]) if off_path else "thidua"
     if is_there(settings.data / LISTING):
         return f"thidua --ledger {settings.data.name}"
     if settings.database_url is not None:
-        return "thidua"
+        return thidua
     if settings.data == office_data_directory():
-        return "thidua --office"
-    return f"THIDUA_DATA={shlex.quote(str(settings.data))} thidua"
+        return f"{thidua} --office"
+    return f"THIDUA_DATA={shlex.quote(str(settings.data))} {thidua}"
 
 
 def _agrees(question: str) -> bool:
@@ -121,10 +141,16 @@ def _agrees(question: str) -> bool:
 
 
 def _ask(question: str, default: str = "") -> str:
+    with suppress(ImportError):
+        import readline  # noqa: PLC0415 — importing it gives `input` the arrow keys
+
+        readline.set_auto_history(False)
+        for setting in ("input-meta on", "output-meta on", "convert-meta off"):
+            readline.parse_and_bind(f"set {setting}")  # Vietnamese letters in any locale
     prompt = f"{question} (Enter: «{default}») " if default else f"{question} "
     while True:
         try:
-            if answer := input(prompt).strip() or default:
+            if (answer := input(prompt).strip() or default) and answer.isprintable():
                 return answer
         except EOFError:
             raise typer.Abort from None

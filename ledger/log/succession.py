@@ -169,6 +169,8 @@ def behind_of(
     integrated: int,
     read: TileReader,
     copied_at: str | None = None,
+    *,
+    keyless: bool = False,
 ) -> Behind | None:
     """Return what a ledger lacks compared with its stored log; None if it lacks nothing.
 
@@ -176,7 +178,7 @@ def behind_of(
     events since, and a new log does not solve that. `read` reads the tiles of the log's tree, which
     has `integrated` entries. `copied_at` is the time of the backup from which the ledger was
     restored. Events may have been recorded after it, so such a copy counts as behind even if nobody
-    is known to have seen any.
+    is known to have seen any. So does a `keyless` one, which cannot sign its log any more.
     """
     head = last_position(connection)
     ahead = [one for one in kept if one.size > head]
@@ -184,7 +186,7 @@ def behind_of(
     for one in kept:
         if one.root is not None and one.size <= head and roots[one.size] != one.root:
             raise _other(f"{one.who} giữ gốc khác của cây {one.size} sự kiện")
-    if not ahead and copied_at is None:
+    if not ahead and copied_at is None and not keyless:
         return None
     if integrated >= head:
         try:
@@ -197,7 +199,7 @@ def behind_of(
         Seen(who=one.who, size=one.size, root=base64_of(one.root or b"") or None, day=_day(one.at))
         for one in sorted(ahead, key=lambda one: (-one.size, one.who))
     ]
-    return Behind(origin, head, base64_of(roots[head]), tuple(seen), copied_at)
+    return Behind(origin, head, base64_of(roots[head]), tuple(seen), copied_at, keyless)
 
 
 def _roots(connection: Connection[TupleRow], sizes: Iterable[int]) -> Mapping[int, bytes]:

@@ -6,6 +6,7 @@ is prepared before the act is recorded and moved to its place afterwards. If a c
 the next start moves it.
 """
 
+import shutil
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
 from datetime import datetime
@@ -21,14 +22,15 @@ from ledger.journal.event_rows import last_position
 from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.known_keys import KeyUnknown
 from ledger.journal.log_history import log_state
+from ledger.kernel import durable
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import Event
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import LedgerError, Refused
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import VIETNAM, DocumentRef
 from ledger.ledger import Ledger
 from ledger.log.alarm import Alarm, CannotRun
-from ledger.log.beginning import first_policy, policy_file
+from ledger.log.beginning import HERE, first_policy, policy_file
 from ledger.log.entry_checks import opened
 from ledger.log.feeder import UNTOLD
 from ledger.log.guard import Keepers
@@ -56,13 +58,15 @@ from ledger.operations.bootstrap import (
     open_ledger,
     promise_file,
 )
+from ledger.operations.bootstrap.keys import keys_on_trial
 from ledger.operations.bootstrap.log import refuse_second_log
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.note import Note, open_note
+from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.proofs import root_from_tiles
 from ledger.proofs.merkle.reading import MerkleError, bytes_of
-from ledger.proofs.signing.keys import LOG, WITNESS, Keyring, KeyUnusable, SigningKey
+from ledger.proofs.signing.keys import APP, LOG, WITNESS, Keyring, KeyUnusable, SigningKey
 from ledger.proofs.signing.promises import PromiseReader, Promises
 from ledger.proofs.signing.signatures import verify
 from ledger.settings import Settings
@@ -79,7 +83,12 @@ LOST_KEY = (
 
 
 def behind(
-    settings: Settings, where: Addresses, keys: Keyring, seen: Sequence[Path] = ()
+    settings: Settings,
+    where: Addresses,
+    keys: Keyring,
+    seen: Sequence[Path] = (),
+    *,
+    keyless: bool = False,
 ) -> Behind | None:
     """Return what the ledger lacks compared with its log; None: nothing, and it continues there.
 
@@ -96,14 +105,18 @@ def behind(
         kept = [*_kept(known), *_seen(known, keys, seen), *_promised(settings, connection)]
         file = growing_file(known.view.directory)
         if not is_there(file):
-            return behind_of(connection, known.origin, kept, 0, known.view.tile, copied_at)
+            return behind_of(
+                connection, known.origin, kept, 0, known.view.tile, copied_at, keyless=keyless
+            )
         try:
             with closing(Growing(file)) as tree:
                 read = tree.over(known.view.tile)
                 with suppress(MerkleError):  # tiles are gone
                     root = root_from_tiles(tree.size, read)
                     kept.append(Keeps("nhật ký tại đây", tree.size, root))
-                return behind_of(connection, known.origin, kept, tree.size, read, copied_at)
+                return behind_of(
+                    connection, known.origin, kept, tree.size, read, copied_at, keyless=keyless
+                )
         except Alarm as alarm:
             raise CannotRun(alarm.words) from None
 
@@ -123,19 +136,25 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
     """Record that a successor log begins because the ledger is behind its log, and begin it.
 
     Nothing else can be recorded before. `log` is the new log's public key if a remote signer has
-    it. `lost_key`: this copy accepts none of the available keys, so the current one announces
-    itself, as with `thidua keys recover`. Refused: the ledger is not behind, or a reason is
-    missing. NotAllowed. CannotRun: the log is running, or the key or the policy is missing.
+    it. `lost_key`: lost keys are replaced, and an application key that this copy does not accept
+    announces itself. Refused: the old log can go on, or a reason is missing. NotAllowed.
+    CannotRun: the log is running, or a key or the policy is missing. A refusal leaves no file.
     """
     first = first_log(settings)
     refuse_second_log(settings, where.service)
-    with _held(log_directory(settings)):
-        found = behind(settings, where, keys, seen)
+    if APP in keys.missing() and not lost_key:
+        raise KeyUnusable(f"hãy chép lại khóa vào {keys.folder}; mất hẳn thì thêm --lost-key")
+    with _held(log_directory(settings)), keys_on_trial(keys), _draft_on_trial(first):
+        lost = lost_keys(settings, keys) if lost_key else set()
+        replace_lost(keys, lost)
+        renewed = _renewed(keys) if lost_key else {}
+        keyless = bool(renewed or lost - {APP})
+        found = behind(settings, where, keys, seen, keyless=keyless)
         if found is None:
             raise Refused(NOT_BEHIND)
         origin = successor_name(found.before, found.position, bytes_of(found.root, "gốc"))
         key = _key(settings, keys, origin, log)
-        _prepare(settings, keys, key)
+        _prepare(settings, keys, key, new_witness=WITNESS in {*lost, *renewed})
         with closing(_opened(settings, where, keys, lost_key=lost_key)) as ledger:
             on, journal = ledger.today(), ledger.journal
             require(ledger, LOG_SUCCEED.says, None, LOG_SUCCEED.may, by, on, Scope())
@@ -150,7 +169,7 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
                 begun = state.succeed(
                     found, origin=origin, log=vkey, document=document, reason=reason
                 )
-                if lost_key:
+                if lost_key and not (keyless and keys.app().k == due):
                     return [
                         state.recover_key(
                             app, lost=due, document=document, reason=reason, has_signed=has_signed
@@ -172,7 +191,55 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
 
             receipt = journal.decide(Log, STREAM, decision, under=Mandate(by=by, on=on))
         take_place(first, origin)
+    if lost_key:
+        keys.publish_app()
+    for which, vkey in renewed.items():
+        durable.replace(keys.folder / f"{which}.vkey", f"{vkey}\n".encode())
     return receipt
+
+
+def lost_keys(settings: Settings, keys: Keyring) -> set[str]:
+    """Return which keys are missing here and do not belong to another machine."""
+    policy = log_view(settings).policy()
+    has_log = policy or settings.database_url is None or restored(first_log(settings))
+    needed = {
+        APP: True,
+        LOG: has_log and settings.signer is None,
+        WITNESS: HERE in policy.witnesses if policy and settings.database_url else has_log,
+    }
+    return {which for which in keys.missing() if needed[which]}
+
+
+def replace_lost(keys: Keyring, lost: set[str]) -> None:
+    """Create keys in place of lost ones. KeyUnusable: no public key verifies the old events."""
+    if lost and not keys.known_apps() and LOG in keys.missing():
+        raise KeyUnusable(
+            "cần khóa công khai cũ để kiểm chứng những gì đã ghi. Hãy chép phần sau «# thidua-app» "
+            f"trong chính sách đã trao cho người kiểm chứng vào tệp {keys.folder / APP}.vkey rồi "
+            "chạy lại"
+        )
+    if lost:
+        keys.make(*lost)
+
+
+def _renewed(keys: Keyring) -> dict[str, str]:
+    """Return the public keys of log and witness that their `.vkey` files do not have yet."""
+    return {
+        which: key().vkey
+        for which, key in ((LOG, keys.log), (WITNESS, keys.witness))
+        for file in keys.folder.glob(f"{which}.vkey")
+        if which not in keys.missing() and file.read_text("utf-8").strip() != key().vkey
+    }
+
+
+@contextmanager
+def _draft_on_trial(first: Path) -> Iterator[None]:
+    """Delete the prepared log if the act that would begin it is refused."""
+    try:
+        yield
+    except (LedgerError, KeyUnusable):
+        shutil.rmtree(prepared_directory(first), ignore_errors=True)
+        raise
 
 
 def _opened(settings: Settings, where: Addresses, keys: Keyring, *, lost_key: bool) -> Ledger:
@@ -243,7 +310,9 @@ def _key(settings: Settings, keys: Keyring, origin: str, log: str | None) -> Sig
     return log
 
 
-def _prepare(settings: Settings, keys: Keyring, key: SigningKey | str) -> None:
+def _prepare(
+    settings: Settings, keys: Keyring, key: SigningKey | str, *, new_witness: bool = False
+) -> None:
     """Create the new log's files in a temporary directory, with the former log's policy."""
     witness = None if WITNESS in keys.missing() else keys.witness()
     policy = log_view(settings).policy_text()
@@ -254,6 +323,8 @@ def _prepare(settings: Settings, keys: Keyring, key: SigningKey | str) -> None:
                 "phục hoặc viết lại tệp đó, rồi chạy lại"
             )
         policy = first_policy(keys.known_apps(), keys.log(), witness).encode()
+    elif new_witness and (former := Policy.parse(policy).witnesses.get(HERE)):
+        policy = policy.replace(former.text().encode(), keys.witness().vkey.encode())
     signs = settings.signer is None
     prepare(first_log(settings), key, policy, signs=signs, witnesses=witness is not None)
 

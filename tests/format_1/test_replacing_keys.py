@@ -204,6 +204,9 @@ def test_who_is_not_administrator_replaces_no_key(stored, thidua, act):
     other = ("--as", "p-noi-vu:PNV:STANDING_BODY")
     assert thidua("keys", "replace", *other, *GROUNDS)[0] == 1
     assert thidua("keys", "recover", *other, *GROUNDS)[0] == 1
+    (stored.data / "keys" / "app.key").unlink()
+    assert thidua("keys", "recover", *other, *GROUNDS)[0] == 1
+    assert not (stored.data / "keys" / "app.key").exists()
     assert head(stored) == HEAD
 
 

@@ -7,13 +7,18 @@ backup. Roles, rights and read models are created again.
 import hashlib
 import re
 from collections.abc import Iterator
+from itertools import takewhile
 from typing import BinaryIO
 
+from ledger.log.beginning import APP_LINE
 from ledger.operations.backup.archive import BackupPart, BackupUnusable, Migrated, Summary
 from ledger.operations.backup.tables import SCHEMAS
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.signing.entry import KEY_AT, KEY_DIGITS
 
 _COPY = re.compile(rb'COPY (\w+)\.(\w+) \(([\w", ]+)\) FROM stdin;\n')
 _COPY_OTHER = re.compile(rb"COPY .* FROM stdin;\n")
+_SIGNER = re.compile(rb"\d+\t\\\\x.{%d}([0-9a-f]{%d})" % (2 * KEY_AT, 2 * KEY_DIGITS))
 _END_OF_ROWS = b"\\.\n"
 _BEGINNING = b"--\n-- PostgreSQL database dump\n"
 _END = b"-- PostgreSQL database dump complete\n"
@@ -63,6 +68,17 @@ def read_dump_summary(file: BinaryIO) -> Summary:
         keys=(),
         parts=tuple(part for part in found if part.name != _MIGRATIONS),
     )
+
+
+def dump_signers(file: BinaryIO) -> dict[str, VerifierKey | None]:
+    """Return the keys that signed a dump's entries, by id; None where it has only the id."""
+    file.seek(0)
+    schema, prefix = takewhile(lambda line: not line.startswith(b"COPY "), file), APP_LINE.encode()
+    noted = (line.split()[-1].decode() for line in schema if line.startswith(prefix))
+    apps = {app.key_id.hex(): app for app in map(VerifierKey.parse, noted)}
+    rows = next((rows for part, rows in _tables(file) if part.name == "ledger.entries"), iter(()))
+    ids = {bytes.fromhex(k[1].decode()).decode("latin-1") for k in map(_SIGNER.match, rows) if k}
+    return {k: apps.get(k) for k in ids}
 
 
 def dump_parts(file: BinaryIO) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:

@@ -7,7 +7,7 @@ command can be run again; after the commit, everything is restored.
 
 import shutil
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
 from pathlib import Path
 from typing import Any, BinaryIO, NamedTuple
@@ -25,11 +25,12 @@ from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.log.restored import Restored, mark
 from ledger.operations.backup.archive import BackupPart, Summary, parts, read_summary
-from ledger.operations.backup.dump import dump_parts, is_dump, read_dump_summary
+from ledger.operations.backup.dump import dump_parts, dump_signers, is_dump, read_dump_summary
 from ledger.operations.backup.files import unpack
 from ledger.operations.backup.placing import place_files, refuse_older_log
 from ledger.operations.backup.tables import SCHEMA, SCHEMAS, SPELLING, DumpedTable, root, tables
 from ledger.operations.backup.taking import FILES, LedgerPlace
+from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.reading import base64_of
 from ledger.proofs.merkle.tree import EMPTY_ROOT
 
@@ -72,12 +73,15 @@ class Backup(NamedTuple):
     summary: Summary
     parts: Callable[[], Iterator[tuple[BackupPart, Iterator[bytes]]]]
     is_dump: bool
+    signers: Mapping[str, VerifierKey | None] = {}
+    """The application keys of a dump, whose summary lists none."""
 
 
 def checked(file: BinaryIO) -> Backup:
     """Return the backup in a file after reading it to its end. BackupUnusable."""
     if is_dump(file):
-        return Backup(read_dump_summary(file), partial(dump_parts, file), is_dump=True)
+        summary, signers = read_dump_summary(file), dump_signers(file)
+        return Backup(summary, partial(dump_parts, file), is_dump=True, signers=signers)
     summary = read_summary(file)
     return Backup(summary, partial(parts, file, summary), is_dump=False)
 

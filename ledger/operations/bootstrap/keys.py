@@ -1,18 +1,24 @@
 """Find the ledger's keys at the start; create them only for a ledger without entries."""
 
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import psycopg
+from psycopg.sql import SQL
 
 from ledger.journal.entries import SignedEntries
 from ledger.journal.known_keys import due, refuses_new
 from ledger.journal.server.connecting import connect
 from ledger.journal.server.postgres import ServerUnavailable
+from ledger.kernel.refusals import LedgerError
 from ledger.kernel.system_errors import is_there
+from ledger.log.alarm import CannotRun
+from ledger.log.beginning import APP_LINE
 from ledger.operations.bootstrap.database import owned
 from ledger.operations.database_checks import refuse_many
 from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.keys import (
     APP,
     LOG,
@@ -38,6 +44,34 @@ def keyring(settings: Settings) -> Keyring:
 def make_keys(owner: str, keys: Keyring) -> list[Path]:
     """Create the missing keys of a ledger without entries; return their files."""
     return keys.make() if keys.missing() and not _signed(owner) else []
+
+
+@contextmanager
+def keys_on_trial(keys: Keyring) -> Iterator[None]:
+    """Delete the key files that the block adds, if it ends in a refusal.
+
+    After any other error they stay, since the ledger may have recorded a new key.
+    """
+    before = {*keys.folder.glob("*key")}
+    try:
+        yield
+    except (LedgerError, CannotRun, KeyUnusable):
+        for file in {*keys.folder.glob("*key")} - before:
+            file.unlink()
+        raise
+
+
+def note_public_keys(owner: str, keys: Keyring) -> None:
+    """Add the application's public keys to the schema's comment, so that a dump has them.
+
+    Only a restore without keys reads them. A standby or unreadable keys do not stop a command.
+    """
+    with suppress(psycopg.Error, KeyUnusable, MerkleError, OSError), connect(owner) as connection:
+        query = "select coalesce(obj_description('ledger'::regnamespace, 'pg_namespace'), '')"
+        [(comment,)] = connection.execute(query).fetchall()
+        if new := [app.text() for app in keys.known_apps() if app.text() not in comment]:
+            comment += "".join(f"\n{APP_LINE}{vkey}\n" for vkey in new)
+            connection.execute(SQL("comment on schema ledger is {}").format(comment))
 
 
 def settle_key(owner: str, keys: Keyring) -> None:
@@ -104,7 +138,7 @@ def _signed(owner: str) -> bool:
 LOST = (
     "thiếu khóa ký {}, mà sổ đã có mục ký bằng khóa đó. Mọi điều đã ghi còn nguyên và vẫn kiểm "
     "chứng được; việc ghi tiếp dừng lại. Hãy chép khóa từ nơi cất khóa vào đúng chỗ rồi chạy lại; "
-    "chương trình không tự tạo khóa khác thay khóa đã mất "
+    "chương trình không tự tạo khóa khác thay khóa đã mất. Mất hẳn thì chạy «thidua keys recover» "
     "(xem docs/operator/incidents.md, mục «Khóa»)"
 )
 

@@ -302,7 +302,7 @@ class Keyring:
         for which in (APP, LOG):
             with contextlib.suppress(KeyMissing):
                 return self._key(which, SigningKey).name.removesuffix(_SUFFIX[which])
-        return None
+        return next(map(origin_of, self.published_apps()), None)
 
     def _key(self, which: str, kind: type[K]) -> K:
         file, text = self.file(which), self.given.get(which)
