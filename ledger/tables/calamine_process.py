@@ -527,6 +527,14 @@ def _looks(raw: bytes, names: Sequence[str]) -> Mapping[str, _Looks]:
     return _in_xlsb(package) if _part(package, "xl/workbook.bin") else _in_xlsx(package)
 
 
+def _without_dimensions(raw: bytes) -> io.BytesIO:
+    """Return an .xlsx without its used ranges; the library refuses one of whole rows, as 1:8."""
+    with ZipFile(io.BytesIO(raw)) as package, ZipFile(out := io.BytesIO(), "w") as copy:
+        for name in package.namelist():
+            copy.writestr(name, re.sub(rb"<dimension [^<>]*/>", b"", package.read(name), count=1))
+    return io.BytesIO(out.getvalue())
+
+
 def main(memory: int, seconds: int) -> None:
     """Read the workbook within these limits of memory in bytes and processor time."""
     resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
@@ -544,7 +552,11 @@ def main(memory: int, seconds: int) -> None:
     _say([(s.name, s.visible is not SheetVisibleEnum.Visible) for s in listed])
     looks = _looks(raw, book.sheet_names)
     for nth, known in enumerate(listed):
-        sheet = book.get_sheet_by_name(known.name)
+        try:
+            sheet = book.get_sheet_by_name(known.name)
+        except CalamineError:
+            book = CalamineWorkbook.from_filelike(_without_dimensions(raw))
+            sheet = book.get_sheet_by_name(known.name)
         rows = sheet.to_python(skip_empty_area=True) if sheet.start else []
         marks = _write(nth, rows, *(sheet.start or (0, 0)), looks[known.name])
         try:

@@ -40,6 +40,8 @@ class SheetMarks(NamedTuple):
     """Rows in which a figure is stored with more digits than it shows."""
     in_word: Mapping[int, str] = {}
     """Which table of a Word file each row is in, and which row of it."""
+    hides_merges: bool = False
+    """Whether cells may be merged that `merged` lacks."""
 
 
 @dataclass(frozen=True, slots=True)

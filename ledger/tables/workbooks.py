@@ -12,6 +12,7 @@ import threading
 import zipfile
 import zlib
 from bisect import bisect_left, bisect_right
+from dataclasses import replace
 from datetime import date, datetime, time
 from pathlib import Path
 from typing import IO, Any
@@ -76,16 +77,17 @@ def read_workbook(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
     if process.returncode:
         raise _damaged()
     if raw.startswith(ZIP) and _has_unread_merges(raw):
-        says = "ô gộp nhiều dòng của tệp .ods chỉ tính cho dòng đầu; lưu thành .xlsx để đọc đủ"
-        return Sheets(file, sheets.sheets, (*sheets.remarks, says))
+        says = "ô gộp nhiều dòng của tệp này chỉ tính cho dòng đầu; lưu thành .xlsx để đọc đủ"
+        marked = (replace(s, marks=s.marks._replace(hides_merges=True)) for s in sheets.sheets)
+        return Sheets(file, tuple(marked), (*sheets.remarks, says))
     return sheets
 
 
 def _has_unread_merges(raw: bytes) -> bool:
-    """Tell whether an .ods has cells merged downwards, which the library does not report."""
+    """Tell whether an .ods or .xlsb may have merged cells, which the library does not report."""
     with zipfile.ZipFile(io.BytesIO(raw)) as package:
         if "content.xml" not in package.namelist():
-            return False
+            return "xl/workbook.bin" in package.namelist()
         with package.open("content.xml") as part:
             return any(map(_SPANNED.search, iter(lambda: part.read(MEGABYTE), b"")))
 

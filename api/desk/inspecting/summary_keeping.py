@@ -31,7 +31,7 @@ router = page_router()
 _PATH = "/desk/{hat}/summary-check/{id}/keep"
 _ANSWERS = ("keep-", CHOICE, KEEPS)
 _OF_SEASON = ("season", "criteria", "scorecard")
-_TO_SETTLE = frozenset({"UNREADABLE", "SUM", "MAXIMUM", "TWICE"})
+_TO_SETTLE = frozenset({"SUM", "MAXIMUM", "TWICE"})
 
 
 @router.get(_PATH)
@@ -81,7 +81,8 @@ class _Keeping:
         faults, self.plan = flow.faults, None
         for checked in flow.results[-1:]:
             wrong = (finding.at for finding in checked.findings if finding.kind in _TO_SETTLE)
-            faults = [*checked.summary.faults, *wrong, *unfit_for_cards(checked.summary.rows)]
+            faults = [*checked.summary.faults, *checked.summary.lost, *checked.unread, *wrong]
+            faults += unfit_for_cards(checked.summary.rows)
         self.unsettled = [*map(str, faults), *flow.mistyped.values()]
         if not self.unsettled:
             digest = sha256(file.content).hexdigest() if self.paper else None

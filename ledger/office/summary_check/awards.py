@@ -10,7 +10,12 @@ from hashlib import sha256
 from typing import NamedTuple
 
 from ledger.kernel.refusals import Invalid
-from ledger.office.summary_check.findings import CellFindingKind, CheckedSummary, exactly
+from ledger.office.summary_check.findings import (
+    CellFindingKind,
+    CheckedSummary,
+    RelationGrounds,
+    exactly,
+)
 from ledger.office.summary_check.order import by_cluster, by_sheet, grouped, named
 from ledger.office.summary_check.sums import scale_in
 from ledger.rulebook.case import Facts
@@ -81,7 +86,12 @@ def check_awards(checked: CheckedSummary) -> None:
         if not is_shared_out or _faults(whole) <= _faults(found):
             found = whole
     for row, (kind, says) in dict(found[::-1]).items():
-        checked.find(kind, row, row.words["award"][0], says)
+        at, asks = row.words["award"][0], "Có phải ô trống là không được đề nghị không?"
+        grounds = RelationGrounds(
+            is_stated=kind != "PASSED_OVER" or not row.table.sheet.marks.hides_merges
+        )
+        if checked.accepts(grounds, row.table, at, "ô đề nghị để trống có thể là ô gộp", asks):
+            checked.find(kind, row, at, says)
 
 
 _Found = tuple[SummaryRow, tuple[CellFindingKind, str]]

@@ -5,13 +5,14 @@ from itertools import combinations
 
 from ledger.kernel.values import counted
 from ledger.office.summary_check.awards import check_awards, check_rules
-from ledger.office.summary_check.findings import OPEN, CellFinding, CheckedSummary
+from ledger.office.summary_check.findings import OPEN, CellFinding, CheckedSummary, RelationGrounds
 from ledger.office.summary_check.order import by_cluster, by_sheet, check_ranks, grouped, named
 from ledger.office.summary_check.sums import check_sums, total_of
 from ledger.office.summary_check.versions import check_changes
 from ledger.rulebook.regulation import Regulation
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.faults import FaultyFiles, FileFault
+from ledger.tables.damage import no_value
+from ledger.tables.faults import FaultyFiles, FileFault, shown
 from ledger.tables.limits import MOST_ROWS_SHOWN
 from ledger.tables.names import bare_name, spelling
 from ledger.tables.opening import open_sheets
@@ -74,18 +75,20 @@ def check_summary(
     clusters = len(grouped(rows, by_cluster))
     within = f" trong {counted(clusters)} cụm, khối" if clusters > 1 else ""
     checked.understood += [f"{counted(len(rows))} đơn vị{within}", *summary.remarks]
-    checked.findings += (CellFinding("UNREADABLE", "", at) for at in summary.lost)
+    checked.doubts += summary.skipped
     for own in grouped(rows, by_sheet):
         check_sums(checked, own[0].table, own)
     _check_twice(checked)
     check_ranks(checked)
     related = {(row.table, at) for row, at in checked.covered}
-    checked.findings += (
-        CellFinding("UNREADABLE", row.unit, fault)
-        for row in rows
-        for at, fault in row.broken.items()
-        if _needs_figure(row, at, is_related=(row.table, at) in related)
-    )
+    for row, at, fault in ((r, *cell) for r in rows for cell in r.broken.items()):
+        if _needs_figure(row, at, is_related=(row.table, at) in related):
+            checked.unread.append(fault)
+            grounds = RelationGrounds(is_stated=bool(no_value(text := fault.found or "")))
+            says = f"{row.unit}: «{shown(text)}» {fault.says}"
+            asks = f"Có phải {row.table.columns.header.label(at)} chỉ được ghi số không?"
+            if checked.accepts(grounds, row.table, at, says, asks):
+                checked.findings.append(CellFinding("UNREADABLE", row.unit, fault))
     check_awards(checked)
     if rules or any(row.said("award") for row in rows):
         checked.covered.update((r, total.at) for r in checked.totals if (total := total_of(r)))
@@ -131,6 +134,13 @@ def _check_twice(checked: CheckedSummary) -> None:
     """Find units with several rows. A sheet that repeats most units of another is no such case."""
     rows = checked.summary.rows
     names = {row: bare_name(row.unit).removeprefix(_SCHOOL) for row in rows}
+    for row in rows:  # words before a name, such as a class or a district, tell namesakes apart
+        before = (
+            row.texts.get(at, "")
+            for at in range(min(row.table.columns.all_of("unit")))
+            if at not in row.figures
+        )
+        names[row] += "".join(text for text in before if not text.isdigit())
     for own in grouped(rows, by_sheet):
         if len({names[row] for row in own}) * 2 <= len(own) - 2 or not own[0].table.columns.sums:
             # Its rows may be of several years or places, so only a whole row can be there twice.
@@ -168,7 +178,10 @@ def _left_out(checked: CheckedSummary) -> Iterable[str]:
             yield "thứ hạng: không thấy cột nào"
         if not (columns.all_of("award") or any(row.said("award") for row in summary.rows)):
             yield "đề nghị khen thưởng: không thấy cột nào"
-    yield from (f"dòng «{row.unit}»: số chung của nhiều đơn vị" for row in summary.feet)
+    lost = {(fault.sheet, fault.line) for fault in summary.lost}
+    feet = (row for row in summary.feet if (row.table.sheet.name, row.number) not in lost)
+    yield from (f"dòng «{row.unit}»: số chung của nhiều đơn vị" for row in feet)
+    yield from map(str, summary.lost)
     blank: Sequence[SummaryRow] = [row for row in summary.rows if row not in checked.totals]
     if blank:
         yield f"{named(blank)}: chưa có điểm sau cùng"

@@ -1,4 +1,4 @@
-"""What the check of a summary finds, each thing at its cell."""
+"""What the check of a summary finds, and whether that is wrong, a question or unchecked."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
@@ -23,6 +23,25 @@ OPEN = frozenset({"EXPLAINED", "UNMATCHED"})
 """The remarks on an award that only a person can judge."""
 REMARKS = OPEN | {"MOVED", "TIE", "ORDER", "UNRANKED"}
 """The kinds that a sound table may have."""
+NO_CHANCE = 3
+"""So many rows do not agree by chance."""
+
+
+class RelationGrounds(NamedTuple):
+    """What speaks for a relation. Identical rows count once among the `witnesses`."""
+
+    witnesses: int = 0
+    against: int = 0
+    is_stated: bool = False
+
+    @property
+    def suffice(self) -> bool:
+        """Whether the table states the relation, or nearly all rows bear it out."""
+        needed = self.against * (3 if self.against < NO_CHANCE else 6)
+        return self.is_stated or self.witnesses >= max(needed, 2)
+
+
+A_GUESS = RelationGrounds()
 
 
 class CellFinding(NamedTuple):
@@ -69,24 +88,37 @@ class CheckedSummary:
     """The questions about relations that too few rows bear out."""
     covered: set[tuple[SummaryRow, int]] = field(default_factory=set)
     """The cells that were compared with something."""
+    unread: list[FileFault] = field(default_factory=list)
+    """The cells that have something else where a figure is needed."""
 
     @property
     def questions(self) -> list[FileFault]:
         """Return all that a person has yet to answer."""
         return [*self.summary.faults, *self.doubts]
 
-    def confirms(self, table: SummaryTable, at: int, says: str, asks: str) -> bool:
-        """Tell whether a person said that a doubtful relation is meant; ask if nobody has."""
+    def accepts(
+        self, grounds: RelationGrounds, table: SummaryTable, at: int, says: str, asks: str
+    ) -> bool:
+        """Tell whether cells that differ from a relation are wrong; on weak grounds, ask first.
+
+        What a person has not confirmed is named as unchecked.
+        """
+        if grounds.suffice or self.answer(table, at, says, asks, "không, bỏ qua") == YES:
+            return True
+        self.unchecked.append(says)
+        return False
+
+    def answer(self, table: SummaryTable, at: int, says: str, asks: str, no: str) -> str | None:
+        """Return a person's yes or no about a column; ask if there is none yet."""
         asking = TableReading(Layout(self.file, ()), self.file, self.answers)
         fault = at_header(asking, table.sheet, table.columns.header, at, f"{says}. {asks[:-1]}")
         fault = fault._replace(
             column=letters(at), in_word=table.sheet.marks.in_word.get(fault.line, "")
         )
-        answer = choose(asking, fault, asks, {YES: "đúng, nêu các ô lệch", NO: "không, bỏ qua"})
+        answer = choose(asking, fault, asks, {YES: "đúng, nêu các ô lệch", NO: no})
         asked = {one.question for one in self.doubts}
         self.doubts += (one for one in asking.faults if one.question not in asked)
-        self.unchecked += [says] if answer != YES else []
-        return answer == YES
+        return answer
 
     def find(self, kind: CellFindingKind, row: SummaryRow, at: int, says: str) -> None:
         """Add a finding at a cell of a row."""

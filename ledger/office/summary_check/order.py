@@ -14,11 +14,11 @@ from functools import partial
 from itertools import pairwise, product
 from typing import NamedTuple
 
-from ledger.office.summary_check.findings import CheckedSummary, exactly
-from ledger.office.summary_check.relations import nearly_all
+from ledger.office.summary_check.findings import A_GUESS, CheckedSummary, RelationGrounds, exactly
 from ledger.office.summary_check.sums import own_total, total_of
 from ledger.rulebook.placing import ranks_of
 from ledger.tables.answers import Answers
+from ledger.tables.candidates import NO
 from ledger.tables.cells import BadCell, points
 from ledger.tables.headings import plain
 from ledger.tables.summary.columns import SummaryColumns
@@ -213,11 +213,35 @@ def _by_text(at: int, row: SummaryRow) -> Hashable:
     return row.table, row.texts.get(at)
 
 
-def _best_way(checked: CheckedSummary, written: Figures, at: int) -> _Way | None:
+def _meant_way(checked: CheckedSummary, written: Figures, at: int) -> _Way | None:
+    """Return how a column ranks; ask before the lowest is best, or a part outweighs the total."""
+    first = next(iter(written))
+    columns, is_only = first.table.columns, first in checked.totals and not _rank_columns(first)[1:]
+    parts = {
+        c.at
+        for c in columns.figures.values()
+        if c.kind == "part" or (c.kind == "other" and (first, c.at) not in checked.covered)
+    }
+
+    def is_usual(way: _Way) -> bool:
+        return way.sign > 0 and not (is_only and way.by in parts)
+
+    way = _best_way(checked, written, _ways(checked, written, at))
+    if not way or is_usual(way):
+        return way
+    says = f"{columns.header.label(at)} không xếp tổng điểm cao lên trước"
+    asks = f"Có phải bảng xếp hạng theo {way.called(columns)} không?"
+    answer = checked.answer(first.table, at, says, asks, "không, điểm cao đứng trước")
+    if answer == NO:
+        return _best_way(checked, written, filter(is_usual, _ways(checked, written, at)))
+    return way if answer else None
+
+
+def _best_way(checked: CheckedSummary, written: Figures, ways: Iterable[_Way]) -> _Way | None:
     """Return the way that needs the fewest cells to be wrong."""
     costs: dict[_Way, float] = {}
     versions = [checked.printed] + [checked.totals] * (checked.totals != checked.printed)
-    for plain_way in _ways(checked, written, at):
+    for plain_way in ways:
         if plain_way in costs or len(plain_way.figures(written, checked.totals)) * 2 < len(written):
             continue
         strays = min(len(plain_way.strays(written, totals)) for totals in versions)
@@ -236,7 +260,7 @@ def _check_column(
 ) -> _Way | None:
     """Check one column of ranks; return how it ranks, if that can be told."""
     written = {row: row.figures[at] for row in rows if at in row.figures}
-    if not (written and (way := _best_way(checked, written, at))):
+    if not (written and (way := _meant_way(checked, written, at))):
         return None
     table, figures = next(iter(written)).table, way.figures(rows, checked.printed)
     columns, clear = table.columns, {row: rank for row, rank in written.items() if row in figures}
@@ -264,18 +288,26 @@ def _check_column(
         # One figure out of order has shifted all ranks between, or the table is an extract.
         wrong = {row: n for row, n in wrong.items() if row in strays}
     is_stated = way.by == "total" and at not in columns.figures and len(strays) < _FEW
-    is_ordered = is_stated or nearly_all(len(clear) - len(strays), len(strays))
+    witnesses = {(way.scope(r), figures[r], clear[r]) for r in clear.keys() - strays}
     is_loose = len(strays) * 8 > len(clear) or (wrong and way in taken)
     if is_loose and at in columns.figures and _rank_columns(rows[0])[1:]:
         return None  # one of several ranks may follow figures that the table lacks
     are_prizes = len(wrong) > 1 and len({*clear.values()}) < len({figures[row] for row in clear})
     has_gaps = not strays and (beyond or are_prizes or len(wrong) > _FEW)
-    if wrong and (not is_ordered or (has_gaps and not (is_stated and is_slip))):
-        says = f"{columns.header.label(at)} không khớp {by} ở {named([*wrong])}"
-        if not checked.confirms(
-            table, at, says, f"Có phải chỉ các đơn vị này được xếp hạng, theo {by} không?"
-        ):
-            return None
+    is_partial = any(lost.sheet == table.sheet.name for lost in checked.summary.lost) or (
+        (table.sheet.marks.hides_merges or table.sheet.delimiter) and len(clear) < len(figures)
+    )
+    is_open = (has_gaps and not (is_stated and is_slip)) or (is_partial and wrong and not strays)
+    grounds = A_GUESS if is_open else RelationGrounds(len(witnesses), len(strays), is_stated)
+    says = f"{columns.header.label(at)} không khớp {by} ở {named([*wrong])}"
+    asks = f"Có phải chỉ các đơn vị này được xếp hạng, theo {by} không?"
+    if wrong and not checked.accepts(grounds, table, at, says, asks):
+        return None
+    wrong = {
+        r: n
+        for r, n in wrong.items()
+        if r in strays or not (is_partial and strays and clear[r] > n)
+    }
     for row, rank in wrong.items():
         has = f"{exactly(checked.printed[row])} điểm" if way.by == "total" else f"theo {by}"
         says = f"xếp hạng {clear[row]}, nhưng {has} là hạng {rank}"

@@ -4,28 +4,24 @@ Runs of neighbouring columns are tried on a few rows, and only what fits there o
 """
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
-from decimal import Decimal
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from decimal import ROUND_HALF_UP, Decimal
 from itertools import permutations
 from typing import NamedTuple
 
+from ledger.office.summary_check.findings import NO_CHANCE, RelationGrounds
 from ledger.tables.grids import plain_figure
 from ledger.tables.sheets import letters
-from ledger.tables.summary.columns import FigureColumn
+from ledger.tables.summary.columns import FigureColumn, one_line
 from ledger.tables.summary.rows import SummaryRow
 
 _ZERO, _ONE, _HUNDRED = Decimal(0), Decimal(1), Decimal(100)
+USUAL_SCALES = (_HUNDRED, Decimal(1000))
 _FINEST = Decimal("0.00001")
 _GIVEN = frozenset({"place", "maximum", "bonus", "penalty"})
 _RESULTS = frozenset({"total", "subtotal", "percent"})
 _PROBES, _NEAR, _LONGEST = 5, 4, 14
-_NO_CHANCE = 3
-"""So many rows do not agree by chance."""
-
-
-def nearly_all(right: int, wrong: int) -> bool:
-    """Tell whether enough rows bear a relation out to call the others wrong."""
-    return right > 1 and right >= wrong * (3 if wrong < _NO_CHANCE else 6)
 
 
 class Formula(NamedTuple):
@@ -63,6 +59,11 @@ class Formula(NamedTuple):
         enough = 1 if self.base or not self.weights[1:] else 2
         return len({*figures} if self.mean else figures) >= enough
 
+    def witnesses(self, rows: Iterable[SummaryRow]) -> int:
+        """Count the rows that differ from each other in its columns."""
+        columns = [column for column, _ in self.weights] + ([self.over] if self.over else [])
+        return len({tuple(row.figures.get(c.at, 0) for c in columns) for row in rows})
+
     def looks_rounded(self, row: SummaryRow) -> bool:
         """Tell whether a row stores more digits than it shows, or has several parts like 33,33."""
         odd = sum(bool(row.figures.get(c.at, 0) * 20 % 1) for c, _ in self.weights)
@@ -91,7 +92,7 @@ class Relation(NamedTuple):
     @property
     def holds(self) -> bool:
         """Whether nearly all rows bear it out."""
-        return nearly_all(self.right, len(self.wrong))
+        return RelationGrounds(self.right, len(self.wrong)).suffice
 
     @property
     def parts(self) -> set[FigureColumn]:
@@ -104,11 +105,12 @@ class FigureTable:
 
     def __init__(self, rows: Sequence[SummaryRow]) -> None:
         """Take the rows of one table."""
-        self.rows, self.steps = rows, dict[int, Decimal]()
+        self.rows, self.steps, self.decimals = rows, dict[int, Decimal](), dict[int, int]()
         for at in rows[0].table.columns.figures:
             own = (row.figures[at].normalize() for row in rows if at in row.figures)
             if places := sorted(min(int(figure.as_tuple().exponent), 0) for figure in own):
                 self.steps[at] = max(_ONE.scaleb(places[len(places) // 8]), _FINEST)
+                self.decimals[at] = -places[0]
         self.columns = [c for c in rows[0].table.columns.figures.values() if c.at in self.steps]
 
     def judged(
@@ -125,15 +127,51 @@ class FigureTable:
         is_usual = len(near) >= max(len(gaps) / 12, 4 if step < 1 else 6)
         if is_usual and formula.mean and step < 1:  # a mean of means is rounded more than once
             near = {row for row in off if gaps[row] <= self._rounding(total, formula, row) * 3}
-        off -= {row for row in near if is_usual or formula.looks_rounded(row)}
+        off -= {r for r in near if is_usual or (divides and step < 1) or formula.looks_rounded(r)}
+        off = {r for r in off if r.figures[total.at] != self._as_shown(r, total.at, expected[r])}
         places = max(-step.adjusted(), 2) if divides else 6
         wrong = {row: value for row, value in expected.items() if row in off}
         wrong = {
             r: v if v == round(v, 2) and not divides else round(v, places) for r, v in wrong.items()
         }
-        return Relation(
-            formula, f"{letters(total.at)} = {formula}", len(gaps) - len(off), wrong, [*gaps]
-        )
+        right = formula.witnesses(gaps.keys() - off)
+        return Relation(formula, f"{letters(total.at)} = {formula}", right, wrong, [*gaps])
+
+    def _as_shown(self, row: SummaryRow, at: int, value: Decimal) -> Decimal:
+        """Round a value to the decimals typed in a cell, or else to the most in its column."""
+        decimals = row.decimals.get(at, self.decimals[at])
+        return value.scaleb(decimals).to_integral_value(ROUND_HALF_UP).scaleb(-decimals)
+
+    def doubtful(self, total: FigureColumn, relation: Relation) -> set[SummaryRow]:
+        """Return the rows that differ, but may be right for a reason that the table leaves out.
+
+        That is a cap, coarser rounding, an unseen cell, or a part that no fitting row shows.
+        """
+        fitting, parts = [r for r in relation.rows if r not in relation.wrong], relation.parts
+        untried = {c.at for c in self.columns if not any(r.figures.get(c.at) for r in fitting)}
+        untried -= {c.at for c in (total, *parts)}
+        sheet, header = self.rows[0].table.sheet, self.rows[0].table.columns.header
+        heads = (one_line(*row.cells or ()) for row in sheet.rows[header.first : header.last + 1])
+        lists_some = "trong đó" in " ".join(heads).lower() and not any(c.most for c in parts)
+        above, doubtful = dict[int, Decimal](), set[SummaryRow]()
+        for row in self.rows:
+            above |= row.figures
+            if row not in relation.wrong:
+                continue
+            figure, value = row.figures[total.at], relation.wrong[row]
+            last_digit = min(_ONE.scaleb(int(figure.normalize().as_tuple().exponent)), _ONE)
+            filled = relation.formula.expected(replace(row, figures=above))
+            gap, blank = abs(value - figure), {c.at for c in parts} - row.figures.keys()
+            if (
+                (figure in USUAL_SCALES if value > figure else lists_some)
+                or (total.at not in row.decimals and gap * 2 < last_digit)
+                or gap <= 1 < figure / 10_000
+                or (blank if sheet.marks.hides_merges else blank & sheet.marks.hidden_columns)
+                or (sheet.delimiter and filled == figure)
+                or (fitting and any(map(row.figures.get, untried)))
+            ):
+                doubtful.add(row)
+        return doubtful
 
     def _rounding(self, total: FigureColumn, formula: Formula, row: SummaryRow) -> Decimal:
         """Return how far rounding can move a result; among decimals, whole numbers are exact."""
@@ -185,10 +223,9 @@ class FigureTable:
         if hits <= 1:
             return None
         one = self.judged(total, formula, {row: formula.expected(row) for row in self.rows})
-        telling = [
-            r.figures[total.at] for r in one.rows if r not in one.wrong and formula.is_telling(r)
-        ]
-        one = one._replace(right=len(telling))
+        fitting = [row for row in one.rows if row not in one.wrong and formula.is_telling(row)]
+        telling = [row.figures[total.at] for row in fitting]
+        one = one._replace(right=formula.witnesses(fitting))
         if len({*telling}) <= 1:
             return None
         middle = sorted(telling)[len(telling) // 5 : len(telling) - len(telling) // 5]
@@ -196,7 +233,7 @@ class FigureTable:
         is_close = total.layer == "own" or spread < (5 if total.kind in _RESULTS else 25)
         if is_close and (formula.mean or formula.over) and one.wrong:
             return None  # figures that lie close together are near any mean or share
-        least = len(one.wrong) / 2 if total.kind in _RESULTS else max(len(one.wrong), _NO_CHANCE)
+        least = len(one.wrong) / 2 if total.kind in _RESULTS else max(len(one.wrong), NO_CHANCE)
         return one if one.holds or one.right >= least else None
 
     def _runs(
@@ -250,6 +287,8 @@ class FigureTable:
         for one, other in permutations(near, 2):
             yield from (Formula(((one, times),), over=other) for times in (_HUNDRED, _ONE))
             yield Formula(((one, _ONE), (other, -_ONE)))
+        if total.most and total.most != _HUNDRED:
+            yield from (Formula(((one, total.most / _HUNDRED),)) for one in near if not one.most)
         for one in near if total.kind == "percent" else ():
             for most in [one.most] if one.most else [_HUNDRED, _HUNDRED * 10]:
                 yield from (Formula(((one, times / most),)) for times in (_HUNDRED, _ONE))

@@ -3,14 +3,12 @@
 Headings tell which layers and groups make a total; the figures tell the rest (`relations.py`).
 """
 
-import re
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.office.summary_check.findings import CheckedSummary, exactly
-from ledger.office.summary_check.relations import FigureTable, Formula, Relation
-from ledger.tables.headings import plain
+from ledger.office.summary_check.findings import A_GUESS, CheckedSummary, RelationGrounds, exactly
+from ledger.office.summary_check.relations import USUAL_SCALES, FigureTable, Formula, Relation
 from ledger.tables.sheets import letters
 from ledger.tables.summary.columns import LAYERS, FigureColumn, most_in
 from ledger.tables.summary.rows import SummaryRow, SummaryTable
@@ -18,9 +16,7 @@ from ledger.tables.summary.rows import SummaryRow, SummaryTable
 Term = tuple[FigureColumn, ...]
 """The columns of one group, layer by layer; the last that is filled counts."""
 _OUTSIDE = frozenset({"bonus", "penalty"})
-_A_TOTAL = re.compile(r"\b(?:tong|total|overall|score|ket qua)\b")
 _FEW = 3
-_USUAL_SCALES = (Decimal(100), Decimal(1000))
 
 
 class Addition(NamedTuple):
@@ -48,7 +44,7 @@ class Addition(NamedTuple):
     def fills_a_scale(self) -> bool:
         """Whether the maxima of its groups, with or without the bonus, add up to a whole scale."""
         inside = self._replace(terms=tuple(t for t in self.terms if t[-1].kind != "bonus"))
-        scales = {self.total.most} if self.total.most else {*_USUAL_SCALES}
+        scales = {self.total.most} if self.total.most else {*USUAL_SCALES}
         return len(inside.terms) > 1 and not scales.isdisjoint((self.most, inside.most))
 
     def of(self, row: SummaryRow) -> Decimal | None:
@@ -73,12 +69,12 @@ class Addition(NamedTuple):
         expected, total = self.expected(row), row.figures.get(self.total.at)
         return None if expected is None or total is None else expected == total
 
-    def with_cuts(self, totals: Container[Decimal | None]) -> Iterator["Addition"]:
-        """Yield it as it is, and cut to each scale that is among the totals."""
+    def with_cuts(self, highest: Decimal) -> Iterator["Addition"]:
+        """Yield it as it is, and cut to the highest total if the headings state that scale."""
         scale = Addition(self.total, tuple(t for t in self.terms if t[-1].kind != "bonus")).most
-        scales = [*filter(None, (self.total.most, scale))] or _USUAL_SCALES
         yield self
-        yield from (self._replace(cut=scale) for scale in scales if scale in totals)
+        if self.terms[1:] and highest in {self.total.most, scale}:
+            yield self._replace(cut=highest)
 
     def __str__(self) -> str:
         """Return it with the letters of the columns, as in «H = C + D − E»."""
@@ -115,8 +111,8 @@ def additions(table: SummaryTable, rows: Sequence[SummaryRow]) -> list[Addition]
     """
     best: dict[Addition, int] = {}
     for total in (c for c in table.columns.figures.values() if c.kind in {"total", "subtotal"}):
-        written = {row.figures.get(total.at) for row in rows}
-        ways = (way for one in _candidates(table, total) for way in one.with_cuts(written))
+        highest = max(row.figures.get(total.at, Decimal(0)) for row in rows)
+        ways = (way for one in _candidates(table, total) for way in one.with_cuts(highest))
         fits = {one: [*map(one.fits, rows)] for one in dict.fromkeys(ways)}
         one = max(fits, key=lambda one: fits[one].count(True), default=None)
         right, wrong = (fits[one].count(fit) if one else 0 for fit in (True, False))
@@ -176,23 +172,13 @@ def check_sums(checked: CheckedSummary, table: SummaryTable, rows: Sequence[Summ
     found = {
         c: one for c, one in sorted(found.items()) if c in added or not _is_other_layer(c, found)
     }
-    meant = {c: one for c, one in found.items() if _is_meant(checked, c, one, added.get(c))}
     main = _main_column(table, figures, found)
-    used = {part for one in found.values() for part in one.parts}
-    left = [
-        c
-        for c in figures.columns
-        if c not in used and c != main and (c.kind in {"part", *_OUTSIDE})
-    ]
-    if (
-        main
-        and sum(c.kind == "part" for c in left) > 1
-        and not found.keys() & {main, *totals_in(table)}
-    ):
-        formula = Formula(tuple((c, -c.weight if c.kind == "penalty" else c.weight) for c in left))
-        whole = figures.judged(main, formula, {row: formula.expected(row) for row in rows})
-        is_asked = table.columns.sums or table is checked.summary.tables[0]
-        meant |= {main: whole} if is_asked and _is_meant(checked, main, whole, None) else {}
+    found |= dict(_unexplained(figures, found, main))
+    meant = {
+        c: accepted
+        for c, one in found.items()
+        if (accepted := _accepted(checked, figures, c, one, added.get(c)))
+    }
     for column, relation in meant.items():
         _tell(checked, table, column, relation)
     _check_maxima(checked, rows, added, meant)
@@ -219,17 +205,57 @@ def _is_other_layer(total: FigureColumn, found: Mapping[FigureColumn, Relation])
     )
 
 
-def _is_meant(
-    checked: CheckedSummary, total: FigureColumn, relation: Relation, addition: Addition | None
-) -> bool:
-    """Tell whether the table states a relation, its rows bear it out, or a person confirms it."""
-    right, wrong = relation.right, len(relation.wrong)
-    is_stated = addition and (addition.is_stated or addition.fills_a_scale or right > wrong == 1)
-    if relation.holds or not wrong or (is_stated and (right or wrong <= _FEW)):
-        return True
-    row = next(iter(relation.wrong))
-    says = f"{total.name} không khớp các phần ở {wrong}/{len(relation.rows)} dòng, như {row.unit}"
-    return checked.confirms(row.table, total.at, says, f"Có phải {relation.says} không?")
+def _unexplained(
+    figures: FigureTable, found: Mapping[FigureColumn, Relation], main: FigureColumn | None
+) -> Iterator[tuple[FigureColumn, Relation]]:
+    """Yield each total without a relation, as the sum of the columns that may be its parts."""
+    used = {part for one in found.values() for part in (*one.parts, one.formula.over)}
+    left = [c for c in figures.columns if not (c in used or c == main or c.is_called_maximum)]
+    others = [c for c in left if c.kind == "other" and c not in found]
+    left = [c for c in left if c.kind in {"part", "subtotal", *_OUTSIDE}]
+    for total in (c for c in figures.columns if c == main or c.is_called_total):
+        is_shared = total.layer and any(c.kind == total.kind for c in found)
+        layers = {total.layer} if is_shared else {None, *([total.layer] if total.layer else LAYERS)}
+        parts = [c for c in left or others * (len(others) > 1) if c != total and c.layer in layers]
+        if parts and total not in found and not (total.kind == "part" and total in used):
+            signed = ((c, -c.weight if c.kind == "penalty" else c.weight) for c in parts)
+            formula = Formula(tuple(signed))
+            values = {row: formula.expected(row) for row in figures.rows}
+            yield total, figures.judged(total, formula, values)
+
+
+def _accepted(
+    checked: CheckedSummary,
+    figures: FigureTable,
+    total: FigureColumn,
+    relation: Relation,
+    addition: Addition | None,
+) -> Relation | None:
+    """Return a relation with the rows that it may judge; None if it may judge none."""
+
+    def is_confirmed(rows: Sequence[SummaryRow], where: str = "") -> bool:
+        some = f"{len(rows)}/{len(relation.rows)} dòng, như {rows[0].unit}"
+        says, asks = f"{total.name} không khớp các phần ở {some}", f"{where}{relation.says}"
+        return checked.accepts(A_GUESS, rows[0].table, total.at, says, f"Có phải {asks} không?")
+
+    if not relation.wrong:
+        return relation
+    right, doubtful = relation.right, figures.doubtful(total, relation)
+    sure = {row: value for row, value in relation.wrong.items() if row not in doubtful}
+    is_stated = addition and (
+        addition.is_stated or addition.fills_a_scale or right > len(sure) == 1
+    )
+    grounds = RelationGrounds(right, len(sure), bool(is_stated and (right or len(sure) <= _FEW)))
+    is_copy = [weight for _, weight in relation.formula.weights] == [
+        1
+    ] and not relation.formula.over
+    if is_copy or relation.formula.subtracts or not grounds.suffice:
+        return relation if is_confirmed([*relation.wrong]) else None
+    if doubtful and not is_confirmed(
+        [r for r in relation.wrong if r in doubtful], "dòng nào cũng có "
+    ):
+        return relation._replace(wrong=sure, rows=[r for r in relation.rows if r not in doubtful])
+    return relation
 
 
 def _main_column(
@@ -241,7 +267,7 @@ def _main_column(
         c for c in figures.columns if c.kind in {"part", "percent", "subtotal"} and c not in used
     ]
     results = [c for c in scores if c in found]
-    called = [c for c in scores if _A_TOTAL.search(plain(c.group))]
+    called = [c for c in scores if c.is_called_total]
     largest = [
         last
         for last in scores[-1:]
@@ -292,16 +318,15 @@ def _check_maxima(
     relations: Mapping[FigureColumn, Relation],
 ) -> None:
     """Find figures above the maximum of their heading, of their parts, or of a column before."""
-    table, beside, is_any = rows[0].table, -1, False
+    table, beside, compared = rows[0].table, -1, set[int]()
     columns = [c for c in table.columns.figures.values() if c.kind not in {"percent", "place"}]
     maxima = {c: added[c].most if c in added and c.most is None else c.most for c in columns}
     maxima |= {c: maxima[totals_in(table)[-1]] for c in totals_in(table) if maxima[c] is None}
     bases = {part for one in relations.values() for part in one.parts if part.kind == "maximum"}
-    for column in columns:
-        if column.kind in {"maximum", "bonus"}:  # a bonus may lift a total above the maximum
-            beside = column.at if column.kind == "maximum" and column not in bases else -1
-        stated = maxima[column] or most_in(column.block)
-        at = beside if column.kind in {"total", "subtotal"} or column.at == beside + 1 else -1
+    starts = {one.formula.base for one in relations.values()}
+    bases |= {c for c in columns if all(row.figures.get(c.at) in starts for row in rows)}
+
+    def compare(column: FigureColumn, stated: Decimal | None, at: int) -> None:
         limits = {
             r: most
             for r in rows
@@ -309,16 +334,32 @@ def _check_maxima(
         }
         size = abs if column.kind == "penalty" else Decimal
         over = [row for row, most in limits.items() if size(row.figures[column.at]) > most]
-        if len(over) > max(_FEW, len(limits) / 2):
-            says = f"{column.name} quá mức tối đa ở {len(over)}/{len(limits)} dòng"
-            if not checked.confirms(table, column.at, says, "Mức tối đa có áp dụng ở đây không?"):
-                continue
-        is_any |= bool(limits)
+        compared.update([at] if limits else ())
+        says = f"{column.name} quá mức tối đa ở {len(over)}/{len(limits)} dòng"
+        asks = f"Mức tối đa có áp dụng cho cột {letters(column.at)} không?"
+        grounds = RelationGrounds(
+            is_stated=len(over) <= max(_FEW if column.most else 0, len(limits) / 2)
+        )
+        if not checked.accepts(grounds, table, column.at, says, asks):
+            return
         checked.covered.update((row, n) for row in limits for n in (column.at, at))
         for row in over:
             says = f"ghi {exactly(row.figures[column.at])}, quá mức tối đa {exactly(limits[row])}"
             checked.find("MAXIMUM", row, column.at, f"{column.name} {says}")
-    if not is_any:
+
+    for column in columns:
+        if column.kind in {"maximum", "bonus"}:  # a bonus may lift a total above the maximum
+            beside = column.at if column.kind == "maximum" and column not in bases else -1
+        at = beside if column.kind in {"total", "subtotal"} or column.at == beside + 1 else -1
+        compare(column, maxima[column] or most_in(column.block), at)
+    scores = [c for c in columns if not c.is_called_maximum]
+    for limit in (c for c in columns if scores and c not in {*scores, *bases}):
+        score = next((c for c in scores if c.at > limit.at), scores[-1])
+        says = f"{limit.name} chưa được so với cột nào"
+        asks = f"Có phải cột {letters(limit.at)} là mức tối đa của {score.name} không?"
+        if limit.at not in compared and checked.accepts(A_GUESS, table, limit.at, says, asks):
+            compare(score, None, limit.at)
+    if not compared:
         checked.unchecked.append("điểm tối đa: bảng không ghi")
 
 

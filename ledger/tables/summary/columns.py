@@ -83,7 +83,12 @@ _KINDS: Mapping[FigureKind, re.Pattern[str]] = {
     "percent": re.compile("t[ỷỉyi] l[ệe](?: đạt| điểm| phần trăm)?|chỉ số"),
 }
 """By the heading with its marks: «điểm cộng» is not «điểm công tác»."""
-_A_MAXIMUM = re.compile("(?:tong )?(?:diem (?:chuan|toi da)|thang diem|toi da)")
+_A_MAXIMUM = re.compile("(?:tong )?(?:diem (?:chuan|(?:chuan )?toi da)|thang diem|toi da)")
+_LIKE_A_MAXIMUM = re.compile(r"\b(?:toi da|diem chuan|thang diem|max|maximum)\b")
+_LIKE_A_TOTAL = re.compile(
+    r"(?<!trong )(?<!tren )(?<!voi )\b(?:tong|total|sum|overall|score)\b"
+    r"|^(?:diem )?ket qua(?: \w+){0,2}$"
+)
 _NO_PART = re.compile("so khac|chenh lech.*|so (?:phieu|nguoi|lao dong).*|.* nam truoc")
 _A_PLACE = re.compile(
     r"(?i)(?<![^\W_])(?:rank(?:ing)?|hạng(?! mục)|^thứ$|xếp thứ|vị thứ|vị trí)(?![^\W_])"
@@ -127,6 +132,24 @@ class FigureColumn(NamedTuple):
     name: str
     """What the table calls it, in quotes."""
     weight: Decimal = Decimal(1)
+    above: str = ""
+    """The heading above its own, whatever that is."""
+
+    @property
+    def is_called_maximum(self) -> bool:
+        """Whether its heading suggests that its cells are maxima."""
+        return self.kind == "maximum" or bool(
+            not self.most and _LIKE_A_MAXIMUM.search(plain(self.group))
+        )
+
+    @property
+    def is_called_total(self) -> bool:
+        """Whether its heading suggests that it is made of other columns."""
+        is_score = self.kind in {"part", "other"} and not self.is_called_maximum
+        is_called = is_score and any(
+            _LIKE_A_TOTAL.search(plain(h)) for h in (self.group, self.above)
+        )
+        return self.kind in {"total", "subtotal"} or bool(is_called)
 
 
 class SummaryColumns(NamedTuple):
@@ -330,10 +353,10 @@ def _figures(
             if kind == "part" and most is None:
                 kind = _kind(heading, cells, is_after=at > max(sums, default=at))
         kind = _RULED_KINDS.get(sheet.grid.ruled_columns.get(at, ""), kind)
-        block = "" if plain(block) in layers else block
+        above, block = block, "" if plain(block) in layers else block
         name = header.named(at) if heading else f"cột {letters(at)}"
         yield FigureColumn(
-            at, kind, group, layer, maxima.get(at, most), block, name, _weight(heading)
+            at, kind, group, layer, maxima.get(at, most), block, name, _weight(heading), above
         )
 
 

@@ -33,8 +33,9 @@ def corner_of(sheet: Sheet) -> tuple[int, int] | None:
     usual = median([*filter(None, map(len, figures))] or [1])
     body = [n for n, own in enumerate(figures) if n and len(own) * 2 > usual]
     names = defaultdict(set)
-    for at, text in (cell for n in body for cell in rows[n].items() if not is_figure(cell[1])):
-        names[at].add(text)
+    for at, text in (cell for n in body for cell in rows[n].items()):
+        if not is_figure(text) or ("/" in text and at <= 1):  # a class may be called 6/1
+            names[at].add(text)
     worth = {at: sum(1 if _A_CODE.fullmatch(t) else 2 for t in own) for at, own in names.items()}
     if not (body[1:] and worth):
         return None

@@ -5,13 +5,15 @@ A cell with a figure that is not read is named, with the reason.
 """
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
+from statistics import mean
 from typing import NamedTuple
 
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.candidates import column_of, with_chosen_columns
+from ledger.tables.candidates import NO, YES, choose, column_of, with_chosen_columns
 from ledger.tables.cells import BadCell, any_figure, points, words
 from ledger.tables.damage import no_value
 from ledger.tables.faults import FileFault, shown
@@ -29,6 +31,7 @@ from ledger.tables.summary.columns import (
     WITH_REASONS,
     Declared,
     SummaryColumns,
+    most_in,
     one_line,
     rank_in,
     summary_columns,
@@ -48,9 +51,11 @@ _A_CLUSTER = re.compile(r"(?i)(?:\w{1,4}[-–.:/) ]+)?((?:cụm|khối)\b.*?)(?:
 _A_SECTION = re.compile(r"(?:[IVX]+|[A-E])[-–.:/) ]+\w\w|(?i:các|cấp|nhóm) ")
 _NO_UNIT = re.compile(
     "(?:diem |gia tri |chi so |ty le )?(?:trung binh|binh quan).*|(?:tong )?cong (?:cum|khoi).*"
-    "|(?:diem |gia tri )?(?:(?:cao|thap|lon|nho) nhat|trung vi)|ca nuoc|toan (?:tinh|quoc)"
-    "|min(?:imum)?|max(?:imum)?|median|mean|average|totals"
+    "|(?:diem |gia tri |chi so |ty le )?(?:(?:cao|thap|lon|nho) nhat|trung vi)"
+    "|ca nuoc|toan (?:tinh|quoc)|min(?:imum)?|max(?:imum)?|median|mean|average|totals"
 )
+_FEW, _MOST_FEET = 3, 8
+_DECIMALS = re.compile(r"[.,](\d{1,9})$")
 _TICKS = frozenset("xX✓✔√")
 _READ_AS = {
     "own": "Tổng tự chấm", "review": "Tổng cụm, khối chấm", "agreed": "Tổng cụm, khối chấm",
@@ -98,6 +103,8 @@ class SummaryRow:
     """Place and text of its `award`, `grade` and `reason`, if it has any."""
     texts: dict[int, str] = field(default_factory=dict)
     """The other filled cells, and the ranks as they are written."""
+    decimals: dict[int, int] = field(default_factory=dict)
+    """How many decimals each figure has that is typed as text with some."""
 
     def said(self, column: str) -> str:
         """Return its award, grade or reason; empty if it has none."""
@@ -137,8 +144,10 @@ class ClusterSummary:
     """The open questions."""
     lost: list[FileFault] = field(default_factory=list)
     """The rows with figures that belong to no unit, or whose cells cannot be told apart."""
+    skipped: list[FileFault] = field(default_factory=list)
+    """The questions about tables and lines that may have totals, and were not read."""
     feet: list[SummaryRow] = field(default_factory=list)
-    """The rows with the sums or means of the others."""
+    """The rows with the sums or means of the others, or outside their numbering."""
 
     @property
     def figures(self) -> list[SummaryFigure]:
@@ -213,12 +222,16 @@ def _meant(
 ) -> ClusterSummary | None:
     """Return a summary of the rows that are meant; ask about years, struck rows and reasons."""
     known = {sheet.name: summary_columns(sheet, declared) for sheet in sheets.visible}
+    aside = TableReading(asking.layout, asking.file, asking.answers)
 
     def meant(sheet: Sheet) -> tuple[Sheet, SummaryColumns | None]:
         columns = known.get(sheet.name)
         is_main = not any(known.values()) or sheet is sheets.visible[0] or sheet.grid.ruled_columns
-        if freely and is_main and not (columns or sheet.hidden):
+        if freely and not (columns or sheet.hidden):
             columns = summary_columns(sheet, declared, guess=True)
+            columns = (
+                columns if is_main or (columns and _is_wanted(aside, sheet, columns)) else None
+            )
         if not columns:
             return sheet, None
         header, first = columns.header, columns.header.last + 1
@@ -233,8 +246,19 @@ def _meant(
 
     if summary := _summary(sheets, [*map(meant, sheets.sheets)], asking.answers, freely=freely):
         summary.faults = asking.faults
+        summary.skipped += aside.faults
         summary.remarks += asking.remarks
     return summary
+
+
+def _is_wanted(asking: TableReading, sheet: Sheet, columns: SummaryColumns) -> bool:
+    """Tell whether a further table with unknown headings is read; ask if it has totals."""
+    own, asks = columns.figures.values(), f"Có soát cả trang «{sheet.name}» không?"
+    fault = FileFault(asking.file, 0, "", f"bảng này chưa được soát. {asks[:-1]}", sheet=sheet.name)
+    matters = len(own) > 1 and any(
+        c.is_called_total or c.is_called_maximum or c.most or most_in(c.above) for c in own
+    )
+    return matters and choose(asking, fault, asks, {YES: "có", NO: "không, bỏ qua"}) == YES
 
 
 def _with_merged_figures(sheet: Sheet, columns: SummaryColumns) -> Sheet:
@@ -267,11 +291,54 @@ def _summary(
             summary.tables.append(table := SummaryTable(sheets.file, sheet, columns, marks))
             for row, cells in _rows(summary, table, answers):
                 _read(summary, row, cells, answers)
+            if freely:
+                _set_aside(summary, table)
         elif sheet.hidden:
             summary.remarks.append(f"bỏ qua trang ẩn «{sheet.name}»")
         elif sheet.rows:
             summary.leave(f"trang «{sheet.name}»", NO_SUMMARY)
     return summary
+
+
+def _set_aside(summary: ClusterSummary, table: SummaryTable) -> None:
+    """Take out the rows that stand outside the numbered units, or only sum these up."""
+    sheet, ranks = table.sheet, table.columns.all_of("rank")
+    rows = [row for row in summary.rows if row.table is table]
+    counts = {row.number: one_line(cell_at(row, 0)) for row in sheet.rows}
+    is_counting = 0 not in {*ranks, *table.columns.figures, *table.columns.all_of("unit")}
+    counted = [row.number for row in rows if is_counting and counts[row.number][:1].isdigit()]
+    units: list[SummaryRow] = []
+    if not rows:
+        summary.leave(f"trang «{sheet.name}»", NO_SUMMARY)
+    for row in rows:
+        count, has_rank = counts[row.number], bool(row.figures.keys() & ranks)
+        is_free = row.number not in sheet.grid.ruled_rows and count != str(len(units) + 1)
+        is_uncounted = is_free and len(counted) * 2 > len(rows) and not count[:1].isdigit()
+        if is_free and not has_rank and row in rows[-_MOST_FEET:] and _sums_up(row, units):
+            summary.feet.append(row)
+        elif is_uncounted and (
+            count or not counted[0] - has_rank <= row.number <= counted[-1] + has_rank
+        ):
+            summary.feet.append(row)
+            summary.lost.append(row.at(0, f"«{row.unit}» không có số thứ tự như các đơn vị"))
+        else:
+            units.append(row)
+    summary.rows[len(summary.rows) - len(rows) :] = units
+
+
+def _sums_up(row: SummaryRow, above: Sequence[SummaryRow]) -> bool:
+    """Tell whether a row has the highest, lowest, mean or sum of nearly every column above it."""
+    hits: Counter[int] = Counter()
+    for at, figure in row.figures.items():
+        own = [other.figures[at] for other in above if at in other.figures]
+        values = (
+            (max(own), min(own), mean(own), sum(own))
+            if len(own) >= _FEW and len({*own}) > 1
+            else ()
+        )
+        hits.update(n for n, value in enumerate(values) if abs(value - figure) * 100 <= 1)
+    is_tied = any(other.figures == row.figures for other in above)
+    return not is_tied and any(n >= max(len(row.figures) * 0.9, _FEW) for n in hits.values())
 
 
 def _rows(
@@ -283,17 +350,34 @@ def _rows(
     cluster = ["", *filter(None, map(_cluster_named, "\n".join(titles).split("\n")))][-1]
     unit_at, heads = min(columns.all_of("unit")), sheet.rows[header.first : header.last + 1]
     repeated = {one_line(*(row.cells or ())[: unit_at + 1]) for row in heads} - {""}
-    for row in sheet.rows[header.last + 1 :]:
+    headings = {plain(words(cell)) for row in heads for cell in row.cells or ()} | {""}
+    for n, row in enumerate(sheet.rows[header.last + 1 :]):
         cells, ruled = row.cells or (), sheet.grid.ruled_rows.get(row.number)
         unit, begins = one_line(cell_at(row, unit_at)), one_line(*cells[: unit_at + 1])
         has_figures = any(words(cell_at(row, at)) for at in columns.figures)
         is_split = sheet.delimiter and any(map(words, cells[len(header.headings) :]))
+        is_header = (
+            n > 1
+            and not ruled
+            and (begins in repeated or plain(words(cell_at(row, 0))) in NUMBERING)
+        )
+        if (
+            table.marks
+            and is_header
+            and not any(map(is_figure, cells))
+            and {plain(words(c)) for c in cells} - headings
+        ):
+            why = "từ đây là một bảng khác, chưa được soát; có tách ra trang riêng được không"
+            summary.lost.append(SummaryRow(table, row.number, "", "").at(0, why))
+            summary.skipped.append(summary.lost[-1])
+            return
         if row.cells is None or is_split:
             line = (
                 f"trang «{sheet.name}», dòng {row.number}" if sheet.name else f"dòng {row.number}"
             )
             summary.leave(line, why := row.fault or "có nhiều ô hơn dòng tiêu đề")
             summary.lost.append(FileFault(table.file, row.number, "", why, sheet=sheet.name))
+            summary.skipped.append(summary.lost[-1])
         elif ruled == "group" or (
             not ruled and not has_figures and (_cluster_named(begins) or _A_SECTION.match(begins))
         ):
@@ -345,7 +429,7 @@ def _read(summary: ClusterSummary, row: SummaryRow, written: SheetRow, answers: 
         has_figures |= is_figured and bool(has_digits or text.casefold() == "n/a")
         if is_figured and (why := _read_figure(row, at, cell, answers)) and row.unit and is_sum:
             summary.leave(row.place(at), f"«{shown(text)}» {why}")
-    if not row.unit and row.figures and columns.sums:
+    if not row.unit and row.figures:
         summary.lost.append(row.at(unit_at, "dòng có điểm mà không có tên đơn vị"))
     elif row.unit and (has_figures or is_figure(cell_at(written, 0))):
         summary.rows.append(row)
@@ -360,6 +444,8 @@ def _read_figure(row: SummaryRow, at: int, cell: Cell, answers: Answers) -> str:
             row.figures[at], row.texts[at] = _rank(text), text
         else:
             row.figures[at] = any_figure(figure, mark) if mark else points(figure, answers)
+            if isinstance(figure, str) and (typed := _DECIMALS.search(figure)):
+                row.decimals[at] = len(typed[1])
     except BadCell as bad:
         if not (row.table.marks and MISSING.fullmatch(text)):
             row.broken[at] = row.at(at, bad.says, text)

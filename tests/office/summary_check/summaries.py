@@ -3,6 +3,7 @@
 from pathlib import Path
 
 from ledger.office.summary_check.checking import check_files
+from ledger.tables.answers import Answers
 
 KEPT = Path(__file__).parents[1] / "season_files/kept"
 S02 = KEPT / "S02-bang-tong-hop-co-loi/tonghop.xlsx"
@@ -16,6 +17,18 @@ def checked(*texts, rules=None):
 def found(*texts, rules=None):
     """Return kind and cell of each finding and remark."""
     return [f"{one.kind} {one.at.cell}" for one in checked(*texts, rules=rules).findings]
+
+
+def told(result):
+    """Return the wrong cells, and a question mark for each question."""
+    return " ".join([*(fault.cell for fault in result.faults), *"?" * len(result.questions)])
+
+
+def answered(raw, name="a.csv"):
+    """Return what is told at first, after a yes to each question, and after a no."""
+    (first,) = check_files(files := [(name, raw)])
+    chosen = (tuple((one.question, said) for one in first.questions) for said in ("co", "khong"))
+    return [told(first), *(told(*check_files(files, None, Answers(chosen=c))) for c in chosen)]
 
 
 def passed(results):

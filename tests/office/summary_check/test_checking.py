@@ -17,7 +17,7 @@ from ledger.office.summary_check.checking import check_files, conclusion
 from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import from_text, regulation
 from ledger.tables.faults import FaultyFiles
-from tests.office.summary_check.summaries import KEPT, S02, checked, found
+from tests.office.summary_check.summaries import KEPT, S02, answered, checked, found
 from tests.server import CLONE
 
 PARTS = "Đơn vị;Nhóm I (60 điểm);Nhóm II (40 điểm);Điểm thưởng (5 điểm);Điểm trừ;Tổng điểm\n"
@@ -78,12 +78,12 @@ def test_maxima_stand_in_or_below_the_headings(header, expected):
 
 def test_a_group_whose_figures_are_all_unreadable_is_not_left_out_of_the_sum():
     table = "Đơn vị;I (60 điểm);II (40 điểm);Tổng\nA;5.5E+01;35;90"
-    assert found(table) == ["UNREADABLE B2"]
+    assert answered(table.encode()) == ["?", "B2", ""]
 
 
-def test_totals_are_cut_to_the_scale_in_all_rows_or_in_none():
+def test_a_cut_to_the_scale_in_only_some_rows_is_a_question():
     table = f"{PARTS}A;60;39;4;;100\nB;60;40;2;;100\nC;60;40;1;;101"
-    assert found(table) == ["SUM F4"]
+    assert answered(table.encode()) == ["?", "F2 F3", ""]
 
 
 def test_columns_that_give_no_total_are_a_question():

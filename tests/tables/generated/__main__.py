@@ -59,13 +59,14 @@ def judge_summaries():
     verdicts = [judged_summary(seed) for seeds in SUMMARIES for seed in seeds]
     failed = [verdict for verdict in verdicts if verdict.failure]
     print(*failed, sep="\n")
-    line = "{:22}{:>8}{:>8}{:>8}{:>8}{:>9}".format
-    print(line("summaries", "xlsx", "docx", "csv", "failed", "avoided"))
+    line = "{:22}{:>8}{:>8}{:>8}{:>8}{:>9}{:>8}".format
+    print(line("summaries", "xlsx", "docx", "csv", "failed", "avoided", "asked"))
     for fault in ("sound", *FAULTS, "all"):
         own = [v for v in verdicts if fault in {v.summary.fault or "sound", "all"}]
         formats = Counter(v.summary.habits.format for v in own)
         counts = sum(bool(v.failure) for v in own), sum(v.summary.avoided for v in own)
-        print(line(fault, formats["xlsx"], formats["docx"], formats["csv"], *counts))
+        asked = sum(v.is_asked for v in own)
+        print(line(fault, formats["xlsx"], formats["docx"], formats["csv"], *counts, asked))
     return bool(failed)
 
 

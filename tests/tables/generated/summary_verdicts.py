@@ -6,6 +6,7 @@ from typing import NamedTuple
 from ledger.office.summary_check.awards import TypedAward, typed_rules
 from ledger.office.summary_check.checking import check_files
 from ledger.office.summary_check.findings import REMARKS
+from ledger.tables.answers import Answers
 from ledger.tables.faults import FaultyFiles
 from ledger.tables.opening import open_sheets
 from ledger.tables.sheets import letters
@@ -23,6 +24,8 @@ class SummaryVerdict(NamedTuple):
     seed: int
     summary: Summary
     failure: str
+    is_asked: bool = False
+    """Whether a sound table got a question, or a fault was told only after an answer."""
 
     def __str__(self):
         fault = self.summary.fault or "sound"
@@ -31,30 +34,48 @@ class SummaryVerdict(NamedTuple):
 
 def judged_summary(seed):
     summary = drafted(seed)
-    return SummaryVerdict(seed, summary, _failure(summary))
-
-
-def _failure(summary):
-    """Return what is wrong: a unit misread, a planted fault not told, or another cell told."""
     awards = [TypedAward(name, *rung) for name, rung in summary.ladder.items()]
+    rules = typed_rules(awards) if summary.is_typed else None
     try:
-        checked = check_files(summary.files, typed_rules(awards) if summary.is_typed else None)[-1]
+        checked = check_files(summary.files, rules)[-1]
     except FaultyFiles as refused:
-        return f"refused: {refused}"
-    if asked := checked.questions:
-        return f"asked: {asked[0]}"
+        return SummaryVerdict(seed, summary, f"refused: {refused}")
+    failure, asked = _failure(summary, checked), checked.questions
+    if asked and summary.fault in {"sum", "rank"} and failure.startswith("not told"):
+        chosen = (
+            (one.question, "khong" if "bảng xếp hạng theo" in one.says else "co") for one in asked
+        )
+        checked = check_files(summary.files, rules, Answers(chosen=tuple(chosen)))[-1]
+        summary.following += _capped(summary)  # the answer denies the cap
+        return SummaryVerdict(seed, summary, _failure(summary, checked), is_asked=True)
+    if asked and not _capped(summary):
+        failure = f"asked: {asked[0]}"
+    return SummaryVerdict(seed, summary, failure, bool(asked and not summary.fault))
+
+
+def _capped(summary):
+    """Return the totals that may be cut to the scale, which no table says in words."""
+    is_cut = summary.habits.drawn.get("totals cut to the scale")
+    cells = ((unit, (n, "total")) for unit in summary.units for n in range(len(summary.layers)))
+    return [(unit, key) for unit, key in cells if is_cut and unit.cells[key] == summary.scale]
+
+
+def _failure(summary, checked):
+    """Return what is wrong: a unit misread, another cell told, or a planted fault not told."""
     read = [(row.unit, checked.printed.get(row)) for row in checked.summary.rows]
     meant = [(unit.cells["unit"], summary.total(unit)) for unit in summary.units]
     if read != meant:
         return f"read {[r for r in read if r not in meant][:2]}, not {[m for m in meant if m not in read][:2]}"
     cells = _cells(summary)
     told = {(f.at.sheet, f.at.cell, f.kind): f for f in checked.findings if f.kind not in REMARKS}
+    expected = {cells.get(one) for one in (*summary.planted, *summary.following)}
+    stray = [str(finding.at) for at, finding in told.items() if at[:2] not in expected]
+    if stray:
+        return f"told wrongly: {stray[:2]}"
     for planted in summary.planted:
         if (*cells[planted], _KINDS[summary.fault]) not in told:
             return f"not told: {cells[planted]}; told: {[*told]}; {checked.unchecked}"
-    expected = {cells.get(one) for one in (*summary.planted, *summary.following)}
-    stray = [str(finding.at) for at, finding in told.items() if at[:2] not in expected]
-    return f"told wrongly: {stray[:2]}" if stray else ""
+    return ""
 
 
 def _cells(summary):
