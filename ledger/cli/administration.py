@@ -116,7 +116,8 @@ def erasure_reapply() -> None:
     """Thi hành lại mọi lệnh xóa, khóa và viết lại các bảng (theo địa chỉ của chủ sở hữu)."""
     with addresses(Settings(), there=True) as where:
         say("viết lại các bảng có thể có tên người; bảng đang viết bị khóa cả đọc và ghi", err=True)
-        again = reapply(where.owner, lambda says: say(says, err=True))
+        unfinished = list[str]()
+        again = reapply(where.owner, unfinished.append)
         with closing(open_ledger(where.owner, None, pool=1)) as ledger:
             for says in missed_copies(ledger):
                 say(says)
@@ -128,6 +129,8 @@ def erasure_reapply() -> None:
         "max_wal_size (mặc định 1 GB); sổ ít việc thì có thể mất nhiều năm",
         err=True,
     )
+    if unfinished:
+        raise CannotRun(unfinished[0])
 
 
 def init_command(

@@ -75,7 +75,8 @@ PIPE = Path("-")
 _LOG_ELSEWHERE = (
     "nhật ký không nằm trong bản sao lưu này. Nếu nó chạy ở máy khác, hãy chạy «thidua log "
     "run» ở đó trước khi mở dịch vụ; nó từ chối nếu sổ thiếu điều đã ký, khi đó chạy "
-    "«thidua log succeed» ở máy đó"
+    "«thidua log succeed» ở máy đó. Nếu sổ cũ còn ghi sau lúc sao lưu, hãy thôi dùng nó và ghi lại "
+    "những việc đó, kể cả lệnh xóa"
 )
 _OTHER_KEYS = (
     "trong {} đã có khóa khác, và khóa không bao giờ bị ghi đè. Chưa phục hồi gì. Nếu đó là sổ "
@@ -256,7 +257,9 @@ def restore_from(
                 _say_restored(done, summary.position, made_at)
                 if done.log_elsewhere and not restored(first_log(settings)):
                     say(_LOG_ELSEWHERE)
-        _go_on(settings, owner, made_at, asks=asks, has_keys=not _unmet(keys, backup))
+        # A dump names only the application's key.
+        lost = backup.is_dump and not settings.database_url and lost_keys(settings, keys)
+        _go_on(settings, owner, made_at, asks=asks, has_keys=not (lost or _unmet(keys, backup)))
 
 
 def _go_on(settings: Settings, owner: str, made_at: str, *, asks: bool, has_keys: bool) -> None:
@@ -290,7 +293,8 @@ def _bring_keys(source: Path | None, keys: Keyring, backup: Backup, *, without_k
             "rồi chạy lại, hoặc thêm --keys THƯ_MỤC. "
             "Chỉ cần xem và kiểm chứng, hoặc khóa đã mất hẳn, thì thêm --without-keys"
         )
-    if _are_foreign(keys, backup):
+    is_nameless = backup.is_dump and not any(backup.signers.values())  # a later key may be ours
+    if _are_foreign(keys, backup) and not (is_nameless and without_keys):
         raise KeyUnusable(_OTHER_KEYS.format(keys.folder))
     if folder and _are_foreign(saved, backup):
         say(f"không dùng khóa trong {folder}: đó là khóa của sổ khác")
@@ -303,12 +307,15 @@ def _bring_keys(source: Path | None, keys: Keyring, backup: Backup, *, without_k
         keys.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         apps = {k: f"{app.text()}\n".encode() for k, app in backup.signers.items() if app}
         write_once({keys.folder / f"{APP}-{k}.vkey": vkey for k, vkey in apps.items()})
+        for vkey in apps.values():
+            say(f"khóa công khai lấy từ tệp này; hãy so với bản đã cất: {vkey.decode().strip()}")
 
 
 def _are_foreign(keys: Keyring, backup: Backup) -> bool:
     """Say whether there are application keys, and all are another ledger's."""
     apps, origin = keys.known_apps(), backup.summary.origin
-    is_own = any(app.key_id.hex() in backup.signers or origin_of(app) == origin for app in apps)
+    origins = {origin, *(origin_of(app) for app in backup.signers.values() if app)}
+    is_own = any(app.key_id.hex() in backup.signers or origin_of(app) in origins for app in apps)
     return bool(apps and (origin or backup.signers)) and not is_own
 
 
@@ -326,6 +333,8 @@ def _say_restored(done: RestoreResult, position: int, made_at: str) -> None:
         f"hành lại các lệnh xóa có trong sổ: {done.erased.parts} phần nội dung, "
         f"{done.erased.names} tên người, {done.erased.accounts} tài khoản"
     )
+    if any(done.erased):
+        say("phần vừa xóa lại còn trong tệp dữ liệu cho đến khi chạy «thidua erasure reapply»")
     if done.absent:
         say(
             f"CHÚ Ý: tệp này không có các bảng {', '.join(done.absent)}, nên nội dung của chúng "

@@ -126,7 +126,7 @@ def _program(settings: Settings) -> str:
     off_path = Path(sys.argv[0]).name == "thidua" and not shutil.which("thidua")
     thidua = shlex.quote(sys.argv[0]) if off_path else "thidua"
     if is_there(settings.data / LISTING):
-        return f"thidua --ledger {settings.data.name}"
+        return f"{thidua} --ledger {settings.data.name}"
     if settings.database_url is not None:
         return thidua
     if settings.data == office_data_directory():

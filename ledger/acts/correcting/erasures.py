@@ -79,7 +79,8 @@ def order_erasure(
         ),
     )
     receipt = desk.record([order], relies_on=read, beside=[(_CORRECTING_DRAFTS, ([*positions],))])
-    return receipt._replace(notices=(*receipt.notices, *missed_copies(ledger, positions)))
+    also = [f"xóa cả ở sự kiện số {', '.join(map(str, own))}, vì có cùng lời đó"] if own else []
+    return receipt._replace(notices=(*receipt.notices, *also, *missed_copies(ledger, positions)))
 
 
 def _meant(

@@ -139,6 +139,7 @@ def _check_twice(checked: CheckedSummary) -> None:
             row.texts.get(at, "")
             for at in range(min(row.table.columns.all_of("unit")))
             if at not in row.figures
+            and not row.table.columns.header.headings[at].casefold().startswith("mã")
         )
         names[row] += "".join(text for text in before if not text.isdigit())
     for own in grouped(rows, by_sheet):

@@ -243,7 +243,9 @@ def _accepted(
     right, doubtful = relation.right, figures.doubtful(total, relation)
     sure = {row: value for row, value in relation.wrong.items() if row not in doubtful}
     is_stated = addition and (
-        addition.is_stated or addition.fills_a_scale or right > len(sure) == 1
+        addition.is_stated
+        or addition.fills_a_scale
+        or (len(sure) == 1 and right > len(relation.wrong))
     )
     grounds = RelationGrounds(right, len(sure), bool(is_stated and (right or len(sure) <= _FEW)))
     is_copy = [weight for _, weight in relation.formula.weights] == [

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from decimal import Decimal
 from itertools import pairwise
 from typing import Literal, NamedTuple, get_args
@@ -209,6 +210,10 @@ def summary_columns(
     is_summary = declared or "rank" in header.places or sum(bool(s[1]) for s in sums.values()) > 1
     if not (guess or (sums and is_summary)):
         return None
+    last = max(
+        (n for n, r in enumerate(sheet.rows) if any(map(is_figure, r.cells or ()))), default=0
+    )
+    sheet = replace(sheet, rows=sheet.rows[: max(last, header.last) + 1])  # without the signatures
     columns = SummaryColumns(_with_crossed_awards(sheet, header), sums, {})
     maxima = _bracketed_maxima(sheet, header) | maxima
     return columns._replace(figures={c.at: c for c in _figures(sheet, columns, layers, maxima)})
@@ -291,7 +296,7 @@ def _with_rows_below(
 def _with_crossed_awards(sheet: Sheet, header: Header) -> Header:
     """Return the header with all columns of awards; one with crosses may have its award's name.
 
-    Words under the heading of ranks are grades.
+    Words under the heading of ranks are grades, and figures under that of awards are points.
     """
     awards = {
         at
@@ -302,7 +307,9 @@ def _with_crossed_awards(sheet: Sheet, header: Header) -> Header:
             and not any(map(is_figure, column_of(sheet, header, at)))
         )
     }
-    rivals = {"award": tuple(sorted(awards))} if awards else {}
+    cells = {at: column_of(sheet, header, at) for at in awards}
+    scored = {at for at in awards if has_figures(cells[at]) and {*cells[at]} - {"", "0", "1"}}
+    rivals = {"award": tuple(sorted(awards - scored))} if awards else {}
     ranks = column_of(sheet, header, header.places["rank"]) if "rank" in header.places else ()
     if any(ranks) and "rank" not in header.rivals and not any(map(rank_in, ranks)):
         header = header.with_place("grade", header.places["rank"])
@@ -352,6 +359,9 @@ def _figures(
                 continue
             if kind == "part" and most is None:
                 kind = _kind(heading, cells, is_after=at > max(sums, default=at))
+            is_last = worded.issuperset(range(at + 1, len(header.headings)))
+            if kind == "penalty" and is_last and not sums and marked.startswith("tổng"):
+                kind, group = "total", ""  # a table of nothing but deductions
         kind = _RULED_KINDS.get(sheet.grid.ruled_columns.get(at, ""), kind)
         above, block = block, "" if plain(block) in layers else block
         name = header.named(at) if heading else f"cột {letters(at)}"

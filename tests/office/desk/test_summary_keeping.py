@@ -240,7 +240,8 @@ def test_a_near_name_is_asked_and_a_unit_without_a_self_score_needs_a_reason(cle
     first_version(clerk)
     table = TOTALS.format(96, 93).replace("Trường Hoa Sen", "Truong Hoa Sen.")
     assert "đã có trong sổ chưa" in clerk.keep(f"{table}\nTrạm Y tế;Khối trường học;;80")
-    clerk.press("Kiểm tra", dict(zip(clerk.named(""), (SEN, NO), strict=True)))
+    asked = (name for name in clerk.named("") if name != "keeps_file")
+    clerk.press("Kiểm tra", dict(zip(asked, (SEN, NO), strict=True)))
     assert clerk.asked == {"review", "missing"}
     clerk.enter(LATER | {"keep-missing": "Mới thành lập"})
     assert len(clerk.ledger.journal.streams("unit/")) == 3

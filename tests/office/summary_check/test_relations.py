@@ -190,3 +190,21 @@ def test_an_empty_cell_accuses_nobody_where_merges_are_not_seen(table, cell):
             part = re.sub(rb"(?s)<table:table-row.*</table:table-row>", rows, old.read(name))
             new.writestr(name, part)
     assert answered(file.getvalue(), "a.ods") == ["?", cell, ""]
+
+
+def test_another_code_does_not_make_a_unit_another():
+    table = "Mã;Đơn vị;Tổng|DV01;An;95|DV02;Bình;90|DV03;Cúc;85|DV07;An;80"
+    assert "TWICE" in {one.kind for one in checked(table.replace("|", "\n")).findings}
+
+
+def test_figures_under_the_heading_of_awards_are_points():
+    assert (
+        told(checked(f"{SUMS}|E;20;20;47".replace("Q", "Khen thưởng").replace("|", "\n"))) == "D6"
+    )
+
+
+def test_a_table_of_deductions_has_their_sum_as_its_total():
+    table = (
+        "Lớp;Muộn;Ồn;Tổng điểm trừ;Xếp thứ|An;2;5;7;3|Ba;0;1;1;2|Ca;4;8;12;5|Du;0;0;0;1|Em;6;3;9;4"
+    )
+    assert answered(table.replace("|", "\n").encode())[:2] == ["?", ""]

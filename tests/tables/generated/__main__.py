@@ -67,7 +67,7 @@ def judge_summaries():
         counts = sum(bool(v.failure) for v in own), sum(v.summary.avoided for v in own)
         asked = sum(v.is_asked for v in own)
         print(line(fault, formats["xlsx"], formats["docx"], formats["csv"], *counts, asked))
-    return bool(failed)
+    return bool(failed) or sum(v.is_asked for v in verdicts) > len(verdicts) // 50
 
 
 if __name__ == "__main__":
