@@ -98,9 +98,6 @@ def enter_scores(clerk: Clerk) -> None:
     clerk.record(ON)
 
     clerk.follow("07-bien-ban")
-    clerk.tick("cột C")
-    clerk.page.get_by_label("không cột nào").last.check()  # the ranking has no criteria
-    clerk.click("Trả lời")
     clerk.tick("cột «Khối thống nhất»")
     clerk.click("Trả lời")
     clerk.tick("IV.2. Được")
