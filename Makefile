@@ -8,7 +8,7 @@ PYTEST := .venv/bin/pytest
 CODE   := $(wildcard ledger api bench examples)
 # 1: «make test» also verifies the whole ledger after each test, as CI does.
 VERIFY_LEDGERS ?= 0
-# «make explore»: how long it runs, and the seed of its order and of its generated examples.
+# «make explore»: how long it runs, and the seed of its order, walks and examples. ONLY: some tests.
 MINUTES ?= 30
 SEED    ?= $(shell date +%s)
 
@@ -58,7 +58,7 @@ test-all: check ## mọi phép thử, cả những phần mà «make slow» khô
 	PRELOAD=0 $(PYTEST) -n 3 --dist worksteal --every-act -rsfE
 
 explore: setup ## những phần mà «make slow» không chạy, mỗi lần một thứ tự, trong MINUTES=30 phút
-	$(PYTEST) -q -n 2 --dist worksteal --explore=$(MINUTES) --hypothesis-seed=$(SEED)
+	$(PYTEST) -q -n 2 --dist worksteal --explore=$(MINUTES) --hypothesis-seed=$(SEED) $(ONLY)
 
 other-day: setup ## chạy phép thử như vào một ngày khác: DAY=2028-02-29, thêm TARGET=slow nếu cần
 	scripts/other-day "$(DAY)" $(MAKE) $(or $(TARGET),test)

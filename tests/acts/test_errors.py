@@ -1,5 +1,6 @@
 """Entered in error at each layer: void from the start, still visible, the read models right."""
 
+import re
 from decimal import Decimal
 
 import pytest
@@ -220,6 +221,14 @@ def test_who_declares_a_membership_an_error_is_told_what_rests_on_it(office):
         reason="đúng ra không nhầm",
     )
     assert back.notices == ()
+
+
+def test_who_declares_a_self_score_an_error_is_told_of_its_review_and_its_award(office):
+    office.verified(A)
+    office.granted(A)
+    grant, (sent, *steps) = last(office), (r.position for r in office.card(A).past)
+    receipt = office.put("event.declare-error", STANDING, position=sent, reason="nhầm đơn vị")
+    assert {*map(str, (*steps, grant))} <= {*re.findall(r"\d+", receipt.notices[0])}
 
 
 def test_the_list_of_all_events_says_which_are_void_though_the_declaration_comes_later(office):

@@ -1,7 +1,9 @@
 """Seeded walks: seasons with people's mistakes, beside the oracle and under the laws."""
 
+import re
 from contextlib import suppress
 from functools import partial
+from random import Random
 
 import pytest
 
@@ -10,19 +12,34 @@ from tests.season.excuses import FIRED
 from tests.season.reordering import REORDERED
 from tests.season.starts import Start
 from tests.season.walking import BrokenError, fails_again, shortest, walk_on
-from tests.seeds import EXCUSED, MENDED, REACHED
+from tests.seeds import EXCUSED, MENDED, PINNED, REACHED
 
 ACTS = 150
 MANY = range(100, 300)
 """The seeds of the walks that the oracle follows."""
 SEEDS = {Start.SHIPPED: (1, 2, 3, *MANY), Start.ISSUED: range(24), Start.DEMO: range(12)}
+DRAWN = {Start.SHIPPED: 75, Start.ISSUED: 25, Start.DEMO: 4}
+"""How many new walks `make explore` draws."""
 SHORTER = {Start.DEMO: 80}
 SHRINK_SECONDS = 120
 """For how long shorter walks are tried after a failure."""
 
 
+def pytest_generate_tests(metafunc):
+    """Take the fixed seeds, or new ones when exploring; and any that are pinned or asked for."""
+    config, seeds = metafunc.config, SEEDS
+    if config.getoption("explore") is not None:
+        rng = Random(config.getoption("hypothesis_seed") or "0")  # noqa: S311 — no secret
+        seeds = {start: rng.sample(range(1_000, 10**9), many) for start, many in DRAWN.items()}
+    named = re.findall(
+        r"test_the_laws_hold\[(\w+)-(\d+)\]", " ".join([*sorted(PINNED), *config.args])
+    )
+    walks = [(start, n) for start in seeds for n in seeds[start]]
+    walks += ((Start(start), int(n)) for start, n in named)
+    metafunc.parametrize(("start", "seed"), [*dict.fromkeys(walks)])
+
+
 @pytest.mark.rotates(only_pinned=True)
-@pytest.mark.parametrize(("start", "seed"), [(start, n) for start in SEEDS for n in SEEDS[start]])
 def test_the_laws_hold(stands, record_property, start, seed):
     """Every tenth walk ends by reading every route."""
     FIRED.clear()
