@@ -234,9 +234,10 @@ def _sentence(read: Reckoning, override: Override, units: Sequence[str]) -> str:
 
 @reckoned
 def _changed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[OverrideEffect]:
-    first, last = (_seen(read, season, span.cluster, on, at) for at in span.mended)
-    if first.outcomes == last.outcomes and first.removable.keys() <= last.removable.keys():
-        return []
+    for whole in (span.retyped or span.mended, span.mended):
+        first, last = (_seen(read, season, span.cluster, on, at) for at in whole)
+        if first.outcomes == last.outcomes and first.removable.keys() <= last.removable.keys():
+            return []
     before, after = (_seen(read, season, span.cluster, on, at) for at in span.own)
     effects = []
     for unit in {**before.outcomes, **after.outcomes}:

@@ -85,6 +85,8 @@ class ClusterSpan(NamedTuple):
     cluster: str
     own: tuple[int, int]
     mended: tuple[int, int]
+    retyped: tuple[int, int] | None = None
+    """Around a voiding and the act that enters the same again, if it is one of the two."""
 
 
 @dataclass(frozen=True)
@@ -301,6 +303,11 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
         if mended:
             excused = {at for at in slips & retyped.keys() if _same_source(retyped[at], act[0])}
             found = _together(found, {*mended, act[0].act}, span[1], excused)
+        if retyped and (begun := [o.spans[0].own[0] for o in found if o.event.act in retyped]):
+            for n, one in enumerate(found):
+                if one.event.act in {*retyped, act[0].act}:
+                    pair = one.spans[0]._replace(retyped=(min(begun), span[1]))
+                    found[n] = replace(one, spans=(pair,))
     return found
 
 

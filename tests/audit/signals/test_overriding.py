@@ -176,6 +176,13 @@ def test_a_slip_is_mended_from_the_same_paper(desk, voided, source, listed):
     assert desk.listed_if_late(wrong + 1, LATER) == ["OTHERS OUTCOME"]
 
 
+def test_an_override_that_is_typed_again_is_strong_only_once(desk):
+    desk.notify()
+    desk.void(desk.adjust("380", "300"), HEAD)
+    desk.adjust("380", "300")
+    assert desk.listed() == ["ANEW OUTCOME", "ANEW", "ANEW"]
+
+
 def test_a_decision_that_is_typed_again_has_changed_nothing(desk):
     desk.void(desk.grant(STANDING, on_behalf_of="TP"))
     assert desk.listed() == ["OTHERS OUTCOME FINDING"]
