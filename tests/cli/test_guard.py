@@ -45,6 +45,7 @@ RECORDING = {
     "acting-pass revoke": ("acting-pass", "revoke", "1", *ADMIN),
     "reading-pass issue": ("reading-pass", "issue", "Excel", *ADMIN),
     "reading-pass revoke": ("reading-pass", "revoke", "1", *ADMIN),
+    "record": ("record", server.CLONE / "examples/season/papers/awards.csv", *ADMIN),
     "regulation issue": ("regulation", "issue", EXAMPLE, *ADMIN, "--document", "05/QĐ"),
     "regulation take": (
         "regulation",
