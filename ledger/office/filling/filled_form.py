@@ -74,7 +74,12 @@ class FilledForm:
     """The paragraphs around its table, where they bear on what is recorded."""
 
     def cite_as_listing(self, table: TableReading) -> None:
-        """Name a table whose rows cite papers of their own, so that its file can be kept."""
+        """Name a table whose rows cite papers of their own, so that its file can be kept.
+
+        One with a column for persons is not, since a kept file cannot be erased.
+        """
+        if any(c.personal and c.name in part.places for c in table.columns for part in table.parts):
+            return
         for sheet in (part.sheet for part in table.parts[:1]):
             printed = paper_head(sheet).paper or f"Bảng kê «{table.file}»"
             self.typed = with_values(self.typed, {"listing.printed": printed})
