@@ -119,6 +119,7 @@ def test_a_dry_run_and_a_refused_file_store_nothing(run, stand, tmp_path):
         assert f"không có lựa chọn {slip}" in run(
             "record", PAPERS[1], *AS, "--choose", slip, status=1
         )
+    assert "chỉ nhận 1" in run("record", PAPERS[0], *AS, "--choose", "keeps_file=co", status=1)
     assert stored(stand) == before
 
 

@@ -264,7 +264,7 @@ class _Rewriting:
         numbers = {r.position: next(self._unused) for r in right}
         numbers |= {position: old.position for position, old in pairs.items()}
         places = dict[str, AnyRecorded]()
-        # Alone, steps that the ledger added are corrected by the act of one who takes them.
+        # A step that the ledger added stays marked so, though a person's act corrects it.
         is_implied = all(vars(r.facts).get("implied") for r in wrong)
         for made in right:
             old = pairs.get(made.position)

@@ -144,7 +144,7 @@ def without_what_stands(
     if not choices.records_session:
         needless |= {"secretary", "appointment"}
     # Names are typed on the page of the session, which makes their codes.
-    # Files fill the next three, and a debt's link the last.
+    # A debt's link fills `complaint`, and files fill the rest.
     elsewhere = {"persons", "papers", "table", "listing", "complaint"}
     needless |= {field.name for field in fields if field.name in elsewhere and not field.filled}
     return tuple(

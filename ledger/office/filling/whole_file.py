@@ -181,7 +181,9 @@ class WholeFile(UnderstoodTable):
         for name, value in self._answers.items():
             is_of_table = name.startswith(CHOICE) and not name.startswith(DEFAULT)
             is_general = name in {_KIND, _ANYWAY, KEEPS, *_PLACE, *QUESTIONS}
-            if not (is_of_table or is_general or taken.get(name) == value):
+            if name == KEEPS and value not in {"1", "0", ""}:
+                yield f"{KEEPS} chỉ nhận 1 (lưu tệp) hoặc 0 (không lưu), không nhận «{value}»"
+            elif not (is_of_table or is_general or taken.get(name) == value):
                 yield f"tệp này không có lựa chọn {name}={value}"
 
     def _copies(

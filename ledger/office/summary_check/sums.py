@@ -248,10 +248,9 @@ def _accepted(
         or (len(sure) == 1 and right > len(relation.wrong))
     )
     grounds = RelationGrounds(right, len(sure), bool(is_stated and (right or len(sure) <= _FEW)))
-    is_copy = [weight for _, weight in relation.formula.weights] == [
-        1
-    ] and not relation.formula.over
-    if is_copy or relation.formula.subtracts or not grounds.suffice:
+    formula = relation.formula
+    is_copy = [weight for _, weight in formula.weights] == [1] and not formula.over
+    if is_copy or formula.subtracts or not grounds.suffice:
         return relation if is_confirmed([*relation.wrong]) else None
     if doubtful and not is_confirmed(
         [r for r in relation.wrong if r in doubtful], "dòng nào cũng có "

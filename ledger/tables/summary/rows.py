@@ -253,7 +253,9 @@ def _meant(
 
 def _is_wanted(asking: TableReading, sheet: Sheet, columns: SummaryColumns) -> bool:
     """Tell whether a further table with unknown headings is read; ask if it has totals."""
-    if "tieu chi" in map(plain, columns.header.headings[:_FEW]):
+    header = columns.header  # a guessed header has renamed the column of names
+    names = words(cell_at(sheet.rows[header.first], header.places["unit"]))
+    if "tieu chi" in map(plain, (names, *header.headings[:_FEW])):
         return False  # its rows are criteria, not units
     own, asks = columns.figures.values(), f"Có soát cả trang «{sheet.name}» không?"
     fault = FileFault(asking.file, 0, "", f"bảng này chưa được soát. {asks[:-1]}", sheet=sheet.name)

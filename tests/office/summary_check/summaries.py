@@ -34,5 +34,5 @@ def answered(raw, name="a.csv"):
 def passed(results):
     """Check the ledger's own results, see that they have no fault, and return what was found."""
     (result,) = check_files([("ket-qua.xlsx", results.workbook())])
-    assert (result.faults, result.questions) == ([], [])
+    assert (result.faults, result.questions) == ([], []), (result.faults, result.questions)
     return result
