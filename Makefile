@@ -11,6 +11,8 @@ VERIFY_LEDGERS ?= 0
 # «make explore»: how long it runs, and the seed of its order, walks and examples. ONLY: some tests.
 MINUTES ?= 30
 SEED    ?= $(shell date +%s)
+# «make bench»: where it keeps the release that it compares with.
+AGAINST := .bench-against
 
 # The tests start the program hundreds of times; without saved bytecode, each start compiles it.
 unexport PYTHONDONTWRITEBYTECODE
@@ -76,7 +78,10 @@ tables: setup ## đọc 2.250 bảng, soát 500 bảng tổng hợp sinh ngẫu 
 	$(PYTHON) -m tests.tables.generated
 
 bench: setup ## đo tốc độ theo tỷ lệ, in bảng và ghi JSON
-	$(PYTHON) -m bench
+	test -d $(AGAINST) || git clone -q --no-checkout . $(AGAINST)
+	git -C $(AGAINST) checkout -q a4848f1f
+	$(MAKE) -C $(AGAINST) setup
+	$(PYTHON) -m bench --against $(AGAINST)
 
 bench-province: setup ## đo bộ nhớ, kết nối và tốc độ của một dịch vụ có 126 sổ
 	$(PYTHON) -m bench.province

@@ -24,7 +24,6 @@ from bench import (
     deciding,
     hearings,
     integrating,
-    matters,
     memory,
     office,
     own_files,
@@ -139,7 +138,7 @@ PARTS = (
         lambda on, plan, rng, _: proofs.figures(on, plan.rounds, plan.proofs, rng),
     ),
     Part(
-        (*signals.NAMES, *views.NAMES, *matters.NAMES, *hearings.NAMES),
+        (*signals.NAMES, *views.NAMES, *hearings.NAMES),
         lambda on, plan, _rng, wanted: _of_invented(on, plan, wanted),
         on_history=False,
     ),
@@ -258,7 +257,6 @@ def _of_invented(on: Ground, plan: Plan, wanted: Container[str]) -> Iterator[Fig
         if any(name in wanted for name in signals.NAMES):
             yield from signals.figures(ledgers, plan.rounds)
         yield from views.figures(ledgers, plan.rounds, plan.other, wanted)
-        yield from matters.figures(ledgers, plan.rounds, plan.other, wanted)
         if any(name in wanted for name in hearings.NAMES):
             yield from hearings.figures(ledgers, plan.rounds)
 

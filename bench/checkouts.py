@@ -1,4 +1,4 @@
-"""Commands, /docs, acts and verifying: this checkout's time against that of another, in turns.
+"""Commands, pages, acts and verifying: this checkout's time against that of another, in turns.
 
 Each side is a process of its own (`timer`) with a ledger of its own, because a program rebuilds
 read models that another version has filled.
@@ -13,7 +13,7 @@ from pathlib import Path
 from statistics import median
 from typing import NamedTuple
 
-from bench.figures import Figure, Seconds, Turns
+from bench.figures import NO_SLOWER, Figure, Seconds, Turns
 from bench.ground import Ground
 from bench.office import Size
 
@@ -21,9 +21,9 @@ from bench.office import Size
 class _Work(NamedTuple):
     name: str
     says: str
-    bound: float
     each: int = 1
     """How often it is done in a round. If more than once, a first round does not count."""
+    bound: float = NO_SLOWER
 
     @property
     def figure(self) -> str:
@@ -32,22 +32,29 @@ class _Work(NamedTuple):
 
 _SCENES = {
     "office": (
-        _Work("check", "lệnh «thidua check»", 0.5, 2),
-        _Work("explain", "lệnh «thidua explain», ghi ra tệp", 0.6, 2),
-        _Work("explain-on-terminal", "lệnh «thidua explain», ra màn hình", 0.6, 2),
-        _Work("act-over-http", "gửi một bản tự chấm qua HTTP", 1.1, 20),
+        _Work("check", "lệnh «thidua check»", 2),
+        _Work("explain", "lệnh «thidua explain», ghi ra tệp", 2),
+        _Work("explain-on-terminal", "lệnh «thidua explain», ra màn hình", 2),
+        _Work("act-over-http", "gửi một bản tự chấm qua HTTP", 20, 1.1),
+    ),
+    "reading": (
+        _Work("board", "việc cần làm của 60 đơn vị", 20),
+        _Work("unit-page", "xem lại trang phiếu của 60 đơn vị", 3),
+        _Work("unit-page-fifty", "50 người cùng xem lại trang phiếu", 3),
     ),
     "starting": (
-        _Work("start", "khởi động dịch vụ", 1.0),
-        _Work("docs", "lần xem đầu /docs, mười giây sau khi sẵn sàng", 0.3),
+        _Work("start", "khởi động dịch vụ"),
+        _Work("docs", "lần xem đầu /docs, mười giây sau khi sẵn sàng"),
     ),
     "writing": (
-        _Work("act-usual", "điều chỉnh một dòng điểm", 1.1, 30),
-        _Work("act-long", "điều chỉnh mọi dòng của một cụm trong một lần ghi", 1.1, 4),
+        _Work("act-usual", "điều chỉnh một dòng điểm", 30, 1.1),
+        _Work("act-long", "điều chỉnh mọi dòng của một cụm trong một lần ghi", 4, 1.1),
     ),
     "verifying": (
-        _Work("verification", "kiểm tra trọn sổ, không kiểm chữ ký", 0.9),
-        _Work("eligibility", "điều kiện khen thưởng của các đơn vị trong một cụm", 1.1, 100),
+        _Work("verification", "kiểm tra trọn sổ, không kiểm chữ ký"),
+        _Work("verification-signed", "kiểm tra trọn sổ, mọi chữ ký"),
+        _Work("rebuild", "dựng lại mọi bảng đọc"),
+        _Work("eligibility", "điều kiện khen thưởng của các đơn vị trong một cụm", 100),
     ),
 }
 NAMES = tuple(work.figure for works in _SCENES.values() for work in works)

@@ -11,6 +11,8 @@ from statistics import median
 from typing import Literal, TypeVar
 
 RESULTS = Path(__file__).with_name("results.json")
+NO_SLOWER = 1.15
+"""The bound on a time against that of the other checkout; equal code differs by less."""
 _LARGE = 1000
 T = TypeVar("T")
 Seconds = list[list[float]]
@@ -29,6 +31,8 @@ class Figure:
     """The figure, where it is not the median of the rounds."""
     unit: str = "×"
     bound: float | None = None
+    aim: float | None = None
+    """Printed in place of a bound, and not judged; a figure `checkout-…` bounds the same work."""
     sense: Literal["most", "least"] = "most"
     beside: str = ""
     """What it runs against, in words with figures."""
@@ -123,7 +127,8 @@ def table(figures: Sequence[Figure]) -> str:
     for f in figures:
         verdict = "" if f.bound is None else "đạt" if f.holds else "KHÔNG"
         sign = "≤" if f.sense == "most" else "≥"
-        bound = "" if f.bound is None else f"{sign} {f.bound:g} {f.unit}"
+        aim = "" if f.aim is None else f"hướng tới {sign} {f.aim:g} {f.unit}"
+        bound = aim if f.bound is None else f"{sign} {f.bound:g} {f.unit}"
         form = ",.0f" if f.figure >= _LARGE else ".2f"
         value = f"{f.figure:{form}} {f.unit}"
         spread = f"{min(f.rounds):{form}}…{max(f.rounds):{form}}" if f.rounds[1:] else "đo một lần"

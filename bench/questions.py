@@ -72,11 +72,12 @@ class Compared(NamedTuple):
 
     name: str
     says: str
-    bound: float
+    bound: float | None
     question: Callable[[Ledger, Asked], object]
     bare: Callable[[Bare, Asked], object]
     late: bool = False
     """Judged by the 95th percentiles rather than the medians."""
+    aim: float | None = None
 
 
 def answered(
@@ -102,6 +103,7 @@ def answered(
                 rounds=turns.late_ratios if compared.late else turns.ratios,
                 overall=turns.late_ratio if compared.late else None,
                 bound=compared.bound,
+                aim=compared.aim,
                 beside=turns.milliseconds(),
             )
 
@@ -193,9 +195,10 @@ COMPARED = (
     Compared(
         "eligibility-against-one-row",
         "điều kiện khen thưởng của một đơn vị, so với đọc một dòng",
-        3.0,
+        None,
         lambda ledger, a: eligibility(ledger, a.season, a.unit),
         lambda bare, a: bare.execute(_ROW, (a.season, a.unit), prepare=True).fetchone(),
+        aim=3.0,
     ),
     *(
         Compared(

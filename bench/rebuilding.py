@@ -29,7 +29,7 @@ def against_bare(on: Ground, rounds: int) -> Iterator[Figure]:
         name="rebuild-against-bare-loop",
         says="dựng lại mọi bảng đọc, so với vòng đọc, giải mã, COPY trần",
         rounds=turns.speedups(),
-        bound=0.50,
+        aim=0.50,
         sense="least",
         beside=turns.rates(events, events),
     )
@@ -48,7 +48,7 @@ def against_runner(on: Ground, rounds: int, events: int) -> Iterator[Figure]:
         name="rebuild-against-stock-runner",
         says="dựng lại mọi bảng đọc, so với ProjectionRunner gốc, mỗi sự kiện",
         rounds=turns.speedups(whole / events),
-        bound=25.0,
+        aim=25.0,
         sense="least",
         beside=turns.rates(whole, events),
     )

@@ -75,7 +75,7 @@ def board_against_calendar(served: Served) -> Figure:
         name="board-against-calendar",
         says=f"việc cần làm của {UNITS} đơn vị, so với lịch của một cụm, khối",
         rounds=turns.ratios,
-        bound=3.0,
+        aim=3.0,
         beside=turns.milliseconds(),
     )
 
@@ -143,7 +143,7 @@ def _pages(served: Served, seconds: float) -> Iterator[Figure]:
         name="fifty-pages-against-their-json",
         says=f"{MANY} người cùng mở trang phiếu (p95), so với dữ liệu JSON của nó",
         rounds=[page / answer for page, answer in zip(late, quick, strict=True)],
-        bound=3.0,
+        aim=3.0,
         beside=f"{median(late) * 1000:.0f} ms so với {median(quick) * 1000:.0f} ms",
     )
     yield _against_one("fifty-pages-against-one", "mở trang phiếu", fifty, one)
@@ -165,7 +165,7 @@ def _page(served: Served, seconds: float) -> Figure:
         says="xem lại trang phiếu chấm điểm, so với dữ liệu JSON của nó",
         rounds=Turns([*pages], [*answers]).ratios,
         overall=page / answer,
-        bound=3.0,
+        aim=3.0,
         beside=f"{page * 1000:.2f} ms so với {answer * 1000:.2f} ms",
     )
 

@@ -12,14 +12,14 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, contextmanager
 from functools import partial
-from itertools import count
+from itertools import count, islice
 from pathlib import Path
 from random import Random
 from urllib.request import ProxyHandler, build_opener
 
 import psycopg
 
-from bench import deciding, season, verifying
+from bench import deciding, rebuilding, season, serving, verifying
 from bench.cards import leaves, life_in_review
 from bench.clients import answered
 from bench.ground import ground, journal, run_directory
@@ -29,6 +29,7 @@ from bench.serving import expect, self_scores
 from bench.signing import KEYS
 from ledger.operations.bootstrap import open_ledger
 from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.working_year.board import board
 
 # ruff: noqa: SLF001 — the other checkout's modules have these names
 
@@ -84,6 +85,26 @@ def _running_office() -> Iterator[Works]:
             "explain": partial(_took, explain),
             "explain-on-terminal": on_terminal,
             "act-over-http": lambda: send(others[next(turn) % len(others)]),
+        }
+
+
+@contextmanager
+def _reading() -> Iterator[Works]:
+    """Yield the board of a served season, and repeated views of its units' pages."""
+    with run_directory() as data, season.served(data, serving.UNITS) as served:
+        for unit in served.units:
+            expect(answered(served.at, [islice(self_scores(served, unit), 3)], 60.0), 201)
+
+        def pages(clients: int, each: int) -> float:
+            reads = (serving._reads(served, serving._CARD_PAGE) for _ in range(clients))
+            expect(load := answered(served.at, [islice(one, each) for one in reads], 60.0), 200)
+            return load.took
+
+        pages(8, serving.UNITS)  # each process of the service has a cache of its own
+        yield {
+            "board": partial(_took, partial(board, served.ledger, season.YEAR, season.STANDING)),
+            "unit-page": partial(pages, 1, serving.UNITS),
+            "unit-page-fifty": partial(pages, serving.MANY, 4),
         }
 
 
@@ -147,6 +168,8 @@ def _verifying(size: Size, rng: Random) -> Iterator[Works]:
 
             yield {
                 "verification": lambda: verifying._verification(on, signatures=False)[0],
+                "verification-signed": lambda: verifying._verification(on, signatures=True)[0],
+                "rebuild": partial(_took, partial(rebuilding.rebuild, on)),
                 "eligibility": verdicts,
             }
 
@@ -155,6 +178,7 @@ def _work(scene: str, clusters: str, seasons: str) -> None:
     rng = Random(1)  # noqa: S311 — the same history in both checkouts
     scenes = {
         "office": _running_office(),
+        "reading": _reading(),
         "starting": _starting(),
         "writing": _writing(rng),
         "verifying": _verifying(Size(clusters=int(clusters), seasons=int(seasons)), rng),

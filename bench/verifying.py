@@ -65,7 +65,7 @@ def figures(on: Ground, size: Size, rng: Random) -> Iterator[Figure]:
             name=NAMES[0],
             says=f"kiểm tra trọn {many:,} sự kiện, không kiểm chữ ký, so với vòng trần",
             rounds=[o / b for o, b in zip(ours, bare, strict=True)],
-            bound=0.15,
+            aim=0.15,
             sense="least",
             beside=f"{median(ours):,.0f} so với {median(bare):,.0f}/s",
         )
@@ -83,7 +83,7 @@ def figures(on: Ground, size: Size, rng: Random) -> Iterator[Figure]:
             name=NAMES[1],
             says=f"kiểm tra trọn {many:,} sự kiện, mọi chữ ký, so với chỉ kiểm chữ ký",
             rounds=[o / r for o, r in zip(ours, rates, strict=True)],
-            bound=0.6,
+            aim=0.6,
             sense="least",
             beside=f"{median(ours):,.0f} so với {median(rates):,.0f} sự kiện/s",
         )

@@ -15,7 +15,7 @@ from pathlib import Path
 from statistics import median
 from typing import NamedTuple
 
-from bench.figures import Figure, Seconds, Turns
+from bench.figures import NO_SLOWER, Figure, Seconds, Turns
 from bench.invented.honest import SEASON, SIXTY, rosters
 from bench.invented.ledgers import InventedLedger, InventedLedgers
 from bench.invented.playing import determine
@@ -31,9 +31,8 @@ PAGES = {
     "unit": ("đơn vị", f"/seasons/{SEASON}/units/{{}}/scorecard"),
 }
 LARGE, TENTH, SMALL, MEMORY = "first-view-of", "tenth-season", "small-season", "worker-memory"
-NAMES = (*(f"{kind}-{page}" for kind in (LARGE, TENTH, SMALL) for page in PAGES), MEMORY)
-_NEW = {PAGES["matters"][1]}
-"""Pages that the other checkout may lack, so it is not asked for them."""
+RESTARTED = "unit-after-restart"
+NAMES = (*(f"{kind}-{p}" for kind in (LARGE, TENTH, SMALL) for p in PAGES), MEMORY, RESTARTED)
 _OWN_BOUNDS = {
     f"{LARGE}-matters": 2.0,
     f"{LARGE}-unit": 2.0,
@@ -64,7 +63,7 @@ def figures(
     compared = {
         LARGE: (f"{10 * units} so với {units} đơn vị", 3.0),
         TENTH: ("năm thứ mười so với năm đầu", 1.3),
-        SMALL: (f"{units} đơn vị, so với bản kia", 1.0),
+        SMALL: (f"{units} đơn vị, so với bản kia", NO_SLOWER),
     }
     with ExitStack() as stack:
         workers = {"": stack.enter_context(worker(ledgers.small))} if kinds else {}
@@ -76,8 +75,7 @@ def figures(
             workers[SMALL] = stack.enter_context(worker(ledgers.small, other))
         for page, (title, path) in PAGES.items():
             names = {kind: name for kind in compared if (name := f"{kind}-{page}") in wanted}
-            having = {k: one for k, one in workers.items() if k != SMALL or path not in _NEW}
-            times = _times(having, path, rounds) if names else {}
+            times = _times(workers, path, rounds) if names else {}
             for kind, name in names.items():
                 says, (against, bound) = f"lần xem đầu trang {title}", compared[kind]
                 if kind not in times:
@@ -95,6 +93,20 @@ def figures(
                 )
     if MEMORY in wanted:
         yield _memory(ledgers.large, 10 * units, other)
+    if RESTARTED in wanted:
+        yield _restarted(ledgers, units, rounds)
+
+
+def _restarted(ledgers: InventedLedgers, units: int, rounds: int) -> Figure:
+    """Measure a unit's page as a new process's first request."""
+    turns = Turns([], [])
+    for of, times in [(ledgers.large, turns.candidate), (ledgers.small, turns.reference)] * rounds:
+        with worker(of) as new:
+            times.append([first_views({"": new}, PAGES["unit"][1])[""].seconds])
+    says = f"trang đơn vị ngay sau khi khởi động, {10 * units} so với {units} đơn vị"
+    return Figure(
+        name=RESTARTED, says=says, rounds=turns.ratios, bound=2.0, beside=turns.milliseconds()
+    )
 
 
 def _times(workers: Mapping[str, _Worker], path: str, rounds: int) -> dict[str, Seconds]:
@@ -112,7 +124,7 @@ def _memory(of: InventedLedger, units: int, other: Path | None) -> Figure:
     checkouts = {"ours": None, "theirs": other} if other else {"ours": None}
     with ExitStack() as stack:
         workers = {name: stack.enter_context(worker(of, at)) for name, at in checkouts.items()}
-        paths = [path for _, path in PAGES.values() if not other or path not in _NEW]
+        paths = [path for _, path in PAGES.values()]
         passes = [[first_views(workers, path) for path in paths][-1] for _ in range(_EACH)]
     ours = [views["ours"].megabytes for views in passes]
     if other is None:
