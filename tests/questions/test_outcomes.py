@@ -5,7 +5,7 @@ from itertools import permutations
 
 from ledger.aggregates.cluster import MemberAdmitted, MemberLeft
 from ledger.aggregates.party_rating import PartyRatingRecorded
-from ledger.aggregates.scorecard import ScorecardReturned
+from ledger.aggregates.scorecard import ScorecardReturned, ScoreVerified
 from ledger.kernel.events import EnteredInError
 from ledger.questions.awarding.deciding_acts import changed_traits, deciding_acts
 from ledger.questions.awarding.outcome_changes import before_and_now
@@ -62,6 +62,15 @@ def test_a_notice_that_was_declared_an_error_still_counts():
     raised = played.adjust("A", 1)
     played.notify("A")
     assert causes(histories(played)["A"]) == [raised]
+
+
+def test_a_verification_that_upholds_an_agreed_total_decides_with_the_agreement():
+    played = Played(A=890)
+    played.adjust("A", 20, layer="AGREED")
+    played.notify("A")
+    played.agree_on("A")
+    verified = played.on_card("A", ScoreVerified(total=910))
+    assert deciding(played) == {"A": [verified - 1, verified]}
 
 
 def test_a_card_sent_again_is_compared_with_the_first_one():

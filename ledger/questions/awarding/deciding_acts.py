@@ -13,9 +13,9 @@ from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, CriterionScored
-from ledger.aggregates.scorecard.movements import SETTING_TOPICS, lines_set
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded, EnteredInError, standing
+from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.versions import carried_from
 from ledger.questions.awarding.outcomes import (
     ActEvents,
@@ -122,11 +122,10 @@ def _causes(
     likely = sorted(
         acts.keys() - year.idle - history.counted, key=lambda at: (order.get(ends[at], 2), -at)
     )
-    # An act that only set the same points again would uphold them without the first. One that
-    # voided points which had been replaced would keep them from coming back.
-    upholding = {*SETTING_TOPICS, EnteredInError.topic}
-    repeating = [at for at in acts if at in year.idle and acts[at][0].topic in upholding]
-    fewest = fewest_that(undo, likely) or fewest_that(undo, likely + repeating)
+    # An act that changed no figure can uphold one without the first: the same points set again, a
+    # voiding of replaced points, a verification after an agreement.
+    idle = [at for at in acts if at in year.idle]
+    fewest = fewest_that(undo, likely) or fewest_that(undo, likely + idle)
 
     gone = {at: [r.position for r in acts[at]] for at in fewest}
     for at in sorted(gone):
