@@ -30,6 +30,7 @@ from ledger.kernel.events import (
     voided,
 )
 from ledger.kernel.fields import names_something, values_in
+from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.inspecting.entry import positions_named
@@ -92,7 +93,7 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     counted = [r for r in told if r.position not in void]
     # What was recorded before a restoring did not go on from it.
     since = position if isinstance(named.facts, EnteredInError) else 0
-    fallen, leaning = _fallen(counted, after - before, _joined(told), since)
+    fallen, leaning = _fallen(counted, after - before, _joined(events, before), since)
     out = {r.position for r in counted if r.position in after or r.position in fallen}
     fallen |= _overrulings_left(ledger, [r for r in events if r.position not in void], out, after)
     touched = {
@@ -143,7 +144,9 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
     counted = [r for r in counted if r.position not in replaced and r.position not in undone]
     blocked = {
         position: cause._replace(why=f"{cause.why}, mà sự kiện đó đang là ghi nhầm")
-        for position, cause in _fallen(counted, void, _joined(events))[0].items()
+        for position, cause in _fallen(counted, void, _joined([*of.events.values()], void))[
+            0
+        ].items()
         if position in restored
     }
     valid = [r for r in events if r.position not in void]
@@ -174,14 +177,17 @@ def _prefixes(meant: Sequence[AnyRecorded]) -> list[str]:
 
 
 def _fallen(
-    events: Sequence[AnyRecorded], gone: Collection[int], joined: Mapping[Key, int], since: int = 0
+    events: Sequence[AnyRecorded],
+    gone: Collection[int],
+    joined: Mapping[Key, Sequence[range]],
+    since: int = 0,
 ) -> tuple[dict[int, ExclusionCause], dict[int, ExclusionCause]]:
     """Return the events after `since` that fall with some that are gone, and those naming one.
 
     An entry of a register may have been made again after what needs it, so the events are read
-    until no further one falls. An event from before a unit first `joined` needs no admission.
+    until no further one falls. An event needs an admission only if its unit had `joined` then.
     """
-    entries, events = _entries(events), sorted(events, key=attrgetter("order"))
+    entries, events = _entries(events, gone), sorted(events, key=attrgetter("order"))
     fallen: dict[int, ExclusionCause] = {}
     while True:
         out = {*gone, *fallen}
@@ -189,7 +195,11 @@ def _fallen(
         givers, leaning, known = dict(lost), dict[int, ExclusionCause](), len(fallen)
         for recorded in events:
             if (position := recorded.position) not in out and position > since:
-                needed = (n for n in _needs(recorded, givers) if joined.get(n[0], 0) < position)
+                needed = (
+                    n
+                    for n in _needs(recorded, givers)
+                    if n[0] not in joined or any(position in span for span in joined[n[0]])
+                )
                 if cause := _first_out(needed, givers, out):
                     fallen[position] = cause
                     out.add(position)
@@ -209,7 +219,7 @@ def _first_out(
     return next((ExclusionCause(giver, why.format(giver)) for giver, why in gone), None)
 
 
-def _entries(events: Sequence[AnyRecorded]) -> dict[Key, list[int]]:
+def _entries(events: Sequence[AnyRecorded], void: Collection[int]) -> dict[Key, list[int]]:
     """Return the events that register each code, and that make a unit a member in a season.
 
     If a unit is admitted again, an admission that had ended before the season no longer counts.
@@ -221,7 +231,7 @@ def _entries(events: Sequence[AnyRecorded]) -> dict[Key, list[int]]:
     for recorded in events:
         if recorded.facts.registers:
             entries[_codes_of_stream(recorded.stream)[0]].append(recorded.position)
-        if isinstance(e := recorded.facts, MemberLeft):
+        if isinstance(e := recorded.facts, MemberLeft) and recorded.position not in void:
             ended[admitted.get((recorded.stream, e.unit))] = e.to_day
         if isinstance(e, MemberAdmitted):
             admitted[recorded.stream, e.unit] = recorded.position
@@ -238,9 +248,15 @@ def _entries(events: Sequence[AnyRecorded]) -> dict[Key, list[int]]:
     return entries
 
 
-def _joined(events: Sequence[AnyRecorded]) -> dict[Key, int]:
-    """Return where each unit first became a member in each season, by mistake or not."""
-    return {key: at[0] for key, at in _entries(events).items() if key[0] == "member"}
+def _joined(events: Sequence[AnyRecorded], void: Collection[int]) -> dict[Key, list[range]]:
+    """Return the positions at which each unit was a member in each season, by mistake or not."""
+    declared = (r for r in events if isinstance(r.facts, EnteredInError))
+    until = {r.facts.position: r.position for r in declared if r.facts.position in void}
+    return {
+        key: [range(at + 1, until.get(at, LAST_POSITION)) for at in admissions]
+        for key, admissions in _entries(events, void).items()
+        if key[0] == "member"
+    }
 
 
 def _needs(recorded: AnyRecorded, givers: Mapping[Key, int]) -> Iterator[Need]:
