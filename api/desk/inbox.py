@@ -12,7 +12,7 @@ from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.dispute import Dispute
+from ledger.acts.guard import is_open
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
@@ -32,9 +32,7 @@ from ledger.office.filling.recognising import (
     FileGlance,
 )
 from ledger.office.filling.table_papers import from_heads
-from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_now
-from ledger.rulebook.steps import asks_for_report
 
 router = page_router("/desk/{hat}")
 
@@ -100,12 +98,8 @@ def _ruling(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
     """Return the form of the council's decision by its minutes, or of the report before it."""
     if dispute not in {row.dispute for row, _ in file.undecided}:
         return _LIST
-    season = file.place["season"]
-    place, needs_report = (
-        {"season": season, "dispute": dispute},
-        asks_for_report(rules_at_hand(ledger, season)),
-    )
-    if ledger.state(Dispute, season, dispute).is_decidable(needs_report=needs_report):
+    place = {"season": file.place["season"], "dispute": dispute}
+    if is_open(ledger, "dispute.decide", place):
         return hand_form(hat, "dispute.decide", place, file.glance.head, names_now(ledger), file.id)
     return hat.form_of("dispute.escalate", **place)
 

@@ -6,6 +6,7 @@ from urllib.parse import urlencode
 
 from api.pages.rendering import address
 from ledger.acts.act import ACTIONS
+from ledger.acts.guard import allows
 from ledger.acts.offering import offer_of
 from ledger.acts.policy import TABLE
 from ledger.acts.rights import Right
@@ -154,6 +155,10 @@ class Hat(NamedTuple):
             return self.in_season(to)
         asks = self.season and to.startswith(("/loads/", "/unit-list"))
         return self.link(to) + (f"?{urlencode({'season': self.season})}" if asks else "")
+
+    def offer(self, ledger: Ledger, act: str, /, **given: object) -> str | None:
+        """Return the address of an act's form; None if its guard would refuse this role now."""
+        return self.form_of(act, **given) if allows(ledger, self.actor, act, given) else None
 
     def form_of(self, act: str, **given: object) -> str:
         """Return the address of an act's form in this role, with what is known of it filled in."""

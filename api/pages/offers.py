@@ -5,27 +5,23 @@ that name an earlier event are offered on the page of such an event.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
-from datetime import date
 from operator import attrgetter
 from typing import NamedTuple
 from urllib.parse import urlencode
 
 from api.pages.menu import READERS, desk
 from ledger.acts.act import ACTIONS, Action
-from ledger.acts.policy import councils_served, held
+from ledger.acts.guard import REGISTERS, allows
 from ledger.acts.rights import STANDING_BODY
 from ledger.acts.scope import Scope, resolve, scope_of
-from ledger.acts.steps import rights_in, stages_in
-from ledger.aggregates.award import Award
-from ledger.aggregates.scorecard import CardStage
+from ledger.acts.steps import stages_in
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.office.desk.open_matters import MATTERS, cluster_takes, is_for, takes
-from ledger.questions.organising.directory import roles_of, standing_bodies
+from ledger.questions.organising.directory import standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
 from ledger.questions.owed.terms import Debt
 from ledger.questions.working_year.turns import Turn, turns
@@ -46,15 +42,6 @@ class Offer(NamedTuple):
     stages: frozenset[str] = frozenset()
     card: tuple[str, str] = ("", "")
     """The season and unit of that scorecard."""
-    on_cluster: tuple[str, str, str] | None = None
-    """The act, season and cluster, if the stages of that cluster's cards decide."""
-
-
-_STAGE = "select stage from reading.score where season = %s and unit = %s"
-_RESTS_ON = frozenset(
-    {"role", "unit", "body", "council", "cluster", "season", "party-organisation", "regulation",
-     "award", *(kind for name, kind in MATTERS.items() if name in THINGS)}
-)  # fmt: skip
 
 
 def offers(
@@ -66,23 +53,21 @@ def offers(
     """
     about = {name: str(code) for name, code in shown.items() if name in THINGS}
     key = ("offers", person, ledger.today(), *sorted(about.items()))
-    found = ledger.kept.answer(_RESTS_ON, key, lambda: _offers(ledger, person, about))
-    cards = {offer.card for offer in found if offer.stages}
-    stages = {card: stage or _stage(ledger, card) for card in cards}
-    found = [offer for offer in found if not offer.stages or stages[offer.card] in offer.stages]
-    return [one for one in found if not one.on_cluster or cluster_takes(ledger, *one.on_cluster)]
+    card = Scorecard.stream_id(about.get("season"), about["unit"]) if "unit" in about else None
+    kinds = {*REGISTERS, *THINGS, "award", "criteria", card or Scorecard.stream_kind}
+    found = ledger.kept.answer(kinds, key, lambda: _offers(ledger, person, about))
+    return [offer for offer in found if not (stage and offer.stages) or stage in offer.stages]
 
 
-def has_ended(ledger: Ledger, act: str | None, season: str) -> bool:
-    """Tell whether an act is refused because its season is closed."""
-    return bool(act and ACTIONS[act].ends_with_season and ledger.state(Season, season).closed)
-
-
-def open_turns(ledger: Ledger, season: str, by: Actor) -> list[Turn]:
-    """Return what waits for a role, but for what a closed season refuses."""
-    waiting = turns(ledger, season, by)
-    ended = {act for act in {turn.act for turn in waiting} if has_ended(ledger, act, season)}
-    return [turn for turn in waiting if turn.act not in ended]
+def open_turns(ledger: Ledger, season: str, by: Actor, clerk: Actor | None = None) -> list[Turn]:
+    """Return what waits for a role, as far as it can do that now, or a clerk can enter it."""
+    place = {"season": season, "on_behalf_of": clerk and by.body}
+    return [
+        turn
+        for turn in turns(ledger, season, by)
+        if not turn.act
+        or allows(ledger, clerk or by, turn.act, {"cluster": turn.cluster, **place, **turn.asked})
+    ]
 
 
 def debt_forms(
@@ -91,7 +76,7 @@ def debt_forms(
     """Yield the name and filled form of each way that somebody can take, or enter for its body."""
     office = standing_bodies(ledger, ledger.today()).get(ledger.state(Season, season).council)
     clerk = next((by for by in roles if (by.body, by.role) == (office, Role.STANDING_BODY)), None)
-    for way in (way for way in debt.ways if not has_ended(ledger, way.act, season)):
+    for way in debt.ways:
         owed, action, asked = (
             way.by or debt.debtor,
             ACTIONS[way.act],
@@ -104,26 +89,11 @@ def debt_forms(
             if owed.role != Role.COUNCIL or STANDING_BODY not in action.may:
                 stead = f"{owed.code}:{owed.role}" if owed.role == Role.MEMBER else owed.code
                 says, asked["on_behalf_of"] = f"Ghi thay: {says}", stead
-        if by:
+        if by and allows(ledger, by, way.act, {"cluster": debt.cluster, **asked}):
             yield says, f"/desk/{by.body}:{by.role.value}/acts/{way.act}?{urlencode(asked)}"
 
 
-def can_be_met(ledger: Ledger, by: Actor, act: str, season: str, cluster: str | None) -> bool:
-    """Tell whether season and cluster allow a duty now, and whether a unit still has the right."""
-    if has_ended(ledger, act, season):
-        return False
-    if cluster is None or "cluster" not in ACTIONS[act].parameters:
-        return True
-    if by.role in {Role.DEPUTY, Role.MEMBER}:
-        today, binding = ledger.today(), roles_of(ledger, by.person)
-        scope = resolve(ledger, {"season": season, "cluster": cluster}, today, strict=False)
-        if not held(rights_in(scope, act), by, today, replace(scope, act=act), binding, {}):
-            return False
-    return cluster_takes(ledger, act, season, cluster)
-
-
 def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer]:
-    """Return the acts that a person may submit in some stage of the scorecard."""
     about = dict(shown)
     present = at_work(ledger, person, ledger.today(), about.get("season")).roles
     roles = [r for r in present if r.role not in READERS]
@@ -143,34 +113,14 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
             scope = resolve(ledger, about, today)
         except Unknown:  # it was declared an error
             return []
-    binding = roles_of(ledger, person)
-    standing = standing_bodies(ledger, today)
-    found = []
-    # An act that names no season falls under the council's own regulation, on any page.
-    own = resolve(ledger, {"council": scope.council} if scope.council else {}, today, strict=False)
-    outside = replace(scope, rules=own.rules, of_commune=own.of_commune)
-    possible = [
-        (a, query, scope if "season" in query else outside)
-        for a, query in _about(about, topic, scope, today)
-        if takes(ledger, a.name, query, usual=False)
-    ]
-    if any(action.offer.follows_award for action, *_ in possible):
-        award = ledger.state(Award, about["season"], about["unit"])
-        possible = [
-            (a, query, where)
-            for a, query, where in possible
-            if not a.offer.follows_award or a.offer.has_level(award)
-        ]
+    found, possible = [], [*_about(about, topic)]
     for role in roles:
         by = Actor(person=person, body=role.body, role=role.role)
-        serves = councils_served(ledger, role.body, today, standing)
-        for action, query, where in possible:
+        for action, query in possible:
             is_answer = bool(topic) and action.name == "inquiry.answer"
             if (is_answer and role.role is not Role.MEMBER) or role.role in action.offer.as_debtors:
                 continue
-            may, of_act = rights_in(where, action.name), replace(where, act=action.name)
-            is_allowed = held(may, by, today, of_act, binding, standing, serves)
-            if is_allowed and is_for(ledger, action.name, query, role.body):
+            if allows(ledger, by, action.name, about | query):
                 # A question to the head is answered as head, also after the term.
                 worn = _as_head(role, scope) if is_answer and as_head else role
                 found.append(_offer(worn, action, query, scope))
@@ -182,23 +132,10 @@ def _as_head(member: PresentRole, scope: Scope) -> PresentRole:
     return member._replace(role=Role.HEAD, title=title)
 
 
-def _stage(ledger: Ledger, card: tuple[str, str]) -> str:
-    with ledger.glancing() as connection:
-        row = connection.execute(_STAGE, card).fetchone()
-    return CardStage(row[0]) if row and row[0] else CardStage.EMPTY
-
-
-def _about(
-    about: Mapping[str, str], topic: str, scope: Scope, today: date
-) -> Iterator[tuple[Action, dict[str, str]]]:
+def _about(about: Mapping[str, str], topic: str) -> Iterator[tuple[Action, dict[str, str]]]:
     """Yield the acts that concern the thing, with what their forms are to begin with."""
-    closed = scope.season_state is not None and scope.season_state.closed
-    ends = scope.cluster_state.to_day if scope.cluster_state else None
     for action in ACTIONS.values():
-        path = set(action.parameters)
-        if ends and path == {"cluster"} and (ends < today or action.offer.ends_cluster):
-            continue
-        if not path <= about.keys() or (closed and action.ends_with_season):
+        if not (path := set(action.parameters)) <= about.keys():
             continue
         query = {name: about[name] for name in action.parameters}
         if topic:
@@ -222,9 +159,6 @@ def _naming(action: Action, topic: str) -> str:
 
 def _offer(role: PresentRole, action: Action, query: Mapping[str, str], scope: Scope) -> Offer:
     path = f"{desk(role)}/acts/{action.name}?{urlencode(query)}"
-    if {"season", "cluster"} <= query.keys():
-        on_cluster = action.name, query["season"], query["cluster"]
-        return Offer(action.says, path, role.viet, on_cluster=on_cluster)
     if not {"season", "unit"} <= query.keys():
         return Offer(action.says, path, role.viet)
     card = query["season"], query["unit"]

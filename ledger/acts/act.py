@@ -210,7 +210,7 @@ class Action:
     stages: Collection[str] = ()
     """The scorecard stages in which the act is possible; empty if the stage does not matter.
 
-    The decision enforces this; pages use it only to hide choices that would be refused.
+    The decision refuses the others; offers and bulk acts ask the guard, which reads these.
     """
     records: Collection[str] = ()
     """The topics of its events, without versions; a correction opens its form for one of them."""
@@ -224,6 +224,17 @@ class Action:
     def parameters(self) -> tuple[str, ...]:
         """Return the names in the path, in order."""
         return _parameters(self.path)
+
+    def barred(self, ledger: Ledger, scope: Scope) -> WrongStage | None:
+        """Return why its regulation, a card without points or a closed season refuses the act."""
+        if step := lacks(scope.rules, self.name):
+            return WrongStage(f"quy định đang áp dụng {step}, nên không có việc «{self.says}»")
+        needs_points = scope.unit and needs_first_points(scope, self.name)
+        if needs_points and not ledger.state(Scorecard, scope.season, scope.unit).past:
+            return WrongStage(f"đơn vị {scope.unit} chưa được chấm điểm", under=self.clause)
+        if self.ends_with_season and (season := scope.season_state) and season.closed:
+            return WrongStage(f"{season.name} đã kết thúc", under=self.clause, field="season")
+        return None
 
     def located(self, path: Mapping[str, Any]) -> dict[str, Any]:
         """Return the path's parameters, converted to their types. Unknown: a value is invalid."""
@@ -378,20 +389,12 @@ def carry_out(
     fields: Mapping[str, Any],
     version: int | Container[int] | None = None,
 ) -> Receipt:
-    """Check the regulation's steps, the version and the season, then call the act's function."""
+    """Check the version, the regulation's steps and the season, then call the act's function."""
     ledger, mandate, scope, faults = desk.ledger, desk.mandate, desk.scope, desk.faults
-    if lacking_step := lacks(scope.rules, action.name):
-        raise WrongStage(f"quy định đang áp dụng {lacking_step}, nên không có việc «{action.says}»")
-    if needs_first_points(scope, action.name) and not ledger.journal.history(
-        Scorecard.stream_id(scope.season, scope.unit)
-    ):
-        raise WrongStage(f"đơn vị {scope.unit} chưa được chấm điểm", under=action.clause)
-    mandate = replace(mandate, regulation=scope.regulation, rules=scope.rules)
     versions = versions_seen(action, ledger, where, version)
-    if action.ends_with_season and scope.season_state and scope.season_state.closed:
-        raise WrongStage(
-            f"{scope.season_state.name} đã kết thúc", under=action.clause, field="season"
-        )
+    if refusal := action.barred(ledger, scope):
+        raise refusal
+    mandate = replace(mandate, regulation=scope.regulation, rules=scope.rules)
     desk = replace(desk, mandate=mandate, versions=versions)
     try:
         return action.function(desk, **where, **fields)

@@ -6,7 +6,7 @@ from typing import TypeVar
 
 from ledger.acts.act import Desk
 from ledger.acts.days import must_not_precede
-from ledger.acts.scope import cluster_of, stands
+from ledger.acts.scope import stands, units_handled
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import Conflicted, Leaves
@@ -103,11 +103,7 @@ def criteria_for(desk: Desk, season: str, unit: str) -> tuple[CriteriaSet, Leave
 
 def roster(desk: Desk) -> tuple[str, ...]:
     """Return the units that were members of the act's cluster on any day of its season."""
-    season, cluster = desk.scope.season_state, desk.scope.cluster_state
-    if season is None or season.starts_on is None or cluster is None:
-        return ()
-    of_season = [b for b in cluster.memberships if b.overlaps(season.starts_on, season.ends_on)]
-    return tuple(dict.fromkeys(b.what for b in of_season))
+    return desk.scope.roster
 
 
 def of_cluster(
@@ -126,13 +122,8 @@ def of_cluster(
 
 
 def cards_here(desk: Desk) -> tuple[str, ...]:
-    """Return the units whose cards the act's cluster handles on the act's date.
-
-    If a unit moved to another cluster during the season, that cluster handles its card (R-01).
-    """
-    season, on = desk.scope.season_state, desk.mandate.on
-    here = desk.scope.cluster
-    return tuple(u for u in roster(desk) if cluster_of(desk.ledger, u, on, season) == here)
+    """Return the units whose cards the act's cluster handles on the act's date."""
+    return units_handled(desk.ledger, desk.scope, desk.mandate.on)
 
 
 def with_cards_here(desk: Desk, units: Iterable[str | None], field: str) -> frozenset[str | None]:

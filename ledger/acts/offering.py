@@ -1,7 +1,6 @@
 """When pages offer an act, and what its form may name: `@act(…, offer=Offering(…))`.
 
-The decision itself refuses the rest. An offer asks the same property of the aggregate, so it only
-spares people a form that cannot be recorded.
+`guard.py` asks the conditions. Each is a property of the aggregate that the decision asks too.
 """
 
 from collections.abc import Callable, Collection
@@ -9,6 +8,7 @@ from typing import Any, NamedTuple
 
 from ledger.aggregates.award import Award, Level
 from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.scorecard import Scorecard
 from ledger.rulebook.eligibility import to_confirm
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import has_meeting
@@ -58,6 +58,8 @@ class Offering(NamedTuple):
     """Whether it also takes an award that was recorded under an earlier regulation."""
     stages: Callable[[Regulation], Collection[str]] | None = None
     """The stages of a card in which it is possible, where they depend on the regulation."""
+    cards: Callable[[Scorecard, Regulation], object] | None = None
+    """Whether a card is ready for it, where its stage does not say all."""
     until_agreed: bool = False
     """Whether it is on all cards of a cluster, until that has agreed its scores."""
     ends_cluster: bool = False

@@ -214,6 +214,31 @@ def _in_cluster(right: Right, by: Actor, on: date, scope: Scope) -> bool:
     )
 
 
+class Credentials(NamedTuple):
+    """The facts by which somebody holds rights in a role on a day; see `held`."""
+
+    by: Actor
+    on: date
+    roles: RoleBinding
+    standing: Mapping[str, str]
+    serves: tuple[str, ...]
+    is_void: bool
+    """Whether their body was only registered in error."""
+
+    @classmethod
+    def of(cls, ledger: Ledger, by: Actor, on: date) -> "Credentials":
+        """Read the facts."""
+        standing = {} if by.role in NO_BODIES else standing_bodies(ledger, on)
+        serves = () if by.role in NO_BODIES else councils_served(ledger, by.body, on, standing)
+        is_void = by.body not in standing.values() and _was_an_error(ledger, by.body)
+        return cls(by, on, ledger.state(RoleBinding, by.person), standing, serves, is_void)
+
+    def right(self, may: tuple[Right, ...], scope: Scope) -> Right | None:
+        """Return the right by which they may submit an act; None if there is none."""
+        by, on, roles, standing, serves, is_void = self
+        return None if is_void else held(may, by, on, scope, roles, standing, serves)
+
+
 def require(
     ledger: Ledger,
     says: str,
@@ -224,17 +249,15 @@ def require(
     scope: Scope,
 ) -> Right:
     """Return the right by which the person submits the act. NotAllowed says who may submit it."""
-    roles = ledger.state(RoleBinding, by.person)
-    standing = {} if by.role in NO_BODIES else standing_bodies(ledger, on)
-    serves = () if by.role in NO_BODIES else councils_served(ledger, by.body, on, standing)
-    if by.body not in standing.values() and _was_an_error(ledger, by.body):
+    _, _, roles, standing, serves, is_void = credentials = Credentials.of(ledger, by, on)
+    if right := credentials.right(may, scope):
+        return right
+    if is_void:
         raise NotAllowed(
             f"không có cơ quan {by.body}: việc đăng ký mã này đã được tuyên bố ghi nhầm và chưa "
             "đăng ký lại",
             under=clause,
         )
-    if right := held(may, by, on, scope, roles, standing, serves):
-        return right
     asked = [r for r in may if r.of != "roles" or _of_roles(scope)]
     who = (
         ", ".join(dict.fromkeys(r.called(scope.rules.names) for r in asked))

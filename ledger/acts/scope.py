@@ -52,6 +52,15 @@ class Scope:
         """Tell whether the office founds its clusters itself; otherwise the City does."""
         return self.of_commune or not self.rules.is_shipped
 
+    @property
+    def roster(self) -> tuple[str, ...]:
+        """Return the units that were members of the cluster on any day of the season."""
+        season, cluster = self.season_state, self.cluster_state
+        if season is None or season.starts_on is None or cluster is None:
+            return ()
+        of_season = [b for b in cluster.memberships if b.overlaps(season.starts_on, season.ends_on)]
+        return tuple(dict.fromkeys(b.what for b in of_season))
+
     def day(self, on: date) -> date:
         """Return the season's nearest day, for matters that stay with their season."""
         season = self.season_state
@@ -144,7 +153,7 @@ def named_by_stream(stream: str) -> dict[str, str]:
     """Return what the parts of a stream's id name, such as its season and its unit."""
     kind, *codes = stream.split("/")
     named = zip(STREAMS[kind].stream_key, codes, strict=False)
-    return {name: code for name, code in named if name in _IN_SCOPE}
+    return {name: code for name, code in named if name in IN_SCOPE}
 
 
 def _council_meant(ledger: Ledger, recorded: AnyRecorded) -> str | None:
@@ -154,7 +163,7 @@ def _council_meant(ledger: Ledger, recorded: AnyRecorded) -> str | None:
     return getattr(recorded.facts, "council", None)
 
 
-_IN_SCOPE = frozenset({"season", "council", "cluster", "unit", "dispute", "complaint", "meeting"})
+IN_SCOPE = frozenset({"season", "council", "cluster", "unit", "dispute", "complaint", "meeting"})
 
 
 class _Named:
@@ -274,6 +283,16 @@ _VIET = {
     "complaint": "khiếu nại",
     "dispute": "ý kiến khác nhau",
 }
+
+
+def units_handled(ledger: Ledger, scope: Scope, on: date) -> tuple[str, ...]:
+    """Return the units whose cards a cluster handles on a day; a card moves with its unit, R-01."""
+    present = scope.cluster_state.roster(scope.day(on)) if scope.cluster_state else ()
+    return tuple(
+        unit
+        for unit in scope.roster
+        if unit in present or cluster_of(ledger, unit, on, scope.season_state) == scope.cluster
+    )
 
 
 def cluster_of(ledger: Ledger, unit: str, on: date, season: Season | None) -> str | None:

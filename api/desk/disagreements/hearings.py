@@ -180,26 +180,28 @@ def _steps(ledger: Ledger, person: str, answer: HearingSheet) -> tuple[_Links, _
         says, place = ACTIONS[act].says, {"season": answer.season, "dispute": answer.dispute}
         if by := next(filter(owed.is_owed_by, actors), None):
             is_usual = act != SEND_BACK or (state.ballot and state.ballot.sends_back)
-            (own if is_usual else further).append((says, Hat(by).form_of(act, **place)))
-        elif clerk and owed.code and clerk.enters(act):
-            is_turn = owed == answer.matter.turn and act in _STEPS.get(state.stage, ())
-            whose = "Ghi thay" if is_turn else names.get(owed.code, owed.code)
+            form = Hat(by).offer(ledger, act, **place)
+        else:
+            is_usual = owed == answer.matter.turn and act in _STEPS.get(state.stage, ())
+            says = f"{'Ghi thay' if is_usual else names.get(owed.code or '', owed.code)}: {says}"
             stead = f"{owed.code}:{owed.role}" if owed.role == Role.MEMBER else owed.code
-            link = f"{whose}: {says}", clerk.form_of(act, **place, on_behalf_of=stead)
-            (own if is_turn else further).append(link)
+            form = (
+                clerk.offer(ledger, act, **place, on_behalf_of=stead) if clerk and stead else None
+            )
+        if form:
+            (own if is_usual else further).append((says, form))
     return [*dict(own).items()], further
 
 
 def _possible(row: DisputeRow, state: Dispute, council: str) -> Iterator[tuple[OwedBy, str]]:
-    """Yield who can move a disagreement on, and by which act; the vote and decision have forms."""
+    """Yield who may move a disagreement on, and by which act; the vote and decision have forms."""
     if row.turn and not state.is_with_council:
         yield from ((row.turn, act) for act in _STEPS.get(state.stage, ()))
-    if state.is_with_council:
-        yield OwedBy(role=Role.COUNCIL, role_name=Role.COUNCIL.viet, code=council), SEND_BACK
+    yield OwedBy(role=Role.COUNCIL, role_name=Role.COUNCIL.viet, code=council), SEND_BACK
     for party in row.parties:
         if not state.is_closed:
             yield party, "dispute.state-position"
-        if state.may_be_withdrawn and (party.role, party.code) == (Role.MEMBER, state.brought_by):
+        if party.role == Role.MEMBER:
             yield party, "dispute.withdraw"
 
 

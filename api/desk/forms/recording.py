@@ -37,6 +37,7 @@ from api.pages.starting.preparations import next_preparation
 from api.pages.starting.up_next import up_next
 from ledger.acts.correcting.remaining_names import still_to_erase
 from ledger.acts.days import out_of_order
+from ledger.acts.guard import is_open
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import record_as_seen
 from ledger.acts.scope import Scope, named_by_stream, scope_of
@@ -524,6 +525,8 @@ def _next_steps(ledger: Ledger, hat: Hat, form: Form, listed: Sequence[str]) -> 
     for name in dict.fromkeys(acts_after(form.act, hat.scopes)):
         action = action_of(name)
         mine = hat.may(name) or hat.enters(name)
+        if mine and not is_open(ledger, name, form.place):
+            continue
         if mine and name == _APPLY and not _can_be_applied(ledger, hat, form):
             continue
         known = {n: form.place[n] for n in action.parameters if n in form.place}

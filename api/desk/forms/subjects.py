@@ -6,6 +6,7 @@ from typing import NamedTuple
 from api.desk.forms.places import lacking
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS, Action
+from ledger.acts.guard import is_open
 from ledger.acts.scope import Scope
 from ledger.acts.steps import is_asked, rights_among
 from ledger.kernel.actors import Role
@@ -13,7 +14,7 @@ from ledger.kernel.values import fold_marks
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.known_place import STREAMS
-from ledger.office.desk.open_matters import cluster_takes, open_within, takes
+from ledger.office.desk.open_matters import open_within, takes
 
 _SUBJECTS: tuple[tuple[str, tuple[str, ...]], ...] = (
     (
@@ -160,7 +161,8 @@ def _hindered(
 
 def _is_in_turn(ledger: Ledger, act: Action, season: str, clusters: Sequence[str]) -> bool:
     """Tell whether some card or matter of a season is at a stage that allows an act."""
-    if clusters and not any(cluster_takes(ledger, act.name, season, one) for one in clusters):
+    places = [{"season": season, "cluster": cluster} for cluster in clusters or [""]]
+    if not any(is_open(ledger, act.name, place) for place in places):
         return False
     if (units := open_within(ledger, act.name, season)) is not None:
         return bool(units) or not lacking(act, act.parameters[-1:])

@@ -19,6 +19,7 @@ from api.desk.hats import Hat, Worn
 from api.desk.scoring.typed_minutes import PATH, typing_page
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
+from ledger.acts.guard import is_open
 from ledger.aggregates.scorecard import CardStage
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
@@ -110,7 +111,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         ],
         fields=list(fields.values()),
         parts=" ".join([*rows, *_WHOLE, reissues.REMARK]),
-        address_of=lambda awaited: _address(hat, form, awaited),
+        address_of=lambda awaited: _address(ledger, hat, form, awaited),
         at_once=_AT_ONCE.get(hat.actor.role, frozenset()) if hat.may(ACT) else (),
         twice=shared.typed_twice(ledger, form) if form.id else [],
         page_id=token_hex(8),
@@ -188,12 +189,12 @@ _AT_ONCE = {
 PAGES.update(dict.fromkeys(_AT_ONCE[Role.DEPUTY], f"{PATH.removeprefix('/')}#todo"))
 
 
-def _address(hat: Hat, form: Form, awaited: Awaited) -> str | None:
+def _address(ledger: Ledger, hat: Hat, form: Form, awaited: Awaited) -> str | None:
     """Return the form that settles what has to be looked at; None if this role has none."""
     if awaited.act is None or not (hat.may(awaited.act) or hat.enters(awaited.act)):
         return None
     given = {**form.place, "unit": awaited.unit, "criterion": awaited.criterion, **awaited.asked}
-    return hat.form_of(awaited.act, **given)
+    return hat.form_of(awaited.act, **given) if is_open(ledger, awaited.act, given) else None
 
 
 SHEETS[ACT] = ActSheet(PATH, draw, cleaned)

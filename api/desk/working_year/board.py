@@ -10,7 +10,7 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, page_router
 from api.desk.forms.places import about
 from api.desk.hats import Hat, Worn
-from api.pages.offers import can_be_met, open_turns
+from api.pages.offers import open_turns
 from api.pages.rendering import CutAsked, Page, render
 from api.pages.starting.awaited import awaited
 from api.pages.starting.places import address_of, places
@@ -127,11 +127,7 @@ def _with_late_units(answer: Board) -> list[str]:
 def _reminder(ledger: Ledger, hat: Hat, season: str, work: WorkView, on: date) -> str | None:
     """Return the address of a reminder to all who owe a duty, filled in."""
     act = "year.remind" if hat.actor.role is Role.STANDING_BODY else "year.urge"
-    if hat.is_former or work.cluster is None:
-        return None
-    if not can_be_met(ledger, hat.actor, act, season, work.cluster):
-        return None
-    return hat.form_of(
-        act, season=season, cluster=work.cluster, duty=work.urges, units=work.units,
+    return work.cluster and hat.offer(
+        ledger, act, season=season, cluster=work.cluster, duty=work.urges, units=work.units,
         sent_on=on,
     )  # fmt: skip

@@ -15,10 +15,8 @@ from starlette.responses import Response
 from api.asking import Asked, By, Sees, page_router
 from api.bodies import LimitedRequest
 from api.pages.rendering import CutAsked, Page, render
-from ledger.acts.act import ACTIONS
-from ledger.acts.policy import councils_served, held
+from ledger.acts.guard import allows
 from ledger.acts.scope import resolve
-from ledger.aggregates.role_binding import RoleBinding
 from ledger.audit.evidence.account import account_of
 from ledger.audit.evidence.findings import ERASED, SOUND, VERDICTS, BundleFindings
 from ledger.audit.evidence.glossary import glossary
@@ -29,7 +27,7 @@ from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.proofs.merkle.reading import TEXT_BYTES
 from ledger.questions.inspecting.bundles import bundles_made
-from ledger.questions.organising.directory import names_in_season, standing_bodies
+from ledger.questions.organising.directory import names_in_season
 from ledger.questions.organising.present_roles import PresentRole, at_work
 
 router = page_router()
@@ -116,21 +114,11 @@ def verifier() -> Response:
 
 def makers(ledger: Ledger, person: str, season: str, unit: str) -> list[PresentRole]:
     """Return the roles in which a person may make a bundle on a unit's score today."""
-    today, binding = ledger.today(), ledger.state(RoleBinding, person)
-    scope = resolve(ledger, {"season": season, "unit": unit}, today, strict=False)
-    standing = standing_bodies(ledger, today)
+    place = {"season": season, "unit": unit}
     return [
         role
-        for role in at_work(ledger, person, today).roles
-        if held(
-            ACTIONS[_MAKE].may,
-            Actor(person=person, body=role.body, role=role.role),
-            today,
-            scope,
-            binding,
-            standing,
-            councils_served(ledger, role.body, today, standing),
-        )
+        for role in at_work(ledger, person, ledger.today()).roles
+        if allows(ledger, Actor(person=person, body=role.body, role=role.role), _MAKE, place)
     ]
 
 

@@ -3,7 +3,7 @@
 Each calls the same queries as its address under /v1, all for one point in time.
 """
 
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from decimal import Decimal
@@ -16,7 +16,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, Sees, caller_of, page_router
-from api.pages.menu import desk
+from api.pages.hat import Hat
 from api.pages.rendering import CutAsked, Page, PageCut, address, escaped, render
 from api.pages.scoring.unit_course import (
     UnitCourse,
@@ -25,7 +25,7 @@ from api.pages.scoring.unit_course import (
     drawn_once,
 )
 from api.pages.scrutiny.matter_rows import UnitMatters, unit_matters
-from ledger.aggregates.scorecard import OPEN_FOR_HEAD, Scorecard
+from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Unknown
@@ -38,7 +38,7 @@ from ledger.questions.awarding.unit_result import UnitResult, result_on_card, un
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.inspecting.history import History, history
 from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.directory import is_former_standing_body, names_in_season
+from ledger.questions.organising.directory import names_in_season
 from ledger.questions.organising.present_roles import PresentRole, at_work
 from ledger.questions.scoring.card_page import CardPage, card_page
 from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
@@ -76,6 +76,8 @@ class OwnDesk:
     role: PresentRole
     card: Scorecard
     disagreements: Sequence[DisputeRow]
+    form: Callable[..., str | None]
+    """Gives the address of an act's form with what is known filled in, if its guard allows it."""
 
     @cached_property
     def lines(self) -> Mapping[str, OwnLine]:
@@ -88,22 +90,26 @@ class OwnDesk:
         """The explanations that the unit owes."""
         return asked_to_explain(self.card)
 
-    def form(self, act: str, **given: object) -> str:
-        """Return the address of an act's form, with what is known filled in."""
-        known = {"season": self.card.code(1)} | {n: value for n, value in given.items() if value}
-        return f"{address(desk(self.role))}/acts/{act}?{urlencode(known)}"
-
     @cached_property
-    def disagreeing(self) -> str:
+    def disagreeing(self) -> str | None:
         """The form of a disagreement about the unit's points."""
         return self.form(
             "dispute.raise", cluster=self.role.cluster, unit=self.role.body, kind="SCORE"
         )
 
     @cached_property
-    def explaining(self) -> str:
+    def explaining(self) -> str | None:
         """The form of an explanation."""
         return self.form("scorecard.explain", unit=self.role.body)
+
+    @cached_property
+    def replies(self) -> Mapping[str, Mapping[str, str | None]]:
+        """For each disagreement, the forms by which the unit adds to it."""
+        acts = {"Trình bày thêm": "dispute.state-position", "Bảo lưu ý kiến": "dispute.reserve"}
+        return {
+            row.dispute: {says: self.form(act, dispute=row.dispute) for says, act in acts.items()}
+            for row in self.disagreements
+        }
 
     def answers(self, criterion: str, position: int | None = None) -> Markup:
         """Return the links by which the unit answers a line; with an event, if that set it last.
@@ -116,11 +122,11 @@ class OwnDesk:
         links, about = [], f"&criterion={address(criterion)}"
         if line.dispute:
             links.append('<a href="#disagreements">Đã nêu ý kiến</a>')
-        elif self.role.cluster:
+        elif self.disagreeing:
             claims = line.own is not None and line.own != line.now
             claim = f"&{urlencode({'claimed': viet(line.own)})}" if claims else ""
             links.append(_answer(self.disagreeing + about + claim, "Nêu ý kiến khác", criterion))
-        if self.card.stage in OPEN_FOR_HEAD:
+        if self.explaining:
             links.append(_answer(self.explaining + about, "Giải trình", criterion))
         return Markup(f'<span class="own-acts">{" ".join(links)}</span>')  # noqa: S704 — escaped
 
@@ -150,8 +156,9 @@ def scorecard_page(
         partial(_result_and_matters, ledger, explained, cut, inspects=inspects),
         at=explained.as_of.position,
     )
-    around = (course._replace(rank=None), whole.papers, whole.charged)
     own = _own_desk(request, ledger, whole, course) if cut == (None, None) else None
+    forms = own and (own.disagreeing, own.explaining, own.replies)
+    around = (course._replace(rank=None), whole.papers, whole.charged, forms)
     return render(
         request,
         "scorecard.html",
@@ -174,7 +181,13 @@ def scorecard_page(
         matters=matters,
         own=own,
         objecting=_objecting(request, ledger, explained) if cut == (None, None) else None,
-        once=drawn_once(ledger, explained, (own is not None, _roles(request, ledger)), cut, around),
+        once=drawn_once(
+            ledger,
+            explained,
+            (own is not None, _roles(request, ledger)),
+            cut,
+            around,
+        ),
         voids={e.position: e.reason for e in explained.other if e.topic == EnteredInError.topic},
         papers=whole.papers,
         charged=whole.charged,
@@ -252,10 +265,12 @@ def _own_desk(
     caller = getattr(request.state, "caller", None)
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
     role = next((r for r in roles if r.role is Role.MEMBER and r.body == unit), None)
-    if role is None:
+    if caller is None or role is None:
         return None
+    by = Actor(person=caller.person, body=unit, role=role.role)
+    offer = partial(Hat(by).offer, ledger, season=season)
     card = Scorecard.folded(Scorecard.stream_id(season, unit), whole.history)
-    return OwnDesk(role, card, [one.row for one in course.disagreements])
+    return OwnDesk(role, card, [one.row for one in course.disagreements], offer)
 
 
 def raising(
@@ -265,9 +280,10 @@ def raising(
     caller = getattr(request.state, "caller", None)
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
     for role in roles:
-        if role.role is Role.MEMBER and role.cluster and role.body in units:
+        if caller and role.role is Role.MEMBER and role.cluster and role.body in units:
+            hat = Hat(Actor(person=caller.person, body=role.body, role=role.role))
             given = {"season": season, "cluster": role.cluster, "unit": role.body, "kind": kind}
-            return f"{address(desk(role))}/acts/dispute.raise?{urlencode(given)}"
+            return hat.offer(ledger, "dispute.raise", **given)
     return None
 
 
@@ -277,13 +293,8 @@ def _objecting(request: Request, ledger: Ledger, card: Explanation) -> str | Non
     if role is None or not card.cluster or not card.way:
         return None
     by = Actor(person=request.state.caller.person, body=role.body, role=role.role)
-    is_former = partial(is_former_standing_body, ledger, by, card.season)
-    key = ("former", by, card.season, ledger.today())
-    if ledger.kept.answer({"council", "season"}, key, is_former):
-        return None
     given = {"season": card.season, "cluster": card.cluster, "unit": card.unit, "kind": "SCORE"}
-    query = urlencode(given | {"on_behalf_of": card.unit})
-    return f"{address(desk(role))}/acts/dispute.raise?{query}"
+    return Hat(by).offer(ledger, "dispute.raise", **given, on_behalf_of=card.unit)
 
 
 def _layers(card: Explanation, scoring: ScoringSteps) -> dict[str, str]:

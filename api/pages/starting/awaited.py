@@ -7,10 +7,11 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from api.pages.hat import Hat
-from api.pages.offers import can_be_met, debt_forms, has_ended, open_turns
+from api.pages.offers import debt_forms, open_turns
 from api.pages.rendering import address
 from api.pages.starting.tasks import page_of_debt
 from ledger.acts.act import ACTIONS
+from ledger.acts.guard import is_open
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
@@ -30,7 +31,6 @@ from ledger.questions.scoring.awaited_scores import stages_in
 from ledger.questions.working_year.board import LEADS, boards
 from ledger.questions.working_year.calendar import clusters_of
 from ledger.questions.working_year.turns import UPWARD, Turn, before_council
-from ledger.rulebook.steps import asks_for_report
 
 _OFFICES = (
     BodyKind.OFFICE, BodyKind.PARTY_COMMITTEE, BodyKind.PARTY_ORG_COMMITTEE, BodyKind.DISTRICT,
@@ -124,9 +124,7 @@ def _occasional(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
 
 def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the units of each cluster that have criteria and have sent no self-score."""
-    if not rules_at_hand(ledger, season).scoring.self or has_ended(
-        ledger, "scorecard.submit", season
-    ):
+    if not is_open(ledger, "scorecard.submit", {"season": season}):
         return
     read = ledger.reckoning()
     sets = [one for one in read.states(CriteriaSet, season).values() if one.latest]
@@ -162,25 +160,22 @@ def _steps_of_dispute(
     ledger: Ledger, hat: Hat, by: Actor, season: str, dispute: str
 ) -> tuple[tuple[str, str], ...]:
     """Return the forms for a head's two answers to a disagreement, and for going on without."""
-    form = partial(hat.form_of, season=season, dispute=dispute, on_behalf_of=by.body)
-    ways = (
-        ("đã thống nhất", form("dispute.settle")),
-        ("đã báo cáo", form("dispute.escalate")),
-        ("không có báo cáo, Thường trực tự trình", form("dispute.escalate", on_behalf_of="")),
-    )
     if not ledger.state(Dispute, season, dispute).is_with_cluster:
         return ()
-    if asks_for_report(rules_at_hand(ledger, season)):
-        return ways
-    decided = hat.form_of("dispute.decide", season=season, dispute=dispute)
-    return (*ways[:2], ("Hội đồng đã quyết định", decided))
+    form = partial(hat.offer, ledger, season=season, dispute=dispute, on_behalf_of=by.body)
+    ways = {"đã thống nhất": form("dispute.settle"), "đã báo cáo": form("dispute.escalate")}
+    if is_open(ledger, "dispute.decide", place := {"season": season, "dispute": dispute}):
+        ways["Hội đồng đã quyết định"] = hat.form_of("dispute.decide", **place)
+    else:
+        ways["không có báo cáo, Thường trực tự trình"] = form("dispute.escalate", on_behalf_of="")
+    return tuple((says, path) for says, path in ways.items() if path)
 
 
 def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the turns and the near duties of heads, deputies, offices and the council."""
     others = dict(_others(ledger, hat.actor.person, season))
     for (by, who), owed in zip(others.items(), boards(ledger, season, [*others]), strict=True):
-        for turn in open_turns(ledger, season, by):
+        for turn in open_turns(ledger, season, by, hat.actor):
             if debt := turn.debt:
                 yield from _debt(ledger, hat, season, who, turn, debt)
                 continue
@@ -201,7 +196,7 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
         for work in owed.own if by.role is not Role.DEPUTY else ():
             asked = {"cluster": work.cluster, "batch": work.batch}
             form = _form(ledger, hat, by, season, work.act, asked)
-            if form and work.act and can_be_met(ledger, hat.actor, work.act, season, work.cluster):
+            if form and work.act and is_open(ledger, work.act, {"season": season, **asked}):
                 yield Awaiting(who, work.name, form, work.cluster, work.units, work.due, work.days)
 
 

@@ -7,7 +7,7 @@ from urllib.parse import urlencode
 
 from api.pages.hat import Hat
 from api.pages.menu import CASES, NEXT_SEASON, READERS, MenuLink, board_of, desk
-from api.pages.offers import can_be_met, open_turns
+from api.pages.offers import open_turns
 from api.pages.rendering import address
 from api.pages.starting.awaited import Awaiting, awaited, papers_to_enter
 from api.pages.starting.guide import TITLE as GUIDE
@@ -15,8 +15,7 @@ from api.pages.starting.guide import guide_for
 from api.pages.starting.tasks import FIRST, Task, of_duties, of_objections, of_turns, page_of_debt
 from api.pages.working_year.narrowing import WAITING
 from ledger.acts.act import ACTIONS
-from ledger.acts.scope import Scope
-from ledger.acts.steps import rights_among, scopes_of
+from ledger.acts.guard import allows
 from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
@@ -95,8 +94,7 @@ def places(
         links = _links(ledger, role, season, board_of(role, at.roles, season))
         near = [one for one in mine if one.duty.due and one.duty.due <= ledger.today() + SOON]
         by = Actor(person=person, body=role.body, role=role.role)
-        scopes = scopes_of(ledger, by, [season] if season else ())
-        forms = {d.duty: form for d, _ in near if (form := _form(ledger, by, role, scopes, d))}
+        forms = {d.duty: form for d, _ in near if (form := _form(ledger, by, role, season, d))}
         waiting = _turns(ledger, season, person, role)
         place = RoleOverview(
             role, waiting, near, len(mine) - len(near), links, calendar, forms, season
@@ -172,17 +170,12 @@ def waits_for(duty: DutyView, role: PresentRole) -> bool:
     return duty.state in WAITING and (owed.role, owed.code) == (role.role.value, role.body)
 
 
-def _form(
-    ledger: Ledger, by: Actor, role: PresentRole, scopes: Sequence[Scope], duty: DutyView
-) -> str:
+def _form(ledger: Ledger, by: Actor, role: PresentRole, season: str | None, duty: DutyView) -> str:
     """Return the address of the form that meets a duty; empty if the role cannot do that now."""
-    act = act_for(duty.duty)
-    if act is None or not any(right.role is role.role for right in rights_among(scopes, act)):
+    act, place = act_for(duty.duty), {"season": season, "cluster": role.cluster}
+    if act is None or not allows(ledger, by, act, place):
         return ""
-    if not can_be_met(ledger, by, act, scopes[0].season or "", role.cluster):
-        return ""
-    known = urlencode({"season": scopes[0].season, "cluster": role.cluster})
-    return f"{address(f'{desk(role)}/acts/{act}')}?{known}"
+    return f"{address(f'{desk(role)}/acts/{act}')}?{urlencode(place)}"
 
 
 def next_season_link(ledger: Ledger, role: PresentRole, season: str) -> MenuLink | None:

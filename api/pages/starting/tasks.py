@@ -6,9 +6,9 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from api.pages.hat import Hat
-from api.pages.offers import can_be_met
 from api.pages.rendering import address
 from ledger.acts.act import ACTIONS
+from ledger.acts.guard import allows
 from ledger.acts.scope import named_by_stream
 from ledger.aggregates.inquiry import days_late
 from ledger.kernel.actors import Actor, Role
@@ -184,11 +184,9 @@ def of_duties(ledger: Ledger, hat: Hat, season: str, own: Iterable[WorkView]) ->
 
 def _form(ledger: Ledger, hat: Hat, season: str, work: WorkView) -> str | None:
     """Return the address of the form that meets a duty; None if the role cannot do that now."""
-    if work.act is None or not hat.may(work.act):
-        return None
-    if not can_be_met(ledger, hat.actor, work.act, season, work.cluster):
-        return None
     given = {"season": season, "cluster": work.cluster, "batch": work.batch}
+    if work.act is None or not allows(ledger, hat.actor, work.act, given):
+        return None
     action = ACTIONS[work.act]
     asked = {*action.parameters, *action.body.model_fields}
     return hat.form_of(work.act, **{name: given[name] for name in given if name in asked})

@@ -68,7 +68,12 @@ class Agreed(Value):
     locks=AGREED_FOR_GOOD,
     then=("year.report-agreed-scores", "scorecard.verify"),
     stages={CardStage.REVIEWED},
-    offer=Offering(stages=before_agreement, needs=(AGREEING,), meetings=AT_PREPARATORY),
+    offer=Offering(
+        stages=before_agreement,
+        cards=lambda card, _: card.leaves,
+        needs=(AGREEING,),
+        meetings=AT_PREPARATORY,
+    ),
 )
 def agree(
     desk: Desk,
@@ -121,7 +126,7 @@ def agree(
     may=(COUNCIL, STANDING_BODY),
     stream=CARD,
     stages={CardStage.AGREED},
-    offer=Offering(stages=before_council),
+    offer=Offering(stages=before_council, cards=lambda card, _: card.leaves),
 )
 def verify(
     desk: Desk, season: SeasonCode, unit: UnitCode, *, document: Document | None = None
@@ -160,7 +165,10 @@ class Cited(Value):
         "Điểm Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa được; chỉ một quyết "
         "định khác của Hội đồng thay được."
     ),
-    offer=Offering(stages=lambda rules: before_council(rules) | LOCKED | {CardStage.CLOSED}),
+    offer=Offering(
+        stages=lambda rules: before_council(rules) | LOCKED | {CardStage.CLOSED},
+        cards=Scorecard.is_determinable,
+    ),
 )
 def determine(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

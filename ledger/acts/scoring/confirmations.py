@@ -8,6 +8,7 @@ from typing import Annotated
 
 from ledger.acts.act import Desk, act
 from ledger.acts.faults import of_part
+from ledger.acts.guard import card_takes
 from ledger.acts.lookups import cards_here, with_cards_here
 from ledger.acts.needed import NeededWhen
 from ledger.acts.offering import HEADS, Offering
@@ -23,15 +24,17 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.terms import ClusterCode, Document, SeasonCode
 from ledger.kernel.topics import clause_about
 
+_CONFIRM = "cluster.confirm-changes"
+
 
 @act(
-    "cluster.confirm-changes",
+    _CONFIRM,
     OF_CLUSTER + "/change-confirmations",
     says="Xác nhận đã cùng cụm, khối trưởng rà soát",
     records="scorecard.changes-confirmed",
     about="score.review",
     may=(DEPUTY, HEAD),
-    offer=Offering(needs=(HEADS,)),
+    offer=Offering(needs=(HEADS,), cards=lambda card, _: head_alone(card.past).waiting),
     entering="FILE",
 )
 def confirm_changes(
@@ -63,8 +66,8 @@ def confirm_changes(
     ]
     if not units:
         streams = [CARD.format(season=season, unit=unit) for unit in cards_here(desk)]
-        cards = desk.states(Scorecard, streams)
-        named = [(card.code(2), confirming) for card in cards if head_alone(card.past).waiting]
+        cards, rules = desk.states(Scorecard, streams), desk.scope.rules
+        named = [(card.code(2), confirming) for card in cards if card_takes(_CONFIRM, card, rules)]
         if not named:
             raise Refused(
                 "không có thay đổi nào của cụm, khối trưởng đang chờ cụm, khối phó xác nhận",

@@ -467,6 +467,7 @@ def _sent_here(desk: Desk, season: str) -> Sequence[str]:
     then=("cluster.agree-scores",),
     offer=Offering(
         stages=lambda _: WITH_RESULT,
+        cards=lambda card, _: card.figures_at,
         asked=lambda rules: rules.lead("NOTICE") or rules.asks_for("score.notice"),
     ),
 )

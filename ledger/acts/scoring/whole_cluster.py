@@ -15,6 +15,7 @@ from pydantic import Field
 from ledger.acts.act import Desk, act
 from ledger.acts.combined import Combined
 from ledger.acts.faults import of_part
+from ledger.acts.guard import card_takes
 from ledger.acts.lookups import cards_here, conflict, criteria_for, with_cards_here
 from ledger.acts.needed import NeededWhen
 from ledger.acts.offering import SELF_SCORING, Offering
@@ -84,7 +85,7 @@ def open_reviews(
     """Begin the review of several cards."""
     del cluster  # it is the scope
     opening = partial(Scorecard.open_review, implied=desk.implies_opening)
-    return _each(desk, season, units, _at(CardStage.SUBMITTED), opening)
+    return _each(desk, season, units, "cluster.open-reviews", opening)
 
 
 @act(
@@ -125,7 +126,7 @@ def complete_reviews(
             return card.complete_review(with_deputy=with_deputy, implied=True)
         return card.complete_review(with_deputy=with_deputy, conflict=conflict(desk, card.code(2)))
 
-    return _each(desk, season, units, _at(CardStage.REVIEW), closing)
+    return _each(desk, season, units, "cluster.complete-reviews", closing)
 
 
 class ScoredLine(Value):
@@ -315,10 +316,6 @@ def _naming(unit: str) -> Iterator[None]:
         raise
 
 
-def _at(stage: CardStage) -> Callable[[Scorecard], bool]:
-    return lambda card: card.stage is stage
-
-
 def _cards(desk: Desk, season: str) -> Sequence[Scorecard]:
     return desk.states(Scorecard, [CARD.format(season=season, unit=u) for u in cards_here(desk)])
 
@@ -327,7 +324,7 @@ def _each(
     desk: Desk,
     season: str,
     units: Sequence[str],
-    waits: Callable[[Scorecard], bool],
+    name: str,
     decision: Callable[[Scorecard], Event],
 ) -> Receipt:
     """Record one decision on each card; without units, on all that wait for it."""
@@ -336,7 +333,7 @@ def _each(
     named = [(unit, of_part(decision, "units", n)) for n, unit in enumerate(units) if unit in ours]
     if not units:
         cards = _cards(desk, season)
-        named = [(card.code(2), decision) for card in cards if waits(card)]
+        named = [(c.code(2), decision) for c in cards if card_takes(name, c, desk.scope.rules)]
         if not named:
             raise none_waits(cards)
     acts = [Act(Scorecard, CARD.format(season=season, unit=u), decide) for u, decide in named]

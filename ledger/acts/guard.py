@@ -1,0 +1,181 @@
+"""An act's guard: whether role, membership and stage allow it at a place, whatever its body says.
+
+Links, lists of work and bulk acts ask here. Each answer comes from the code that refuses the act:
+the policy, `Action.barred`, and the property of the aggregate that the decision asks.
+"""
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
+from datetime import date
+from typing import Any, NamedTuple
+
+from ledger.acts.act import ACTIONS, Action
+from ledger.acts.policy import TABLE, Credentials
+from ledger.acts.rights import REGISTRY
+from ledger.acts.scope import IN_SCOPE, Scope, resolve, units_handled
+from ledger.acts.standing_in import entered_rights, rights_of
+from ledger.acts.steps import holders, stages_in
+from ledger.aggregates.award import Award
+from ledger.aggregates.complaint import Complaint
+from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.matter import Matters
+from ledger.aggregates.meeting import Meeting
+from ledger.aggregates.scorecard import CardStage, Scorecard
+from ledger.aggregates.scorecard.stages import LOCKED, TAKES
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import State
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
+from ledger.projections.cluster_result import cluster_result
+from ledger.rulebook.regulation import Regulation
+
+GuardedPlace = Mapping[str, Any]
+"""Codes by the names in an act's path; what is missing or empty is still to be chosen."""
+
+
+class MatterKind(NamedTuple):
+    """A kind of matter, as an act's path names it."""
+
+    state: type[State]
+    is_ended: Callable[[Any], object]
+    among: str = ""
+    """Where the state has it by code, if one stream holds several."""
+
+
+MATTERS: Mapping[str, MatterKind] = {
+    "dispute": MatterKind(Dispute, lambda d: d.is_closed),
+    "complaint": MatterKind(Complaint, lambda c: not c.is_undecided),
+    "meeting": MatterKind(Meeting, lambda m: m.held_on),
+    "inspection": MatterKind(Conduct, lambda i: i.status != "OPEN", "inspections"),
+    "discipline": MatterKind(Conduct, lambda d: d.withdrawn, "disciplines"),
+    "prosecution": MatterKind(Conduct, lambda p: p.ended, "prosecutions"),
+    "shortcoming": MatterKind(Conduct, lambda s: s.withdrawn, "shortcomings"),
+    "replacement": MatterKind(Conduct, lambda r: r.withdrawn, "replacements"),
+    "matter": MatterKind(Matters, lambda m: m.violation is not None, "matters"),
+}
+REGISTERS = frozenset({"role", "unit", "body", "council", "cluster", "season", "regulation"})
+"""The kinds of streams on which roles and membership rest."""
+
+
+def allows(ledger: Ledger, by: Actor, act: str, place: GuardedPlace) -> bool:
+    """Tell whether somebody can put an act today, or enter it for the place's `on_behalf_of`."""
+    action, today = ACTIONS[act], ledger.today()
+    if (scope := _scope(ledger, action, place)) is None:
+        return False
+    stead = str(place.get("on_behalf_of") or "").partition(":")[0]
+    return (
+        _has_right(ledger, by, stead, today, replace(scope, act=act))
+        and is_open(ledger, act, place)
+        and _is_for(ledger, action, place, stead or by.body)
+    )
+
+
+def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
+    """Tell whether regulation, season and stage allow an act today, whoever puts it."""
+    action, offer = ACTIONS[act], ACTIONS[act].offer
+    if (scope := _scope(ledger, action, place)) is None or action.barred(ledger, scope):
+        return False
+    if (matter := matter_at(ledger, action, place)) is not None:
+        return matter_takes(action, matter, scope.rules)
+    if offer.follows_award and scope.season and scope.unit:
+        return offer.has_level(ledger.state(Award, scope.season, scope.unit))
+    if action.parameters == ("cluster",) and (cluster := scope.cluster_state) and cluster.to_day:
+        return not (cluster.to_day < ledger.today() or offer.ends_cluster)
+    if scope.season and (scope.unit or scope.cluster):
+        return _cards_take(ledger, action, scope, scope.season)
+    return True
+
+
+def _cards_take(ledger: Ledger, action: Action, scope: Scope, season: str) -> bool:
+    offer, cards = action.offer, _cards(ledger, action, scope, season)
+    if offer.until_agreed:
+        stages = {card.stage for card in cards}
+        return not stages & LOCKED or bool(stages & {CardStage.EMPTY, CardStage.RETURNED, *TAKES})
+    if not (action.stages or offer.stages or offer.cards):
+        return True
+    if not any(card_takes(action.name, card, scope.rules) for card in cards):
+        return False
+    if offer.latest_criteria and scope.unit:  # first points need criteria, and so a cluster
+        sets = ledger.states(CriteriaSet, season, scope.cluster).values() if scope.cluster else ()
+        return any(one.covers(scope.unit) for one in sets)
+    return True
+
+
+def card_takes(act: str, card: Scorecard, rules: Regulation) -> bool:
+    """Tell whether a card is ready for an act; a bulk act that names no unit takes these cards."""
+    stages, is_ready = stages_in(rules, act, ACTIONS[act].stages), ACTIONS[act].offer.cards
+    return (not stages or card.stage in stages) and bool(not is_ready or is_ready(card, rules))
+
+
+def matter_takes(action: Action, matter: object, rules: Regulation) -> bool:
+    """Tell whether the stage of the matter with which an act's path ends allows the act."""
+    offer, name = action.offer, action.parameters[-1]
+    if offer.when_under:
+        return bool(offer.when_under(matter, rules))
+    if offer.when:
+        return bool(offer.when(matter))
+    return name == "meeting" or not MATTERS[name].is_ended(matter)
+
+
+def matter_at(ledger: Ledger, action: Action, place: GuardedPlace) -> Any:  # noqa: ANN401 — any kind
+    """Return the matter with which an act's path ends; None if the place names none."""
+    name = action.parameters[-1] if action.parameters else ""
+    if name not in MATTERS or not all(map(place.get, action.parameters)):
+        return None
+    kind = MATTERS[name]
+    state = ledger.state(kind.state, *(place[part] for part in kind.state.stream_key))
+    return getattr(state, kind.among).get(place[name]) if kind.among else state
+
+
+def _scope(ledger: Ledger, action: Action, place: GuardedPlace) -> Scope | None:
+    """Return what an act would concern; None if something that the place names does not exist.
+
+    Until the path is whole, the place's other codes say where the rest will be chosen.
+    """
+    is_whole = all(map(place.get, action.parameters))
+    names = IN_SCOPE & {*action.parameters, *action.names} if is_whole else IN_SCOPE
+    named = {name: str(place[name]) for name in sorted(names) if place.get(name)}
+
+    def ask() -> Scope | None:
+        try:
+            return resolve(ledger, named, ledger.today())
+        except Unknown:
+            return None
+
+    return ledger.kept.answer({*REGISTERS, *named}, ("scope", ledger.today(), *named.items()), ask)
+
+
+def _has_right(ledger: Ledger, by: Actor, stead: str, on: date, scope: Scope) -> bool:
+    act = str(scope.act)
+    may = holders(scope, act)
+    own = ledger.kept.answer(REGISTERS, (by, on), lambda: Credentials.of(ledger, by, on))
+    if scope.unit is None and by.role is Role.MEMBER:  # a member will choose its own unit
+        scope = replace(scope, unit=by.body)
+    if (right := own.right(may, scope)) and (right.behalf or not stead):
+        return True
+    entered = entered_rights(TABLE[act], may) if stead and own.right((REGISTRY,), scope) else ()
+    # Its form proposes a day of the season, on which the body must have had the right.
+    return bool(entered and rights_of(ledger, entered, by.person, stead, scope.day(on), scope))
+
+
+def _is_for(ledger: Ledger, action: Action, place: GuardedPlace, body: str) -> bool:
+    """Tell whether the matter leaves an act to a body."""
+    offer = action.offer
+    if not (offer.done_by or offer.only_by) or not (matter := matter_at(ledger, action, place)):
+        return True
+    is_done = offer.done_by and body in offer.done_by(matter)
+    return not is_done and (offer.only_by and offer.only_by(matter)) in {None, body}
+
+
+def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterator[Scorecard]:
+    """Yield the unit's card, or those that the cluster handles."""
+    if scope.unit and "unit" in action.parameters:
+        stream = Scorecard.stream_id(season, scope.unit)
+        yield ledger.kept.answer({stream}, stream, lambda: ledger.states_of(Scorecard, [stream])[0])
+    elif scope.cluster:
+        read = ledger.reckoning()
+        members = cluster_result(read, season, scope.cluster).units
+        for unit in units_handled(ledger, scope, ledger.today()):
+            yield members[unit].card if unit in members else read.state(Scorecard, season, unit)

@@ -1,0 +1,56 @@
+"""The guard refuses an offer where role, membership or stage refuse the act."""
+
+from datetime import date
+
+from api.pages.offers import offers
+from ledger.acts.guard import allows
+from ledger.kernel.refusals import NotAllowed, WrongStage
+from tests.acts.conftest import ADMIN, CITY, DEPUTY, FIRST, HEAD, PAPER, STANDING, A, lines, member
+
+OF_CLUSTER = {"season": "2024", "cluster": "C1"}
+
+
+def test_a_unit_that_has_left_its_cluster_is_offered_no_disagreement(office):
+    place = {**OF_CLUSTER, "unit": A, "kind": "RANKING"}
+    askers = (member(A), place), (STANDING, place | {"on_behalf_of": A})
+    assert all(allows(office.stand.ledger, by, "dispute.raise", at) for by, at in askers)
+    office.put("cluster.leave", CITY, cluster="C1", unit=A, to_day="2024-11-30", document=PAPER)
+    office.refused(NotAllowed, "dispute.raise", member(A), code="YK", reason="sai", **place)
+    assert not any(allows(office.stand.ledger, by, "dispute.raise", at) for by, at in askers)
+
+
+def test_a_unit_without_a_cluster_is_offered_no_self_score(office):
+    office.put("unit.register", STANDING, code="MOI", name="Phường Mới", from_day=FIRST)
+    place = office.of("MOI")
+
+    def is_offered():
+        offered = offers(office.stand.ledger, "n-MOI", place)
+        return any("/scorecard.submit?" in offer.path for offer in offered)
+
+    office.put("role.grant", ADMIN, from_day=FIRST, **dict(member("MOI")))
+    office.refused(WrongStage, "scorecard.submit", member("MOI"), lines=lines(), **place)
+    assert not is_offered()
+    office.put("cluster.admit", CITY, cluster="C1", unit="MOI", from_day=FIRST, document=PAPER)
+    assert is_offered()
+
+
+def test_a_card_that_moved_with_its_unit_does_not_wait_in_the_old_cluster(office):
+    office.submitted(A)
+    assert allows(office.stand.ledger, HEAD, "cluster.open-reviews", OF_CLUSTER)
+    other = {"from_day": date(2024, 12, 1), "document": PAPER}
+    office.put("cluster.establish", CITY, code="C2", name="Hai", kind="CUM", council="HD", **other)
+    office.put("cluster.leave", CITY, cluster="C1", unit=A, to_day="2024-11-30", document=PAPER)
+    office.put("cluster.admit", CITY, cluster="C2", unit=A, **other)
+    office.refused(WrongStage, "cluster.open-reviews", HEAD, **OF_CLUSTER)
+    assert not allows(office.stand.ledger, HEAD, "cluster.open-reviews", OF_CLUSTER)
+
+
+def test_a_confirmation_is_offered_while_a_change_waits_for_it(office):
+    asked = office.stand.ledger, DEPUTY, "cluster.confirm-changes", OF_CLUSTER
+    office.reviewing(A)
+    assert not allows(*asked)
+    cut = {"criterion": "I.3", "points": "70", "seen": "75", "reason": "thiếu"}
+    office.put("scorecard.adjust", HEAD, documents=[PAPER], **cut, **office.of(A))
+    assert allows(*asked)
+    office.put("cluster.confirm-changes", DEPUTY, **OF_CLUSTER)
+    assert not allows(*asked)
