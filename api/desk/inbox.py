@@ -101,7 +101,7 @@ def _ruling(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
     place = {"season": file.place["season"], "dispute": dispute}
     if is_open(ledger, "dispute.decide", place):
         return hand_form(hat, "dispute.decide", place, file.glance.head, names_now(ledger), file.id)
-    return hat.form_of("dispute.escalate", **place)
+    return hat.offer(ledger, "dispute.escalate", **place) or _LIST
 
 
 @router.post("/inbox/{id}")

@@ -6,7 +6,7 @@ from urllib.parse import urlencode
 
 from api.pages.rendering import address
 from ledger.acts.act import ACTIONS
-from ledger.acts.guard import allows
+from ledger.acts.guard import allows, is_open
 from ledger.acts.offering import offer_of
 from ledger.acts.policy import TABLE
 from ledger.acts.rights import Right
@@ -158,7 +158,9 @@ class Hat(NamedTuple):
 
     def offer(self, ledger: Ledger, act: str, /, **given: object) -> str | None:
         """Return the address of an act's form; None if its guard would refuse this role now."""
-        return self.form_of(act, **given) if allows(ledger, self.actor, act, given) else None
+        will_name = "on_behalf_of" not in given and self.enters(act) and is_open(ledger, act, given)
+        is_allowed = will_name or allows(ledger, self.actor, act, given)
+        return self.form_of(act, **given) if is_allowed else None
 
     def form_of(self, act: str, **given: object) -> str:
         """Return the address of an act's form in this role, with what is known of it filled in."""

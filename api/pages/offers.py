@@ -5,6 +5,7 @@ that name an earlier event are offered on the page of such an event.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from operator import attrgetter
 from typing import NamedTuple
 from urllib.parse import urlencode
@@ -13,13 +14,11 @@ from api.pages.menu import READERS, desk
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.guard import REGISTERS, allows
 from ledger.acts.rights import STANDING_BODY
-from ledger.acts.scope import Scope, resolve, scope_of
-from ledger.acts.steps import stages_in
+from ledger.acts.scope import Scope, scope_of
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
-from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
@@ -31,43 +30,41 @@ THINGS = frozenset({"season", "cluster", "unit", "dispute", "meeting", "complain
 
 
 class Offer(NamedTuple):
-    """An act with the address of its form, where what the page shows is filled in.
-
-    `stages` are those of the unit's scorecard in which it can be submitted; empty for any.
-    """
+    """An act with the address of its form, where what the page shows is filled in."""
 
     says: str
     path: str
     role: str
     stages: frozenset[str] = frozenset()
     card: tuple[str, str] = ("", "")
-    """The season and unit of that scorecard."""
+    """Both are always empty; older programs read them."""
 
 
 def offers(
     ledger: Ledger, person: str, shown: Mapping[str, str], stage: str | None = None
 ) -> list[Offer]:
-    """Return the acts that a person may submit about what a page shows, role by role.
-
-    `stage` is that of the scorecard shown, where it is known.
-    """
+    """Return the acts that a person may submit about what a page shows, role by role."""
+    del stage  # older programs give it
     about = {name: str(code) for name, code in shown.items() if name in THINGS}
     key = ("offers", person, ledger.today(), *sorted(about.items()))
     card = Scorecard.stream_id(about.get("season"), about["unit"]) if "unit" in about else None
     kinds = {*REGISTERS, *THINGS, "award", "criteria", card or Scorecard.stream_kind}
-    found = ledger.kept.answer(kinds, key, lambda: _offers(ledger, person, about))
-    return [offer for offer in found if not (stage and offer.stages) or stage in offer.stages]
+    return ledger.kept.answer(kinds, key, lambda: _offers(ledger, person, about))
 
 
 def open_turns(ledger: Ledger, season: str, by: Actor, clerk: Actor | None = None) -> list[Turn]:
-    """Return what waits for a role, as far as it can do that now, or a clerk can enter it."""
-    place = {"season": season, "on_behalf_of": clerk and by.body}
-    return [
-        turn
-        for turn in turns(ledger, season, by)
-        if not turn.act
-        or allows(ledger, clerk or by, turn.act, {"cluster": turn.cluster, **place, **turn.asked})
-    ]
+    """Return what waits for a role, as far as it can do that now, or a clerk can enter it.
+
+    Until its season is closed, a debt stays all the same, and leads to its page.
+    """
+    waiting, who = [], {"season": season, "on_behalf_of": clerk and by.body}
+    for turn in turns(ledger, season, by):
+        place = {"cluster": turn.cluster, **who, **turn.asked}
+        if not turn.act or allows(ledger, clerk or by, turn.act, place):
+            waiting.append(turn)
+        elif turn.debt and not ledger.state(Season, season).closed:
+            waiting.append(replace(turn, act=None))
+    return waiting
 
 
 def debt_forms(
@@ -99,20 +96,14 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
     roles = [r for r in present if r.role not in READERS]
     if not about.keys() - {"season"} or not roles:
         return []
-    today = ledger.today()
     topic, as_head = "", False
     if "position" in about:
         recorded = ledger.journal.at(int(about["position"]))
-        scope, topic = scope_of(ledger, recorded, today), recorded.topic
+        scope, topic = scope_of(ledger, recorded, ledger.today()), recorded.topic
         named = {"season": scope.season, "cluster": scope.cluster, "unit": scope.unit}
         about |= {name: code for name, code in named.items() if code}
         about["criterion"] = getattr(recorded.facts, "criterion", None) or ""
         as_head = getattr(recorded.facts, "as_head", False)
-    else:
-        try:
-            scope = resolve(ledger, about, today)
-        except Unknown:  # it was declared an error
-            return []
     found, possible = [], [*_about(about, topic)]
     for role in roles:
         by = Actor(person=person, body=role.body, role=role.role)
@@ -123,7 +114,8 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
             if allows(ledger, by, action.name, about | query):
                 # A question to the head is answered as head, also after the term.
                 worn = _as_head(role, scope) if is_answer and as_head else role
-                found.append(_offer(worn, action, query, scope))
+                path = f"{desk(worn)}/acts/{action.name}?{urlencode(query)}"
+                found.append(Offer(action.says, path, worn.viet))
     return sorted(found, key=attrgetter("role"))
 
 
@@ -155,17 +147,3 @@ def _naming(action: Action, topic: str) -> str:
             if all(topics.begin) and topic.startswith(topics.begin):
                 return name
     return ""
-
-
-def _offer(role: PresentRole, action: Action, query: Mapping[str, str], scope: Scope) -> Offer:
-    path = f"{desk(role)}/acts/{action.name}?{urlencode(query)}"
-    if not {"season", "unit"} <= query.keys():
-        return Offer(action.says, path, role.viet)
-    card = query["season"], query["unit"]
-    return Offer(
-        action.says,
-        path,
-        role.viet,
-        frozenset(stages_in(scope.rules, action.name, action.stages)),
-        card,
-    )

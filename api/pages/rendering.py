@@ -208,9 +208,7 @@ def render(
     answer = given.get("answer")
     card = answer if isinstance(answer, Explanation) else None
     if not failed:
-        now = page.as_of is None and page.valid_on is None
-        stage = card.stage if card and now else None
-        menu, to_do = _for_reader(request, caller, stage) if caller else (None, [])
+        menu, to_do = _for_reader(request, caller) if caller else (None, [])
     cut = getattr(answer, "as_of", None)
     position = cut.position if isinstance(cut, CutView) else None
     proof = card.proof if card else None
@@ -327,20 +325,15 @@ def _with_season_named(page: Page, ledger: Ledger, season: str) -> Page:
     return page._replace(title=said(page.title), trail=trail)
 
 
-def _for_reader(
-    request: Request, caller: Caller, stage: str | None
-) -> tuple[Menu | None, list[Offer]]:
-    """Return the menu, and what the reader may do about what the page shows.
-
-    `stage` is that of the scorecard shown, where the page knows it.
-    """
+def _for_reader(request: Request, caller: Caller) -> tuple[Menu | None, list[Offer]]:
+    """Return the menu, and what the reader may do about what the page shows."""
     ledger: Ledger = request.app.state.ledger
     if request.method not in SAFE:  # something may have been recorded since the request came
         ledger.kept.look()
     menu = menu_of(request, at_work(ledger, caller.person, ledger.today()))
     if menu is None or not menu.desks or request.scope["path"].startswith("/desk/"):
         return menu, []
-    return menu, offers(ledger, caller.person, request.path_params, stage)
+    return menu, offers(ledger, caller.person, request.path_params)
 
 
 def address(path: str) -> str:

@@ -4,9 +4,10 @@ Links, lists of work and bulk acts ask here. Each answer comes from the code tha
 the policy, `Action.barred`, and the property of the aggregate that the decision asks.
 """
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterator, Mapping
 from dataclasses import replace
 from datetime import date
+from functools import partial
 from typing import Any, NamedTuple
 
 from ledger.acts.act import ACTIONS, Action
@@ -32,7 +33,9 @@ from ledger.projections.cluster_result import cluster_result
 from ledger.rulebook.regulation import Regulation
 
 GuardedPlace = Mapping[str, Any]
-"""Codes by the names in an act's path; what is missing or empty is still to be chosen."""
+"""Codes by the names in an act's path; what is missing or empty is still to be chosen.
+
+It may also have `on_behalf_of`, and the `units` that a bulk act is meant for."""
 
 
 class MatterKind(NamedTuple):
@@ -84,18 +87,21 @@ def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
     if action.parameters == ("cluster",) and (cluster := scope.cluster_state) and cluster.to_day:
         return not (cluster.to_day < ledger.today() or offer.ends_cluster)
     if scope.season and (scope.unit or scope.cluster):
-        return _cards_take(ledger, action, scope, scope.season)
+        return _cards_take(ledger, action, scope, scope.season, place.get("units") or ())
     return True
 
 
-def _cards_take(ledger: Ledger, action: Action, scope: Scope, season: str) -> bool:
+def _cards_take(
+    ledger: Ledger, action: Action, scope: Scope, season: str, units: Container[str]
+) -> bool:
     offer, cards = action.offer, _cards(ledger, action, scope, season)
     if offer.until_agreed:
         stages = {card.stage for card in cards}
         return not stages & LOCKED or bool(stages & {CardStage.EMPTY, CardStage.RETURNED, *TAKES})
     if not (action.stages or offer.stages or offer.cards):
         return True
-    if not any(card_takes(action.name, card, scope.rules) for card in cards):
+    named = (card for card in cards if not units or card.code(2) in units)
+    if not any(card_takes(action.name, card, scope.rules) for card in named):
         return False
     if offer.latest_criteria and scope.unit:  # first points need criteria, and so a cluster
         sets = ledger.states(CriteriaSet, season, scope.cluster).values() if scope.cluster else ()
@@ -150,7 +156,7 @@ def _scope(ledger: Ledger, action: Action, place: GuardedPlace) -> Scope | None:
 def _has_right(ledger: Ledger, by: Actor, stead: str, on: date, scope: Scope) -> bool:
     act = str(scope.act)
     may = holders(scope, act)
-    own = ledger.kept.answer(REGISTERS, (by, on), lambda: Credentials.of(ledger, by, on))
+    own = ledger.kept.answer(REGISTERS, ("holds", by, on), lambda: Credentials.of(ledger, by, on))
     if scope.unit is None and by.role is Role.MEMBER:  # a member will choose its own unit
         scope = replace(scope, unit=by.body)
     if (right := own.right(may, scope)) and (right.behalf or not stead):
@@ -173,7 +179,8 @@ def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterato
     """Yield the unit's card, or those that the cluster handles."""
     if scope.unit and "unit" in action.parameters:
         stream = Scorecard.stream_id(season, scope.unit)
-        yield ledger.kept.answer({stream}, stream, lambda: ledger.states_of(Scorecard, [stream])[0])
+        fold = partial(ledger.state, Scorecard, season, scope.unit)
+        yield ledger.kept.answer({stream}, ("folded", stream), fold)
     elif scope.cluster:
         read = ledger.reckoning()
         members = cluster_result(read, season, scope.cluster).units

@@ -77,6 +77,8 @@ class DisputeDraft(StateDraft[Dispute]):
             self.days[1:] = [None] * (len(_DAYS) - 1)
         if (index := _DAYS.get(type(recorded.facts))) is not None:
             self.days[index] = recorded.on
+        if not d.is_decided:
+            self.days[_DAYS[CouncilDecisionIssued] :] = None, None
         if isinstance(recorded.facts, DisagreementSentBack):
             self.days[_DAYS[DisagreementEscalated]] = None
         if isinstance(recorded.facts, DisagreementSettled):

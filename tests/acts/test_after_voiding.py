@@ -1,6 +1,14 @@
 """What falls with a void event, and what readers say once it is gone."""
 
-from tests.acts.conftest import CITY, FIRST, PAPER, STANDING
+from typing import get_args
+
+import pytest
+
+from ledger.acts.correcting.falling import Along
+from ledger.questions.disagreements.dispute_list import disputes
+from tests.acts.conftest import CITY, FIRST, HEAD_UNIT, PAPER, STANDING, A
+from tests.acts.typed_words import Typist
+from tests.season.laws import rows_of
 
 
 def void(office, receipt, along="ACT"):
@@ -8,11 +16,61 @@ def void(office, receipt, along="ACT"):
     return office.put("event.declare-error", STANDING, position=position, along=along, reason="sai")
 
 
-def test_a_step_between_two_mistaken_admissions_falls_with_neither(office):
+@pytest.mark.parametrize("is_restored", [False, True])
+def test_a_step_while_an_admission_was_void_does_not_fall_with_one(office, is_restored):
     office.put("unit.register", STANDING, code="MOI", name="Phường Mới", from_day=FIRST)
     admission = {"cluster": "C1", "unit": "MOI", "from_day": FIRST, "document": PAPER}
-    void(office, office.put("cluster.admit", CITY, **admission))
+    first = office.put("cluster.admit", CITY, **admission)
+    declaration = void(office, first)
     found = {"level": "CITY_FLAG", "standards": [{"standard": "Dẫn đầu", "met": True}]}
     office.put("award.find-standards", STANDING, document=PAPER, **found, **office.of("MOI"))
-    second = office.put("cluster.admit", CITY, **admission)
+    if is_restored:
+        void(office, declaration)
+    second = first if is_restored else office.put("cluster.admit", CITY, **admission)
     assert [r.facts.position for r in void(office, second).events] == [second.position]
+
+
+@pytest.mark.parametrize("step", ["escalate", "settle", "withdraw"])
+def test_a_step_after_a_void_reopening_leaves_no_decision(office, step):
+    put = Typist(office)
+    put("dispute.raise", kind="RANKING", unit=A)
+    put("dispute.escalate", document=PAPER)
+    put("dispute.decide", outcome="STANDS")
+    reopened = put("dispute.reopen")
+    put(f"dispute.{step}")
+    put("event.declare-error", STANDING, position=reopened)
+    [row], [fed] = (
+        disputes(ledger := office.stand.ledger, "2024").disputes,
+        rows_of(ledger, "disagreements"),
+    )
+    assert (row.decided_on, row.outcome, fed["decided_on"], fed["outcome"]) == (None,) * 4
+
+
+def test_a_notice_names_the_decision_that_set_points_on_a_void_self_score(office):
+    put = Typist(office)
+    office.agreed(A)
+    put("dispute.raise", kind="SCORE", unit=A, criterion="I.3", claimed="70")
+    put("dispute.escalate", document=PAPER)
+    cut = {"unit": A, "criterion": "I.3", "points": "70", "seen": "75"}
+    decided, sent = put("dispute.decide", effects=[cut]), office.card(A).past[0].position
+    receipt = office.put("event.declare-error", STANDING, position=sent, reason="sai")
+    assert f" {decided})" in receipt.notices[0]
+
+
+@pytest.mark.parametrize("along", get_args(Along))
+def test_in_each_mode_a_notice_names_the_award_that_went_by_a_void_rating(office, along):
+    office.verified(A)
+    office.rated(A)
+    rated = office.stand.journal.head()[0]
+    office.granted(A)
+    receipt = office.put("event.declare-error", STANDING, position=rated, along=along, reason="sai")
+    assert f"(sự kiện số {rated + 1})" in receipt.notices[0]
+
+
+def test_a_card_whose_self_score_is_void_holds_up_no_verification(office):
+    for unit in A, HEAD_UNIT:
+        office.agreed(unit)
+    Typist(office)("event.declare-error", STANDING, position=office.card(A).past[0].position)
+    receipt = office.put("cluster.verify-scores", STANDING, season="2024", cluster="C1")
+    assert [r.stream for r in receipt.events] == [f"scorecard/2024/{HEAD_UNIT}"]
+    assert "không còn điểm tự chấm" in receipt.notices[0]

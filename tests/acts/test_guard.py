@@ -3,9 +3,12 @@
 from datetime import date
 
 from api.pages.offers import offers
+from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows
 from ledger.kernel.refusals import NotAllowed, WrongStage
+from ledger.office.desk.choices import Choices
 from tests.acts.conftest import ADMIN, CITY, DEPUTY, FIRST, HEAD, PAPER, STANDING, A, lines, member
+from tests.regulations.ward import PROVINCE, under
 
 OF_CLUSTER = {"season": "2024", "cluster": "C1"}
 
@@ -54,3 +57,19 @@ def test_a_confirmation_is_offered_while_a_change_waits_for_it(office):
     assert allows(*asked)
     office.put("cluster.confirm-changes", DEPUTY, **OF_CLUSTER)
     assert not allows(*asked)
+
+
+def test_a_bulk_act_for_some_units_goes_by_their_cards(office):
+    office.reviewed(A)
+    asked = office.stand.ledger, HEAD, "cluster.notify-results"
+    assert allows(*asked, OF_CLUSTER | {"units": [A]})
+    assert not allows(*asked, OF_CLUSTER | {"units": [HEAD.body]})
+
+
+def test_a_form_lists_no_unit_that_left_before_its_season(office):
+    office.put("cluster.leave", CITY, cluster="C1", unit=A, to_day="2024-12-31", document=PAPER)
+    under(office.stand, PROVINCE, None)
+    for season, is_listed in ("2024", True), ("2026", False):
+        place = OF_CLUSTER | {"season": season}
+        choices = Choices(office.stand.ledger, STANDING, ACTIONS["cluster.notify-results"], place)
+        assert (A in choices.names("unit")) == is_listed

@@ -275,7 +275,7 @@ def under_own_rules(put):
     put.usual |= {"season": "2026", "to_day": "2026-12-31"}
     put("matter.open")
     put("matter.conclude")
-    put("conduct.confirm-conditions")
+    put("conduct.confirm-conditions", alike=[B])
     put("grade.decide", grade="TOT")
     put("grade.decide-all", lines=[{"unit": A, "grade": "XUAT-SAC", "reason": WORD}])
     put("criteria.clone", from_season="2026", from_group="CHUNG", group="RIENG", units=[G])

@@ -83,10 +83,18 @@ def one_by_one(put):
     votes = [{"unit": Z, "in_favour": 3}]
     heads("cluster.record-ballot", meeting="TK2", results=votes)
     heads("award.nominate", unit=Z, meeting="TK2")
+    came = [{"unit": unit, "came": ["SECTION"]} for unit in (X, Y)]
+    unvoted = {"unit": X, "level": "CITY_MERIT"}
+    voted = unvoted | {"unit": Y, "in_favour": 1, "against": 2, "nominated": False}
+    heads(
+        "cluster.hold-conference", meeting="TK3", chair=X, minutes=PAPER, items=["PLEDGE_SIGNED"],
+        attendance=[*came, {"unit": Z, "in_writing": True}], elected=[voted, unvoted],
+        introduced=[{"unit": X, "role": "DEPUTY"}], for_season="2025",
+    )  # fmt: skip
     days = {"first_day": TODAY, "last_day": "2024-12-31"}
     both = [{"unit": unit, "level": "CITY_MERIT"} for unit in (X, Y)]
     put("cluster.receive-files", lines=both)
-    put("cluster.find-standards", lines=both)
+    put("cluster.find-standards", lines=[both[0] | {"unmet": ["Có mô hình mới"]}, both[1]])
     put("cluster.publish-awards", lines=both, **days)
     put("award.find-standards", unit=Z)
     put("award.publish", unit=Z, **days)
@@ -96,11 +104,16 @@ def one_by_one(put):
     for step in "accept", "decide":
         put(f"complaint.{step}", known.CITY)
     put("complaint.send", known.CITY, addressees=[Z])
+
+
+def afterwards(put):
+    heads = partial(put, by=HEAD)
     put("dispute.raise", kind="RANKING", unit=Y)
     heads("dispute.escalate", document=PAPER)
     put(
         "dispute.decide",
         outcome="STANDS",
+        voters_from=[Y],
         ballot={"members": 5, "votes_for": 5, "votes_against": 0},
     )
     heads("dispute.notify", addressees=[Y])
@@ -147,7 +160,7 @@ def _beside_acts(stand):
 
 
 *_FIRST, _WORKING, _NEXT = typed_words.YEAR
-PARTS = (*_FIRST, founding, one_by_one, reshaping, _WORKING, _NEXT)
+PARTS = (*_FIRST, founding, one_by_one, afterwards, reshaping, _WORKING, _NEXT)
 
 
 def played(stand):

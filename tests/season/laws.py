@@ -263,8 +263,8 @@ def _present(value: Any) -> Any:
 def opens_as_it_was(mistake: Put, made: Sequence[AnyRecorded], walk: Any) -> None:
     """The form of an act that was taken back would record the same again, if nothing is changed."""
     ledger, by = walk.ledger, made[0].by
-    topic = made[0].topic.rpartition(".")[0]
-    if Excuse.NO_FORM.covers(topic not in ACTIONS[mistake.name].records or is_computed(made[0])):
+    topics = {r.topic.rpartition(".")[0] for r in made if not is_computed(r)}
+    if Excuse.NO_FORM.covers(topics.isdisjoint(ACTIONS[mistake.name].records)):
         return
     hat = Hat(by, scopes=(scope_of(ledger, made[0], made[0].on),))
     action = act_that_records(hat, made)

@@ -4,24 +4,27 @@ The cases come from the registries, so a new event or act fails until `every_act
 """
 
 from contextlib import closing, contextmanager
+from dataclasses import replace
 from functools import partial
 from typing import get_args
 
 import pytest
 
-from ledger.acts.act import ACTIONS
+from ledger.acts.act import ACTIONS, ENVELOPE
 from ledger.acts.correcting.errors import FINAL
 from ledger.acts.correcting.falling import Along
 from ledger.acts.guard import allows
 from ledger.acts.judging import rehearsing
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import TOPICS, EnteredInError
+from ledger.kernel.fields import example_of
 from tests import server
 from tests.acts.conftest import with_office
 from tests.opening import open_ledger
 from tests.season import laws
 from tests.season.conftest import Founded, copied, name_of
 from tests.season.every_act import FIRST_DAY, played
+from tests.season.excuses import FIRED, Excuse
 from tests.season.playing import told
 from tests.season.starts import Start
 from tests.season.walking import Walk
@@ -119,6 +122,20 @@ def declared(walk, position, along):
     return events
 
 
+def filled_up(ledger, act):
+    """Return an act with each empty field that takes its example; each paper is another one."""
+    for n, (name, field) in enumerate(ACTIONS[act.name].body.model_fields.items()):
+        paper = {"printed": f"Văn bản số {900 + n}/VB"}
+        for value in (
+            () if name in {*act.body, *ENVELOPE} else (paper, [paper], example_of(field), True)
+        ):
+            fuller = replace(act, body=act.body | {name: value})
+            if value and told(rehearsing(ledger), fuller)[0]:
+                act = fuller
+                break
+    return act
+
+
 def test_the_year_has_every_event_and_act(year):
     assert NEVER_VOID.keys() <= TOPICS.keys()
     assert {*VOIDABLE} - {r.topic for r in year.events} == set()
@@ -172,9 +189,11 @@ def test_a_form_reopens_with_what_was_sent(year, act):
     *_, at = (n for n, step in enumerate(year.steps) if step.act and step.act.name == act)
     with year.walk(at, at) as walk:
         step = year.steps[at]
-        walk.twin.ledger.today = lambda: step.today
-        year.go_on(walk.stand, [step])
-        made = walk.ledger.journal.chosen([r.position for r in step.events])
+        walk.ledger.today = walk.twin.ledger.today = lambda: step.today
+        sent = filled_up(walk.ledger, step.act)
+        made = told(walk.ledger, sent)[0]
         declared(walk, made[0].position, "ACT")
-        walk.probe(partial(laws.opens_as_it_was, step.act, made))
+        FIRED.clear()
+        walk.probe(partial(laws.opens_as_it_was, sent, made))
+        assert FIRED[Excuse.NO_FORM.value] == (act == "award.flag-review")  # a flag is only voided
         check(walk, made, is_mended=True)

@@ -2,6 +2,7 @@
 
 from functools import cache
 
+from ledger.acts.guard import is_open
 from ledger.acts.steps import rights_among, scopes_of
 from ledger.aggregates.award import Award, AwardCancelled, AwardDecided, AwardReviewClosed
 from ledger.aggregates.complaint import Complaint, ComplaintDecided, ComplaintStage
@@ -51,6 +52,9 @@ def somebody_has_the_turn(season, walk):
             for body, role in desks
             for turn in listed(body, role)
         ), f"nobody who may do it has on a list: {debt}"
+        place = {"season": season, "cluster": debt.cluster}
+        has_way = any(is_open(ledger, way.act, place | way.asked) for way in debt.ways)
+        assert has_way or ledger.state(Season, season).closed, f"no stage allows paying {debt}"
     for code, state in ledger.states(Complaint, season).items():
         is_owed = any(debt.complaint == code for debt in unpaid)
         assert is_owed or _has_taken_effect(ledger, state), f"the complaint {code} changed nothing"

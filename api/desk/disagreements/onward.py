@@ -46,8 +46,8 @@ def after_act(
         if not ballot.ballot.carried:
             steps.append(("Biểu quyết phương án khác", _sheet(season, heard, meeting)))
         elif ballot.sends_back:
-            form = hat.form_of(SEND_BACK, season=season, dispute=heard, meeting=meeting)
-            steps.append(("Ghi điều cần làm rõ và hạn", form))
+            form = hat.offer(ledger, SEND_BACK, season=season, dispute=heard, meeting=meeting)
+            steps += [("Ghi điều cần làm rõ và hạn", form)] if form else []
         elif hat.may(DECISION) or hat.enters(DECISION):
             steps.append(("Ghi quyết định về ý kiến này", f"{_sheet(season, heard)}#decide"))
     if act == DECISION and not ballot and hat.enters(DECISION):  # typed from the minutes
@@ -63,13 +63,14 @@ def before_decision(ledger: Ledger, hat: Hat, place: Mapping[str, str]) -> list[
     """Return the role's way to the agreement without which the council sets no disputed points."""
     season, act = place["season"], "cluster.agree-scores"
     matter = ledger.state(Dispute, season, place["dispute"]).matter
-    if not (matter and matter.unit and matter.criterion and (hat.may(act) or hat.enters(act))):
+    if not (matter and matter.unit and matter.criterion):
         return []
     card, rules = ledger.state(Scorecard, season, matter.unit), rules_at_hand(ledger, season)
     if card.stage is not CardStage.REVIEWED or card.is_determinable(rules):
         return []
     cluster = scope_of(ledger, card.past[-1], card.past[-1].on).cluster
-    return [("Ghi việc thống nhất điểm trước", hat.form_of(act, season=season, cluster=cluster))]
+    form = hat.offer(ledger, act, season=season, cluster=cluster)
+    return [("Ghi việc thống nhất điểm trước", form)] if form else []
 
 
 def next_matter(

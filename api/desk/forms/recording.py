@@ -524,8 +524,8 @@ def _next_steps(ledger: Ledger, hat: Hat, form: Form, listed: Sequence[str]) -> 
     kind = Choices(ledger, hat.actor, action_of(form.act), form.place).cluster_kind
     for name in dict.fromkeys(acts_after(form.act, hat.scopes)):
         action = action_of(name)
-        mine = hat.may(name) or hat.enters(name)
-        if mine and not is_open(ledger, name, form.place):
+        mine = hat.offer(ledger, name, **form.place)
+        if not mine and not is_open(ledger, name, form.place):
             continue
         if mine and name == _APPLY and not _can_be_applied(ledger, hat, form):
             continue

@@ -6,7 +6,7 @@ from typing import NamedTuple
 from api.desk.forms.places import lacking
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS, Action
-from ledger.acts.guard import is_open
+from ledger.acts.guard import allows, is_open
 from ledger.acts.scope import Scope
 from ledger.acts.steps import is_asked, rights_among
 from ledger.kernel.actors import Role
@@ -155,6 +155,15 @@ def _hindered(
             yield act.name, "Quy định không yêu cầu"
         elif season and not _is_in_turn(ledger, act, season, [*clusters]):
             yield act.name, "Chưa đến hoặc đã qua bước này"
+        elif (
+            hat.actor.role is Role.DEPUTY
+            and hat.may(act.name)
+            and not any(
+                allows(ledger, hat.actor, act.name, {"season": season, "cluster": c})
+                for c in clusters
+            )
+        ):
+            yield act.name, "Chưa được ủy quyền"
         elif act.name not in _USUAL and hat.enters(act.name) and not hat.may(act.name):
             yield act.name, "Ghi thay, theo văn bản"
 

@@ -36,4 +36,5 @@ def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
         hat=hat,
         names=names_in_season(ledger, season, None, None),
         answer=card,
+        form=hat.offer(ledger, "scorecard.submit", season=season, unit=card.unit),
     )

@@ -6,6 +6,7 @@ A clerk who enters their paper gets the page of `typed_minutes` instead.
 
 from collections.abc import Iterator
 from decimal import Decimal, InvalidOperation
+from functools import partial
 from secrets import token_hex
 from typing import NamedTuple
 
@@ -19,7 +20,6 @@ from api.desk.hats import Hat, Worn
 from api.desk.scoring.typed_minutes import PATH, typing_page
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
-from ledger.acts.guard import is_open
 from ledger.aggregates.scorecard import CardStage
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
@@ -112,6 +112,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         fields=list(fields.values()),
         parts=" ".join([*rows, *_WHOLE, reissues.REMARK]),
         address_of=lambda awaited: _address(ledger, hat, form, awaited),
+        offer=partial(hat.offer, ledger, season=form.place["season"]),
         at_once=_AT_ONCE.get(hat.actor.role, frozenset()) if hat.may(ACT) else (),
         twice=shared.typed_twice(ledger, form) if form.id else [],
         page_id=token_hex(8),
@@ -191,10 +192,8 @@ PAGES.update(dict.fromkeys(_AT_ONCE[Role.DEPUTY], f"{PATH.removeprefix('/')}#tod
 
 def _address(ledger: Ledger, hat: Hat, form: Form, awaited: Awaited) -> str | None:
     """Return the form that settles what has to be looked at; None if this role has none."""
-    if awaited.act is None or not (hat.may(awaited.act) or hat.enters(awaited.act)):
-        return None
     given = {**form.place, "unit": awaited.unit, "criterion": awaited.criterion, **awaited.asked}
-    return hat.form_of(awaited.act, **given) if is_open(ledger, awaited.act, given) else None
+    return awaited.act and hat.offer(ledger, awaited.act, **given)
 
 
 SHEETS[ACT] = ActSheet(PATH, draw, cleaned)

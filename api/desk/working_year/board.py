@@ -94,8 +94,12 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
             for cluster in _with_late_units(answer)
             if hat.actor.role is Role.STANDING_BODY
         ],
-        naming_of=lambda one: hat.form_of(
-            "meeting.propose", season=season, cluster=one.cluster, kind=MeetingKind.YEAREND.value
+        naming_of=lambda one: hat.offer(
+            ledger,
+            "meeting.propose",
+            season=season,
+            cluster=one.cluster,
+            kind=MeetingKind.YEAREND.value,
         ),
         reminder_of=lambda work: _reminder(ledger, hat, season, work, answer.on),
     )

@@ -106,11 +106,12 @@ def _occasional(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     names, rules, others = names_now(ledger), rules_at_hand(ledger, season), {}
     for cluster in clusters_of(ledger, season):
         stages = stages_in(ledger.reckoning(), season, cluster)
-        form = partial(hat.form_of, "dispute.raise", season=season, cluster=cluster, kind="SCORE")
+        form = partial(hat.offer, ledger, "dispute.raise", season=season, cluster=cluster)
         units = (
             u for u, stage in stages.items() if stage in {CardStage.REVIEWED, CardStage.AGREED}
         )
-        if ways := tuple((names.get(u, u), form(unit=u, on_behalf_of=u)) for u in units):
+        forms = ((names.get(u, u), form(kind="SCORE", unit=u, on_behalf_of=u)) for u in units)
+        if ways := tuple((name, path) for name, path in forms if path):
             yield Awaiting("", "Nếu đơn vị không đồng ý với điểm", "", cluster, ways=ways)
         if {*stages.values()} & {*_UNSENT, CardStage.SUBMITTED, CardStage.REVIEW}:
             others["văn bản phê bình, nhắc nhở"] = hat.form_of("reprimand.forward", season=season)
@@ -196,7 +197,8 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
         for work in owed.own if by.role is not Role.DEPUTY else ():
             asked = {"cluster": work.cluster, "batch": work.batch}
             form = _form(ledger, hat, by, season, work.act, asked)
-            if form and work.act and is_open(ledger, work.act, {"season": season, **asked}):
+            place = {"season": season, "units": work.units, **asked}
+            if form and work.act and is_open(ledger, work.act, place):
                 yield Awaiting(who, work.name, form, work.cluster, work.units, work.due, work.days)
 
 

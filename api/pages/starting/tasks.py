@@ -185,7 +185,7 @@ def of_duties(ledger: Ledger, hat: Hat, season: str, own: Iterable[WorkView]) ->
 def _form(ledger: Ledger, hat: Hat, season: str, work: WorkView) -> str | None:
     """Return the address of the form that meets a duty; None if the role cannot do that now."""
     given = {"season": season, "cluster": work.cluster, "batch": work.batch}
-    if work.act is None or not allows(ledger, hat.actor, work.act, given):
+    if work.act is None or not allows(ledger, hat.actor, work.act, {"units": work.units, **given}):
         return None
     action = ACTIONS[work.act]
     asked = {*action.parameters, *action.body.model_fields}

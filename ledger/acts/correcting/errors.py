@@ -84,8 +84,8 @@ def declare_error(
     """Declare an event entered in error; it may itself be such a declaration.
 
     With `along`, all that rests on the event, or on its whole act, is declared an error too, or
-    nothing is: the author must be allowed each, and no decision falls with something else. Without
-    it, what still depends on the event is listed in the result.
+    nothing is: the author must be allowed each, and no decision falls with something else.
+    What stays and still depends on the event is listed in the result.
 
     After the cluster has locked a card, only the council and its standing body may do so. A case on
     the records of several units becomes void on all of them; if it becomes valid on a record again,
@@ -101,15 +101,15 @@ def declare_error(
     if along == "NOTHING" and not (is_recorder or by.role in {*ABOVE_THE_LOCK, Role.ADMIN}):
         raise NotAllowed("muốn khôi phục việc bị nơi khác bỏ, hãy chọn phạm vi cả lần ghi")
     of = falling(desk.ledger, position, along)
-    rests = depending(desk, of.meant[0]) if along == "NOTHING" else ()
+    rests = depending(desk, named, None if along == "NOTHING" else of)
     receipt = _declare(desk, of, reason, alone=along == "NOTHING")
     if not rests:
         return receipt
     back = receipt.events[0].position
-    says = (
-        f"còn dựa vào sự kiện số {position}: {'; '.join(rests)}. Phải ghi lại việc đúng ngay; nếu "
-        f"sự kiện đó không nhầm thì tuyên bố sự kiện số {back} ghi nhầm để lấy lại"
-    )
+    says = f"còn dựa vào sự kiện số {position}: {'; '.join(rests)}"
+    if along == "NOTHING":
+        says += ". Phải ghi lại việc đúng ngay; nếu sự kiện đó không nhầm thì tuyên bố "
+        says += f"sự kiện số {back} ghi nhầm để lấy lại"
     return receipt._replace(notices=(says,))
 
 

@@ -6,7 +6,7 @@ one that names a mistaken unit among others. So does what somebody did in a role
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from datetime import date
 from functools import cache
 from operator import attrgetter
@@ -16,7 +16,7 @@ from pydantic import BaseModel
 
 from ledger.acts.lookups import CODED
 from ledger.acts.scope import named_by_stream
-from ledger.aggregates.cluster import MemberAdmitted, MemberLeft
+from ledger.aggregates.cluster import Cluster, MemberAdmitted, MemberLeft
 from ledger.aggregates.overruling import Overrulings, ReadingOverruled
 from ledger.aggregates.season import SeasonOpened
 from ledger.kernel.code_names import name_codes
@@ -30,7 +30,6 @@ from ledger.kernel.events import (
     voided,
 )
 from ledger.kernel.fields import names_something, values_in
-from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.inspecting.entry import positions_named
@@ -38,6 +37,7 @@ from ledger.questions.supposing.causes import Key, Need, gives, leanings, needs,
 from ledger.questions.supposing.consequences import ExclusionCause
 from ledger.questions.supposing.resting import resting
 
+_Joined = Callable[[Key, int], bool]
 Along = Literal["NOTHING", "DEPENDENT", "ACT"]
 name_codes(
     Along,
@@ -142,11 +142,10 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
     later = (r for r in counted if r.position > max(restored) and r.position in void)
     undone = {r.position for r in later if r.corrects and {*r.corrects.replaced} - void}
     counted = [r for r in counted if r.position not in replaced and r.position not in undone]
+    fallen, _ = _fallen(counted, void, _joined([*of.events.values()], void))
     blocked = {
         position: cause._replace(why=f"{cause.why}, mà sự kiện đó đang là ghi nhầm")
-        for position, cause in _fallen(counted, void, _joined([*of.events.values()], void))[
-            0
-        ].items()
+        for position, cause in fallen.items()
         if position in restored
     }
     valid = [r for r in events if r.position not in void]
@@ -177,10 +176,7 @@ def _prefixes(meant: Sequence[AnyRecorded]) -> list[str]:
 
 
 def _fallen(
-    events: Sequence[AnyRecorded],
-    gone: Collection[int],
-    joined: Mapping[Key, Sequence[range]],
-    since: int = 0,
+    events: Sequence[AnyRecorded], gone: Collection[int], joined: _Joined, since: int = 0
 ) -> tuple[dict[int, ExclusionCause], dict[int, ExclusionCause]]:
     """Return the events after `since` that fall with some that are gone, and those naming one.
 
@@ -195,11 +191,7 @@ def _fallen(
         givers, leaning, known = dict(lost), dict[int, ExclusionCause](), len(fallen)
         for recorded in events:
             if (position := recorded.position) not in out and position > since:
-                needed = (
-                    n
-                    for n in _needs(recorded, givers)
-                    if n[0] not in joined or any(position in span for span in joined[n[0]])
-                )
+                needed = (n for n in _needs(recorded, givers) if joined(n[0], position))
                 if cause := _first_out(needed, givers, out):
                     fallen[position] = cause
                     out.add(position)
@@ -248,15 +240,18 @@ def _entries(events: Sequence[AnyRecorded], void: Collection[int]) -> dict[Key, 
     return entries
 
 
-def _joined(events: Sequence[AnyRecorded], void: Collection[int]) -> dict[Key, list[range]]:
-    """Return the positions at which each unit was a member in each season, by mistake or not."""
-    declared = (r for r in events if isinstance(r.facts, EnteredInError))
-    until = {r.facts.position: r.position for r in declared if r.facts.position in void}
-    return {
-        key: [range(at + 1, until.get(at, LAST_POSITION)) for at in admissions]
-        for key, admissions in _entries(events, void).items()
-        if key[0] == "member"
-    }
+def _joined(events: Sequence[AnyRecorded], void: Collection[int]) -> _Joined:
+    """Return whether an admission counted at a position, by mistake or not; true of other keys."""
+    admissions = {key: at for key, at in _entries(events, void).items() if key[0] == "member"}
+    declared = [r for r in events if type(r.facts) is EnteredInError and Cluster.owns(r.stream)]
+
+    def counted(key: Key, position: int) -> bool:
+        if key not in admissions:
+            return True
+        void_then = voided([r for r in declared if r.position < position])
+        return any(at < position and at not in void_then for at in admissions[key])
+
+    return counted
 
 
 def _needs(recorded: AnyRecorded, givers: Mapping[Key, int]) -> Iterator[Need]:

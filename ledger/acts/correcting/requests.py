@@ -13,6 +13,7 @@ from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.scope import named_by_stream, scope_of
+from ledger.aggregates.award import AwardBallotRecorded, AwardNominated, StandardsFound
 from ledger.aggregates.cluster import MemberLeft
 from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled, Dispute
 from ledger.aggregates.guidance import QuotaTieDecided
@@ -114,7 +115,10 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
                 {other: row[own] for own, other in first.facts.asked_as if own in row} | row
                 for row in (listed if has_list else _rows(item, known))
             ]
-    if action.name == _VERIFICATION:
+    whole["alike"] = tuple(one["unit"] for one in known[1:] if "applies" in one)
+    whole |= _of_meeting(events, whole) if "attendance" in fields else {}
+    whole |= _of_standards(events) if action.name == "cluster.find-standards" else {}
+    if "all_clusters" in fields:
         clusters = {scope_of(ledger, r, r.on).cluster for r in events}
         whole["all_clusters"] = len(clusters) > 1 or None
     if action.name == _TABLE:
@@ -223,6 +227,32 @@ def _of_table(events: Sequence[AnyRecorded]) -> Known:
         "documents": () if documents == (lead.source,) else documents,
         "meeting": lines[0]["meeting"] if lines else None,
     }
+
+
+def _of_meeting(events: Sequence[AnyRecorded], whole: Known) -> Known:
+    """Return who wrote to a meeting, what it did for each unit's award, and the ballots' paper."""
+    elected, paper, writing = dict[str, Known](), None, whole.get("absent_in_writing", ())
+    for recorded in events:
+        if isinstance(e := recorded.facts, AwardBallotRecorded | AwardNominated):
+            said = _known(recorded)
+            row = elected.setdefault(said["unit"], said | {"nominated": False, "titles": ()})
+            if isinstance(e, AwardBallotRecorded):
+                paper = None if e.document == whole.get("minutes") else e.document
+            elif e.level == row["level"]:
+                row["nominated"] = True
+            else:
+                row["titles"] += (e.level,)
+    attendance = [row | {"in_writing": row["unit"] in writing} for row in whole["attendance"]]
+    return {"attendance": attendance, "elected": [*elected.values()], "document": paper}
+
+
+def _of_standards(events: Sequence[AnyRecorded]) -> Known:
+    """Return the standards that were checked for all units, and those that each did not meet."""
+    lines = [_known(r) for r in events if isinstance(r.facts, StandardsFound)]
+    first, *others = ([one.standard for one in line["standards"]] for line in lines)
+    for line in lines:
+        line["unmet"] = tuple(one.standard for one in line["standards"] if not one.met)
+    return {"standards": tuple(s for s in first if all(s in own for own in others)), "lines": lines}
 
 
 def _of_papers(events: Sequence[AnyRecorded]) -> Known:

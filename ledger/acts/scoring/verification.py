@@ -10,7 +10,6 @@ from pydantic import Field
 from ledger.acts.act import Desk, act
 from ledger.acts.combined import Combined
 from ledger.acts.faults import at_places, of_part
-from ledger.acts.guard import card_takes
 from ledger.acts.lookups import cards_here, with_cards_here
 from ledger.acts.needed import NeededWhen, Reason, Seen
 from ledger.acts.offering import Offering
@@ -65,7 +64,7 @@ class VerifiedLine(Value):
     about="score.council",
     may=(COUNCIL, STANDING_BODY),
     stages={CardStage.AGREED},
-    offer=Offering(stages=before_council, cards=Scorecard.waits_for_council, outsiders=True),
+    offer=Offering(stages=before_council, cards=lambda card, _: card.leaves, outsiders=True),
 )
 def verify_scores(
     desk: Desk,
@@ -111,7 +110,7 @@ def verify_scores(
         faults.refuse()
 
     cards = desk.states(Scorecard, [Scorecard.stream_id(season, unit) for unit in within])
-    waiting = [card.code(2) for card in cards if card_takes(VERIFY, card, rules)]
+    waiting = [card.code(2) for card in cards if card.waits_for_council(rules)]
     changed = [line.unit for line in lines]
     named = dict.fromkeys((*(units or waiting), *changed))
     if not named:

@@ -5,7 +5,7 @@ has a code, unique in its stream; later events about the fact name that code and
 about.
 """
 
-from typing import Annotated
+from typing import Annotated, Any
 
 from ledger.aggregates.conduct.terms import (
     INSPECTIONS,
@@ -582,6 +582,10 @@ class ConditionsConfirmed(
     answers: Annotated[tuple[ConditionAnswer, ...], Called("Các trường hợp")]
     document: Document | None = None
     reason: StatedText = None
+
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given: the conditions that apply."""
+        return super().asked() | {"applies": tuple(a.condition for a in self.answers if a.applies)}
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""

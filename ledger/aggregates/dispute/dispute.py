@@ -490,6 +490,8 @@ class Dispute(
         if self.matter is None and not isinstance(facts, DisagreementRaised):
             return self
         state = self._moved(recorded)
+        if state.decision and not state.is_decided:  # also by a step whose reopening is void
+            state = replace(state, decision=None, notified=())
         # A sealed file keeps the matter as it was typed, also after a correction.
         is_stated = isinstance(facts, DisputeEvent) and facts.nature != "DERIVED"
         matter = facts.matter if is_stated else self.matter
@@ -536,8 +538,6 @@ class Dispute(
                     reserved=(),
                     escalated_by_role=None,
                     ballot=None,
-                    decision=None,
-                    notified=(),
                 )
             case _:
                 return self

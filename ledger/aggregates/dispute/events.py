@@ -368,7 +368,7 @@ class CouncilDecisionIssued(
         *steps(*follows),
     )
     nature = "DECISION"
-    asked_as = (("after", "points"),)
+    asked_as = (("after", "points"), ("interested", "voters_from"))
 
     outcome: CouncilOutcome
     effects: Annotated[tuple[Effect, ...], Called("Điểm sau quyết định")] = ()

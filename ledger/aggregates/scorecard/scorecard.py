@@ -108,11 +108,14 @@ class Scorecard(
     def waits_for_council(self, rules: Regulation) -> bool:
         """Tell whether the council is next; an unfinished review must have all its points."""
         is_over = self.stage in {CardStage.REVIEWED, CardStage.AGREED}
-        return self.stage in before_council(rules) and (is_over or not self.sum(Layer.REVIEW)[1])
+        is_next = bool(self.leaves) and self.stage in before_council(rules)
+        return is_next and (is_over or not self.sum(Layer.REVIEW)[1])
 
     @property
     def why_not_waiting(self) -> str:
         """Return in Vietnamese why a card that does not wait for a verification does not."""
+        if self.stage is CardStage.AGREED:
+            return "không còn điểm tự chấm"
         if self.stage is CardStage.VERIFIED and self.decided_by_council(self.leaves):
             return "Hội đồng đã quyết định điểm"
         return f"{self.stage.viet}{', chưa đến bước thẩm định' if self.stage in TAKES else ''}"

@@ -473,6 +473,10 @@ class Choices(KnownPlace):
         )
         if here and here in allowed and self._is_on_members:
             members = {u: one.name for u, one in units.items() if here in one.clusters}
+            if "season" in self._action.parameters and self.season:
+                place = {"season": self.season, "cluster": here}
+                roster = resolve(self._ledger, place, self.today, strict=False).roster
+                members = {unit: name for unit, name in members.items() if unit in roster}
             return [ChoiceGroup(clusters[here][0], members)]
         order = sorted(allowed, key=lambda c: c != here)
         groups = [

@@ -38,7 +38,7 @@ def setting(
     """Return who can set a line now, and how; None if the card is unsent, or closed unfinished."""
     unit = {"unit": card.code(2)}
     asked: dict[str, str | int] = {**unit, "criterion": criterion, "points": viet_whole(points)}
-    if card.stage is CardStage.SUBMITTED and leaders.has_heads:
+    if card.stage is CardStage.SUBMITTED:
         return leaders.reviewer(cluster), OwedAct("scorecard.open-review", unit)
     if card.stage in TAKES:
         act = "scorecard.reverse-reprimand" if withdrawal else "scorecard.adjust"

@@ -430,8 +430,8 @@ def _open_cards(
     rules, stages = read.regulations.by_id(regulation), stages_in(read, season, cluster)
     members = cluster_result(read, season, cluster).units
     cards = {unit: members[unit].card for unit in stages if stages[unit] in TAKES}
-    ready = {unit for unit, card in cards.items() if card.waits_for_council(rules)}
-    agreed = tuple(u for u, stage in stages.items() if u in ready or stage is CardStage.AGREED)
+    ahead = (unit for unit in stages if unit in cards or stages[unit] is CardStage.AGREED)
+    agreed = tuple(unit for unit in ahead if members[unit].card.waits_for_council(rules))
     scorers = {leaf.scored_by for card in cards.values() for leaf in card.leaves.values()}
     return agreed, [*cards.values()], scorers
 
