@@ -4,7 +4,7 @@ Links, lists of work and bulk acts ask here. Each answer comes from the code tha
 the policy, `Action.barred`, and the property of the aggregate that the decision asks.
 """
 
-from collections.abc import Callable, Container, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from datetime import date
 from functools import partial
@@ -92,7 +92,7 @@ def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
 
 
 def _cards_take(
-    ledger: Ledger, action: Action, scope: Scope, season: str, units: Container[str]
+    ledger: Ledger, action: Action, scope: Scope, season: str, units: Collection[str]
 ) -> bool:
     offer, cards = action.offer, _cards(ledger, action, scope, season)
     if offer.until_agreed:

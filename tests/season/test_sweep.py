@@ -186,14 +186,18 @@ def test_an_event_is_voided_and_restored(year, topic):
 @pytest.mark.rotates(only_pinned=True)
 @pytest.mark.parametrize("act", CORRECTABLE)
 def test_a_form_reopens_with_what_was_sent(year, act):
-    *_, at = (n for n, step in enumerate(year.steps) if step.act and step.act.name == act)
-    with year.walk(at, at) as walk:
-        step = year.steps[at]
-        walk.ledger.today = walk.twin.ledger.today = lambda: step.today
-        sent = filled_up(walk.ledger, step.act)
-        made = told(walk.ledger, sent)[0]
-        declared(walk, made[0].position, "ACT")
-        FIRED.clear()
-        walk.probe(partial(laws.opens_as_it_was, sent, made))
-        assert FIRED[Excuse.NO_FORM.value] == (act == "award.flag-review")  # a flag is only voided
-        check(walk, made, is_mended=True)
+    """Of the steps that fill in the same fields, the last is taken."""
+    own = (
+        (n, step.act.body) for n, step in enumerate(year.steps) if step.act and step.act.name == act
+    )
+    for at in {frozenset(body): n for n, body in own if "corrects" not in body}.values():
+        with year.walk(at, at) as walk:
+            step = year.steps[at]
+            walk.ledger.today = walk.twin.ledger.today = lambda step=step: step.today
+            sent = filled_up(walk.ledger, step.act)
+            made = told(walk.ledger, sent)[0]
+            declared(walk, made[0].position, "ACT")
+            FIRED.clear()
+            walk.probe(partial(laws.opens_as_it_was, sent, made))
+            assert FIRED[Excuse.NO_FORM.value] == (act == "award.flag-review")  # it has no form
+            check(walk, made, is_mended=True)

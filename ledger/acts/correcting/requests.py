@@ -29,6 +29,7 @@ from ledger.questions.organising.directory import directory
 
 Known = dict[str, Any]
 _TABLE, _VERIFICATION, _ENTRY = "cluster.adjust", "cluster.verify-scores", "scorecard.enter"
+_SHEETS = {"PREPARATORY": "cluster.hold-preparatory", "YEAREND": "cluster.hold-conference"}
 _IN_TABLE = {
     "scorecard.self-score-submitted": "first",
     "scorecard.self-score-missing": "missing",
@@ -50,20 +51,13 @@ _REPEATED = frozenset({"missing", "reprimands", "dissents", "nominated", "presen
 def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
     """Return the acts that record the first of some events, the one that fits all best first."""
     topics = [r.topic.rpartition(".")[0] for r in events]
-    at_conference = any(getattr(r.facts, "at_conference", None) for r in events)
+    is_sheet = topics[:2] == ["meeting.held", "meeting.attendance-detailed"]
+    sheet = _SHEETS.get(events[0].facts.kind) if is_sheet else None
 
     def fit(act: Action) -> tuple[int, ...]:
         is_on_many = not {"unit", "organisation"} & {*act.parameters}
-        is_its_kind = act.name.endswith(str(getattr(events[0].facts, "kind", "?")).lower())
-        is_its_meeting = at_conference and act.name == "cluster.hold-conference"
         shared = len({*act.records} & {*topics})
-        return (
-            is_its_meeting,
-            shared,
-            -len(act.records),
-            is_its_kind,
-            is_on_many == bool(events[1:]),
-        )
+        return act.name == sheet, shared, -len(act.records), is_on_many == bool(events[1:])
 
     acts = sorted((a for a in ACTIONS.values() if topics[0] in a.records), key=fit, reverse=True)
     if not getattr(events[0].facts, "entered_by", None):  # a unit's own points
