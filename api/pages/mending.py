@@ -49,7 +49,10 @@ def origin_of(ledger: Ledger, position: int) -> tuple[str, str, Author]:
 
 def entry_of(ledger: Ledger, stream: str, **facts: object) -> int | None:
     """Return the position of the first valid event of a stream that has these facts, if any."""
-    for recorded in standing(ledger.journal.history(stream)):
+    events = ledger.kept.answer(
+        {stream}, ("events", stream), lambda: ledger.journal.history(stream)
+    )
+    for recorded in standing(events):
         if all(getattr(recorded.facts, name, None) == one for name, one in facts.items()):
             return recorded.position
     return None
