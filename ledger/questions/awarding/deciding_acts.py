@@ -12,10 +12,16 @@ from itertools import chain, combinations, islice
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, CriterionScored
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    CriterionScored,
+    ScoresAgreed,
+    ScoreVerified,
+)
+from ledger.aggregates.scorecard.movements import SETTING_TOPICS, lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.projections.versions import carried_from
 from ledger.questions.awarding.outcomes import (
     ActEvents,
@@ -124,7 +130,8 @@ def _causes(
     )
     # An act that changed no figure can uphold one without the first: the same points set again, a
     # voiding of replaced points, a verification after an agreement.
-    idle = [at for at in acts if at in year.idle]
+    upholding = {*SETTING_TOPICS, EnteredInError.topic, ScoresAgreed.topic, ScoreVerified.topic}
+    idle = [at for at in acts if at in year.idle and acts[at][0].topic in upholding]
     fewest = fewest_that(undo, likely) or fewest_that(undo, likely + idle)
 
     gone = {at: [r.position for r in acts[at]] for at in fewest}
