@@ -5,8 +5,9 @@ from typing import get_args
 import pytest
 
 from ledger.acts.correcting.falling import Along
+from ledger.aggregates.unit import Unit
 from ledger.questions.disagreements.dispute_list import disputes
-from tests.acts.conftest import CITY, FIRST, HEAD_UNIT, PAPER, STANDING, A
+from tests.acts.conftest import CITY, FIRST, HEAD_UNIT, PAPER, STANDING, UNITS, A
 from tests.acts.typed_words import Typist
 from tests.season.laws import rows_of
 
@@ -74,3 +75,21 @@ def test_a_card_whose_self_score_is_void_holds_up_no_verification(office):
     receipt = office.put("cluster.verify-scores", STANDING, season="2024", cluster="C1")
     assert [r.stream for r in receipt.events] == [f"scorecard/2024/{HEAD_UNIT}"]
     assert "không còn điểm tự chấm" in receipt.notices[0]
+
+
+def test_what_was_sent_to_a_head_is_named_when_its_term_is_void(office):
+    put, history = Typist(office), office.stand.journal.history("cluster/C1")
+    term = next(r.position for r in history if vars(r.facts).get("role") == "HEAD")
+    office.submitted(A)
+    sent = put("year.remind"), put("inquiry.ask", of_head=True)
+    [notice] = office.put("event.declare-error", STANDING, position=term, reason="sai").notices
+    assert all(f"(sự kiện số {position})" in notice for position in sent)
+
+
+def test_an_heir_loses_the_name_that_was_typed_for_it_by_mistake(office):
+    put, heir = Typist(office), UNITS[5]
+    renaming = {"name": "Phường Mới", "document": PAPER}
+    typed = put("unit.rename", unit=heir, **renaming)
+    put("unit.reorganise", transfers=[{"predecessor": UNITS[6], "successor": heir}])
+    put("unit.rename", unit=A, corrects={"position": typed, "reason": "gõ nhầm"}, **renaming)
+    assert office.stand.ledger.state(Unit, heir).past[-1].facts.name == f"Phường {heir}"

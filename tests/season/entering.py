@@ -99,6 +99,8 @@ def entry_of(ledger: Ledger, act: Put, rng: Random) -> Entry | None:
         paper = given["source"] = {"printed": f"Biên bản số {rng.randrange(1, 10**6)}/BB-GT"}
     if role == "COUNCIL" or confirms:
         paper["file"] = sha256(SIGNED).hexdigest()
+    if act.name == "cluster.adjust" and not (act.body.get("documents") or act.body.get("meeting")):
+        given["documents"] = [paper]  # an entry cites its source, so the body's own act must too
     who = clerk.person, clerk.body, clerk.role.value
     entered = replace(act, body=act.body | given, by=who, author=act.by)
     return Entry(entered, paper["printed"], by_own_right)

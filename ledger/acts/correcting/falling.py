@@ -16,9 +16,11 @@ from pydantic import BaseModel
 
 from ledger.acts.lookups import CODED
 from ledger.acts.scope import named_by_stream
-from ledger.aggregates.cluster import Cluster, MemberAdmitted, MemberLeft
+from ledger.aggregates.cluster import Cluster, LeadershipAssigned, MemberAdmitted, MemberLeft
+from ledger.aggregates.inquiry import InquiryPut
 from ledger.aggregates.overruling import Overrulings, ReadingOverruled
 from ledger.aggregates.season import SeasonOpened
+from ledger.aggregates.year import Reminded
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import (
     STREAMS,
@@ -212,7 +214,7 @@ def _first_out(
 
 
 def _entries(events: Sequence[AnyRecorded], void: Collection[int]) -> dict[Key, list[int]]:
-    """Return the events that register each code, and that make a unit a member in a season.
+    """Return the events that register each code, and that make a unit a member or head in a season.
 
     If a unit is admitted again, an admission that had ended before the season no longer counts.
     A `newcomer` joins after the last season, and may still be named in that season's late acts.
@@ -225,6 +227,8 @@ def _entries(events: Sequence[AnyRecorded], void: Collection[int]) -> dict[Key, 
             entries[_codes_of_stream(recorded.stream)[0]].append(recorded.position)
         if isinstance(e := recorded.facts, MemberLeft) and recorded.position not in void:
             ended[admitted.get((recorded.stream, e.unit))] = e.to_day
+        if isinstance(e, LeadershipAssigned) and e.role == "HEAD":
+            entries["head", e.season, e.unit].append(recorded.position)
         if isinstance(e, MemberAdmitted):
             admitted[recorded.stream, e.unit] = recorded.position
             if all(e.from_day > season.ends_on for season in seasons.values()):
@@ -281,10 +285,23 @@ def _leanings(recorded: AnyRecorded, lost: Mapping[Key, int]) -> Iterator[Need]:
     for position in positions_named(recorded.facts):
         yield ("event", position), "dựa vào sự kiện số {}"
     named = codes_named(recorded) if lost else set()
+    for head in _heads_addressed(recorded):
+        for season in named_by_stream(recorded.stream)["season"], None:
+            yield ("head", season, head), "gửi cụm, khối trưởng được phân công tại sự kiện số {}"
     for key, position in lost.items():
         is_admission = key[0] == "member" or (key[0] == "newcomer" and position < recorded.position)
         if key in named or (is_admission and ("code", key[-1]) in named):
             yield key, "chỉ nhắc tên, nên không bỏ theo sự kiện số {}"
+
+
+def _heads_addressed(recorded: AnyRecorded) -> Sequence[str]:
+    """Return the units that an event went to only because they led their cluster."""
+    match recorded.facts:
+        case Reminded(whole_cluster=True, units=units):
+            return units
+        case InquiryPut(as_head=True):
+            return [named_by_stream(recorded.stream)["unit"]]
+    return ()
 
 
 def codes_named(recorded: AnyRecorded) -> set[tuple[str, str]]:

@@ -29,10 +29,12 @@ from ledger.acts.policy import require
 from ledger.acts.scope import named_by_stream
 from ledger.acts.standing_in import rights_of
 from ledger.acts.steps import holders
+from ledger.aggregates.body import Body
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.meeting import MeetingHeld
+from ledger.aggregates.organisation import Dissolved, Divided, Inherited
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
@@ -191,6 +193,12 @@ def decided_again(step: AnyRecorded, present: Past, other: Past) -> Event:
     if action is None and summed:
         action = reproduced(step, other)[0] or acts_that_record([step])[0]
         was = _run(action, step, other)
+    if action is None and isinstance(facts, Dissolved | Divided | Inherited):
+        # No act records one side of a reorganisation, which takes only its name from the past.
+        kind = Unit if Unit.owns(step.stream) else Body
+        names_then = kind.folded(step.stream, other.history(step.stream)).names
+        day = facts.from_day if isinstance(facts, Inherited) else facts.to_day
+        return facts.model_copy(update={"name": names_then.on(day) or facts.name})
     if action is None:
         return facts
     now = _run(action, step, other)
