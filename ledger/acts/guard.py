@@ -83,6 +83,8 @@ def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
     if (matter := matter_at(ledger, action, place)) is not None:
         return matter_takes(action, matter, scope.rules)
     if offer.follows_award and scope.season and scope.unit:
+        if place.get("complaint"):  # its ruling is answered on any grant, flagged or not
+            offer = offer._replace(levels=Award.granted)
         return offer.has_level(ledger.state(Award, scope.season, scope.unit))
     if action.parameters == ("cluster",) and (cluster := scope.cluster_state) and cluster.to_day:
         return not (cluster.to_day < ledger.today() or offer.ends_cluster)
