@@ -158,6 +158,7 @@ class Hat(NamedTuple):
 
     def offer(self, ledger: Ledger, act: str, /, **given: object) -> str | None:
         """Return the address of an act's form; None if its guard would refuse this role now."""
+        # A clerk who has yet to say for whom is held only to the stage.
         will_name = "on_behalf_of" not in given and self.enters(act) and is_open(ledger, act, given)
         is_allowed = will_name or allows(ledger, self.actor, act, given)
         return self.form_of(act, **given) if is_allowed else None

@@ -37,7 +37,7 @@ class Offer(NamedTuple):
     role: str
     stages: frozenset[str] = frozenset()
     card: tuple[str, str] = ("", "")
-    """Both are always empty; older programs read them."""
+    """Always empty, like `stages`: both are kept only as names."""
 
 
 def offers(

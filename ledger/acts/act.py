@@ -230,7 +230,9 @@ class Action:
         if step := lacks(scope.rules, self.name):
             return WrongStage(f"quy định đang áp dụng {step}, nên không có việc «{self.says}»")
         needs_points = scope.unit and needs_first_points(scope, self.name)
-        if needs_points and not ledger.state(Scorecard, scope.season, scope.unit).past:
+        if needs_points and not ledger.journal.history(
+            Scorecard.stream_id(scope.season, scope.unit)
+        ):
             return WrongStage(f"đơn vị {scope.unit} chưa được chấm điểm", under=self.clause)
         if self.ends_with_season and (season := scope.season_state) and season.closed:
             return WrongStage(f"{season.name} đã kết thúc", under=self.clause, field="season")

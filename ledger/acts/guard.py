@@ -1,7 +1,7 @@
 """An act's guard: whether role, membership and stage allow it at a place, whatever its body says.
 
-Links, lists of work and bulk acts ask here. Each answer comes from the code that refuses the act:
-the policy, `Action.barred`, and the property of the aggregate that the decision asks.
+Links, lists of work and bulk acts ask here. The act itself calls `Credentials.right` and
+`Action.barred` too. A wrong stage is refused by its decision, with which its `Offering` must agree.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping
@@ -112,7 +112,7 @@ def _cards_take(
 
 
 def card_takes(act: str, card: Scorecard, rules: Regulation) -> bool:
-    """Tell whether a card is ready for an act; a bulk act that names no unit takes these cards."""
+    """Tell whether a card is ready for an act."""
     stages, is_ready = stages_in(rules, act, ACTIONS[act].stages), ACTIONS[act].offer.cards
     return (not stages or card.stage in stages) and bool(not is_ready or is_ready(card, rules))
 

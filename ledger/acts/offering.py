@@ -1,6 +1,6 @@
 """When pages offer an act, and what its form may name: `@act(…, offer=Offering(…))`.
 
-`guard.py` asks the conditions. Each is a property of the aggregate that the decision asks too.
+`guard.py` asks the conditions. Give it the property of the aggregate that the decision asks too.
 """
 
 from collections.abc import Callable, Collection

@@ -8,9 +8,9 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, standing, viet_str
 
 
 def depending(desk: Desk, meant: AnyRecorded, of: Falling | None = None) -> tuple[str, ...]:
-    """Return in words, stream by stream, the events that would fall with one or that went by it.
+    """Return in words, stream by stream, the events that stay though they rest on a void one.
 
-    `of` is what does fall. A decision is named with the points that it set.
+    `of` is all that is voided; by default only `meant` is. Points that a decision set name it too.
     A later change of the same line is left out: the notice of its remainder says what to do.
     """
     if isinstance(meant.facts, EnteredInError):

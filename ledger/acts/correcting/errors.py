@@ -105,11 +105,13 @@ def declare_error(
     receipt = _declare(desk, of, reason, alone=along == "NOTHING")
     if not rests:
         return receipt
+    if along != "NOTHING":
+        return receipt._replace(notices=(f"còn dựa vào những việc vừa bỏ: {'; '.join(rests)}",))
     back = receipt.events[0].position
-    says = f"còn dựa vào sự kiện số {position}: {'; '.join(rests)}"
-    if along == "NOTHING":
-        says += ". Phải ghi lại việc đúng ngay; nếu sự kiện đó không nhầm thì tuyên bố "
-        says += f"sự kiện số {back} ghi nhầm để lấy lại"
+    says = (
+        f"còn dựa vào sự kiện số {position}: {'; '.join(rests)}. Phải ghi lại việc đúng ngay; nếu "
+        f"sự kiện đó không nhầm thì tuyên bố sự kiện số {back} ghi nhầm để lấy lại"
+    )
     return receipt._replace(notices=(says,))
 
 

@@ -245,7 +245,7 @@ def _entries(events: Sequence[AnyRecorded], void: Collection[int]) -> dict[Key, 
 
 
 def _joined(events: Sequence[AnyRecorded], void: Collection[int]) -> _Joined:
-    """Return whether an admission counted at a position, by mistake or not; true of other keys."""
+    """Return a test of whether a unit was a member at a position. Other keys always pass it."""
     admissions = {key: at for key, at in _entries(events, void).items() if key[0] == "member"}
     declared = [r for r in events if type(r.facts) is EnteredInError and Cluster.owns(r.stream)]
 
