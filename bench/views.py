@@ -26,7 +26,7 @@ from ledger.questions.scoring.scorecard import scorecard
 PAGES = {
     "season": ("năm thi đua", f"/seasons/{SEASON}"),
     "start": ("đầu", "/"),
-    "matters": ("cần xem", f"/seasons/{SEASON}/matters"),
+    "matters": ("cần xem", f"/seasons/{SEASON}/matters?row=1"),  # else a4848f1f shows five rows
     "reports": ("báo cáo", f"/seasons/{SEASON}/reports"),
     "unit": ("đơn vị", f"/seasons/{SEASON}/units/{{}}/scorecard"),
 }

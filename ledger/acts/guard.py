@@ -183,8 +183,15 @@ def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterato
         stream = Scorecard.stream_id(season, scope.unit)
         fold = partial(ledger.state, Scorecard, season, scope.unit)
         yield ledger.kept.answer({stream}, ("folded", stream), fold)
-    elif scope.cluster:
-        read = ledger.reckoning()
-        members = cluster_result(read, season, scope.cluster).units
-        for unit in units_handled(ledger, scope, ledger.today()):
-            yield members[unit].card if unit in members else read.state(Scorecard, season, unit)
+    elif cluster := scope.cluster:
+        units = units_handled(ledger, scope, ledger.today())
+
+        def ask() -> list[Scorecard]:
+            read = ledger.reckoning()
+            known = cluster_result(read, season, cluster).units
+            return [
+                known[u].card if u in known else read.state(Scorecard, season, u) for u in units
+            ]
+
+        streams = [Scorecard.stream_id(season, unit) for unit in units]
+        yield from ledger.kept.answer(streams, ("cards", *streams), ask)

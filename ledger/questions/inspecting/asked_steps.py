@@ -14,7 +14,7 @@ from ledger.aggregates.paper import same_paper
 from ledger.aggregates.reprimand import ReprimandDocumentWithdrawn
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.statement import statement
-from ledger.journal.reckoning import Reckoning
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
@@ -24,11 +24,21 @@ from ledger.questions.organising.season_streams import season_of, streams_of
 _OUTSIDE = ("party-rating", "reprimand", "conduct")
 _WITH_CAUSES = ("dispute", "complaint", "reprimand")
 _REVIEWED = {award.AwardDecided, award.AwardReviewClosed}
+_RESETTING = {
+    ReprimandDocumentWithdrawn, scorecard.RecomputationFlagged, dispute.CouncilDecisionIssued,
+    dispute.DisagreementSettled,
+}  # fmt: skip
 
 
 def is_asked_for(read: Reckoning, cluster: str, step: AnyRecorded) -> bool:
     """Tell whether an event does what a vote, decision, flag or withdrawal had left to be done."""
-    if step.corrects or not (season := season_of(step.stream)):
+    return not step.corrects and _is_asked_for(read, cluster, step.stream, step.position)
+
+
+@reckoned
+def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> bool:
+    step = next((r for r in read.histories([own])[own] if r.position == position), None)
+    if step is None or not (season := season_of(own)):
         return False
     facts = step.facts
     # Clusters share the streams of ties and outside facts, and must all get the same answer.
@@ -108,15 +118,17 @@ def _points_due(
     step: AnyRecorded, card: Sequence[AnyRecorded], past: Sequence[AnyRecorded]
 ) -> Iterator[tuple[str | None, Decimal, Decimal]]:
     """Yield the lines of a card that wait to be set anew, each with its least and most points."""
-    postings, unit = [*statement(card)], scorecard.Scorecard.part(step.stream, "unit")
+    unit = scorecard.Scorecard.part(step.stream, "unit")
+    causes = [r for r in past if type(r.facts) in _RESETTING and unit in units_of(r)]
+    voidings = [r for r in card if type(r.facts) is EnteredInError]
+    postings = [*statement(card)] if causes or voidings else []
     last = {p.criterion: p for p in postings}
 
     def waits(line: str | None, cause: AnyRecorded) -> bool:
         return line not in last or last[line].event.order < cause.order
 
-    voidings = [r for r in card if type(r.facts) is EnteredInError]
     undone = [(p, r) for p in postings if p.kind == "REMAINDER" for r in voidings]
-    for r in (r for r in past if unit in units_of(r)):
+    for r in causes:
         why, decided = r.facts, dict[str | None, Decimal]()
         if isinstance(why, ReprimandDocumentWithdrawn):
             for p in (p for p in postings if p.criterion and p.effect <= 0):
