@@ -472,8 +472,8 @@ _NOW = (
     " union all select f.unit, null, null, null, f.position, f.facts, null, null, null"
     "  from {{at}}eligibility_fact f where f.season = %(season)s and f.unit {about}"
     " union all select m.unit, null, m.source, null, null, m.periods, null, null, null"
-    "  from {{at}}ground_mark m where (m.unit {of} or m.unit = '')"  # quicker than a list
-    "  and m.periods is not null and (m.season = '' or m.season = %(season)s)"
+    "  from {{at}}ground_mark m where m.unit {about} and m.periods is not null"
+    "  and (m.season = '' or m.season = %(season)s)"
     ") k on true"
 )
 # PostgreSQL plans the query for one unit once, but a query with a list every time.

@@ -53,6 +53,8 @@ _SETTINGS = {
     "transform_null_equals": "off",
     # Compiling a query can take seconds, longer than running any of ours.
     "jit": "off",
+    # Read models stay in memory. By default, one row of a few hundred is found by reading them all.
+    "random_page_cost": "1.1",
     # Only a warning tells that a commit has not reached the standbys.
     "client_min_messages": "warning",
 }
