@@ -3,9 +3,8 @@
 from itertools import chain
 from typing import Protocol
 
-from api.pages.menu import desk
+from api.pages.offers import desks_for
 from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL, LOCKED
-from ledger.acts.correcting.objections import OBJECTING
 from ledger.acts.scope import is_author, taken_away
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.name_register import NameErased
@@ -121,5 +120,4 @@ def desk_to_object(ledger: Ledger, person: str, position: int) -> str | None:
 
 def objecting_desks(ledger: Ledger, person: str) -> dict[str, str]:
     """Return by body the desk at which a person objects for it."""
-    roles = at_work(ledger, person, ledger.today()).roles
-    return {role.body: desk(role) for role in roles if role.role in OBJECTING}
+    return desks_for(ledger, person, "event.object")

@@ -52,6 +52,15 @@ def offers(
     return ledger.kept.answer(kinds, key, lambda: _offers(ledger, person, about))
 
 
+def desks_for(ledger: Ledger, person: str, act: str, **place: str) -> dict[str, str]:
+    """Return by body the desk at which a person can put an act today."""
+    return {
+        role.body: desk(role)
+        for role in at_work(ledger, person, ledger.today()).roles
+        if allows(ledger, Actor(person=person, body=role.body, role=role.role), act, place)
+    }
+
+
 def open_turns(ledger: Ledger, season: str, by: Actor, clerk: Actor | None = None) -> list[Turn]:
     """Return what waits for a role, as far as it can do that now, or a clerk can enter it.
 

@@ -6,16 +6,12 @@ from fastapi import Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, By, page_router
+from api.asking import Asked, page_router
 from api.downloads import download
-from api.pages.menu import desk
 from api.pages.rendering import Page, render
-from ledger.acts.act import ACTIONS
 from ledger.kernel.values import Code
-from ledger.ledger import Ledger
 from ledger.office.desk.adoptions import regulations_named
 from ledger.questions.organising.directory import directory, names_now
-from ledger.questions.organising.present_roles import at_work
 from ledger.questions.organising.regulation_change import rules_compared, wording_compared
 from ledger.questions.organising.regulations import regulation_list, regulation_view
 from ledger.questions.organising.taking_over import offered_regulations
@@ -27,7 +23,7 @@ _TRAIL = (("Quy định", "/regulations"),)
 
 
 @router.get("")
-def regulations_page(request: Request, ledger: Asked, caller: By) -> Response:
+def regulations_page(request: Request, ledger: Asked) -> Response:
     """Return the regulations that the ledger knows, and the one of each season."""
     return render(
         request,
@@ -37,13 +33,11 @@ def regulations_page(request: Request, ledger: Asked, caller: By) -> Response:
         published=offered_regulations(ledger, request.app.state.published),
         seasons=directory(ledger).seasons,
         names=names_now(ledger),
-        issues=_desk_for(ledger, caller.person, "regulation.issue"),
-        adopts=_desk_for(ledger, caller.person, "season.adopt-regulation"),
     )
 
 
 @router.get("/{regulation}")
-def regulation_page(request: Request, ledger: Asked, caller: By, regulation: Code) -> Response:
+def regulation_page(request: Request, ledger: Asked, regulation: Code) -> Response:
     """Return a regulation: who issued it, its summary, its worked cases and its clauses."""
     answer = regulation_view(ledger, regulation)
     title = ledger.regulations.title(regulation)
@@ -56,8 +50,6 @@ def regulation_page(request: Request, ledger: Asked, caller: By, regulation: Cod
         rules=ledger.regulations.by_id(regulation),
         seasons=directory(ledger).seasons,
         names=names_now(ledger),
-        issues=_desk_for(ledger, caller.person, "regulation.issue"),
-        adopts=_desk_for(ledger, caller.person, "season.adopt-regulation"),
     )
 
 
@@ -98,10 +90,3 @@ def comparison_page(
 def file_of(id: str, text: str) -> Response:  # noqa: A002 — the word that fits
     """Return a regulation's file for the browser to save."""
     return download(text.encode(), "application/toml", f"{id}.toml")
-
-
-def _desk_for(ledger: Ledger, person: str, act: str) -> str | None:
-    """Return the address of a desk at which a person may submit an act; None: there is none."""
-    may = {right.role for right in ACTIONS[act].may}
-    roles = at_work(ledger, person, ledger.today()).roles
-    return next((desk(role) for role in roles if role.role in may), None)

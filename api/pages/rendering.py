@@ -37,7 +37,7 @@ from api.pages.mending import (
     undone_by,
 )
 from api.pages.menu import Menu, menu_of, menu_of_error
-from api.pages.offers import Offer, debt_forms, offers
+from api.pages.offers import Offer, debt_forms, desks_for, offers
 from api.pages.scoring.waterfall import signed
 from api.pages.short_names import short_names
 from api.pages.starting.tours import strip
@@ -254,6 +254,12 @@ def _waiting_files(body: str) -> list[list[DroppedFile]]:
     drawing = _DRAWN.get()
     by = drawing.caller and Actor(person=drawing.caller.person, body=body, role=Role.STANDING_BODY)
     return waiting_files(drawing.ledger, by) if by else []
+
+
+def _desk_for(act: str, **place: str) -> str | None:
+    """Return a desk at which the reader can put an act."""
+    ledger, caller = _DRAWN.get().ledger, _DRAWN.get().caller
+    return caller and next(iter(desks_for(ledger, caller.person, act, **place).values()), None)
 
 
 def _with_objections(drawing: "_Drawing", body: str) -> str:
@@ -775,6 +781,8 @@ def _environment() -> Environment:
         facts=rows,
         page=_DrawnPage(),
         waiting_files=_waiting_files,
+        desk_for=_desk_for,
+        offered=lambda hat, act, /, **given: hat and hat.offer(_DRAWN.get().ledger, act, **given),
         given_to_page=lambda: _DRAWN.get().given,
         reader_inspects=reader_inspects,
         rules_of=rules_of,

@@ -90,7 +90,7 @@ def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
         return not (cluster.to_day < ledger.today() or offer.ends_cluster)
     if scope.season and (scope.unit or scope.cluster):
         return _cards_take(ledger, action, scope, scope.season, place.get("units") or ())
-    return True
+    return not (offer.until_closed and scope.season_state and scope.season_state.closed)
 
 
 def _cards_take(
@@ -161,6 +161,8 @@ def _has_right(ledger: Ledger, by: Actor, stead: str, on: date, scope: Scope) ->
     own = ledger.kept.answer(REGISTERS, ("holds", by, on), lambda: Credentials.of(ledger, by, on))
     if scope.unit is None and by.role is Role.MEMBER:  # a member will choose its own unit
         scope = replace(scope, unit=by.body)
+    if scope.council is None and "council" in ACTIONS[act].names:  # and a clerk its own council
+        scope = replace(scope, council={b: c for c, b in own.standing.items()}.get(by.body))
     if (right := own.right(may, scope)) and (right.behalf or not stead):
         return True
     entered = entered_rights(TABLE[act], may) if stead and own.right((REGISTRY,), scope) else ()

@@ -62,6 +62,8 @@ class Offering(NamedTuple):
     """Whether a card is ready for it, where its stage does not say all."""
     until_agreed: bool = False
     """Whether it is on all cards of a cluster, until that has agreed its scores."""
+    until_closed: bool = False
+    """The season's own decision refuses it once the season is closed."""
     ends_cluster: bool = False
     """Whether it is refused as soon as the cluster has a last day, even one that is to come."""
     needs: tuple[OptionalStep, ...] = ()

@@ -2,13 +2,17 @@
 
 from datetime import date
 
+import pytest
+
 from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows
 from ledger.kernel.refusals import NotAllowed, WrongStage
 from ledger.office.desk.choices import Choices
 from tests.acts.conftest import ADMIN, CITY, DEPUTY, FIRST, HEAD, PAPER, STANDING, A, lines, member
+from tests.acts.typed_words import Typist
 from tests.regulations.ward import PROVINCE, under
+from tests.season.readers import Readers
 
 OF_CLUSTER = {"season": "2024", "cluster": "C1"}
 
@@ -73,3 +77,23 @@ def test_a_form_lists_no_unit_that_left_before_its_season(office):
         place = OF_CLUSTER | {"season": season}
         choices = Choices(office.stand.ledger, STANDING, ACTIONS["cluster.notify-results"], place)
         assert (A in choices.names("unit")) == is_listed
+
+
+@pytest.mark.parametrize("act", ["event.object", "inquiry.answer"])
+def test_the_start_page_of_a_void_unit_offers_no_form(office, act):
+    put, readers = Typist(office), Readers(office.stand.ledger)
+    put("scorecard.submit", STANDING, lines=lines(), notes=[], on_behalf_of=A, source=PAPER)
+    put("inquiry.ask")
+    assert f"/acts/{act}?" in readers.get(member(A).person, "/").text
+    [registered] = office.stand.journal.history(f"unit/{A}")
+    put("event.declare-error", STANDING, position=registered.position)
+    page = readers.get(member(A).person, "/")
+    assert (page.status_code, f"/acts/{act}?" in page.text) == (200, False)
+
+
+def test_a_closed_season_is_offered_no_other_regulation(office):
+    readers, link = Readers(office.stand.ledger), "/acts/season.adopt-regulation?"
+    assert link in readers.get(STANDING.person, "/regulations").text
+    Typist(office)("season.close")
+    assert link not in readers.get(STANDING.person, "/regulations").text
+    assert not allows(office.stand.ledger, STANDING, "season.close", {"season": "2024"})

@@ -199,7 +199,7 @@ def draw(
             for name, field in _line(step.act).model_fields.items()
             if name not in {"unit", "level"} and (words := words_of(field))
         },
-        may_guide=hat.may("guidance.issue"),
+        guiding=hat.offer(ledger, "guidance.issue", season=form.place["season"]),
         filling=[*_upward(step, hat, rows, choices), *_granting(step, rows, choices.rules)],
         twice=shared.typed_twice(ledger, form) if form.id else [],
         page_id=token_hex(8),

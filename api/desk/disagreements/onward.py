@@ -87,11 +87,11 @@ def next_matter(
         if row.dispute != heard and not row.voted:
             unit = called(row.raised_by, names)
             return f"Việc tiếp theo: ý kiến của {unit}", _sheet(season, row.dispute, meeting)
-    for ballot in council_ballots(ledger, season) if hat.may(AWARD_BALLOT) else ():
+    for ballot in council_ballots(ledger, season):
         level = str(ballot.asked["level"])
         award = rules_at_hand(ledger, season).award_name(level)
-        form = hat.form_of(AWARD_BALLOT, season=season, level=level)
-        return f"Việc tiếp theo: bỏ phiếu đề nghị {award}", form
+        if form := hat.offer(ledger, AWARD_BALLOT, season=season, level=level):
+            return f"Việc tiếp theo: bỏ phiếu đề nghị {award}", form
     return "Chương trình phiên họp", hat.link(f"/seasons/{season}/session")
 
 

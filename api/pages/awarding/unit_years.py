@@ -3,15 +3,12 @@
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, caller_of, page_router
-from api.pages.menu import desk
+from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, render
 from api.routes.organisation import given_years
 from ledger.aggregates.results import FROM_PAPERS
-from ledger.kernel.actors import Role
 from ledger.kernel.values import Code
 from ledger.questions.awarding.unit_years import unit_years
-from ledger.questions.organising.present_roles import at_work
 
 router = page_router()
 
@@ -20,7 +17,6 @@ router = page_router()
 def years_page(request: Request, ledger: Asked, unit: Code, cut: CutAsked) -> Response:
     """Return one row for each year of a unit, and its predecessors' apart."""
     answer = unit_years(ledger, unit, **cut._asdict())
-    roles = at_work(ledger, caller_of(request).person, ledger.today()).roles
     trail = (answer.name, f"/bodies/{unit}"), ("Thành tích các năm", f"/units/{unit}/years")
     return render(
         request,
@@ -28,7 +24,6 @@ def years_page(request: Request, ledger: Asked, unit: Code, cut: CutAsked) -> Re
         Page(f"Thành tích các năm: {answer.name}", *cut, trail=trail),
         answer=answer,
         from_papers=FROM_PAPERS,
-        clerk=next((desk(role) for role in roles if role.role is Role.STANDING_BODY), None),
     )
 
 

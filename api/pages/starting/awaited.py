@@ -37,7 +37,7 @@ _OFFICES = (
     BodyKind.CITY,
 )  # fmt: skip
 _UNSENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
-_RATE = "party-rating.record-units"
+_RATE, _DECIDE = "party-rating.record-units", "dispute.decide"
 _FEW_CLUSTERS = 6
 """With more, the list would bury a receipt or the start page; the board has it in folds."""
 
@@ -104,9 +104,10 @@ def papers_to_enter(
 def _occasional(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the disagreements, reprimands and ballots that nobody owes, while they can matter."""
     names, rules, others = names_now(ledger), rules_at_hand(ledger, season), {}
+    offer = partial(hat.offer, ledger, season=season)
     for cluster in clusters_of(ledger, season):
         stages = stages_in(ledger.reckoning(), season, cluster)
-        form = partial(hat.offer, ledger, "dispute.raise", season=season, cluster=cluster)
+        form = partial(offer, "dispute.raise", cluster=cluster)
         units = (
             u for u, stage in stages.items() if stage in {CardStage.REVIEWED, CardStage.AGREED}
         )
@@ -114,29 +115,27 @@ def _occasional(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
         if ways := tuple((name, path) for name, path in forms if path):
             yield Awaiting("", "Nếu đơn vị không đồng ý với điểm", "", cluster, ways=ways)
         if {*stages.values()} & {*_UNSENT, CardStage.SUBMITTED, CardStage.REVIEW}:
-            others["văn bản phê bình, nhắc nhở"] = hat.form_of("reprimand.forward", season=season)
+            others["văn bản phê bình, nhắc nhở"] = offer("reprimand.forward")
     for award in before_council(ledger, season):
         if not award.ballots and "BALLOT" not in award.steps:
-            ballot = hat.form_of("award.record-ballot", season=season, level=award.level)
+            ballot = offer("award.record-ballot", level=award.level)
             others[f"biên bản bỏ phiếu của Hội đồng: {rules.award_name(award.level)}"] = ballot
-    if others:
-        yield Awaiting("", "Nếu có", "", ways=tuple(others.items()))
+    if ways := tuple((says, path) for says, path in others.items() if path):
+        yield Awaiting("", "Nếu có", "", ways=ways)
 
 
 def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the units of each cluster that have criteria and have sent no self-score."""
-    if not is_open(ledger, "scorecard.submit", {"season": season}):
-        return
-    read = ledger.reckoning()
+    read, offer = ledger.reckoning(), partial(hat.offer, ledger, season=season)
     sets = [one for one in read.states(CriteriaSet, season).values() if one.latest]
     for cluster in dict.fromkeys(one.code(2) for one in sets):
         stages = stages_in(read, season, cluster)
-        if units := tuple(unit for unit, stage in stages.items() if stage in _UNSENT):
-            form = hat.form_of("scorecard.submit", season=season, unit=units[0])
+        units = tuple(unit for unit, stage in stages.items() if stage in _UNSENT)
+        if form := next(filter(None, (offer("scorecard.submit", unit=u) for u in units)), None):
             load = _from_file(hat, "cluster.submit-scores", season=season, cluster=cluster)
-            miss = ("không gửi", hat.form_of("scorecard.miss", season=season, unit=units[0]))
             is_left = {*stages.values()} - _UNSENT and stages[units[0]] is CardStage.EMPTY
-            ways = (*load, miss) if is_left else load
+            miss = offer("scorecard.miss", unit=units[0]) if is_left else None
+            ways = (*load, ("không gửi", miss)) if miss else load
             yield Awaiting("đơn vị", "Gửi điểm tự chấm", form, cluster, units, ways=ways)
 
 
@@ -146,10 +145,10 @@ def _ratings(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
         return
     read = ledger.reckoning()
     stages = (s for c in clusters_of(ledger, season) for s in stages_in(read, season, c).values())
-    if {*stages} - _UNSENT and not any(
-        r.rating for r in ledger.states(PartyRating, season).values()
-    ):
-        form, load = hat.form_of(_RATE, season=season), _from_file(hat, _RATE, season=season)
+    if {*stages} <= _UNSENT or any(r.rating for r in ledger.states(PartyRating, season).values()):
+        return
+    if form := hat.offer(ledger, _RATE, season=season):
+        load = _from_file(hat, _RATE, season=season)
         yield Awaiting("cấp ủy", "Xếp loại tổ chức đảng", form, ways=load)
 
 
@@ -165,8 +164,8 @@ def _steps_of_dispute(
         return ()
     form = partial(hat.offer, ledger, season=season, dispute=dispute, on_behalf_of=by.body)
     ways = {"đã thống nhất": form("dispute.settle"), "đã báo cáo": form("dispute.escalate")}
-    if is_open(ledger, "dispute.decide", place := {"season": season, "dispute": dispute}):
-        ways["Hội đồng đã quyết định"] = hat.form_of("dispute.decide", **place)
+    if decide := hat.offer(ledger, _DECIDE, season=season, dispute=dispute):
+        ways["Hội đồng đã quyết định"] = decide
     else:
         ways["không có báo cáo, Thường trực tự trình"] = form("dispute.escalate", on_behalf_of="")
     return tuple((says, path) for says, path in ways.items() if path)
@@ -191,8 +190,8 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
                 if turn.dispute and by.role is Role.HEAD:
                     ways = _steps_of_dispute(ledger, hat, by, season, turn.dispute)
                 elif turn.dispute and by.role is Role.COUNCIL:
-                    decide = hat.form_of("dispute.decide", season=season, dispute=turn.dispute)
-                    ways = (("đã có quyết định", decide),)
+                    decide = hat.offer(ledger, _DECIDE, season=season, dispute=turn.dispute)
+                    ways = (("đã có quyết định", decide),) if decide else ()
                 yield Awaiting(who, turn.says, form, turn.cluster, turn.units, ways=ways)
         for work in owed.own if by.role is not Role.DEPUTY else ():
             asked = {"cluster": work.cluster, "batch": work.batch}

@@ -151,12 +151,12 @@ def start(request: Request, ledger: Asked) -> Response:
             awaited=sum(place.awaited for place in own),
             files=sum(len(files) for by in clerks for files in waiting_files(ledger, by)),
         ),
+        objecting=(objecting := objecting_desks(ledger, caller.person) if caller else {}),
         entered={
             body: acts
             for body in dict.fromkeys(r.body for r in at.roles if r.role in REPRESENTABLE)
-            if (acts := entered_for(ledger, body))
+            if body in objecting and (acts := entered_for(ledger, body))
         },
-        objecting=(objecting := objecting_desks(ledger, caller.person) if caller else {}),
         overridden={
             body: overrides_of_body(ledger.reckoning(), seasons_in_use(ledger), body, roles)
             for body in objecting

@@ -149,6 +149,7 @@ def of_inquiries(ledger: Ledger, person: str, unit: str) -> list[Task]:
             lasting=True,
         )
         for one in unanswered(ledger, unit)
+        if allows(ledger, member.actor, "inquiry.answer", {"season": one.season, "unit": unit})
         for hat in [head if one.as_head else member]
     ]  # fmt: skip
 

@@ -94,6 +94,7 @@ def _to_adopt(desk: Desk, regulation: str, council: str | None) -> Adoptable:
     may=(STANDING_BODY,),
     stream=SEASON,
     looks_ahead=True,
+    offer=Offering(until_closed=True),
 )
 def adopt(
     desk: Desk,
@@ -122,7 +123,7 @@ def adopt(
         "Sau khi kết thúc, không ai mở rà soát, chấm hay điều chỉnh điểm của năm thi đua này "
         "được nữa."
     ),
-    offer=Offering(done_now=True),
+    offer=Offering(done_now=True, until_closed=True),
 )
 def close(
     desk: Desk, season: SeasonCode, *, reason: Reason = None, document: Document | None = None
