@@ -42,6 +42,7 @@ class Gathering(Journal):
         self.__dict__.update(journal.__dict__)
         self._journal = journal
         self._made: list[AnyRecorded] = []
+        self._by_stream: dict[str, tuple[AnyRecorded, ...]] = {}
         self.acts: list[Act[Any]] = []
         self.relies_on: dict[str, int] = {}
         """The versions that the acts relied on, as they were before all of them."""
@@ -99,6 +100,8 @@ class Gathering(Journal):
             for mandate in [act.under(under)]
         ]
         self._made += made
+        for event in made:
+            self._by_stream[event.stream] = (*self._of(event.stream), event)
         return Receipt(tuple(made))
 
     def _before(self, acts: Sequence[Act[Any]]) -> list[tuple[AnyRecorded, ...]]:
@@ -106,7 +109,7 @@ class Gathering(Journal):
         return [histories[act.stream] for act in acts]
 
     def _of(self, stream: str) -> tuple[AnyRecorded, ...]:
-        return tuple(event for event in self._made if event.stream == stream)
+        return self._by_stream.get(stream, ())
 
 
 class Combined:

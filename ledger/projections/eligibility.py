@@ -420,7 +420,12 @@ def known_in_memory(
     histories: Mapping[str, Sequence[AnyRecorded]], season: str, unit: str
 ) -> KnownFacts | None:
     """Return what the histories of the streams about a unit give; None when they hold nothing."""
-    card, facts = Scorecard.stream_id(season, unit), facts_by_unit(histories, season)
+    own = {
+        stream: history
+        for stream, history in histories.items()
+        if not PartyRating.owns(stream) or any(unit in r.facts.concerns() for r in history)
+    }
+    card, facts = Scorecard.stream_id(season, unit), facts_by_unit(own, season)
     row = in_memory(CardDraft, card, histories.get(card, ()))[SCORE.name].get((season, unit))
     known = known_of(row, [*facts[SEASON_ITSELF], *facts[unit]])
     return known if known.at or any(text != NOTHING_SAID for text, _ in facts[unit]) else None

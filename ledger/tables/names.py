@@ -253,6 +253,7 @@ def _borne(units: Mapping[str, str]) -> list[tuple[str, str]]:
     return [*units.items(), *(units.earlier if isinstance(units, SeasonNames) else ())]
 
 
+@lru_cache(maxsize=4096)
 def _unmarked(spelt: str) -> str:
     return _MARK.sub("", spelt).replace("đ", "d")
 
@@ -262,11 +263,13 @@ def _readings(spelt: str) -> tuple[Callable[[str], str], ...]:
     return (str, _unmarked) if spelt == _unmarked(spelt) else (str,)
 
 
+@lru_cache(maxsize=4096)
 def _without_body(spelt: str) -> str:
     body = _BODY.match(_unmarked(spelt))
     return spelt.split(" ", body[0].count(" ") if body else 0)[-1]
 
 
+@lru_cache(maxsize=4096)
 def _without_kind(spelt: str) -> str:
     kinds = (kind for one in _BEGINNINGS for kind in (one, _unmarked(one)))
     return next((spelt.removeprefix(kind) for kind in kinds if spelt.startswith(kind)), spelt)
