@@ -103,12 +103,12 @@ def _cards_take(
     if not (action.stages or offer.stages or offer.cards):
         return True
     named = (card for card in cards if not units or card.code(2) in units)
-    if not any(card_takes(action.name, card, scope.rules) for card in named):
-        return False
-    if offer.latest_criteria and scope.unit:  # first points need criteria, and so a cluster
-        sets = ledger.states(CriteriaSet, season, scope.cluster).values() if scope.cluster else ()
-        return any(one.covers(scope.unit) for one in sets)
-    return True
+    ready = (card.code(2) for card in named if card_takes(action.name, card, scope.rules))
+    if not offer.latest_criteria:
+        return any(ready)
+    waiting = [*ready] if scope.cluster else []  # first points need criteria, and so a cluster
+    sets = ledger.states(CriteriaSet, season, str(scope.cluster)) if waiting else {}
+    return any(one.covers(unit) for unit in waiting for one in sets.values())
 
 
 def card_takes(act: str, card: Scorecard, rules: Regulation) -> bool:

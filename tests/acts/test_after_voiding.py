@@ -93,3 +93,15 @@ def test_an_heir_loses_the_name_that_was_typed_for_it_by_mistake(office):
     put("unit.reorganise", transfers=[{"predecessor": UNITS[6], "successor": heir}])
     put("unit.rename", unit=A, corrects={"position": typed, "reason": "gõ nhầm"}, **renaming)
     assert office.stand.ledger.state(Unit, heir).past[-1].facts.name == f"Phường {heir}"
+
+
+@pytest.mark.parametrize("along", get_args(Along))
+def test_a_calendar_address_stays_and_is_named_when_its_season_is_void(office, along):
+    put = Typist(office)
+    opened = put("season.open", code="2025", starts_on="2025-01-01", ends_on="2025-12-31")
+    address = put("calendar.issue-address", STANDING, season="2025")
+    receipt = office.put(
+        "event.declare-error", STANDING, position=opened, along=along, reason="sai"
+    )
+    assert [r.facts.position for r in receipt.events] == [opened]
+    assert f"(sự kiện số {address})" in receipt.notices[0]

@@ -6,7 +6,7 @@ import pytest
 
 from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
-from ledger.acts.guard import allows
+from ledger.acts.guard import allows, is_open
 from ledger.kernel.refusals import NotAllowed, WrongStage
 from ledger.office.desk.choices import Choices
 from tests.acts.conftest import ADMIN, CITY, DEPUTY, FIRST, HEAD, PAPER, STANDING, A, lines, member
@@ -97,3 +97,12 @@ def test_a_closed_season_is_offered_no_other_regulation(office):
     Typist(office)("season.close")
     assert link not in readers.get(STANDING.person, "/regulations").text
     assert not allows(office.stand.ledger, STANDING, "season.close", {"season": "2024"})
+
+
+@pytest.mark.parametrize("act", ["scorecard.submit", "cluster.submit-scores"])
+def test_first_points_are_not_offered_without_criteria(office, act):
+    ledger, place = office.stand.ledger, OF_CLUSTER | {"unit": A}
+    assert is_open(ledger, act, place)
+    [[issued]] = ledger.journal.below("criteria/").values()
+    Typist(office)("event.declare-error", STANDING, position=issued.position)
+    assert not is_open(ledger, act, place)

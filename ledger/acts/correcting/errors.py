@@ -117,7 +117,7 @@ def declare_error(
 
 def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Receipt:
     """Check each event, then record all declarations with the lines and flags that follow."""
-    named, *others = declared = to_declare(of)
+    named, *others = declared = of.declared
     _must_be_declarable(desk, named)
     authors, read = ({}, {}) if alone else (_authors(desk, of, others), _versions_read(of))
     positions: dict[str, list[int]] = {}
@@ -177,12 +177,6 @@ def _versions_read(of: Falling) -> dict[str, int]:
     units = [r.stream.partition("/")[2] for r in of.declared if kind_of(r.stream) == "unit"]
     cards = {Scorecard.stream_id(season, unit): 0 for season, unit in product(seasons, units)}
     return cards | {s: version for s, version in read.items() if codes & {*s.split("/")}}
-
-
-def to_declare(of: Falling) -> list[AnyRecorded]:
-    """Return what a correction declares errors: of the rest, not what is final."""
-    named, *others = of.declared
-    return [named, *(r for r in others if kind_of(r.stream) not in FINAL)]
 
 
 def _must_be_declarable(desk: Desk, meant: AnyRecorded) -> None:

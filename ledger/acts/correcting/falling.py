@@ -2,7 +2,8 @@
 
 This widens the causes of a scenario (`ledger.questions.supposing.causes`) by the steps that come
 first and by the registers. An event that only went by a figure of the mistake stays, and so does
-one that names a mistaken unit among others. So does what somebody did in a role that was a mistake.
+one that names a mistaken unit among others. So does what somebody did in a role that was a mistake,
+and what is final.
 """
 
 from collections import defaultdict
@@ -87,7 +88,8 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     meant = [
         in_place.get(r.position, r) for r in meant if r.corrects or r.facts.nature != "DERIVED"
     ]
-    meant = [named, *(r for r in meant if r.position not in {position, *before})]
+    final = {r.position for r in (*events, *meant) if STREAMS[kind_of(r.stream)].final}
+    meant = [named, *(r for r in meant if r.position not in {position, *before, *final})]
     after = voided(events, [r.position for r in meant])
     told = [r for r in events if not isinstance(r.facts, (EnteredInError, *DERIVED))]
     restored = tuple(r for r in told if r.position in before and r.position not in after)
@@ -96,6 +98,7 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     # What was recorded before a restoring did not go on from it.
     since = position if isinstance(named.facts, EnteredInError) else 0
     fallen, leaning = _fallen(counted, after - before, _joined(events, before), since)
+    leaning |= {position: fallen.pop(position) for position in final & fallen.keys()}
     out = {r.position for r in counted if r.position in after or r.position in fallen}
     fallen |= _overrulings_left(ledger, [r for r in events if r.position not in void], out, after)
     touched = {
