@@ -67,11 +67,13 @@ def allows(ledger: Ledger, by: Actor, act: str, place: GuardedPlace) -> bool:
     action, today = ACTIONS[act], ledger.today()
     if (scope := _scope(ledger, action, place)) is None:
         return False
-    stead = str(place.get("on_behalf_of") or "").partition(":")[0]
+    stead, _, role = str(place.get("on_behalf_of") or "").partition(":")
+    if scope.unit is None and by.role is Role.MEMBER and "unit" in _naming(action, place):
+        scope = replace(scope, unit=by.body)  # a member will choose its own unit
     return (
         _has_right(ledger, by, stead, today, replace(scope, act=act))
         and is_open(ledger, act, place)
-        and _is_for(ledger, action, place, stead or by.body)
+        and _is_for(ledger, action, place, *((stead, role) if stead else (by.body, by.role)))
     )
 
 
@@ -137,14 +139,18 @@ def matter_at(ledger: Ledger, action: Action, place: GuardedPlace) -> Any:  # no
     return getattr(state, kind.among).get(place[name]) if kind.among else state
 
 
-def _scope(ledger: Ledger, action: Action, place: GuardedPlace) -> Scope | None:
-    """Return what an act would concern; None if something that the place names does not exist.
+def _naming(action: Action, place: GuardedPlace) -> Collection[str]:
+    """Return the names that say what an act concerns.
 
     Until the path is whole, the place's other codes say where the rest will be chosen.
     """
     is_whole = all(map(place.get, action.parameters))
-    names = IN_SCOPE & {*action.parameters, *action.names} if is_whole else IN_SCOPE
-    named = {name: str(place[name]) for name in sorted(names) if place.get(name)}
+    return IN_SCOPE & {*action.parameters, *action.names} if is_whole else IN_SCOPE
+
+
+def _scope(ledger: Ledger, action: Action, place: GuardedPlace) -> Scope | None:
+    """Return what an act would concern; None if something that the place names does not exist."""
+    named = {name: str(place[name]) for name in sorted(_naming(action, place)) if place.get(name)}
 
     def ask() -> Scope | None:
         try:
@@ -159,9 +165,7 @@ def _has_right(ledger: Ledger, by: Actor, stead: str, on: date, scope: Scope) ->
     act = str(scope.act)
     may = holders(scope, act)
     own = ledger.kept.answer(REGISTERS, ("holds", by, on), lambda: Credentials.of(ledger, by, on))
-    if scope.unit is None and by.role is Role.MEMBER:  # a member will choose its own unit
-        scope = replace(scope, unit=by.body)
-    if scope.council is None and "council" in ACTIONS[act].names:  # and a clerk its own council
+    if scope.council is None and "council" in ACTIONS[act].names:  # a clerk will choose its own
         scope = replace(scope, council={b: c for c, b in own.standing.items()}.get(by.body))
     if (right := own.right(may, scope)) and (right.behalf or not stead):
         return True
@@ -170,13 +174,11 @@ def _has_right(ledger: Ledger, by: Actor, stead: str, on: date, scope: Scope) ->
     return bool(entered and rights_of(ledger, entered, by.person, stead, scope.day(on), scope))
 
 
-def _is_for(ledger: Ledger, action: Action, place: GuardedPlace, body: str) -> bool:
+def _is_for(ledger: Ledger, action: Action, place: GuardedPlace, body: str, role: str) -> bool:
     """Tell whether the matter leaves an act to a body."""
-    offer = action.offer
-    if not (offer.done_by or offer.only_by) or not (matter := matter_at(ledger, action, place)):
+    if not (left_to := action.offer.left_to) or not (matter := matter_at(ledger, action, place)):
         return True
-    is_done = offer.done_by and body in offer.done_by(matter)
-    return not is_done and (offer.only_by and offer.only_by(matter)) in {None, body}
+    return bool(left_to(matter, body, role))
 
 
 def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterator[Scorecard]:

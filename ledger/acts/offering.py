@@ -46,10 +46,8 @@ class Offering(NamedTuple):
     """
     when_under: Callable[[Any, Regulation], object] | None = None
     """In place of `when`, if the answer depends on the regulation too."""
-    done_by: Callable[[Any], Collection[str]] | None = None
-    """The bodies that have done it on that matter, if each may do so only once."""
-    only_by: Callable[[Any], str | None] | None = None
-    """The one body that may do it on that matter; None if any may."""
+    left_to: Callable[[Any, str, str], object] | None = None
+    """Whether that matter leaves it to a body in a role; a clerk may have named no role."""
     levels: Callable[[Award, Level], object] | None = None
     """For which of a unit's awards it is possible."""
     as_debtors: Collection[str] = ()

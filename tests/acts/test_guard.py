@@ -9,7 +9,19 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows, is_open
 from ledger.kernel.refusals import NotAllowed, WrongStage
 from ledger.office.desk.choices import Choices
-from tests.acts.conftest import ADMIN, CITY, DEPUTY, FIRST, HEAD, PAPER, STANDING, A, lines, member
+from tests.acts.conftest import (
+    ADMIN,
+    CITY,
+    DEPUTY,
+    FIRST,
+    HEAD,
+    PAPER,
+    STANDING,
+    UNITS,
+    A,
+    lines,
+    member,
+)
 from tests.acts.typed_words import Typist
 from tests.regulations.ward import PROVINCE, under
 from tests.season.readers import Readers
@@ -106,3 +118,31 @@ def test_first_points_are_not_offered_without_criteria(office, act):
     [[issued]] = ledger.journal.below("criteria/").values()
     Typist(office)("event.declare-error", STANDING, position=issued.position)
     assert not is_open(ledger, act, place)
+
+
+def test_an_absence_is_explained_by_the_head_or_the_absent_unit(office):
+    put, place = Typist(office), {"season": "2024", "meeting": "HOP"}
+    absent, *present = sorted({*UNITS, HEAD.body, DEPUTY.body}, key=lambda unit: unit != A)
+
+    def offered():
+        roles = HEAD, member(absent), member(HEAD.body)
+        return [allows(office.stand.ledger, by, "meeting.explain-absence", place) for by in roles]
+
+    put("meeting.propose", kind="MIDYEAR", cluster="C1", **place)
+    assert offered() == [False, False, False]
+    put("meeting.hold", kind="MIDYEAR", cluster="C1", chair=HEAD.body, present=present, **place)
+    assert offered() == [True, True, False]
+
+
+def test_the_complaint_of_a_person_is_withdrawn_by_no_unit_and_is_complex_once(office):
+    put, ledger = Typist(office), office.stand.ledger
+    office.agreed(A)
+    office.granted(A)
+    against = ledger.journal.history(f"award/2024/{A}")[-1].position
+    put("complaint.receive", STANDING, code="KN", against=against)
+    place = {"season": "2024", "complaint": "KN"}
+    assert allows(ledger, STANDING, "complaint.withdraw", place)
+    assert not allows(ledger, member(A), "complaint.withdraw", place)
+    assert allows(ledger, CITY, "complaint.declare-complex", place)
+    put("complaint.declare-complex", CITY)
+    assert not allows(ledger, CITY, "complaint.declare-complex", place)

@@ -165,6 +165,7 @@ def refuse(
     records="complaint.complexity-declared",
     may=SETTLERS,
     stream=COMPLAINT,
+    offer=Offering(when=lambda complaint: complaint.may_be_complex),
 )
 def declare_complex(
     desk: Desk,

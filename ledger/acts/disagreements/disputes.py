@@ -252,7 +252,7 @@ def _must_be_scored(
     stream=DISPUTE,
     offer=Offering(
         when=lambda dispute: dispute.awaits or not dispute.is_closed,
-        only_by=lambda dispute: dispute.awaits if dispute.is_closed else None,
+        left_to=lambda dispute, body, _: body == dispute.awaits or not dispute.is_closed,
     ),
 )
 def state_position(
@@ -287,7 +287,9 @@ def state_position(
     about="dispute.council",
     may=(MEMBER,),
     stream=DISPUTE,
-    offer=Offering(when=lambda d: d.may_be_withdrawn, only_by=lambda d: d.brought_by),
+    offer=Offering(
+        when=lambda d: d.may_be_withdrawn, left_to=lambda d, body, _: d.brought_by in {None, body}
+    ),
 )
 def withdraw(
     desk: Desk,
@@ -313,7 +315,7 @@ def withdraw(
     stream=DISPUTE,
     offer=Offering(
         when=lambda dispute: dispute.matter,
-        done_by=lambda dispute: dispute.reserved,
+        left_to=lambda dispute, body, _: body not in dispute.reserved,
         meetings=AT_ANY_MEETING,
     ),
 )

@@ -143,6 +143,10 @@ def detail(
     about="meeting.attendance",
     may=(HEAD, DELEGATED, MEMBER),
     stream=MEETING,
+    offer=Offering(
+        when=lambda meeting: meeting.absent,
+        left_to=lambda meeting, body, role: role != Role.MEMBER or body in meeting.absent,
+    ),
 )
 def explain_absence(
     desk: Desk,

@@ -115,6 +115,11 @@ class Complaint(
         """Tell whether it is neither decided nor withdrawn."""
         return not self.is_decided and self.stage is not ComplaintStage.WITHDRAWN
 
+    @property
+    def may_be_complex(self) -> bool:
+        """Tell whether its instance can still declare it complex."""
+        return self.is_undecided and any(not last.complex_from for last in self.courses[-1:])
+
     # Decisions of the complainant
 
     def receive(
@@ -252,7 +257,7 @@ class Complaint(
     ) -> ComplexityDeclared:
         """Declare the matter complex in the file, on a ground once the law defines them."""
         matter = self._undecided("ghi vụ việc phức tạp")
-        if self.courses[-1].complex_from is not None:
+        if not self.may_be_complex:
             raise WrongStage("đã ghi là vụ việc phức tạp")
         faults, defined = Faults(), on >= COMPLEXITY_DEFINED_FROM
         faults.check(reason, "ghi vụ việc phức tạp phải nêu lý do trong hồ sơ", field="reason")

@@ -92,6 +92,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     absent_in_writing: tuple[str, ...] = ()
     workplaces: tuple[Workplace, ...] = ()
 
+    @property
+    def absent(self) -> set[str]:
+        """Return the members that did not come; there are none before it is held."""
+        return {*self.members} - {*self.present}
+
     def propose(
         self,
         kind: MeetingKind,
