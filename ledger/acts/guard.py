@@ -70,11 +70,14 @@ def allows(ledger: Ledger, by: Actor, act: str, place: GuardedPlace) -> bool:
     stead, _, role = str(place.get("on_behalf_of") or "").partition(":")
     if scope.unit is None and by.role is Role.MEMBER and "unit" in _naming(action, place):
         scope = replace(scope, unit=by.body)  # a member will choose its own unit
-    return (
+    if not (
         _has_right(ledger, by, stead, today, replace(scope, act=act))
         and is_open(ledger, act, place)
-        and _is_for(ledger, action, place, *((stead, role) if stead else (by.body, by.role)))
-    )
+    ):
+        return False
+    if (left_to := action.offer.left_to) and (matter := matter_at(ledger, action, place)):
+        return bool(left_to(matter, stead or by.body, role if stead else by.role, scope.rules))
+    return True
 
 
 def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
@@ -172,13 +175,6 @@ def _has_right(ledger: Ledger, by: Actor, stead: str, on: date, scope: Scope) ->
     entered = entered_rights(TABLE[act], may) if stead and own.right((REGISTRY,), scope) else ()
     # Its form proposes a day of the season, on which the body must have had the right.
     return bool(entered and rights_of(ledger, entered, by.person, stead, scope.day(on), scope))
-
-
-def _is_for(ledger: Ledger, action: Action, place: GuardedPlace, body: str, role: str) -> bool:
-    """Tell whether the matter leaves an act to a body."""
-    if not (left_to := action.offer.left_to) or not (matter := matter_at(ledger, action, place)):
-        return True
-    return bool(left_to(matter, body, role))
 
 
 def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterator[Scorecard]:

@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from api.desk.forms.places import chosen
 from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows, is_open
@@ -146,3 +147,22 @@ def test_the_complaint_of_a_person_is_withdrawn_by_no_unit_and_is_complex_once(o
     assert allows(ledger, CITY, "complaint.declare-complex", place)
     put("complaint.declare-complex", CITY)
     assert not allows(ledger, CITY, "complaint.declare-complex", place)
+
+
+@pytest.mark.parametrize("act", ["meeting.propose", "meeting.arrange", "meeting.hold"])
+def test_a_clerk_acts_on_a_clusters_meeting_only_for_its_head(office, act):
+    put, place = Typist(office), {"season": "2024", "meeting": "HOP"}
+    put("meeting.propose", kind="MIDYEAR", cluster="C1", **place)
+    assert not allows(office.stand.ledger, STANDING, act, place)
+    assert allows(office.stand.ledger, STANDING, act, place | {"on_behalf_of": HEAD.body})
+
+
+def test_a_form_asks_before_it_takes_another_matter_than_its_address_names(office):
+    put, place = Typist(office), {"season": "2024", "meeting": "HOP"}
+    put("meeting.propose", kind="MIDYEAR", cluster="C1", **place)
+    put("meeting.propose", STANDING, kind="COUNCIL", meeting="PHIEN")
+    opened = chosen(office.stand.ledger, STANDING, ACTIONS["meeting.arrange"], place)
+    assert ([field.name for field in opened.asked], opened.codes) == (
+        ["meeting"],
+        {"season": "2024"},
+    )

@@ -15,6 +15,7 @@ from api.desk.forms.sent import PLACE
 from api.pages.rendering import ENVIRONMENT, called
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.awarding.results import ResultLine
+from ledger.acts.guard import MATTERS
 from ledger.acts.scoring.verification import VerifiedLine
 from ledger.acts.scoring.whole_cluster import ScoredLine
 from ledger.aggregates.meeting.terms import member_called
@@ -140,7 +141,8 @@ def chosen(
             place.made_by = _maker([name])
             break
         stands = code in names or (part.is_new and bool(code))
-        proposed = code if stands else part.only or ("" if names else part.proposed)
+        only = "" if code and name in MATTERS else part.only  # never another than was named
+        proposed = code if stands else only or ("" if names else part.proposed)
         if again or not (stands or proposed):
             if names:
                 place.asked.append(part.field(proposed or part.likely))

@@ -252,7 +252,7 @@ def _must_be_scored(
     stream=DISPUTE,
     offer=Offering(
         when=lambda dispute: dispute.awaits or not dispute.is_closed,
-        left_to=lambda dispute, body, _: body == dispute.awaits or not dispute.is_closed,
+        left_to=lambda dispute, body, *_: body == dispute.awaits or not dispute.is_closed,
     ),
 )
 def state_position(
@@ -288,7 +288,7 @@ def state_position(
     may=(MEMBER,),
     stream=DISPUTE,
     offer=Offering(
-        when=lambda d: d.may_be_withdrawn, left_to=lambda d, body, _: d.brought_by in {None, body}
+        when=lambda d: d.may_be_withdrawn, left_to=lambda d, body, *_: d.brought_by in {None, body}
     ),
 )
 def withdraw(
@@ -315,7 +315,7 @@ def withdraw(
     stream=DISPUTE,
     offer=Offering(
         when=lambda dispute: dispute.matter,
-        left_to=lambda dispute, body, _: body not in dispute.reserved,
+        left_to=lambda dispute, body, *_: body not in dispute.reserved,
         meetings=AT_ANY_MEETING,
     ),
 )

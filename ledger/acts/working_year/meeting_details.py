@@ -9,7 +9,7 @@ from ledger.acts.lookups import of_cluster, registered
 from ledger.acts.needed import NeededWhen, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, MEMBER, STANDING_BODY
-from ledger.acts.working_year.meetings import MANY, MEETING, OF_MEETING, whose
+from ledger.acts.working_year.meetings import MANY, MEETING, OF_MEETING, is_theirs, whose
 from ledger.aggregates.meeting import Delegates, Meeting
 from ledger.aggregates.meeting.terms import (
     CouncilObjection,
@@ -75,6 +75,7 @@ def withhold(
     about="meeting.guests",
     may=(HEAD, DELEGATED, STANDING_BODY),
     stream=MEETING,
+    offer=Offering(left_to=is_theirs),
 )
 def arrange(
     desk: Desk,
@@ -145,7 +146,7 @@ def detail(
     stream=MEETING,
     offer=Offering(
         when=lambda meeting: meeting.absent,
-        left_to=lambda meeting, body, role: role != Role.MEMBER or body in meeting.absent,
+        left_to=lambda meeting, body, role, _: role != Role.MEMBER or body in meeting.absent,
     ),
 )
 def explain_absence(
@@ -177,7 +178,7 @@ def explain_absence(
     about="cluster.quorum",
     may=(HEAD, DELEGATED, STANDING_BODY),
     stream=MEETING,
-    offer=Offering(when=lambda meeting: meeting.held_on),
+    offer=Offering(when=lambda meeting: meeting.held_on, left_to=is_theirs),
 )
 def record_content(
     desk: Desk,

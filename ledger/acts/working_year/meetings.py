@@ -36,6 +36,7 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code
 from ledger.questions.organising.directory import roles_of
 from ledger.rulebook.quorum import share_needed
+from ledger.rulebook.regulation import Regulation
 
 MEETING = Meeting.stream_template
 OF_MEETING = "seasons/{season}/meetings/{meeting}"
@@ -48,6 +49,17 @@ Persons = Annotated[
     MANY,
     PRIVATE,
 ]
+_STANDING = Role.STANDING_BODY
+
+
+def _recorder(kind: MeetingKind, rules: Regulation) -> Role:
+    """Return whose a meeting is: the Head's, if there is one and it is no council's session."""
+    return Role.HEAD if kind is not MeetingKind.COUNCIL and rules.scoring.review else _STANDING
+
+
+def is_theirs(meeting: Meeting, _body: str, role: str, rules: Regulation) -> bool:
+    """Tell whether a role records a meeting; one that is new may be anybody's."""
+    return not meeting.kind or (_recorder(meeting.kind, rules) is _STANDING) == (role == _STANDING)
 
 
 @act(
@@ -60,7 +72,7 @@ Persons = Annotated[
     stream=MEETING,
     names=("cluster",),
     then=("meeting.concur",),
-    offer=Offering(before_meeting=True),
+    offer=Offering(before_meeting=True, left_to=is_theirs),
 )
 def propose(
     desk: Desk,
@@ -123,7 +135,11 @@ def concur(
     names=("cluster",),
     then=("meeting.record-content",),
     offer=Offering(
-        when=lambda m: not m.held_on, before_meeting=True, creates=("meeting",), holds_meeting=True
+        when=lambda m: not m.held_on,
+        before_meeting=True,
+        creates=("meeting",),
+        holds_meeting=True,
+        left_to=is_theirs,
     ),
 )
 def hold(  # noqa: PLR0913 — each is a field of the body
@@ -221,11 +237,7 @@ def _check_persons(
 
 
 def whose(desk: Desk, kind: MeetingKind) -> None:
-    """Raise NotAllowed if the author may not act on this kind of meeting.
-
-    Sessions of the council belong to the standing body, all others to the Head, if there is one.
-    """
-    of_council = kind is MeetingKind.COUNCIL or not desk.scope.rules.scoring.review
-    if of_council != (desk.mandate.by.role is Role.STANDING_BODY):
-        whose = Role.STANDING_BODY if of_council else Role.HEAD
-        raise NotAllowed(f"{kind.viet} do {whose.viet} báo cáo, ghi nhận", under=kind.clause)
+    """Raise NotAllowed if the author may not act on this kind of meeting."""
+    role = _recorder(kind, desk.scope.rules)
+    if (role is _STANDING) != (desk.mandate.by.role is _STANDING):
+        raise NotAllowed(f"{kind.viet} do {role.viet} báo cáo, ghi nhận", under=kind.clause)
