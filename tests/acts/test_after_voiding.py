@@ -7,6 +7,7 @@ import pytest
 from ledger.acts.correcting.falling import Along
 from ledger.aggregates.unit import Unit
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.owed.debts import debts
 from tests.acts.conftest import CITY, FIRST, HEAD_UNIT, PAPER, STANDING, UNITS, A
 from tests.acts.typed_words import Typist
 from tests.season.laws import rows_of
@@ -105,3 +106,19 @@ def test_a_calendar_address_stays_and_is_named_when_its_season_is_void(office, a
     )
     assert [r.facts.position for r in receipt.events] == [opened]
     assert f"(sự kiện số {address})" in receipt.notices[0]
+
+
+def test_a_debt_of_a_void_unit_waits_for_its_new_registration(office):
+    put, ledger = Typist(office), office.stand.ledger
+
+    def owed():
+        found = debts(ledger.reckoning(), "2024", ledger.today())
+        return [(one.code, one.debtor.role, one.ways[0].act) for one in found]
+
+    office.agreed(A)
+    office.granted(A)
+    put("event.declare-error", STANDING, position=office.card(A).past[0].position)
+    put("event.declare-error", STANDING, position=ledger.state(Unit, A).past[0].position)
+    assert owed() == [("MOVED_AFTER_AWARD", "STANDING_BODY", "unit.register")]
+    put("unit.register", STANDING, code=A, from_day=FIRST)
+    assert owed() == [("MOVED_AFTER_AWARD", "COUNCIL", "award.close-review")]

@@ -8,13 +8,15 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.actors import Role
 from ledger.projections.rosters import bearing_on, rosters
 from ledger.questions.disagreements.dispute_list import Leaders
 from ledger.questions.owed.on_awards import award_debts
 from ledger.questions.owed.on_cards import card_debts, withdrawal_debts
 from ledger.questions.owed.on_disputes import dispute_debts
-from ledger.questions.owed.terms import Debt
+from ledger.questions.owed.terms import Debt, OwedAct
 
 
 def debts(
@@ -58,4 +60,16 @@ def _of_cluster(read: Reckoning, season: str, cluster: str | None, on: date) -> 
     owed += withdrawal_debts(leaders, season, cluster, units)
     for history in read.histories([Scorecard.stream_id(season, u) for u in units]).values():
         owed += card_debts(leaders, cluster, history)
-    return tuple(replace(debt, cluster=cluster) for debt in owed)
+    return tuple(replace(_payable(leaders, debt), cluster=cluster) for debt in owed)
+
+
+def _payable(leaders: Leaders, debt: Debt) -> Debt:
+    """Return a debt with its next step: no act can name a unit whose registration is void."""
+    unit = leaders.read.state(Unit, debt.unit, undated=True)
+    if unit.from_day or not unit.version:
+        return debt
+    return replace(
+        debt, debtor=leaders.owes(Role.STANDING_BODY, None),
+        step="đăng ký lại đơn vị, vì lần đăng ký trước đã bị bỏ",
+        ways=(OwedAct("unit.register", {"code": debt.unit}),),
+    )  # fmt: skip
