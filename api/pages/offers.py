@@ -118,7 +118,7 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
         by = Actor(person=person, body=role.body, role=role.role)
         for action, query in possible:
             is_answer = bool(topic) and action.name == "inquiry.answer"
-            if (is_answer and role.role is not Role.MEMBER) or role.role in action.offer.as_debtors:
+            if is_answer and role.role is not Role.MEMBER:
                 continue
             if allows(ledger, by, action.name, about | query):
                 # A question to the head is answered as head, also after the term.

@@ -75,9 +75,15 @@ def allows(ledger: Ledger, by: Actor, act: str, place: GuardedPlace) -> bool:
         and is_open(ledger, act, place)
     ):
         return False
-    if (left_to := action.offer.left_to) and (matter := matter_at(ledger, action, place)):
-        return bool(left_to(matter, stead or by.body, role if stead else by.role, scope.rules))
-    return True
+    if by.role in action.offer.as_debtors and not place.get("complaint"):
+        return False
+    if not (left_to := action.offer.left_to):
+        return True
+    matter = matter_at(ledger, action, place)
+    if action.offer.follows_award and scope.season and scope.unit:
+        matter = ledger.state(Award, scope.season, scope.unit)
+    who = (stead, role) if stead else (by.body, by.role)
+    return not matter or bool(left_to(matter, *who, scope.rules))
 
 
 def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:

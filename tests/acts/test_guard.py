@@ -14,6 +14,7 @@ from tests.acts.conftest import (
     ADMIN,
     CITY,
     DEPUTY,
+    DISTRICT,
     FIRST,
     HEAD,
     PAPER,
@@ -166,3 +167,14 @@ def test_a_form_asks_before_it_takes_another_matter_than_its_address_names(offic
         ["meeting"],
         {"season": "2024"},
     )
+
+
+def test_an_authority_returns_only_others_proposals_and_cancels_only_its_own_awards(office):
+    def offered(act):
+        return [by for by in (CITY, DISTRICT) if allows(office.stand.ledger, by, act, office.of(A))]
+
+    office.agreed(A)
+    Typist(office)("award.propose", DISTRICT)
+    assert offered("award.return-proposal") == [CITY]
+    office.granted(A)
+    assert offered("award.cancel") == [CITY]

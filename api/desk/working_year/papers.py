@@ -315,7 +315,7 @@ def _steps(
         departing=list(against_the_vote(ledger, coming)),
         caused=findings_caused(ledger, coming),
         unnamed=_unnamed_above(wanted.kind, rules_at_hand(ledger, season).name_of("CITY")),
-        sheet=_form(ledger, hat, season, wanted),
+        sheet=_form(hat, season, wanted),
         typed=drawing.letter(wanted, Particulars()).office,
         fields=fields,
         general=[says for name, of in filled.faults.items() if name not in shown for says in of],
@@ -325,7 +325,7 @@ def _steps(
             PaperProgress(
                 paper,
                 not paper.signed and _is_outdated(ledger, paper, form),
-                paper.signed and _form(ledger, hat, season, wanted, paper.signed),
+                paper.signed and _form(hat, season, wanted, paper.signed),
             )
             for paper in papers.issued_papers(ledger, season, wanted)
         ],
@@ -366,16 +366,14 @@ def _unclear(
     return [(unit, says) for unit, says in against.items() if says]
 
 
-def _form(
-    ledger: Ledger, hat: Hat, season: str, wanted: WantedPaper, signed: str | None = None
-) -> str | None:
+def _form(hat: Hat, season: str, wanted: WantedPaper, signed: str | None = None) -> str | None:
     """Return the address of the form that records what a paper is about, with its signed file."""
     trait = wanted.kind.trait
-    if trait.act is None:
+    if trait.act is None or not (hat.may(trait.act) or hat.enters(trait.act)):
         return None
     about = {trait.about: wanted.about, "season": season, "period": trait.period}
     about[f"{paper_drafts.paper_field(trait.act)}.file"] = signed
-    return hat.offer(ledger, trait.act, **about)
+    return hat.form_of(trait.act, **about)
 
 
 def _of_proceedings(drawing: Drawing) -> dict[WantedPaper, str]:

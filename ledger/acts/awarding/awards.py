@@ -216,7 +216,11 @@ def submitter(desk: Desk) -> str | None:
     about="award.propose",
     may=AUTHORITY_RIGHTS,
     stream=AWARD,
-    offer=Offering(levels=Award.is_returnable, takes_back=True),
+    offer=Offering(
+        levels=Award.is_returnable,
+        takes_back=True,
+        left_to=lambda a, _, role, __: any(by != role and a.is_open(of) for by, of in a.proposals),
+    ),
 )
 def return_proposal(
     desk: Desk,
@@ -307,6 +311,12 @@ def decider(
     return who
 
 
+def _has_granted(award: Award, _body: str, role: str, _rules: Regulation) -> bool:
+    """Tell whether an authority has granted an award; a clerk will name the one that has."""
+    grantors = {one.authority for level, one in award.decisions.items() if award.granted(level)}
+    return role not in _GRANTORS or role in grantors
+
+
 @act(
     "award.cancel",
     OF_UNIT + "/cancellations",
@@ -315,7 +325,7 @@ def decider(
     about="award.standards",
     may=AUTHORITY_RIGHTS,
     stream=AWARD,
-    offer=Offering(levels=Award.granted, takes_back=True),
+    offer=Offering(left_to=_has_granted, levels=Award.granted, takes_back=True),
 )
 def cancel(
     desk: Desk,

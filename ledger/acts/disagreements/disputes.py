@@ -288,7 +288,7 @@ def state_position(
     may=(MEMBER,),
     stream=DISPUTE,
     offer=Offering(
-        when=lambda d: d.may_be_withdrawn, left_to=lambda d, body, *_: d.brought_by in {None, body}
+        when=lambda d: d.may_be_withdrawn, left_to=lambda d, body, *_: d.brought_by == body
     ),
 )
 def withdraw(

@@ -75,7 +75,7 @@ def withhold(
     about="meeting.guests",
     may=(HEAD, DELEGATED, STANDING_BODY),
     stream=MEETING,
-    offer=Offering(left_to=is_theirs),
+    offer=Offering(when=lambda meeting: meeting.kind, left_to=is_theirs),
 )
 def arrange(
     desk: Desk,

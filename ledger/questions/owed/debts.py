@@ -66,7 +66,7 @@ def _of_cluster(read: Reckoning, season: str, cluster: str | None, on: date) -> 
 def _payable(leaders: Leaders, debt: Debt) -> Debt:
     """Return a debt with its next step: no act can name a unit whose registration is void."""
     unit = leaders.read.state(Unit, debt.unit, undated=True)
-    if unit.from_day or not unit.version:
+    if unit.from_day or not unit.version or debt.unit not in debt.ways[0].asked.values():
         return debt
     return replace(
         debt, debtor=leaders.owes(Role.STANDING_BODY, None),
