@@ -5,10 +5,13 @@ from typing import get_args
 import pytest
 
 from ledger.acts.correcting.falling import Along
+from ledger.aggregates.scorecard import Layer
 from ledger.aggregates.unit import Unit
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.owed.debts import debts
 from tests.acts.conftest import CITY, FIRST, HEAD_UNIT, PAPER, STANDING, UNITS, A
+from tests.acts.test_standing_in import signed
 from tests.acts.typed_words import Typist
 from tests.season.laws import rows_of
 
@@ -122,3 +125,50 @@ def test_a_debt_of_a_void_unit_waits_for_its_new_registration(office):
     assert owed() == [("MOVED_AFTER_AWARD", "STANDING_BODY", "unit.register")]
     put("unit.register", STANDING, code=A, from_day=FIRST)
     assert owed() == [("MOVED_AFTER_AWARD", "COUNCIL", "award.close-review")]
+
+
+def test_what_was_entered_for_a_body_is_named_when_that_is_void(office):
+    put = Typist(office)
+    body = put("body.register", STANDING, code="MOI", kind="INSPECTORATE", from_day=FIRST)
+    entered = office.put(
+        "conduct.record-discipline", STANDING, on_behalf_of="MOI", code="KL", form="REPRIMAND",
+        leader=False, person="n-1", document=PAPER, **office.of(A),
+    )  # fmt: skip
+    [notice] = office.put("event.declare-error", STANDING, position=body, reason="sai").notices
+    assert f"(sự kiện số {entered.position})" in notice
+
+
+def test_a_proposal_corrected_to_an_earlier_day_goes_by_the_points_of_that_day(office):
+    put = Typist(office)
+    office.agreed(A)
+    seen = office.card(A).figure("I.1", Layer.COUNCIL)
+    for day, points in ("2024-12-21", seen - 200), ("2024-12-23", seen):
+        line = {
+            "criterion": "I.1",
+            "points": points,
+            "seen": office.card(A).figure("I.1", Layer.COUNCIL),
+        }
+        put("scorecard.determine", lines=[line], on=day)
+    typed = put("award.propose", on="2024-12-24", document=PAPER)
+    assert not office.stand.journal.at(typed).facts.contradicts
+    put(
+        "award.propose",
+        on="2024-12-22",
+        document=PAPER,
+        corrects={"position": typed, "reason": "nhầm"},
+    )
+    assert office.stand.journal.history(f"award/2024/{A}")[-1].facts.contradicts
+
+
+def test_a_flag_cites_no_file_of_a_void_act(office):
+    put, ledger = Typist(office), office.stand.ledger
+    office.agreed(A)
+    office.granted(A)
+    seen = office.card(A).figure("I.1", Layer.COUNCIL)
+    cut = [{"criterion": "I.1", "points": seen - 200, "seen": seen}]
+    entered = {"on_behalf_of": "HD", "source": signed(office, PAPER)}
+    at = put("scorecard.determine", STANDING, lines=cut, **entered)
+    assert ledger.journal.at(at + 1).source.file
+    assert cited_pdfs(ledger, "2024", ledger.cut(None)[0])
+    put("event.declare-error", STANDING, position=at)
+    assert cited_pdfs(ledger, "2024", ledger.cut(None)[0]) == []

@@ -9,6 +9,7 @@ class Excuse(Enum):
 
     FLAG = "2: a flag on an award stays after its cause is taken back"
     TOLD = "2: a notified total that a correction changed stays a finding"
+    ROSTER = "2: a corrected meeting gets the members that a later voiding left its cluster"
     NO_FORM = "2: the act taken back cannot be corrected, so no form reopens it"
     OTHER_REGULATION = "4: a verdict and its feed go by different regulations"
     NO_SUMMARY = "4: the summary is not drawn before its step"
@@ -25,7 +26,7 @@ class Excuse(Enum):
     NO_LATE_UNIT = "9: the acts of the late unit are refused"
     FAULTY_FILES = "9: only its files are refused, which restate season and cluster"
     UNDONE = "10: a figure that only followed a correction goes when that is undone"
-    KEPT = "11: typed again after later facts, the entry loses a finding that its correction keeps"
+    KEPT = "11: typed again later, the entry loses a finding or signal that its correction keeps"
     SUPERSEDED = "11: a superseded entry moves an outcome if typed again, and none if corrected"
     ANSWERED = "11: typed again, a nomination comes after the decision that had answered it"
     OVERTAKEN = "15: a paper is refused for the state that another left, without its number"

@@ -123,12 +123,15 @@ def _is_watched(ledger, wrong, events, counted):
     is_alone = all(r.facts.nature == "DERIVED" for r in along)
     if voiding and is_alone and told(ledger, wrong)[0]:
         counted["corrections compared with typing again"] += 1
-        if raised := _strong(_signals(ledger), undone):
+        if raised := _strong(retyped := _signals(ledger), undone):
             typed = {r.position for r in correction if r.corrects and r.corrects.changes}
             end = correction[-1].position
             assert (
                 _strong(corrected, before, typed)
-                or Excuse.KEPT.covers(_open_findings(ledger, end) - _open_findings(ledger))
+                or Excuse.KEPT.covers(
+                    _findings(ledger, end) - _findings(ledger)
+                    or _strong({k: one for k, one in corrected.items() if k in undone}, retyped)
+                )
                 or Excuse.ANSWERED.covers(
                     _is_answered(ledger, events[0], head)
                     and _outcomes(ledger, head) == _outcomes(ledger, end)
@@ -197,10 +200,13 @@ def _strong(now, before, citing=frozenset()):
     return [one.says for key, one in strong if key not in was or citing & {*one.positions}]
 
 
-def _open_findings(ledger, as_of=None):
+def _findings(ledger, as_of=None):
     return Counter(
-        (season, f.cluster, f.finding, f.unit)
+        (season, f.cluster, f.finding, f.unit, f.arose_on, f.cured_on is None)
         for season in _seasons(ledger, as_of)
         for f in findings_of_season(ledger, season, as_of=as_of).findings
-        if f.cured_on is None
     )
+
+
+def _open_findings(ledger, as_of=None):
+    return Counter(one[:4] for one in _findings(ledger, as_of).elements() if one[-1])

@@ -23,6 +23,8 @@ from typing import Any
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.judging import NotRehearsed, rehearsing
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
@@ -33,6 +35,7 @@ from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.questions.answer import event_view
 from tests.season.clerk import roles_today
+from tests.season.excuses import Excuse
 from tests.season.histories import forgets_nothing, is_watched, weeks_later
 from tests.season.laws import alike, decided, is_computed
 from tests.season.oracle import Put
@@ -142,7 +145,9 @@ class Mending:
                 self._undo(head, before)
             if changed and self._corrected(right, changed[0].position):
                 after = _since(self.twin, self.walk.begun)
-                alike(f"{right}\ncorrected to\n{wrong}\nand back", _steps(before), _steps(after))
+                if not Excuse.ROSTER.covers(_has_other_members(self.twin, at, head)):
+                    what = f"{right}\ncorrected to\n{wrong}\nand back"
+                    alike(what, _steps(before), _steps(after))
             rewind(self.twin, head)
 
     def correct_under_watch(self) -> None:
@@ -323,6 +328,15 @@ def _by_stream(events: Events) -> Events:
 
 def _things(events: Events) -> list[tuple[str, str]]:
     return [(r.stream, r.topic) for r in events if not is_computed(r)]
+
+
+def _has_other_members(ledger: Ledger, position: int, head: int) -> bool:
+    """Tell whether an event is a meeting whose members a later declaration of error changed."""
+    if not (isinstance(held := ledger.journal.at(position).facts, MeetingHeld) and held.cluster):
+        return False
+    history = ledger.journal.history(stream := Cluster.stream_id(held.cluster), Cut(head))
+    cluster = Cluster.folded(stream, [r for r in standing(history) if r.stands_at < position])
+    return {*cluster.roster(held.held_on)} != {*held.members}
 
 
 def _steps(events: Events) -> list[Any]:

@@ -288,6 +288,7 @@ def _leanings(recorded: AnyRecorded, lost: Mapping[Key, int]) -> Iterator[Need]:
     for position in positions_named(recorded.facts):
         yield ("event", position), "dựa vào sự kiện số {}"
     named = codes_named(recorded) if lost else set()
+    yield ("code", recorded.on_behalf_of), "ghi thay cơ quan đã đăng ký tại sự kiện số {}"
     for head in _heads_addressed(recorded):
         for season in named_by_stream(recorded.stream)["season"], None:
             yield ("head", season, head), "gửi cụm, khối trưởng được phân công tại sự kiện số {}"

@@ -501,8 +501,8 @@ def _verdict_kept(wrong: AnyRecorded | None, right: AnyRecorded) -> dict[str, An
     """Return the verdict that an entry went by, if the right one gives the same award or grade."""
     if wrong is None or wrong.subject != right.subject or "contradicts" not in right.facts.as_known:
         return {}
-    if wrong.dated and right.on > wrong.on and right.facts.contradicts:
-        return {}  # it left out facts that had happened by the right day
+    if right.facts.contradicts and (right.on != wrong.on if wrong.dated else right.on < wrong.on):
+        return {}  # it went by the facts of another day
     is_same = {"outcome", "grade"}.isdisjoint(differing(wrong.facts, right.facts))
     return {name: getattr(wrong.facts, name) for name in right.facts.as_known if is_same}
 

@@ -137,9 +137,9 @@ def _cited(ledger: Ledger, season: str, cut: Cut, streams: Collection[str]) -> l
         return []
     events = [event for event in ledger.journal.chosen([at for (at,) in found]) if cut.keeps(event)]
     void = voiders(ledger.journal.errors(sorted({event.stream for event in events}), cut))
-    cited = [
-        (e, paper) for e in events if e.position not in void for paper in papers_with_files([e])
-    ]
+    # A flag has the paper of its cause, and outlives a correction of that.
+    acts = (e for e in events if e.position not in void and e.facts.nature != "DERIVED")
+    cited = [(e, paper) for e in acts for paper in papers_with_files([e])]
     reports = ledger.certificates.reports({str(paper.file) for _, paper in cited})
     return [
         CitedPdf(event, cluster_of(event), paper, reports[paper.file])
