@@ -33,6 +33,8 @@ class Dependence(NamedTuple):
     """Pairs of an own field and one of its fields that agree; None: the `identity` both have."""
     is_needed: bool
     in_scenarios: bool
+    only_with: str = ""
+    """A field without which the event does not rest on it."""
 
 
 def needs(

@@ -154,7 +154,11 @@ class SelfScoreSubmitted(
 
     identity = ()
     sets = (Sets("self-score", to="lines"),)
-    rests_on = (_CRITERIA, _CRITERIA._replace(is_needed=True, in_scenarios=False))
+    rests_on = (
+        _CRITERIA,
+        _CRITERIA._replace(is_needed=True, in_scenarios=False),
+        mentions("scorecard.self-score-missing")._replace(only_with="entered_by"),
+    )
 
     submission: Submission
     criteria: CriteriaNamed

@@ -62,7 +62,8 @@ def rested_on(recorded: AnyRecorded, *, is_needed: bool, in_scenarios: bool) -> 
     """Yield what an event's class rests on in one of the four ways."""
     facts = recorded.facts
     for on, same in _dependences(facts.__class__):
-        if (on.is_needed, on.in_scenarios) == (is_needed, in_scenarios):
+        applies = not on.only_with or getattr(facts, on.only_with)
+        if applies and (on.is_needed, on.in_scenarios) == (is_needed, in_scenarios):
             agreeing = [(theirs, getattr(facts, own)) for own, theirs in same]
             for stream in _at(facts, on.within) if on.within else [recorded.stream]:
                 yield (on.topics, stream, *agreeing), on.why

@@ -116,3 +116,18 @@ def test_the_events_page_does_not_call_the_clusters_points_a_self_score(stand, o
     assert first.facts.called_in_short == "chấm điểm ban đầu"
     assert "Người chấm theo bộ tiêu chí" in page
     assert "Gửi điểm tự chấm" not in page
+
+
+def test_points_given_in_a_units_place_are_named_when_its_default_is_void(stand, office):
+    ward, missed = under(stand, RULES, CRITERIA), date(2026, 12, 1)
+    notes = [
+        ward.put("scorecard.miss", HEAD, missed, reason="Quá hạn", **ward.of(u)) for u in (A, B)
+    ]
+    given, _ = ward.put("scorecard.enter", HEAD, lines=points("55", "38"), **ward.of(A)).events
+    send(ward, B, "50", "20")
+    [named], own = (
+        ward.put("event.declare-error", STANDING, position=one.position, reason="sai").notices
+        for one in notes
+    )
+    assert f"(sự kiện số {given.position}" in named
+    assert not own
