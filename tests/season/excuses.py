@@ -7,7 +7,7 @@ from enum import Enum
 class Excuse(Enum):
     """The value begins with the number of the law in docs/programmer/changing.md."""
 
-    FLAG = "2: a flag on an award stays after its cause is taken back"
+    FLAG = "2: the flags on an award stay as they were raised while a mistake counted"
     TOLD = "2: a notified total that a correction changed stays a finding"
     ROSTER = "2: a corrected meeting gets the members that a later voiding left its cluster"
     NO_FORM = "2: the act taken back cannot be corrected, so no form reopens it"

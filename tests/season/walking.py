@@ -32,6 +32,7 @@ from tests.season.acts import Season
 from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import compare, compare_lineage, compare_year
 from tests.season.entering import Entry, as_own, entry_of, keep_signed_file, objection
+from tests.season.excuses import Excuse
 from tests.season.histories import forgets_nothing
 from tests.season.laws import (
     LAWS,
@@ -399,6 +400,8 @@ class Walk:
         if not there and act.name in _ON_HISTORY:
             self.twin = None
             return
+        if not there and Excuse.FLAG.covers(says.startswith("đã đánh dấu xem xét lại")):
+            return  # the twin has this flag already; here a mistake had hidden its cause
         assert there, f"{act}\nis refused where the mistakes never were: {says}"
         self.pair(events, there)
         ours, theirs = (
