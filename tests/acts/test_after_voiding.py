@@ -10,10 +10,11 @@ from ledger.aggregates.unit import Unit
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.owed.debts import debts
-from tests.acts.conftest import CITY, FIRST, HEAD_UNIT, PAPER, STANDING, UNITS, A
+from tests.acts.conftest import CITY, FIRST, HEAD_UNIT, PAPER, STANDING, UNITS, A, lines, member
 from tests.acts.test_standing_in import signed
 from tests.acts.typed_words import Typist
 from tests.season.laws import rows_of
+from tests.season.readers import Readers
 
 
 def void(office, receipt, along="ACT"):
@@ -172,3 +173,15 @@ def test_a_flag_cites_no_file_of_a_void_act(office):
     assert cited_pdfs(ledger, "2024", ledger.cut(None)[0])
     put("event.declare-error", STANDING, position=at)
     assert cited_pdfs(ledger, "2024", ledger.cut(None)[0]) == []
+
+
+def test_a_follower_of_awards_learns_that_a_replaced_ground_is_void(office):
+    put, readers = Typist(office), Readers(office.stand.ledger)
+    low = [line | {"points": "0"} for line in lines()]
+    first = office.put("scorecard.submit", member(A), lines=low, **office.of(A))
+    put("award.propose")
+    office.put("scorecard.submit", member(A), lines=low, **office.of(A))
+    readers.follow("awards")
+    void(office, first, "NOTHING")
+    [row] = readers.follow("awards").values()
+    assert f"sự kiện số {first.position} đã được tuyên bố ghi nhầm" in row["faults_says"]

@@ -305,6 +305,7 @@ AWARDS = declare(
     DELETED,
     present="status",
     # Faults and dropped nominations depend on the rivals, and a ballot's on other head counts.
+    # Their words name a void ground, even one that counted no more.
     select=f"""{sql.PLACED}, rivals as materialized (
         select season, cluster, max(s.position) as moved
         from {{at}}score s join placed p using (season, unit) group by 1, 2
@@ -312,6 +313,7 @@ AWARDS = declare(
         select season, max(position) as moved from (
           select season, position from {{at}}eligibility_fact
           union all select season, moved from members
+          union all select split_part(stream, '/', 2), moved from errors
           union all select split_part(originator_id, '/', 2), notification_id
           from {sql.events_of("award")}
           union all select split_part(originator_id, '/', 2), notification_id
