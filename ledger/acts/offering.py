@@ -47,7 +47,7 @@ class Offering(NamedTuple):
     when_under: Callable[[Any, Regulation], object] | None = None
     """In place of `when`, if the answer depends on the regulation too."""
     left_to: Callable[[Any, str, str, Regulation], object] | None = None
-    """Whether that matter or award leaves it to a body in a role; a clerk may name no role."""
+    """Who may do it, given matter or award, body, role (empty if not named) and regulation."""
     levels: Callable[[Award, Level], object] | None = None
     """For which of a unit's awards it is possible."""
     as_debtors: Collection[str] = ()

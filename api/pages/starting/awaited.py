@@ -126,6 +126,8 @@ def _occasional(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
 
 def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the units of each cluster that have criteria and have sent no self-score."""
+    if not is_open(ledger, "scorecard.submit", {"season": season}):  # spares asking for each unit
+        return
     read, offer = ledger.reckoning(), partial(hat.offer, ledger, season=season)
     sets = [one for one in read.states(CriteriaSet, season).values() if one.latest]
     for cluster in dict.fromkeys(one.code(2) for one in sets):

@@ -89,7 +89,8 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
         in_place.get(r.position, r) for r in meant if r.corrects or r.facts.nature != "DERIVED"
     ]
     final = {r.position for r in (*events, *meant) if STREAMS[kind_of(r.stream)].final}
-    meant = [named, *(r for r in meant if r.position not in {position, *before, *final})]
+    skipped = {position, *before, *final}
+    meant = [named, *(r for r in meant if r.position not in skipped)]
     after = voided(events, [r.position for r in meant])
     told = [r for r in events if not isinstance(r.facts, (EnteredInError, *DERIVED))]
     restored = tuple(r for r in told if r.position in before and r.position not in after)
