@@ -13,6 +13,7 @@ from ledger.questions.owed.debts import debts
 from tests.acts.conftest import CITY, FIRST, HEAD_UNIT, PAPER, STANDING, UNITS, A, lines, member
 from tests.acts.test_standing_in import signed
 from tests.acts.typed_words import Typist
+from tests.exports.reporting.reading import copied, fed
 from tests.season.laws import rows_of
 from tests.season.readers import Readers
 
@@ -185,3 +186,21 @@ def test_a_follower_of_awards_learns_that_a_replaced_ground_is_void(office):
     void(office, first, "NOTHING")
     [row] = readers.follow("awards").values()
     assert f"sự kiện số {first.position} đã được tuyên bố ghi nhầm" in row["faults_says"]
+
+
+def test_the_reports_follow_a_voiding_in_a_stream_that_a_feed_does_not_name(office):
+    put, stand = Typist(office), office.stand
+    readers = Readers(stand.ledger)
+    office.put("scorecard.submit", member(A), lines=lines(), **office.of(A))
+    put("award.propose")
+    paper = {
+        "code": "PB",
+        "document": {"printed": "9/UBND-VP", "date": "2024-11-05"},
+        "units": [A],
+        "kind": "PHE_BINH",
+    }
+    other = put("reprimand.forward", batch="T11", month="2024-11", documents=[paper])
+    readers.keep_reports(stand.service)
+    put("event.declare-error", STANDING, position=other)
+    readers.keep_reports(stand.service)
+    assert copied(stand.owner) == fed(stand.ledger)

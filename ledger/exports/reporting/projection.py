@@ -34,6 +34,8 @@ _STREAMS_MOST = 5_000
 """If more streams than this have events to catch up on, all feeds and seasons are asked."""
 
 _STREAMS = "select distinct originator_id from ledger.events where notification_id > %s limit %s"
+# Feeds read voidings without naming their streams, so each is asked after one.
+_VOIDED = "select 1 from reading.event where at_position > %s and voids is not null limit 1"
 # A rebuild puts new tables in place, whose rows may differ although their positions do not.
 _READ_MODELS = """
     select string_agg(oid::text, ' ' order by oid) from pg_class
@@ -143,7 +145,8 @@ def _touched(connection: Connection[Any], batch: Batch) -> dict[str, set[str | N
         streams |= {
             stream for (stream,) in connection.execute(_STREAMS, (batch.upto, _STREAMS_MOST))
         }
-    if not batch.after or len(streams) >= _STREAMS_MOST:
+    is_much = not batch.after or len(streams) >= _STREAMS_MOST
+    if is_much or connection.execute(_VOIDED, (batch.after,)).fetchone():
         return {name: {None} for name in FEEDS}
     seasons = {season for (season,) in connection.execute("select season from reading.season")}
     touched: dict[str, set[str | None]] = {}
