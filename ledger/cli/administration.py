@@ -1,6 +1,6 @@
 """Commands for the owner of the database and the operator of the service.
 
-Migrate, rebuild, erasure, init, appoint-admin, start, serve, token.
+Migrate, erasure, init, appoint-admin, start, serve, token.
 """
 
 import sys
@@ -33,14 +33,11 @@ from ledger.operations.bootstrap import (
     open_ledger,
     owned,
     promises,
-    rebuild,
     upgrade,
 )
 from ledger.operations.bootstrap.opening import configured
 from ledger.operations.database_checks import is_office, refuse_many
 from ledger.operations.first_start.address import forget_used, new_address
-from ledger.projections.rebuilding import Progress
-from ledger.projections.shipped import PROJECTIONS
 from ledger.proofs.signing.keys import origin_of
 from ledger.questions.organising.accounts import started_by_page
 from ledger.settings import FIRST_START, Settings, office_data_directory
@@ -53,7 +50,6 @@ _WORKER = (sys.executable, "-m", "ledger.cli.worker")
 def register(app: typer.Typer) -> None:
     """Add the commands."""
     app.command("migrate")(migrate_command)
-    app.command("rebuild")(rebuild_command)
     app.add_typer(erasure, name="erasure")
     app.command("init")(init_command)
     role.command("appoint-admin")(appoint_command)
@@ -80,35 +76,6 @@ def migrate_command(
     for name in ran:
         say(name)
     say("cơ sở dữ liệu đã ở cấu trúc mới nhất")
-
-
-def rebuild_command(
-    names: Annotated[
-        list[str] | None,
-        typer.Argument(
-            metavar="[TÊN]…", help=f"Bảng đọc: {', '.join(p.name for p in PROJECTIONS)}."
-        ),
-    ] = None,
-) -> None:
-    """Dựng lại các bảng đọc từ sự kiện, trong khi mọi người vẫn làm việc."""
-    known = {p.name for p in PROJECTIONS}
-    if strange := [n for n in names or [] if n not in known]:
-        raise typer.BadParameter(
-            f"không có bảng đọc {', '.join(strange)}; có: {', '.join(sorted(known))}"
-        )
-    with addresses(Settings(), there=True) as where:
-        position = rebuild(where.owner, list(names or []), _report)
-    say("", err=True)
-    say(f"đã dựng lại đến sự kiện số {position}")
-
-
-def _report(progress: Progress) -> None:
-    name = "Đang dựng lại" if sys.stderr.isatty() else progress.name  # all names need two lines
-    sys.stderr.write(
-        f"\r{name}: {progress.done}/{progress.of} sự kiện, {progress.rate}/giây, "
-        f"còn {progress.seconds_left} giây   "
-    )
-    sys.stderr.flush()
 
 
 @erasure.command("reapply")

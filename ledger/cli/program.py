@@ -31,7 +31,8 @@ _MODULES = {
     "workbooks": "results self-score-form",
     "checking": "check",
     "documents": "paper meeting-papers",
-    "administration": "migrate rebuild init start serve token erasure role",  # it adds to `role`
+    "rebuilding": "rebuild",
+    "administration": "migrate init start serve token erasure role",  # it adds to `role`
     "writing": "act season role",
     "recording_files": "record",
     "regulations": "regulation",

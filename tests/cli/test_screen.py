@@ -120,3 +120,12 @@ def test_the_advice_to_give_a_directory_back_quotes_it(tmp_path):
 def test_a_short_answer_does_not_wait_for_the_web_framework():
     program = "import sys, ledger.cli.briefs; sys.exit('fastapi' in sys.modules)"
     subprocess.run([sys.executable, "-c", program], check=True)
+
+
+@pytest.mark.slow
+def test_a_rebuild_holds_no_acts_in_memory():
+    program = (
+        "import sys; from ledger.cli.program import program; program(['rebuild']);"
+        " sys.exit('ledger.acts' in sys.modules)"
+    )
+    subprocess.run([sys.executable, "-c", program], check=True)
