@@ -39,7 +39,7 @@ _OWN_BOUNDS = {
     f"{TENTH}-unit": None,
     f"{SMALL}-unit": 1.1,
 }
-_CRITERION, _EACH = "I.1", 3
+_CRITERION, _EACH = "I.1", 6
 _MOVED = cycle(rosters(SIXTY)["CUM-01"])
 """The units take turns, so that no card grows much longer than a real one."""
 
@@ -125,7 +125,7 @@ def _memory(of: InventedLedger, units: int, other: Path | None) -> Figure:
     with ExitStack() as stack:
         workers = {name: stack.enter_context(worker(of, at)) for name, at in checkouts.items()}
         paths = [path for _, path in PAGES.values()]
-        passes = [[first_views(workers, path) for path in paths][-1] for _ in range(_EACH)]
+        passes = [[first_views(workers, path) for path in paths][-1] for _ in range(3)]
     ours = [views["ours"].megabytes for views in passes]
     if other is None:
         return Figure(name=MEMORY, says=says, rounds=ours, overall=ours[-1], unit="MB")
