@@ -1,9 +1,10 @@
 """The ledger's main class: the journal, and read access to the read models."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from copy import copy
 from datetime import date, datetime
+from functools import partial
 from hashlib import sha256
 from pathlib import Path
 from typing import Any, NamedTuple, Self, TypeVar
@@ -32,14 +33,15 @@ from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import VIETNAM, end_of_day
 from ledger.log.view import LogView
 
+T = TypeVar("T")
 S = TypeVar("S", bound=State)
 
 ISSUED_KEPT = 1_024
 """How many criteria sets are cached, with all their versions."""
 
 
-class _Issued(NamedTuple):
-    """Every version of a criteria set up to a position, with the other events of its stream."""
+class _Read(NamedTuple):
+    """All events of some streams up to a position."""
 
     upto: int
     history: Sequence[AnyRecorded]
@@ -81,7 +83,7 @@ class Ledger:
         self.log = log
         self._recorder, self._named = recorder, named
         self._expected: frozenset[str] = frozenset()
-        self._issued = OfThisHistory[_Issued](recorder.history)
+        self._read = OfThisHistory[_Read](recorder.history)
 
     def latest_day(self) -> date:
         """Return today's date by the later of two clocks, the service's and the database's.
@@ -157,6 +159,12 @@ class Ledger:
                 histories[recorded.stream].append(recorded)
         return {s: tuple(h) for s, h in histories.items()}, cut, AsOf(cut.position, at)
 
+    def remembered(
+        self, kinds: Collection[str], key: Hashable, ask: Callable[[], T], at: int | None = None
+    ) -> T:
+        """Return `Kept.answer`, but ask anew in a rehearsal or a correction."""
+        return self.kept.answer(kinds, key, ask, at=at) if type(self.journal) is Journal else ask()
+
     def state(self, kind: type[S], *codes: str | None, until: Cut | None = None) -> S:
         """Return the state of the stream with these codes, now or at a point in time."""
         stream = kind.stream_id(*codes)
@@ -178,11 +186,11 @@ class Ledger:
 
         Events up to a position never change within one history, so this is cached.
         """
-        known = self._issued.now()
+        known = self._read.now()
         kept = known.get(stream)
         if kept is None or kept.upto < before:
             head, _, history = self._recorder.select_at([stream], None, whole=False)
-            kept = _Issued(head, history)
+            kept = _Read(head, history)
             if len(known) >= ISSUED_KEPT:
                 known.clear()
             known[stream] = kept
@@ -194,6 +202,17 @@ class Ledger:
             ):
                 return issued
         return None
+
+    def of_kinds(self, cut: Cut, *kinds: type[State]) -> list[AnyRecorded]:
+        """Return the events of some kinds, stream by stream; they are cached like `issued`."""
+        names, prefixes = [k.stream_kind for k in kinds], [k.stream_prefix() for k in kinds]
+        known, key = self._read.now() if type(self.journal) is Journal else {}, " ".join(prefixes)
+        kept = known.get(key)
+        if kept is None or kept.upto < cut.position:
+            read = partial(self.journal.below, *prefixes, until=Cut(cut.position))
+            histories = self.remembered(names, key, read, cut.position).values()
+            kept = known[key] = _Read(cut.position, [r for some in histories for r in some])
+        return [*filter(cut.keeps, kept.history)]
 
     def _cut_at(self, position: int, valid_on: date | None) -> tuple[Cut, AsOf]:
         head, known = self._recorder.moment(position)

@@ -408,9 +408,8 @@ def body_above(ledger: Ledger) -> str:
 def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
     """Return the names of the units at which somebody was given the role of such an office."""
     roles = {role for role in ALSO_OF_UNITS if role.value in kinds}
-    places = {
-        r.body for one in (people(ledger) if roles else ()) for r in one.roles if r.role in roles
-    }
+    persons = ledger.remembered({"role"}, "people", lambda: people(ledger)) if roles else ()
+    places = {r.body for one in persons for r in one.roles if r.role in roles}
     if not places:
         return {}
     with ledger.reading() as connection:
