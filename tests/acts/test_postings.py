@@ -9,7 +9,9 @@ from ledger.exports.documents.result_statement import result_sentences
 from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.explanation import explanation
 from tests.acts.conftest import CRITERIA, HEAD, OFFICE, PAPER, STANDING, A, lines, member
+from tests.acts.typed_words import Typist
 from tests.season.readers import Readers
 from tests.season.statements import paper_rows, postings_agree
 
@@ -75,3 +77,17 @@ def test_the_paper_tells_that_the_ground_of_a_cut_was_recalled(office):
     recall = {"printed": "Văn bản số 99/UBND-VP"}
     office.put("paper.recall", STANDING, season="2024", document=PAPER, recall=recall, reason="sai")
     assert "99/UBND-VP" in paper_rows(office.stand.ledger, "2024", A)[-1][1]
+
+
+def test_a_withdrawal_shows_only_while_it_stood_whatever_was_asked_before(office):
+    ledger, put = office.stand.ledger, Typist(office)
+    office.reviewing(A)
+    letter = {"printed": "Văn bản 12/UBND-VP", "date": "2024-11-05"}
+    paper = {"code": "VB1", "document": letter, "kind": "PHE_BINH", "units": [A]}
+    put("reprimand.forward", batch="T11", month="2024-11", documents=[paper])
+    applied = put("scorecard.apply-reprimand", batch="T11", document="VB1", seen="75", points="70")
+    withdrawn = put("reprimand.withdraw", batch="T11", code="VB1")
+    void = put("event.declare-error", STANDING, position=withdrawn)
+    for at in (applied, withdrawn, void, withdrawn, applied):
+        shown = explanation(ledger, "2024", A, as_of=at).postings[-1].withdrawals
+        assert [one.position for one in shown] == ([at] if at == withdrawn else [])

@@ -75,7 +75,9 @@ def statement(history: Sequence[AnyRecorded]) -> Iterator[Posting]:
         if type(facts) is SelfScoreSubmitted:
             kind: PostingKind = "RESUBMISSION" if lines else "FIRST"
             lines = {line.criterion: line.points for line in facts.lines}
-            was, total = total, card.summing.total(lines)
+            summing = card.summing
+            is_plain, summed = summing.is_plain, summing.uncut(lines)
+            was, total = total, summing.scale.cut(summed)
             yield Posting(recorded, kind, facts.layer, None, was, total, total - was, total)
             continue
         for layer, code, seen, after, _ in lines_set(facts, settled):
@@ -92,7 +94,8 @@ def statement(history: Sequence[AnyRecorded]) -> Iterator[Posting]:
                 if points is None or (kind == "REMAINDER" and points == lines[code]):
                     continue
                 before, lines[code] = lines[code], points
-                was, total = total, card.summing.total(lines)
+                summed = summed + points - before if is_plain else summing.uncut(lines)
+                was, total = total, summing.scale.cut(summed)
                 yield Posting(
                     recorded, kind, layer, code, before, points, total - was, total, seen is None
                 )

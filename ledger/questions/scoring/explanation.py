@@ -42,7 +42,6 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import lines_set, movements
 from ledger.aggregates.scorecard.statement import POSTING_KINDS, Posting, PostingKind, statement
 from ledger.journal.journal import Cut
-from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, DocumentRef, Points
@@ -106,6 +105,8 @@ class FigureStep(EventView):
     @property
     def reprimands(self) -> tuple[str, ...]:
         """The reprimands that it deducts for, unless they are among its `documents`."""
+        if not (self.causes or self.cited_numbers):
+            return ()
         named = [*dict.fromkeys(paper for cause in self.causes for paper in cause.reprimands)]
         others = (
             n
@@ -290,7 +291,7 @@ def explained(
     postings = [*statement([r for r in of.history if r.position not in versions.voiders])]
     names = {line.criterion: line.name for line in plain.lines}
     cites = papers or any(step.documents for step in views.values())
-    fates = _fates(ledger.reckoning(of.cut), unit) if cites else ()
+    fates = _fates(ledger, of.cut, unit) if cites else ()
     return Explanation(
         as_of=cut_view(of.at),
         valid_on=valid_on,
@@ -337,6 +338,8 @@ def _posted(
     row.author = None if kind == "RECOMPUTATION" else step.author
     row.reason, row.documents, row.reprimands = step.reason, step.documents, step.reprimands
     row.entered_on = entered_late(step)
+    if not fates:
+        return row
     named = [DocumentRef(printed=printed) for printed in row.reprimands]
     row.withdrawals = tuple(
         event_view(r)
@@ -354,15 +357,12 @@ def _posted(
     return row
 
 
-@reckoned
-def _fates(read: Reckoning, unit: str) -> list[AnyRecorded]:
+def _fates(ledger: Ledger, cut: Cut, unit: str) -> list[AnyRecorded]:
     """Return what became of any papers, and of a unit's reprimands; any season may record it."""
     return [
         r
-        for kind in (ReprimandBatch, PaperRegister)
-        for history in read.below(kind.stream_prefix()).values()
-        for r in standing(history)
-        if kind is PaperRegister
+        for r in standing(ledger.of_kinds(cut, ReprimandBatch, PaperRegister))
+        if PaperRegister.owns(r.stream)
         or (type(r.facts) is ReprimandDocumentWithdrawn and unit in r.facts.units)
     ]
 
@@ -371,7 +371,7 @@ def _way(postings: Iterable[Posting], says: Callable[[AnyRecorded], str]) -> Ite
     """Yield a step for each event and line: its posting, with the remainders beside it."""
     for (position, code), (*rows,) in groupby(postings, lambda p: (p.event.position, p.criterion)):
         first, last = rows[0], rows[-1]
-        amount = next(p.amount for p in rows if p.kind != "REMAINDER")
+        amount = (rows[1] if first.kind == "REMAINDER" else first).amount
         yield TotalStep(
             position=position, criterion=code, layer=last.layer, says=says(last.event),
             delta=last.total - first.total + first.effect, total=last.total, amount=amount,
