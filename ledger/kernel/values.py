@@ -490,7 +490,6 @@ def viet_day(given: date) -> str:
     return f"{given.day:02d}/{given.month:02d}/{given.year}"
 
 
-@lru_cache(maxsize=1_024)
 def viet_clause(clause: str) -> str:
     """Return a clause's id as people write it; one without dashes is unchanged.
 

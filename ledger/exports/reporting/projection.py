@@ -115,9 +115,7 @@ class ReportsProjection(BatchProjection):
                 for season in touched.get(table.name, ()):
                     feed = FEEDS[table.name]
                     rows = moved_rows(self._ledger, connection, feed, batch.after, season)
-                    # The rows are closed before the connection goes back, also after an error.
-                    # In a pipeline, the server writes some while the next are worked out.
-                    with closing(rows), cursor.connection.pipeline():
+                    with closing(rows):  # before the connection goes back, also after an error
                         _write(cursor, batch.log, table, rows)
             ((councils,),) = connection.execute(_COUNCILS).fetchall()
             cursor.execute(_SOURCE, (batch.log, councils, *head, _definition(connection, tables)))
