@@ -204,9 +204,14 @@ class Ledger:
         return None
 
     def of_kinds(self, cut: Cut, *kinds: type[State]) -> list[AnyRecorded]:
-        """Return the events of some kinds, stream by stream; they are cached like `issued`."""
+        """Return the events of some kinds, stream by stream.
+
+        One reading serves all earlier cuts, as in `issued`. In a request it also serves later
+        ones, until these kinds get an event.
+        """
         names, prefixes = [k.stream_kind for k in kinds], [k.stream_prefix() for k in kinds]
-        known, key = self._read.now() if type(self.journal) is Journal else {}, " ".join(prefixes)
+        known = self._read.now() if type(self.journal) is Journal else {}
+        key = " ".join(prefixes)
         kept = known.get(key)
         if kept is None or kept.upto < cut.position:
             read = partial(self.journal.below, *prefixes, until=Cut(cut.position))

@@ -371,7 +371,7 @@ def _way(postings: Iterable[Posting], says: Callable[[AnyRecorded], str]) -> Ite
     """Yield a step for each event and line: its posting, with the remainders beside it."""
     for (position, code), (*rows,) in groupby(postings, lambda p: (p.event.position, p.criterion)):
         first, last = rows[0], rows[-1]
-        amount = (rows[1] if first.kind == "REMAINDER" else first).amount
+        amount = next(p.amount for p in rows if p.kind != "REMAINDER")
         yield TotalStep(
             position=position, criterion=code, layer=last.layer, says=says(last.event),
             delta=last.total - first.total + first.effect, total=last.total, amount=amount,
