@@ -8,6 +8,8 @@ PYTEST := .venv/bin/pytest
 CODE   := $(wildcard ledger api bench examples)
 # 1: «make test» also verifies the whole ledger after each test, as CI does.
 VERIFY_LEDGERS ?= 0
+# What «make test» runs (tests/selection.py); «make slow» runs the rest.
+QUICK := not slow and not browser
 # «make explore»: how long it runs, and the seed of its order, walks and examples. ONLY: some tests.
 MINUTES ?= 30
 SEED    ?= $(shell date +%s)
@@ -41,9 +43,8 @@ example-http: setup ## cùng câu chuyện đó, qua HTTP
 rules: setup ## phép thử các quyết định và quy tắc, không cần cơ sở dữ liệu
 	NO_DATABASE=1 $(PYTEST) -q -m "not slow" $(foreach part,aggregates rulebook kernel,tests/$(part) ledger/$(part))
 
-# A third worker fills the cores while the others wait for PostgreSQL.
-test: setup ## các phép thử nhanh, cả doctest, trên PostgreSQL thật
-	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -n 3 --dist worksteal -m "not slow and not browser"
+test: setup ## các phép thử không cần cơ sở dữ liệu, và những việc chính trên PostgreSQL thật
+	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -n 2 --dist worksteal -m "$(QUICK)"
 
 check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệu sinh ra
 	.venv/bin/ruff format --check .
@@ -53,8 +54,8 @@ check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệ
 	$(PYTHON) -m ledger.docs --check
 
 # Many of these wait for a timeout. A file stays with one worker, which sets up its fixtures once.
-slow: setup ## lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis, trình duyệt
-	$(PYTEST) -n 4 --dist loadfile --no-loadscope-reorder -m "(slow or browser) and not resting" -rsfE
+slow: setup ## phần còn lại: trên PostgreSQL, lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis, trình duyệt
+	$(PYTEST) -n 4 --dist loadfile --no-loadscope-reorder -m "not ($(QUICK)) and not resting" -rsfE
 
 test-all: check ## mọi phép thử, cả những phần mà «make slow» không chạy
 	PRELOAD=0 $(PYTEST) -n 3 --dist worksteal --every-act -rsfE
@@ -66,10 +67,10 @@ other-day: setup ## chạy phép thử như vào một ngày khác: DAY=2028-02-
 	scripts/other-day "$(DAY)" $(MAKE) $(or $(TARGET),test)
 
 # An installed wheel gets these versions, not the locked ones.
-newest: setup ## các phép thử nhanh, với bản mới nhất của các gói mà pyproject.toml cho phép
+newest: setup ## «make test» và các phép thử thường trên PostgreSQL, với bản mới nhất của các gói mà pyproject.toml cho phép
 	$(PYTHON) -m venv --clear --upgrade-deps .venv-newest
 	.venv-newest/bin/pip install -qq --no-compile --only-binary :all: --editable . --group dev
-	$(MAKE) test PYTEST=.venv-newest/bin/pytest
+	$(MAKE) test PYTEST=.venv-newest/bin/pytest QUICK="($(QUICK)) or (database and not resting)"
 
 signals: setup ## đo các dấu hiệu trên hai mươi năm thi đua đặt ra, trung thực và có cài vụ việc; dò các cách làm đổi kết quả xét; in số liệu
 	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -qs tests/audit/signals/test_planted.py tests/audit/signals/test_dishonest.py -k "twenty or whole"

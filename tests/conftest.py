@@ -9,7 +9,6 @@ from dataclasses import dataclass
 from datetime import date
 from functools import cache
 from pathlib import Path
-from zlib import crc32
 
 import httpcore2
 import hypothesis
@@ -33,6 +32,7 @@ from tests.refused import every_refusal_is_read
 from tests.season.excuses import Excuse
 from tests.season.not_played import NOT_REACHED
 from tests.seeds import EXCUSED, MENDED, REACHED, check_pins, rotate
+from tests.selection import check_mission, mark_slow, sort_longest_first
 
 __all__ = ["every_refusal_is_read"]
 
@@ -44,14 +44,8 @@ httpcore2.default_ssl_context = cache(httpcore2.default_ssl_context)
 
 os.environ.setdefault("THIDUA_WORKERS", "1")  # a service of a test that is not about several
 
-TESTS = Path(__file__).parent
 VERIFY_LEDGERS = os.environ.get("VERIFY_LEDGERS") != "0"
 """Whether a test's ledger is verified after it. `make test` spares that; CI does not."""
-SLOW_FOLDERS = {"attacks", "backup", "format_1", "verification"}
-"""Their tests each tamper with a whole ledger, or restore one."""
-QUICK_IN_SLOW_FOLDERS = {"test_archive.py", "test_checksums.py", "test_replaying.py"}
-SLOW_MODULES = {TESTS / line for line in (TESTS / "slow_modules.txt").read_text().splitlines()[1:]}
-WALKS = TESTS / "season" / "test_season.py"
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -67,28 +61,12 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> None:
+    rotate(items)
+    mark_slow(items)
     if session.config.args_source is pytest.Config.ArgsSource.TESTPATHS and not session.testsfailed:
         check_pins(items)
-    for item in items:
-        in_slow_folder = item.path.parent.name in SLOW_FOLDERS and item.path.is_relative_to(TESTS)
-        if in_slow_folder and item.path.name not in QUICK_IN_SLOW_FOLDERS:
-            item.add_marker(pytest.mark.slow)
-        if item.path in SLOW_MODULES:
-            item.add_marker(pytest.mark.slow)
-    rotate(items)
-    items.sort(key=_turn)
-
-
-def _turn(item: pytest.Item) -> tuple[bool, int]:
-    """Put the walks first and short slow modules last, so that workers end together; mix the others.
-
-    Modules of one folder wait for the same template, or all for timeouts, and leave the cores idle.
-    """
-    if item.path == WALKS:
-        return False, -1
-    module = item.nodeid.partition("::")[0]
-    is_long = item.path not in SLOW_MODULES and item.get_closest_marker("slow")
-    return item.path in SLOW_MODULES, crc32(module.encode()) if is_long else 0
+        check_mission(items)
+    sort_longest_first(items)
 
 
 def pytest_collection_finish() -> None:

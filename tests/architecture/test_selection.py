@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from tests import seeds
-from tests.conftest import SLOW_MODULES, WALKS
+from tests.selection import TESTS, WALKS, check_mission, mark_slow
 
 
 def matrix(module, size, **options):
@@ -51,10 +51,33 @@ def test_rights_tampering_and_stored_formats_cannot_rotate(module):
         seeds.rotate(matrix(module, 2))
 
 
-def test_the_slow_modules_exist_and_leave_others_in_their_folders():
-    for module in SLOW_MODULES:
-        assert module.is_file()
-        assert {*module.parent.glob("test_*.py")} - SLOW_MODULES, module
+def collected(name, *fixtures, marks=()):
+    marks = {*marks}
+    return SimpleNamespace(
+        nodeid=f"tests/acts/test_x.py::{name}", path=TESTS / "acts/test_x.py", marks=marks,
+        fixturenames=fixtures, get_closest_marker=marks.__contains__,
+        add_marker=lambda mark: marks.add(mark.name),
+    )  # fmt: skip
+
+
+def test_a_test_with_a_database_is_slow_unless_the_mission_names_it():
+    items = [
+        collected("pure"),
+        collected("named[1]", "postgres"),
+        collected("named[2]", "postgres", marks=["slow"]),
+        collected("new", "postgres"),
+        collected("own_server", marks=["database"]),
+    ]
+    mark_slow(items, ["tests/acts/test_x.py::named"])
+    assert [item.marks for item in items] == [set(), set(), {"slow"}, *[{"slow", "database"}] * 2]
+
+
+def test_a_line_of_the_mission_must_name_a_quick_test():
+    items = [collected("quick"), collected("long", marks=["slow"])]
+    check_mission(items, ["tests/acts/test_x.py", "tests/acts/test_x.py::quick"])
+    for name in "long", "renamed":
+        with pytest.raises(pytest.UsageError, match=name):
+            check_mission(items, [f"tests/acts/test_x.py::{name}"])
 
 
 def test_at_most_eight_walks_are_pinned():

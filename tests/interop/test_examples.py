@@ -14,6 +14,7 @@ from ledger.kernel.events import TOPICS
 from tests.server import CLONE
 
 
+@pytest.mark.database
 @pytest.mark.parametrize("way", ["in_python", pytest.param("over_http", marks=pytest.mark.slow)])
 def test_the_story_is_told_and_touches_no_configured_ledger(way, tmp_path):
     real = {"THIDUA_DATA": str(tmp_path / "so"), "DATABASE_URL": f"host={tmp_path} dbname=so"}

@@ -17,6 +17,8 @@ from ledger.operations.bootstrap import prepare
 from ledger.settings import Settings
 from tests import server
 
+pytestmark = pytest.mark.database
+
 
 @pytest.fixture(scope="module")
 def running():

@@ -27,6 +27,8 @@ from tests.opening import check_ledger, open_ledger
 
 RULES = "local all thidua trust\nlocal all chu trust\nlocal all all scram-sha-256\n"
 
+pytestmark = pytest.mark.database
+
 
 @pytest.fixture(scope="module")
 def strict():

@@ -65,6 +65,7 @@ def test_a_row_of_criteria_with_points_is_no_signature_and_a_total_is_a_check(di
     assert [(fault.column, fault.says) for fault in signed.faults] == [("cluster", "để trống")]
 
 
+@pytest.mark.database
 @pytest.mark.parametrize("stand_of", ["founded", "loaded"])
 def test_a_unit_under_a_second_code_and_another_way_to_write_it_is_asked_about(
     request, stand_of, directory
