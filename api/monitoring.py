@@ -112,7 +112,7 @@ def caller_on_open_path(request: Request) -> Caller | None:
         caller = identity.caller(
             request.headers.get("authorization"),
             session_id(own_cookies(request)),
-            partial(identity.person, ledger_of(request)),
+            partial(identity.token_holder, request, ledger_of(request)),
         )
         return None if identity.outlasted(caller, request, ledger_of(request)) else caller
     except (Unauthenticated, NotLinked, KeysAway, *DATABASE_AWAY):

@@ -9,7 +9,7 @@ everyone, on a ledger with nothing but the demo season.
 
 from collections.abc import Callable
 from ipaddress import ip_address
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 from urllib.parse import urlsplit
 
 from starlette.datastructures import Headers
@@ -43,6 +43,7 @@ _ENDED = (
     "nên không cho chọn người nữa; hãy đăng nhập, hoặc xin người quản trị một lời mời («thidua "
     "account invite»)"
 )
+TokenReach = Literal["ANYWHERE", "NO_PROXY", "THIS_MACHINE", "NOWHERE"]
 
 
 class Choosing(NamedTuple):
@@ -56,6 +57,18 @@ class Choosing(NamedTuple):
     """Whether the service must have been asked for by a name of this machine."""
     demo_only: Callable[[Ledger], bool] = lambda _: False
     """Tells whether a ledger holds only the demo's seasons, and tables that its visitors kept."""
+    tokens: TokenReach = "NO_PROXY"
+    """From where any other ledger takes the demo's tokens, which choose a person too."""
+
+    def takes_token(self, request: Request, ledger: Ledger) -> bool:
+        """Tell whether a token of the demo's issuer counts in a request."""
+        is_direct = not proxied(request)
+        return {
+            "ANYWHERE": True,
+            "NO_PROXY": is_direct,
+            "THIS_MACHINE": is_direct and is_loopback(f"//{request.headers.get('host', '')}"),
+            "NOWHERE": False,
+        }[self.tokens] or self.demo_only(ledger)
 
     def is_invented(self, ledger: Ledger) -> bool:
         """Tell whether a ledger holds the demo's seasons and no other, so nothing can be harmed."""

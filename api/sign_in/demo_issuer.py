@@ -1,4 +1,4 @@
-"""The demo's issuer signs tokens for the demo's persons; only the loopback address accepts them."""
+"""The demo's issuer signs tokens for the demo's persons; `choosing.py` says where they count."""
 
 import json
 import secrets

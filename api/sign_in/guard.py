@@ -161,7 +161,7 @@ class Guard:
         caller = self.identity.caller(
             authorization,
             session_id(own_cookies(request)),
-            partial(self._person_behind, ledger, came),
+            partial(self._person_behind, request, came),
         )
         if caller is not None and caller.by_session:
             ledger.kept.look(came)
@@ -169,9 +169,12 @@ class Guard:
             return None
         return caller._replace(reads=may_read(ledger, caller.person, ledger.today()))
 
-    def _person_behind(self, ledger: Ledger, came: float, issuer: str, subject: str) -> str | None:
+    def _person_behind(
+        self, request: Request, came: float, issuer: str, subject: str
+    ) -> str | None:
+        ledger: Ledger = request.app.state.ledger
         ledger.kept.look(came)
-        return self.identity.person(ledger, issuer, subject)
+        return self.identity.token_holder(request, ledger, issuer, subject)
 
 
 class _Refusal(NamedTuple):

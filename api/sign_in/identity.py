@@ -10,7 +10,7 @@ from typing import NamedTuple
 from starlette.requests import Request
 
 from api.characters import UNSTORABLE
-from api.sign_in.choosing import Choosing
+from api.sign_in.choosing import Choosing, TokenReach
 from api.sign_in.demo_issuer import DemoIssuer, demo_issuer
 from api.sign_in.keys import keys_at
 from api.sign_in.provider import Provider
@@ -49,6 +49,10 @@ _BY_CODE = (
     "người đó mà không cần gắn. Nếu người dùng tự chọn được mã này (WSO2 trước bản 6.0 dùng "
     "tên đăng nhập), họ mạo danh được người khác. Hãy gắn từng tài khoản («thidua person link»), "
     "rồi đặt THIDUA_LINKED_ONLY=1"
+)
+_NO_DEMO_TOKEN = (
+    "sổ của cơ quan không nhận thẻ của «thidua token» khi có địa chỉ công khai hoặc qua máy chủ "  # noqa: S105
+    "trung gian; hãy dùng khóa ghi sổ: «thidua acting-pass issue TÊN --as NGƯỜI:CƠ_QUAN:VAI_TRÒ»"
 )
 LOOPBACK = frozenset({"127.0.0.1", "::1", "localhost"})
 
@@ -137,6 +141,17 @@ class Identity:
         behind = accounts.person_in_browser if in_browser else accounts.person_behind
         return behind(ledger, issuer, subject)
 
+    def token_holder(
+        self, request: Request, ledger: Ledger, issuer: str, subject: str
+    ) -> str | None:
+        """Return the person behind a request's access token; None if there is none.
+
+        Raises Unauthenticated for a demo token that may have reached an office's ledger from afar.
+        """
+        if self._is_demo(issuer) and not self.choosing.takes_token(request, ledger):
+            raise Unauthenticated(_NO_DEMO_TOKEN)
+        return self.person(ledger, issuer, subject)
+
     def _is_demo(self, issuer: str) -> bool:
         return self.demo is not None and issuer == self.demo.name
 
@@ -220,4 +235,13 @@ def _choosing(settings: Settings) -> Choosing:
         barred = _NOT_A_TRIAL
     elif settings.public_url:
         barred = _ISSUER_MISSING
-    return Choosing(trial=settings.demo, barred=barred, loopback_only=True)
+    return Choosing(settings.demo, barred, loopback_only=True, tokens=_token_reach(settings))
+
+
+def _token_reach(settings: Settings) -> TokenReach:
+    """Return from where an office's ledger takes the demo's tokens, if their issuer is trusted."""
+    if settings.demo and settings.issuer == "demo":
+        return "ANYWHERE"
+    if settings.public_url:
+        return "NOWHERE"
+    return "THIS_MACHINE" if settings.host in LOOPBACK else "NO_PROXY"

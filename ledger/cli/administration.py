@@ -35,6 +35,7 @@ from ledger.operations.bootstrap import (
     promises,
     upgrade,
 )
+from ledger.operations.bootstrap.keys import has_brought_keys
 from ledger.operations.bootstrap.opening import configured
 from ledger.operations.database_checks import is_office, refuse_many
 from ledger.operations.first_start.address import forget_used, new_address
@@ -224,6 +225,13 @@ def serve_command() -> None:
         )
         if ready not in {"EMPTY", "BEGUN"} or (ready == "EMPTY" and is_office(settings, origins)):
             return
+        if ready == "EMPTY" and has_brought_keys(settings):
+            say(
+                "Không nạp mùa mẫu vì ở đây có sẵn khóa ký, có thể là của cơ quan. Muốn xem mùa "
+                "mẫu, hãy dùng một thư mục dữ liệu mới (THIDUA_DATA), không kèm khóa.",
+                err=True,
+            )
+            return
         owner = open_ledger(where.owner, keyring(settings), pool=2, promises=promises(settings))
         try:
             demo.seed(ledger, owner, report=lambda day: _show_loaded(share_loaded(ledger, day)))
@@ -282,7 +290,7 @@ def token_command(
         with suppress(CannotRun, *DATABASE_AWAY), configured(settings) as ledger:
             started = started or started_by_page(ledger)
             is_own = demo.seed_state(ledger) not in {"EMPTY", "BEGUN", "TOLD"}
-    if started:
+    if started or (is_own and settings.public_url):
         raise CannotRun(DEMO_ONLY)
     if is_own:  # `thidua serve` on this machine takes the token, `thidua start` does not
         say(DEMO_ONLY, err=True)

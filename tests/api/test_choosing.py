@@ -123,13 +123,28 @@ def test_whom_a_trial_let_in_is_nobody_once_another_season_has_begun(visitor, se
     assert client.get(EVENTS).status_code == 401
 
 
-def test_the_demos_tokens_need_the_data_directory_and_are_believed_through_a_proxy(
-    visitor, tmp_path
-):
-    for given in ({}, {"public_url": PUBLIC}):
-        token = demo_token(settings(tmp_path, **given), "p-thanhtra")
-        headers = {"Authorization": f"Bearer {token}", "X-Forwarded-For": "203.0.113.7"}
-        assert visitor(**given).get(EVENTS, headers=headers).status_code == 200
+FORWARDED = PROXIED["its client's address"]
+TOKENS = [
+    ({}, {}, 200),
+    ({}, {"Connection": "close"}, 200),  # as urllib asks
+    *(({}, sign, 401) for sign in PROXIED.values() if not sign.keys() & {"Connection", "Origin"}),
+    ({"public_url": PUBLIC}, {}, 401),
+    ({"public_url": PUBLIC, "demo": True}, {}, 401),
+    ({**ISSUED, "demo": True}, FORWARDED, 401),
+    ({"host": "::", "demo": True}, {"Host": "may-chu:8000"}, 200),
+    ({"host": "::", "demo": True}, FORWARDED, 401),
+    ({"public_url": PUBLIC, "demo": True, "issuer": "demo"}, FORWARDED, 200),
+]
+
+
+def test_an_offices_ledger_takes_the_demos_tokens_from_afar_only_if_told_to(visitor, tmp_path):
+    token = {"Authorization": f"Bearer {demo_token(settings(tmp_path), 'p-thanhtra')}"}
+    for given, headers, status in TOKENS:
+        answer = visitor(**given).get(EVENTS, headers=token | headers)
+        assert answer.status_code == status, (given, headers)
+        assert status == 200 or "acting-pass" in answer.json()["detail"]
+        of_demo = visitor(demo_only=True, **given).get(EVENTS, headers=token | headers)
+        assert of_demo.status_code == 200, (given, headers)
 
 
 def test_behind_a_tls_proxy_the_public_address_makes_cookies_and_answers_secure(visitor):

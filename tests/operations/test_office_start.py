@@ -13,6 +13,7 @@ import pytest
 
 from ledger.demo.seeding import COUNCIL_NAME
 from ledger.operations.first_start.address import PATH
+from ledger.proofs.signing.keys import Keyring
 from tests import server
 from tests.opening import KEY
 from tests.operations.running import Running, running
@@ -87,6 +88,14 @@ def test_the_administrator_backs_up_on_a_page_and_commands_find_the_office(data,
         listed = subprocess.run(command, capture_output=True, text=True, check=True, timeout=60)
     assert "phường Mẫu" in listed.stdout
     assert f"dùng sổ của cơ quan, trong {data}" in listed.stderr
+
+
+@pytest.mark.parametrize("settings", [{}, {"THIDUA_ISSUER": "demo", "THIDUA_DEMO": "1"}])
+def test_the_demo_is_not_loaded_beside_keys_that_somebody_brought(data, settings):
+    Keyring(data / "keys").make()
+    with running(data, program=PROGRAM.format(["serve"]), THIDUA_APP_KEY="", **settings) as service:
+        assert service.process.stdout.readline().startswith("Sổ trống")
+        assert service.lines("Không nạp mùa mẫu")
 
 
 def test_it_prints_an_address_and_neither_takes_the_demo_nor_begins_on_one(data):

@@ -29,6 +29,9 @@ from ledger.proofs.signing.keys import (
 )
 from ledger.settings import Settings
 
+_MADE_HERE = "keys-made-here"
+"""The file in a data directory that names the application's key, if the program made it unasked."""
+
 
 def keyring(settings: Settings) -> Keyring:
     """Return the places of the keys."""
@@ -44,6 +47,20 @@ def keyring(settings: Settings) -> Keyring:
 def make_keys(owner: str, keys: Keyring) -> list[Path]:
     """Create the missing keys of a ledger without entries; return their files."""
     return keys.make() if keys.missing() and not _signed(owner) else []
+
+
+def make_trial_keys(owner: str, settings: Settings) -> None:
+    """Create the missing keys of a ledger without entries, and note that nobody brought them."""
+    keys = keyring(settings)
+    if keys.file(APP) in make_keys(owner, keys):
+        settings.data.mkdir(parents=True, exist_ok=True)
+        (settings.data / _MADE_HERE).write_text(keys.app().verifier.text())
+
+
+def has_brought_keys(settings: Settings) -> bool:
+    """Tell whether somebody made the keys on purpose or copied them here, as an office does."""
+    note = settings.data / _MADE_HERE
+    return not is_there(note) or note.read_text() != keyring(settings).app().verifier.text()
 
 
 @contextmanager

@@ -16,7 +16,7 @@ from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
 from ledger.log.view import LogView
 from ledger.operations.bootstrap.database import owned, prepare
-from ledger.operations.bootstrap.keys import keyring, make_keys, note_public_keys, settle_key
+from ledger.operations.bootstrap.keys import keyring, make_trial_keys, note_public_keys, settle_key
 from ledger.operations.bootstrap.log import log_view, promises, refuse_behind, settle_log, warn
 from ledger.operations.database_checks import refuse_another
 from ledger.projections.shipped import PROJECTIONS
@@ -63,7 +63,7 @@ def addresses(settings: Settings, *, there: bool = False) -> Iterator[Addresses]
         settle_log(settings, owner)
         settle_key(owner, keyring(settings))
         if settings.database_url is None or settings.demo:
-            make_keys(owner, keyring(settings))
+            make_trial_keys(owner, settings)
         note_public_keys(owner, keyring(settings))
         yield where
 
