@@ -16,6 +16,7 @@ from ledger.office.season_files.founding import init
 from tests import server
 from tests.demo.whole import with_demo
 from tests.opening import check_ledger, open_ledger
+from tests.season.office_mix import MIXED
 from tests.season.oracle_facts import TODAY
 from tests.season.playing import told
 from tests.season.reordering import REORDERED
@@ -26,9 +27,10 @@ from tests.season.world import FOUNDED, setting_up
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     passed = terminalreporter.stats.get("passed", ())
-    counts = (Counter(dict(report.user_properties).get(REORDERED)) for report in passed)
-    for ending, times in sorted(sum(counts, Counter()).items()):
-        terminalreporter.write_line(f"{times:6}  papers in another order: {ending}")
+    for name, title in ((REORDERED, "papers in another order"), (MIXED, "in an office's mix")):
+        counts = (Counter(dict(report.user_properties).get(name)) for report in passed)
+        for what, times in sorted(sum(counts, Counter()).items()):
+            terminalreporter.write_line(f"{times:6}  {title}: {what}")
 
 
 @dataclass(frozen=True)

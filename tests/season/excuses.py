@@ -10,6 +10,7 @@ class Excuse(Enum):
     FLAG = "2: the flags on an award stay as they were raised while a mistake counted"
     TOLD = "2: a notified total that a correction changed stays a finding"
     ROSTER = "2: a corrected meeting gets the members that a later voiding left its cluster"
+    AS_KNOWN = "2: verdicts, flags and sealed files differ from those without the corrected slip"
     NO_FORM = "2: the act taken back cannot be corrected, so no form reopens it"
     OTHER_REGULATION = "4: a verdict and its feed go by different regulations"
     NO_SUMMARY = "4: the summary is not drawn before its step"

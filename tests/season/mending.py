@@ -67,8 +67,9 @@ class Slip:
 class Mending:
     """What a walk's twin gets wrong and mends."""
 
-    def __init__(self, walk: Any, seed: int) -> None:
+    def __init__(self, walk: Any, seed: int, slips: float) -> None:
         self.walk, self.rng = walk, Random(f"mending {seed}")  # noqa: S311 — no secret
+        self.slip_chance = slips
         self.slip: Slip | None = None
         self.given: list[tuple[Put, Events]] = []
         self.counted = Counter[str]()
@@ -85,7 +86,8 @@ class Mending:
         if self.slip and is_plain and self.slip.waits and self._goes_on(act, events):
             return
         self.correct()
-        if is_plain and walk.twin and rng.random() < SLIPS and self._slips(act, events):
+        if is_plain and walk.twin and rng.random() < self.slip_chance and self._slips(act, events):
+            walk.typos += 1
             return
         walk.to_twin(act, events)
         chance = RESTORINGS * (3 if Scorecard.owns(events[0].stream) else 1)
@@ -125,7 +127,7 @@ class Mending:
             theirs = _since(self.twin, slip.head)
             what = f"{right}\ntyped rightly, and corrected from\n{slip.wrong}\n"
             alike(what, _steps(ours), _steps(theirs))
-            if _as_known(ours) == _as_known(theirs):
+            if not Excuse.AS_KNOWN.covers(_as_known(ours) != _as_known(theirs)):
                 self.walk.pair(_by_stream(ours), _by_stream(theirs))
                 return
         rewind(self.twin, slip.head)

@@ -9,6 +9,7 @@ import pytest
 
 from tests.exploring import TimeIsUp
 from tests.season.excuses import FIRED
+from tests.season.office_mix import MIXED, tally
 from tests.season.reordering import REORDERED
 from tests.season.starts import Start
 from tests.season.walking import BrokenError, fails_again, shortest, walk_on
@@ -32,31 +33,35 @@ def pytest_generate_tests(metafunc):
         rng = Random(config.getoption("hypothesis_seed") or "0")  # noqa: S311 — no secret
         seeds = {start: rng.sample(range(1_000, 10**9), many) for start, many in DRAWN.items()}
     named = re.findall(
-        r"test_the_laws_hold\[(\w+)-(\d+)\]", " ".join([*sorted(PINNED), *config.args])
+        r"test_the_laws_hold\[(\w+)-(\d+)(-office)?\]", " ".join([*sorted(PINNED), *config.args])
     )
-    walks = [(start, n) for start in seeds for n in seeds[start]]
-    walks += ((Start(start), int(n)) for start, n in named)
-    metafunc.parametrize(("start", "seed"), [*dict.fromkeys(walks)])
+    # Half get an office's mix. Not by parity: walks of both mixes are to read every route.
+    walks = [(start, n, n % 4 < 2) for start in seeds for n in seeds[start]]
+    walks += ((Start(start), int(n), bool(office)) for start, n, office in named)
+    by_id = {f"{start}-{n}{'-office' * office}": (start, n, office) for start, n, office in walks}
+    metafunc.parametrize(("start", "seed", "office"), [*by_id.values()], ids=[*by_id])
 
 
 @pytest.mark.rotates(only_pinned=True)
-def test_the_laws_hold(stands, record_property, start, seed):
+def test_the_laws_hold(stands, record_property, start, seed, office):
     """Every tenth walk ends by reading every route."""
     FIRED.clear()
+    begin = partial(walk_on, stands, seed, start, office=office)
     try:
-        with walk_on(stands, seed, start) as way:
+        with begin() as way:
             for _ in way.go(SHORTER.get(start, ACTS), whole=seed % 10 == 0):
                 pass
     except BrokenError as broken:
         few = way.steps
         with suppress(TimeIsUp):  # the failure is still reported
-            fails = partial(fails_again, stands, seed, start, broken.probe)
+            fails = partial(fails_again, begin, broken.probe)
             few = shortest(few, fails, SHRINK_SECONDS)
         where = f"{start} seed {seed}, step {len(way.steps)}"
         raise AssertionError(
             "\n".join([f"{where}: {broken}", "", "the shortest way found:", *map(str, few)])
         ) from broken.__cause__
-    record_property(REACHED, sorted(way.accepted))
+    record_property(REACHED, sorted({act.name for act in way.accepted}))
+    record_property(MIXED, tally(way) if office else {})
     record_property(MENDED, dict(way.mending.counted))
     record_property(REORDERED, dict(way.reordered))
     record_property(EXCUSED, dict(FIRED))

@@ -11,7 +11,7 @@ so a seed gives the same acts whoever records them.
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
 from copy import deepcopy
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
@@ -45,8 +45,9 @@ from tests.season.laws import (
     names_both,
     opens_as_it_was,
 )
-from tests.season.mending import Mending
+from tests.season.mending import SLIPS, Mending
 from tests.season.mistakes import a_list, another_unit, spoilt
+from tests.season.office_mix import CORRECTED, VOIDED, OfficeClerk, OfficeSeason
 from tests.season.oracle import Put
 from tests.season.playing import UNIT_LIST, follow_correction, renumbered, set_up, to_both, told
 from tests.season.readers import Readers
@@ -89,18 +90,30 @@ class BrokenError(AssertionError):
 
 
 class Walk:
-    """A ledger under way. Without a twin it is only played, and no law is checked."""
+    """A ledger under way. Without a twin it is only played, and no law is checked.
 
-    def __init__(self, stand: Any, seed: int, start: Start = Start.SHIPPED, twin: Any = None):
+    It draws from the wide mix of all acts, or with `office` from that of `office_mix.py`.
+    """
+
+    def __init__(
+        self,
+        stand: Any,
+        seed: int,
+        start: Start = Start.SHIPPED,
+        twin: Any = None,
+        *,
+        office: bool = False,
+    ):
         self.stand, self.ledger, self.twin = stand, stand.ledger, twin
         self.rng, self.sampling = Random(seed), Random(-seed)  # noqa: S311 — no secret
         self.entering = Random(f"entering {seed}")  # noqa: S311 — likewise
         self.lawful, self.readers = twin is not None, Readers(stand.ledger)
         self.steps: list[Step] = []
-        self.accepted: set[str] = set()
+        self.accepted: list[Put] = []
+        self.office, self.typos = office, 0
         self.held: list[tuple[Put, list[AnyRecorded]]] | None = None
         """The acts since a mistake began, which the twin has not got."""
-        self.mending = Mending(self, seed)
+        self.mending = Mending(self, seed, CORRECTED if office else SLIPS)
         self.spare, self.seed, self.reordered = twin, seed, Counter[str]()
         """`spare` is the twin, also after it has ceased to follow."""
         self.mended, self.is_over = 0, False
@@ -117,9 +130,12 @@ class Walk:
         self.in_twin = {position: position for position in range(1, self.begun + 1)}
         self.computed: dict[int, int] = {}
         drawn = [name for name in ACTIONS if name not in {OBJECT, CLOSE}]
-        self.left_out = frozenset(self.rng.sample(drawn, self.rng.choice((0, 15, 40, 80))))
-        self.season = Season(self.rng, self.history, self.left_out) if self.history else None
-        self.clerk = Clerk(self.rng, self.ledger, self.left_out)
+        self.left_out = frozenset(
+            [DECLARE] if office else self.rng.sample(drawn, self.rng.choice((0, 15, 40, 80)))
+        )
+        season_type, clerk_type = (OfficeSeason, OfficeClerk) if office else (Season, Clerk)
+        self.season = season_type(self.rng, self.history, self.left_out) if self.history else None
+        self.clerk = clerk_type(self.rng, self.ledger, self.left_out)
         self.clerk.tables = True
         season, cluster = self.rng.choice(clusters_of(self.ledger))
         filters = ("", "", f"season={season}", f"cluster={cluster}")
@@ -157,13 +173,15 @@ class Walk:
 
     def _steps(self, length: int) -> Iterator[Step]:
         while sum(isinstance(step, Taken) for step in self.steps) < length:
-            if self.rng.random() > MISTAKES:
+            if self.rng.random() > (VOIDED if self.office else MISTAKES):
                 yield from self._next()
                 continue
             yield ERR
             yield from self._mistake()
+            self.typos += bool(self.held)
             goes_on = self.held and not (self.season and self.held[0][0].name == DECLARE)
-            for _ in range(self.rng.choice((0, 1, 3, 6)) if goes_on else 0):
+            later = (0, 1) if self.office else (0, 1, 3, 6)  # on one line, each is voided too
+            for _ in range(self.rng.choice(later) if goes_on else 0):
                 yield from self._next(_codes(r for _, events in self.held for r in events))
             yield MEND
 
@@ -199,7 +217,8 @@ class Walk:
             yield Taken(act)  # else it is about a mistake that the twin never made
 
     def _mistake(self) -> Iterator[Taken]:
-        kind = self.rng.choice(("error", "error", "again", "unit", "list", *["slip"] * 5))
+        kinds = ("error", "error", "again", "unit", "list", *["slip"] * 5)
+        kind = "slip" if self.office else self.rng.choice(kinds)
         earlier = [as_own(s.act) for s in self.steps if isinstance(s, Taken) and s.positions]
         if kind == "error":
             yield Taken(self.declaration(self._any_event(), self.rng.choice(_ALONG)))
@@ -286,7 +305,7 @@ class Walk:
         elif (events := told(self.ledger, act)[0]) and self.history:
             follow_correction(self.history, act, events)
         self.computed |= {r.position: r.position for r in events if is_computed(r)}
-        self.accepted |= {act.name} if events else set()
+        self.accepted += [act] if events else []
         return events
 
     def correct(self, *, late: bool = False) -> None:
@@ -476,10 +495,10 @@ def _said(probe: Any) -> str:
 
 
 @contextmanager
-def walk_on(stands: Any, seed: int, start: Start) -> Iterator[Walk]:
+def walk_on(stands: Any, seed: int, start: Start, *, office: bool = False) -> Iterator[Walk]:
     """Yield a walk at its start, with a twin."""
     with stands(start) as stand, stands(start) as twin:
-        yield Walk(stand, seed, start, twin)
+        yield Walk(stand, seed, start, twin, office=office)
 
 
 def shortest(
@@ -505,7 +524,9 @@ def shortest(
     return kept
 
 
-def fails_again(stands: Any, seed: int, start: Start, probe: Probe, steps: Iterable[Step]) -> bool:
+def fails_again(
+    begin: Callable[[], AbstractContextManager[Walk]], probe: Probe, steps: Iterable[Step]
+) -> bool:
     """Tell whether the same probe fails along these steps only."""
     is_a_step = getattr(probe, "func", probe) in {
         Walk.put,
@@ -515,7 +536,7 @@ def fails_again(stands: Any, seed: int, start: Start, probe: Probe, steps: Itera
         Walk.reorder,
         opens_as_it_was,
     }
-    with walk_on(stands, seed, start) as walk:
+    with begin() as walk:
         walk.lawful, now = is_a_step, dict(walk.in_twin)
         try:
             for step in steps:
