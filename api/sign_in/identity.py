@@ -54,6 +54,10 @@ _NO_DEMO_TOKEN = (
     "sổ của cơ quan không nhận thẻ của «thidua token» khi có địa chỉ công khai hoặc qua máy chủ "  # noqa: S105
     "trung gian; hãy dùng khóa ghi sổ: «thidua acting-pass issue TÊN --as NGƯỜI:CƠ_QUAN:VAI_TRÒ»"
 )
+_FROM_AFAR = (
+    "Sổ này không phải sổ mẫu mà vẫn nhận thẻ của «thidua token» từ xa. Nếu là sổ thật, hãy bỏ "
+    "THIDUA_ISSUER=demo và THIDUA_DEMO=1"
+)
 LOOPBACK = frozenset({"127.0.0.1", "::1", "localhost"})
 
 
@@ -126,7 +130,9 @@ class Identity:
         harmless = harmless or person_choice.has_ended(ledger)
         by_code = not self.linked_only and any(not self._is_demo(i.name) for i in self.issuers)
         by_code = by_code and not accounts.started_by_page(ledger)
-        warnings = ("" if harmless else _ANYBODY_HERE, _BY_CODE if by_code else "")
+        warnings = ["" if harmless else _ANYBODY_HERE, _BY_CODE if by_code else ""]
+        if choosing.tokens == "ANYWHERE" and not choosing.demo_only(ledger):
+            warnings.append(_FROM_AFAR)
         return "\n".join(filter(None, warnings))
 
     def person(

@@ -210,7 +210,7 @@ def start_command() -> None:
 
 
 def serve_command() -> None:
-    """Chạy sổ cái tại HOST:PORT; sổ trống và không có DATABASE_URL thì nạp mùa mẫu trước."""
+    """Chạy sổ cái tại HOST:PORT; thư mục mới và không có DATABASE_URL thì nạp mùa mẫu trước."""
     from api.main import serve  # noqa: PLC0415 — only this command needs the web
 
     settings = Settings()
@@ -262,8 +262,8 @@ def _greeting(ledger: Ledger) -> str:
     if found != "TOLD":
         where = Settings().public_url or "địa chỉ trên"
         return (
-            f"Mở {where} trong trình duyệt để đăng nhập. Chương trình gọi API với thẻ truy cập "
-            "(Authorization: Bearer …) và Acting-As: ĐƠN_VỊ:VAI_TRÒ."
+            f"Mở {where} trong trình duyệt để đăng nhập. Chương trình gọi API với khóa ghi sổ "
+            "hoặc thẻ truy cập (Authorization: Bearer …) và Acting-As: ĐƠN_VỊ:VAI_TRÒ."
         )
     return (
         "Mở địa chỉ trên trong trình duyệt để xem dữ liệu mẫu. Dừng bằng Ctrl+C.\n"

@@ -55,7 +55,13 @@ def test_whoever_sits_at_this_machine_chooses_a_person(visitor, address):
 
 @pytest.mark.parametrize(
     ("given", "demo_only", "warned"),
-    [({}, False, True), ({}, True, False), ({"public_url": PUBLIC}, False, False)],
+    [
+        ({}, False, True),
+        ({}, True, False),
+        ({"public_url": PUBLIC}, False, False),
+        ({"demo": True, "issuer": "demo"}, False, True),
+        ({"demo": True, "issuer": "demo"}, True, False),
+    ],
 )
 def test_whoever_starts_a_ledger_in_which_people_are_chosen_is_warned(
     fresh, tmp_path, given, demo_only, warned
