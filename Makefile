@@ -78,9 +78,10 @@ signals: setup ## đo các dấu hiệu trên hai mươi năm thi đua đặt ra
 tables: setup ## đọc 2.250 bảng, soát 500 bảng tổng hợp sinh ngẫu nhiên (xlsx, docx, CSV), có bảng cài lỗi; in số liệu
 	$(PYTHON) -m tests.tables.generated
 
-bench: setup ## đo tốc độ theo tỷ lệ, in bảng và ghi JSON
+bench: setup ## đếm câu lệnh, dòng, lời gọi so với bench/counts.toml; đo thời gian theo tỷ lệ
 	test -d $(AGAINST) || git clone -q --no-checkout . $(AGAINST)
-	git -C $(AGAINST) checkout -q a4848f1f
+	git -C $(AGAINST) cat-file -e 96e5f9f9 || git -C $(AGAINST) fetch -q
+	git -C $(AGAINST) checkout -q 96e5f9f9
 	$(MAKE) -C $(AGAINST) setup
 	$(PYTHON) -m bench --against $(AGAINST)
 

@@ -1,1 +1,1 @@
-"""Speed, as ratios in one run on one server: `python -m bench`."""
+"""Speed, as counts of work and as ratios of times: `python -m bench`."""

@@ -12,7 +12,13 @@ TEXTS = 1_000
 _TEXT = json.dumps({f"field-{n}": f"the value number {n}" for n in range(20)}).encode()
 
 
+def bare_loop() -> None:
+    """Parse and hash `TEXTS` texts, each as long as an event."""
+    for _ in range(TEXTS):
+        json.loads(_TEXT)
+        sha256(_TEXT).digest()
+
+
 def bare_seconds() -> float:
-    """Return how long this machine now takes for `TEXTS` texts, each as long as an event."""
-    times = repeat(lambda: (json.loads(_TEXT), sha256(_TEXT).digest()), number=TEXTS, repeat=101)
-    return median(times)
+    """Return how long this machine now takes for the loop."""
+    return median(repeat(bare_loop, number=1, repeat=101))

@@ -42,13 +42,6 @@ class Answered:
     took: float = 0.0
     odd: bytes = b""
     """The first answer that was an error."""
-    client: float = 0.0
-    """The processor time that the clients themselves took."""
-
-    @property
-    def rate(self) -> float:
-        """Return the answers per second."""
-        return len(self.seconds) / self.took
 
 
 class _Connection:
@@ -89,7 +82,7 @@ def answered(at: Address, requests: Sequence[Iterator[bytes]], seconds: float) -
     load = Answered()
     clients = [_Connection(at, supply) for supply in requests]
     waiting = selectors.DefaultSelector()
-    began, own = time.perf_counter(), time.process_time()
+    began = time.perf_counter()
     for client in clients:
         waiting.register(client.socket, selectors.EVENT_READ, client)
         client.send()
@@ -112,5 +105,11 @@ def answered(at: Address, requests: Sequence[Iterator[bytes]], seconds: float) -
         for client in clients:
             client.socket.close()
         waiting.close()
-    load.took, load.client = time.perf_counter() - began, time.process_time() - own
+    load.took = time.perf_counter() - began
     return load
+
+
+def expect(load: Answered, status: int) -> None:
+    """Stop the run if anything was answered otherwise: the figure would mean nothing."""
+    if {*load.statuses} != {status}:
+        raise RuntimeError(f"answered {dict(load.statuses)}: {load.odd[:2000]!r}")

@@ -1,161 +1,143 @@
-"""Figures: what was measured, in turns, against which bound, and whether it holds."""
+"""The table of figures: the work of each, and what its time is set against."""
 
-import gc
-import json
-import time
 from collections.abc import Callable, Sequence
-from dataclasses import asdict, dataclass
-from itertools import chain
-from pathlib import Path
-from statistics import median
-from typing import Literal, TypeVar
+from functools import partial
+from typing import NamedTuple
 
-RESULTS = Path(__file__).with_name("results.json")
-NO_SLOWER = 1.15
-"""The bound on a time against that of the other checkout; equal code differs by less."""
-_LARGE = 1000
-T = TypeVar("T")
-Seconds = list[list[float]]
-"""Times by round."""
+from bench import deciding, own_files, rebuilding, serving, verifying, views
+from bench.bare import bare_loop
+from bench.counting import Steps
+from bench.office import CLUSTER_OF
+from bench.questions import Asked, asking, of_season
+from bench.serving import MANY, engine, load
+from bench.stage import Invented, Stage
+from ledger.audit.signals.query import signals
+from ledger.questions.working_year.calendar import findings_of_season
+
+Work = Callable[[Stage], Steps]
+_TENTH, _BARE_READ = "1/10 số đơn vị", "đọc và giải mã trần"
+_ONE, _ENGINE = "một máy khách", "riêng lõi sổ cái"
 
 
-@dataclass(frozen=True, kw_only=True)
-class Figure:
-    """One figure; without a bound it is not judged: a limit or a size to read the others by."""
+class Reference(NamedTuple):
+    """Other work of the same run, and the highest ratio of times that is aimed at."""
 
-    name: str
     says: str
-    rounds: Sequence[float]
-    """What each round gave."""
-    overall: float | None = None
-    """The figure, where it is not the median of the rounds."""
-    unit: str = "×"
-    bound: float | None = None
+    work: Work
     aim: float | None = None
-    """Printed in place of a bound, and not judged; a figure `checkout-…` bounds the same work."""
-    sense: Literal["most", "least"] = "most"
-    beside: str = ""
-    """What it runs against, in words with figures."""
-
-    @property
-    def figure(self) -> float:
-        """Return what is judged."""
-        return median(self.rounds) if self.overall is None else self.overall
-
-    @property
-    def holds(self) -> bool:
-        """Return whether the bound, if there is one, is kept."""
-        if self.bound is None:
-            return True
-        return self.figure <= self.bound if self.sense == "most" else self.figure >= self.bound
+    share: float = 1.0
+    """It does only this share of the figure's work, and its time is scaled up."""
 
 
-@dataclass(frozen=True)
-class Turns:
-    """How long candidate and reference took, in the same rounds."""
+class Figure(NamedTuple):
+    """Work that is counted and timed."""
 
-    candidate: Seconds
-    reference: Seconds
-
-    @property
-    def ratios(self) -> list[float]:
-        """Return for each round the candidate's median to the reference's.
-
-        >>> Turns([[1.0], [3.0], [2.0]], [[2.0], [2.0], [2.0]]).ratios
-        [0.5, 1.5, 1.0]
-        """
-        rounds = zip(self.candidate, self.reference, strict=True)
-        return [median(c) / median(r) for c, r in rounds]
-
-    @property
-    def late_ratios(self) -> list[float]:
-        """Return for each round the candidate's 95th percentile to the reference's."""
-        return [p95(c) / p95(r) for c, r in zip(self.candidate, self.reference, strict=True)]
-
-    @property
-    def late_ratio(self) -> float:
-        """Return the candidate's 95th percentile to the reference's, over all rounds.
-
-        >>> Turns([[1.0] * 19 + [6.0]], [[1.0] * 19 + [2.0]]).late_ratio
-        3.0
-        """
-        return p95(*self.candidate) / p95(*self.reference)
-
-    def speedups(self, work: float = 1.0) -> list[float]:
-        """Return by round how much faster the candidate is, if it does so many times the work."""
-        return [work / ratio for ratio in self.ratios]
-
-    def milliseconds(self) -> str:
-        """Return both sides' median and 95th percentile in words."""
-        return f"{_milliseconds(self.candidate)} so với {_milliseconds(self.reference)}"
-
-    def rates(self, candidate: float, reference: float) -> str:
-        """Return both sides' rate in words, given how much each turn does."""
-        ours = candidate / median(chain.from_iterable(self.candidate))
-        theirs = reference / median(chain.from_iterable(self.reference))
-        return f"{ours:,.0f} so với {theirs:,.0f} sự kiện/s"
+    work: Work
+    references: Sequence[Reference]
+    turns: int = 15
+    """How many steps are timed."""
+    warming: int = 2
+    """How many steps come first, to load modules and compile templates."""
+    counted: Work | None = None
+    """What is counted in place of `work`."""
 
 
-def in_turns(
-    candidate: Callable[[T], object],
-    reference: Callable[[T], object],
-    rounds: Sequence[Sequence[T]],
-) -> Turns:
-    """Let candidate and reference do the same work in turns, one first and then the other.
-
-    What the bench itself holds is put out of the collector's sight, so that neither pays for it.
-    """
-    turns = Turns([], [])
-    gc.collect()
-    gc.freeze()
-    try:
-        for works in rounds:
-            times: tuple[list[float], list[float]] = ([], [])
-            for n, work in enumerate(works, len(turns.candidate)):
-                for side in (0, 1) if n % 2 else (1, 0):
-                    times[side].append(_took((candidate, reference)[side], work))
-            turns.candidate.append(times[0])
-            turns.reference.append(times[1])
-    finally:
-        gc.unfreeze()
-    return turns
+def _bare(_stage: Stage) -> Steps:
+    while True:
+        yield bare_loop
 
 
-def table(figures: Sequence[Figure]) -> str:
-    """Return the figures as people read them, one to a line, with the least and most round."""
-    lines = []
-    for f in figures:
-        verdict = "" if f.bound is None else "đạt" if f.holds else "KHÔNG"
-        sign = "≤" if f.sense == "most" else "≥"
-        aim = "" if f.aim is None else f"hướng tới {sign} {f.aim:g} {f.unit}"
-        bound = aim if f.bound is None else f"{sign} {f.bound:g} {f.unit}"
-        form = ",.0f" if f.figure >= _LARGE else ".2f"
-        value = f"{f.figure:{form}} {f.unit}"
-        spread = f"{min(f.rounds):{form}}…{max(f.rounds):{form}}" if f.rounds[1:] else "đo một lần"
-        lines.append(
-            f"{verdict:<6}{f.says:<66}{value:>12} {f'({spread})':<16} {bound:<9} {f.beside}"
-        )
-    return "\n".join(line.rstrip() for line in lines)
+def _question(
+    question: Callable[[Asked], None], says: str, bare: Callable[[Asked], None], aim: float
+) -> Figure:
+    return Figure(partial(asking, question), [Reference(says, partial(asking, bare), aim)])
 
 
-def write(figures: Sequence[Figure], path: Path = RESULTS) -> None:
-    """Write the figures as JSON: name, figure, bound, holds, and what else is known of each."""
-    rows = [{**asdict(f), "figure": f.figure, "holds": f.holds} for f in figures]
-    path.write_text(json.dumps(rows, ensure_ascii=False, indent=1) + "\n", "utf-8")
+def _view(path: str, which: Invented, says: str, aim: float) -> Figure:
+    page = partial(views.first_views, path)
+    return Figure(partial(page, which), [Reference(says, partial(page, "small"), aim)], turns=7)
 
 
-def _took(work: Callable[[T], object], on: T) -> float:
-    began = time.perf_counter()
-    work(on)
-    return time.perf_counter() - began
-
-
-def _milliseconds(seconds: Seconds) -> str:
-    times = list(chain.from_iterable(seconds))
-    return f"{median(times) * 1000:.2f} ms (p95 {p95(*seconds) * 1000:.2f})"
-
-
-def p95(*seconds: Sequence[float]) -> float:
-    """Return the 95th percentile of the times of some rounds together."""
-    times = sorted(chain.from_iterable(seconds))
-    return times[int(len(times) * 0.95)]
+DEFAULT = {
+    "act-on-long-stream": Figure(
+        deciding.on_long_stream,
+        [Reference("get + save của thư viện", deciding.stock_get_and_save, 1.4)],
+    ),
+    "act-of-many-lines": Figure(
+        deciding.many_lines,
+        [Reference("ghi từng dòng", deciding.line_by_line, 1 / 15, 1 / CLUSTER_OF)],
+        turns=5,
+    ),
+    "explanation": _question(Asked.explanations, _BARE_READ, Asked.whole_cards, 2),
+    "eligibility": _question(Asked.verdicts, "đọc một dòng", Asked.rows, 3),
+    "past-standings": _question(Asked.past_standings, _BARE_READ, Asked.all_cards, 1.3),
+    "rebuild": Figure(
+        rebuilding.in_process,
+        [
+            Reference("đọc, giải mã và COPY trần", rebuilding.bare, 2),
+            Reference("ProjectionRunner", rebuilding.stock_runner, 1 / 25, rebuilding.SHARE),
+        ],
+        turns=3,
+        warming=0,
+        counted=rebuilding.as_program,
+    ),
+    "verify": Figure(
+        verifying.in_process,
+        [Reference("chỉ kiểm chữ ký", verifying.signatures_alone, 0.83, verifying.SHARE)],
+        turns=3,
+        warming=0,
+        counted=verifying.as_program,
+    ),
+    "own-files": Figure(
+        partial(own_files.loading, 4),
+        [Reference("1/4 số đơn vị", partial(own_files.loading, 1), 4.8)],
+        turns=3,
+        warming=1,
+    ),
+    "first-view-of-unit": _view(views.UNIT_PAGE, "large", _TENTH, 2),
+    "first-view-of-season": _view(views.SEASON_PAGE, "large", _TENTH, 3),
+    "first-view-of-hearing": _view(views.HEARING, "large", _TENTH, 2),
+    "tenth-season": _view(views.SEASON_PAGE, "old", "năm đầu", 1.3),
+    # These come last, because their services run until the end.
+    "act-over-http": Figure(
+        partial(load, serving.self_score, 1, requests=1),
+        [Reference("vòng trần", _bare)],
+        turns=20,
+        counted=partial(serving.in_process, 1),
+    ),
+    "acts-beside-readers": Figure(
+        serving.beside_readers,
+        [Reference("không ai xem", partial(load, serving.self_score, MANY), 1.5)],
+        turns=3,
+        warming=1,
+        counted=partial(serving.in_process, 10, read=True),
+    ),
+}
+BY_NAME = {
+    "signals": Figure(
+        partial(of_season, signals, "large"),
+        [
+            Reference("các phát hiện", partial(of_season, findings_of_season, "large"), 3),
+            Reference(_TENTH, partial(of_season, signals, "small"), 12),
+        ],
+        turns=5,
+    ),
+    "fifty-reading": Figure(
+        partial(serving.reading, MANY),
+        [
+            Reference(_ONE, partial(serving.reading, 1), 1),
+            Reference(_ENGINE, partial(engine, serving.read_card), 2.6),
+        ],
+        turns=5,
+    ),
+    "fifty-writing": Figure(
+        partial(load, serving.batch, MANY),
+        [
+            Reference(_ONE, partial(load, serving.batch, 1), 1),
+            Reference(_ENGINE, partial(engine, serving.put_batch), 2.6),
+        ],
+        turns=5,
+    ),
+}
+"""Figures that a guide or an ADR cites; they are timed, but not counted."""
+FIGURES = DEFAULT | BY_NAME

@@ -1,16 +1,16 @@
-"""Ground: the one server of a run, on a disk with fsync on, the ledger in it, and its limits."""
+"""Ground: the one server of a run, on a disk with fsync on, and the ledgers in it."""
 
 import contextlib
 import gc
 import os
 import shutil
-import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
+from secrets import token_hex
 
 import psycopg
-from psycopg.conninfo import make_conninfo
+from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from psycopg.sql import SQL, Identifier
 
 from api.main import COLLECTING
@@ -27,7 +27,10 @@ from ledger.proofs.signing.promises import Promises
 from ledger.settings import Settings
 
 _IN_MEMORY = {"tmpfs", "ramfs"}
-_BLOCK = 8192
+_SETTINGS = {
+    # It would change plans and read buffers at moments of its own; `history.settle` does its work.
+    "autovacuum": "off",
+}
 
 
 class NotDurable(Exception):  # noqa: N818 — it says what is so
@@ -50,7 +53,7 @@ class Ground:
 @contextlib.contextmanager
 def ground() -> Iterator[Ground]:
     """Yield a fresh server with an empty ledger; its files are removed in the end."""
-    with run_directory() as directory, embedded(directory) as owner:
+    with run_directory() as directory, embedded(directory, settings=_SETTINGS) as owner:
         if (kind := _filesystem(directory)) in _IN_MEMORY:
             says = f"{directory} nằm trong bộ nhớ ({kind}); hãy đặt THIDUA_DATA lên đĩa"
             raise NotDurable(says)
@@ -78,14 +81,21 @@ def run_directory() -> Iterator[Path]:
 
 
 @contextlib.contextmanager
-def another(on: Ground, name: str) -> Iterator[Ground]:
-    """Yield an empty ledger of its own on the same server; it is dropped in the end."""
+def another(on: Ground, name: str = "ledger", *, like: str = "") -> Iterator[Ground]:
+    """Yield a ledger on the same server, which is dropped in the end.
+
+    It is empty, or a copy of the one at the address `like`, to which nobody may be connected.
+    """
+    name = f"{name}_{token_hex(6)}"
+    template = str(conninfo_to_dict(like or on.owner)["dbname"])
     directory = on.directory / name
     directory.mkdir()
-    with psycopg.connect(on.owner, autocommit=True) as server:
-        server.execute(SQL("create database {}").format(Identifier(name)))
+    with psycopg.connect(on.owner, dbname="postgres", autocommit=True) as server:
+        server.execute(
+            SQL("create database {} template {}").format(Identifier(name), Identifier(template))
+        )
         try:
-            yield _ready(Ground(directory, make_conninfo(on.owner, dbname=name)))
+            yield Ground(directory, make_conninfo(on.owner, dbname=name))
         finally:
             server.execute(SQL("drop database {} with (force)").format(Identifier(name)))
             shutil.rmtree(directory)
@@ -100,14 +110,14 @@ def _ready(on: Ground) -> Ground:
 
 
 @contextlib.contextmanager
-def journal(of: Ground, entries: SignedEntries | None = None) -> Iterator[Journal]:
+def journal(of: Ground) -> Iterator[Journal]:
     """Yield the journal as the service has it: every read model in step, entries promised.
 
     Unused objects are collected as rarely as there, whoever else works meanwhile.
     """
     promised = SignedEntries(KEYS.app, Promises(of.directory / "promises"))
     step = ReadModelsInStep(PROJECTIONS)
-    recorder = LedgerRecorder(LedgerDatastore(of.service), step, entries or promised)
+    recorder = LedgerRecorder(LedgerDatastore(of.service), step, promised)
     with collecting_rarely(), contextlib.closing(recorder):
         yield Journal(recorder)
 
@@ -121,38 +131,6 @@ def collecting_rarely() -> Iterator[None]:
         yield
     finally:
         gc.set_threshold(*usual)
-
-
-def flushes_per_second(of: Ground, *, seconds: float = 1.0) -> float:
-    """Return how often a second the server's disk makes a block of 8 kB durable."""
-    path = of.directory / "flushes"
-    handle = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
-    try:
-        block = os.urandom(_BLOCK)
-        os.pwrite(handle, block, 0)
-        os.fsync(handle)
-        done, began = 0, time.perf_counter()
-        while (passed := time.perf_counter() - began) < seconds:
-            os.pwrite(handle, block, 0)
-            os.fdatasync(handle)
-            done += 1
-    finally:
-        os.close(handle)
-        path.unlink()
-    return done / passed
-
-
-def commits_per_second(of: Ground, *, seconds: float = 1.0) -> float:
-    """Return how often a second one client commits one row of 600 bytes."""
-    with psycopg.connect(of.owner, autocommit=True) as connection:
-        connection.execute("create table if not exists public.bare (body bytea)")
-        body = os.urandom(600)
-        done, began = 0, time.perf_counter()
-        while (passed := time.perf_counter() - began) < seconds:
-            connection.execute("insert into public.bare values (%b)", (body,), prepare=True)
-            done += 1
-        connection.execute("drop table public.bare")
-    return done / passed
 
 
 def _filesystem(directory: Path) -> str:

@@ -43,13 +43,6 @@ class Size:
         return [f"C{cluster:02d}-{n:02d}" for n in range(1, CLUSTER_OF + 1)]
 
 
-WHOLE = Size(clusters=20, seasons=14)
-"""3,360 scorecards of about 60 events: some 200,000."""
-QUICK = Size(clusters=5, seasons=4)
-MILLION = Size(clusters=96, seasons=14)
-"""Some 1,000,000 events, of which verification is measured."""
-
-
 def founding(size: Size) -> Iterator[Life]:
     """Return the council, the seasons, the units, the clusters."""
     yield _life(

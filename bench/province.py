@@ -22,15 +22,15 @@ from dataclasses import dataclass
 from functools import partial
 from http import HTTPMethod
 from pathlib import Path
+from statistics import median
+from typing import NamedTuple
 
 import psycopg
 
-from bench.clients import Address, Answered, answered, request
-from bench.figures import Figure, Turns, table
+from bench.clients import Address, Answered, answered, expect, request
 from bench.ground import run_directory
 from bench.memory import held_kib
 from bench.season import running
-from bench.serving import expect
 from ledger import demo
 from ledger.demo.places import SEASON
 from ledger.journal.server.embedded import embedded
@@ -76,6 +76,28 @@ class Peaks:
         return f"{self.service_kib / _MIB:.0f} MB, {self.connections} kết nối"
 
 
+class Figure(NamedTuple):
+    """The median of some rounds; without a bound it is not judged."""
+
+    says: str
+    rounds: Sequence[float]
+    unit: str = "×"
+    bound: float | None = None
+    beside: str = ""
+
+    @property
+    def holds(self) -> bool:
+        """Return whether the bound, if there is one, is kept."""
+        return self.bound is None or median(self.rounds) <= self.bound
+
+    def __str__(self) -> str:
+        """Return the figure's line of the table."""
+        verdict = "" if self.bound is None else "đạt" if self.holds else "KHÔNG"
+        bound = "" if self.bound is None else f"≤ {self.bound:g}"
+        value = f"{median(self.rounds):,.2f} {self.unit}"
+        return f"{verdict:<6}{self.says:<66}{value:>12} {bound:<7} {self.beside}".rstrip()
+
+
 def main() -> int:
     """Measure and print; return 1 if a bound is missed."""
     parser = argparse.ArgumentParser(
@@ -96,7 +118,7 @@ def main() -> int:
         session = _fill(register, count)
         print(f"Đã lập {count} sổ sau {time.monotonic() - began:.0f} giây; đang đo.", flush=True)
         figures = [*_served(register, directory, session), *_sizes(register)]
-    print(table(figures))
+    print(*figures, sep="\n")
     return 0 if all(figure.holds for figure in figures) else 1
 
 
@@ -162,13 +184,12 @@ def _served(register: Register, directory: Path, session: str) -> Iterator[Figur
         spread, alone = pages(hosts[:SPREAD]), pages(hosts[:1] * SPREAD)
         _asked(at, [(spread * 2)[n : n + SPREAD] for n in range(0, 2 * _CROWD, 2)])
         print(f"Đã hỏi {_CROWD} người một lúc; đến nay: {peaks}", flush=True)
-        turns = Turns([], [])
+        of_many, of_one = list[float](), list[float]()
         for n in range(_ROUNDS):
-            sides = [(spread, turns.candidate), (alone, turns.reference)]
+            sides = [(spread, of_many), (alone, of_one)]
             for requests, times in sides if n % 2 else reversed(sides):
-                times.append(_asked(at, [requests]).seconds)
+                times.append(median(_asked(at, [requests]).seconds))
     yield Figure(
-        name="province-memory",
         says=f"bộ nhớ đỉnh của dịch vụ có {len(hosts)} sổ, mọi tiến trình (PSS)",
         rounds=[peaks.service_kib / _MIB],
         unit="MB",
@@ -176,21 +197,18 @@ def _served(register: Register, directory: Path, session: str) -> Iterator[Figur
         beside=f"PostgreSQL: {peaks.server_kib / _MIB:.0f} MB",
     )
     yield Figure(
-        name="province-connections",
         says="số kết nối tới PostgreSQL, lúc nhiều nhất",
         rounds=[peaks.connections],
         unit="",
         bound=99,
     )
     yield Figure(
-        name="page-of-ten-ledgers-against-one",
         says=f"một trang khi yêu cầu rải trên {SPREAD} sổ, so với trên một sổ",
-        rounds=turns.ratios,
+        rounds=[many / one for many, one in zip(of_many, of_one, strict=True)],
         bound=1.5,
-        beside=turns.milliseconds(),
+        beside=f"{median(of_many) * 1000:.1f} so với {median(of_one) * 1000:.1f} ms",
     )
     yield Figure(
-        name="province-opening",
         says="trang đầu tiên của một sổ chưa mở",
         rounds=[seconds * 1000 for seconds in openings],
         unit="ms",
@@ -239,7 +257,6 @@ def _sizes(register: Register) -> Iterator[Figure]:
         ((stored, events),) = owner.execute(sizes).fetchall()
     files = sum(file.stat().st_size for file in first.data.rglob("*") if file.is_file())
     yield Figure(
-        name="province-ledger-size",
         says="cơ sở dữ liệu của một sổ, kể cả lược đồ reports",
         rounds=[stored / 2**20],
         unit="MB",

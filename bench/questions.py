@@ -2,38 +2,30 @@
 
 Bare means: one open connection, one prepared statement, the same mapper, every event of the cards
 asked about, and nothing done with them. A question comes through the ledger's own door: its pool,
-the cut, the folds and the finished answer. Units, seasons and clusters are drawn anew every time.
+the cut, the folds and the finished answer. Each step is about another cluster or season.
 """
 
-from collections.abc import Callable, Container, Iterator
+from collections.abc import Callable
 from contextlib import closing
 from functools import partial
-from itertools import chain
-from random import Random
-from statistics import median
+from itertools import cycle, product
 from typing import NamedTuple
 
 import psycopg
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
-from bench.bare import bare_seconds
-from bench.figures import Figure, in_turns, p95
-from bench.ground import Ground
-from bench.office import Size
+from bench.counting import Steps
+from bench.invented.honest import SEASON
 from bench.signing import KEYS
+from bench.stage import HISTORY, Invented, Stage, forget_events
 from ledger.journal.mapper import decode, decode_whole
 from ledger.ledger import Ledger
 from ledger.operations.bootstrap import open_ledger
 from ledger.questions.awarding.eligibility import eligibility
-from ledger.questions.inspecting.search import search
 from ledger.questions.scoring.explanation import explanation
-from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import standings
-from ledger.questions.working_year.calendar import calendar, findings_of_cluster
-from ledger.questions.working_year.dossier import Upto, dossier
 
-_WARM = 5
 _PLAIN = (
     "select topic, state from ledger.events where originator_id = any(%s)"
     " and notification_id <= %s order by originator_id, originator_version"
@@ -46,174 +38,69 @@ _WHOLE = (
 _ROW = "select * from reading.score where season = %s and unit = %s"
 
 
-class Asked(NamedTuple):
-    """What a question is about, the cluster's cards, and a cut past all their events."""
+_LAST = "select max(notification_id) from ledger.events where originator_id = any(%s)"
 
+
+class Asked(NamedTuple):
+    """A cluster's season, a position past all events of its cards, and the ways to read them."""
+
+    ledger: Ledger
+    bare: Connection[TupleRow]
     season: str
     cluster: str
-    unit: str
-    cards: list[str]
+    cards: dict[str, str]
+    """The stream of each unit's card."""
     cut: int
-    year: list[str]
-    """Every stream of the cluster's year."""
-    head: int
 
-    @property
-    def card(self) -> list[str]:
-        """Return the stream of the unit's card."""
-        return [f"scorecard/{self.season}/{self.unit}"]
+    def explanations(self) -> None:
+        """Explain each card."""
+        for unit in self.cards:
+            explanation(self.ledger, self.season, unit, as_of=self.cut)
+
+    def whole_cards(self) -> None:
+        """Read and decode each card, with its erasable parts."""
+        for card in self.cards.values():
+            rows = self.bare.execute(_WHOLE, ([card], self.cut), prepare=True, binary=True)
+            [decode_whole(*row) for row in rows.fetchall()]
+
+    def verdicts(self) -> None:
+        """Ask for each unit's eligibility."""
+        for unit in self.cards:
+            eligibility(self.ledger, self.season, unit)
+
+    def rows(self) -> None:
+        """Read one row for each unit."""
+        for unit in self.cards:
+            self.bare.execute(_ROW, (self.season, unit), prepare=True).fetchone()
+
+    def past_standings(self) -> None:
+        """Rank the cluster as it stood."""
+        standings(self.ledger, self.season, self.cluster, as_of=self.cut)
+
+    def all_cards(self) -> None:
+        """Read and decode all cards at once."""
+        streams = [*self.cards.values()]
+        rows = self.bare.execute(_PLAIN, (streams, self.cut), prepare=True, binary=True)
+        [decode(*row) for row in rows.fetchall()]
 
 
-Bare = Connection[TupleRow]
-
-
-class Compared(NamedTuple):
-    """A question, what it is measured against, and the bound."""
-
-    name: str
-    says: str
-    bound: float | None
-    question: Callable[[Ledger, Asked], object]
-    bare: Callable[[Bare, Asked], object]
-    late: bool = False
-    """Judged by the 95th percentiles rather than the medians."""
-    aim: float | None = None
-
-
-def answered(
-    on: Ground, size: Size, rounds: int, each: int, rng: Random, names: Container[str]
-) -> Iterator[Figure]:
-    """Measure each question that is named."""
+def asking(question: Callable[[Asked], None], stage: Stage) -> Steps:
+    """Ask about one cluster after the other, with no event in memory."""
     with (
+        stage.copy(stage.history.owner) as on,
         closing(open_ledger(on.service, KEYS)) as ledger,
         psycopg.connect(on.service, autocommit=True) as bare,
     ):
-        for compared in COMPARED:
-            if compared.name not in names:
-                continue
-            question, reference = partial(compared.question, ledger), partial(compared.bare, bare)
-            drawn = partial(_drawn, ledger, bare, size, rng)
-            for asked in drawn(_WARM):
-                question(asked)
-                reference(asked)
-            turns = in_turns(question, reference, [drawn(each) for _ in range(rounds)])
-            yield Figure(
-                name=compared.name,
-                says=compared.says,
-                rounds=turns.late_ratios if compared.late else turns.ratios,
-                overall=turns.late_ratio if compared.late else None,
-                bound=compared.bound,
-                aim=compared.aim,
-                beside=turns.milliseconds(),
-            )
+        for n, year in cycle(product(range(1, HISTORY.clusters + 1), HISTORY.years)):
+            cards = {unit: f"scorecard/{year}/{unit}" for unit in HISTORY.roster(n)}
+            [(cut,)] = bare.execute(_LAST, ([*cards.values()],))
+            forget_events()
+            yield partial(question, Asked(ledger, bare, str(year), f"C{n:02d}", cards, cut))
 
 
-def searched(on: Ground, each: int, rng: Random) -> Iterator[Figure]:
-    """Measure the search for what the ledger names: units, documents, criteria, people by role."""
-    with (
-        closing(open_ledger(on.service, KEYS)) as ledger,
-        psycopg.connect(on.service, autocommit=True) as bare,
-    ):
-        rows = bare.execute(
-            "select kind, says from reading.findable union"
-            " select 'paper', papers from reading.event where papers is not null order by 1, 2"
-        )
-        named: dict[str, list[str]] = {}
-        for kind, says in rows:
-            named.setdefault(kind, []).append(says)
-        asked = [rng.choice(named[rng.choice([*named])]) for _ in range(_WARM + 5 * each)]
-        rounds = [asked[n : n + each] for n in range(_WARM, len(asked), each)]
-        _, *times = in_turns(partial(search, ledger), len, [asked[:_WARM], *rounds]).candidate
-    loop, late = bare_seconds(), p95(*times)
-    yield Figure(
-        name=SEARCH,
-        says="tìm theo tên, số văn bản hoặc vai trò (p95), so với vòng trần",
-        rounds=[p95(some) / loop for some in times],
-        overall=late / loop,
-        bound=8.0,
-        beside=f"{late * 1000:.1f} so với {loop * 1000:.1f} ms; "
-        f"trung vị {median(chain(*times)) * 1000:.1f} ms",
-    )
-
-
-def _of_cluster(question: Callable[..., object], ledger: Ledger, asked: Asked) -> object:
-    return question(ledger, asked.season, asked.cluster)
-
-
-def _drawn(ledger: Ledger, bare: Bare, size: Size, rng: Random, many: int) -> list[Asked]:
-    drawn = []
-    now, _ = ledger.cut(None)
-    for _ in range(many):
-        season, n = str(rng.choice(size.years)), rng.randint(1, size.clusters)
-        roster = size.roster(n)
-        cards = [f"scorecard/{season}/{unit}" for unit in roster]
-        row = bare.execute(
-            "select max(notification_id) from ledger.events where originator_id = any(%s)", (cards,)
-        ).fetchone()
-        cut = int(row[0]) if row else 0
-        cluster = f"C{n:02d}"
-        year = dossier(Upto(ledger.journal, now), season, cluster, ledger.today())
-        streams = list(year.streams)
-        drawn.append(Asked(season, cluster, rng.choice(roster), cards, cut, streams, now.position))
-    return drawn
-
-
-def _read(bare: Bare, streams: list[str], cut: int) -> object:
-    cursor = bare.cursor(binary=True)
-    rows = cursor.execute(_PLAIN, (streams, cut), prepare=True).fetchall()
-    return [decode(topic, state) for topic, state in rows]
-
-
-def _read_whole(bare: Bare, streams: list[str], cut: int) -> object:
-    cursor = bare.cursor(binary=True)
-    rows = cursor.execute(_WHOLE, (streams, cut), prepare=True).fetchall()
-    return [decode_whole(topic, state, body) for topic, state, body in rows]
-
-
-COMPARED = (
-    Compared(
-        "explanation-against-bare-read",
-        "giải trình một phiếu, so với đọc và giải mã trần",
-        2.0,
-        lambda ledger, a: explanation(ledger, a.season, a.unit, as_of=a.cut),
-        lambda bare, a: _read_whole(bare, a.card, a.cut),
-    ),
-    Compared(
-        "card-as-of-against-bare-read",
-        "một phiếu tại một mốc, so với đọc và giải mã trần",
-        2.0,
-        lambda ledger, a: scorecard(ledger, a.season, a.unit, as_of=a.cut),
-        lambda bare, a: _read(bare, a.card, a.cut),
-    ),
-    Compared(
-        "standings-as-of-against-bare-read",
-        "bảng xếp một cụm tại một mốc, so với đọc và giải mã trần",
-        1.3,
-        lambda ledger, a: standings(ledger, a.season, a.cluster, as_of=a.cut),
-        lambda bare, a: _read(bare, a.cards, a.cut),
-    ),
-    Compared(
-        "eligibility-against-one-row",
-        "điều kiện khen thưởng của một đơn vị, so với đọc một dòng",
-        None,
-        lambda ledger, a: eligibility(ledger, a.season, a.unit),
-        lambda bare, a: bare.execute(_ROW, (a.season, a.unit), prepare=True).fetchone(),
-        aim=3.0,
-    ),
-    *(
-        Compared(
-            f"{name}-against-bare-read",
-            f"{says} của một cụm (p95), so với đọc và giải mã trần",
-            3.0,
-            partial(_of_cluster, question),
-            lambda bare, a: _read(bare, a.year, a.head),
-            late=True,
-        )
-        for name, says, question in (
-            ("calendar", "lịch nghĩa vụ", calendar),
-            ("findings", "phát hiện", findings_of_cluster),
-        )
-    ),
-)
-SEARCH = "search-late"
-NAMES = tuple(compared.name for compared in COMPARED)
+def of_season(question: Callable[[Ledger, str], object], which: Invented, stage: Stage) -> Steps:
+    """Ask about an invented season with no event in memory: only a small one would fit there."""
+    with stage.copy(stage.invented(which)) as on, closing(open_ledger(on.service, KEYS)) as ledger:
+        while True:
+            forget_events()
+            yield partial(question, ledger, SEASON)

@@ -6,61 +6,61 @@ do at the least. Ours makes every table with its indexes, and swaps them in.
 """
 
 import gc
-from collections.abc import Iterator
+from contextlib import ExitStack
+from functools import partial
 from itertools import count
 
 import psycopg
 
 from bench import stock
-from bench.figures import Figure, in_turns
+from bench.counting import Program, Steps
+from bench.deciding import STREAM, stock_card
 from bench.ground import Ground
+from bench.stage import Stage, head, seeded
 from ledger.journal.mapper import decode
 from ledger.projections.rebuilding import Rebuild
 from ledger.projections.shipped import PROJECTIONS
 
 FETCH = 1_000
+SHARE = 0.04
+"""The share of the events that the stock runner gets: it commits each one."""
 
 
-def against_bare(on: Ground, rounds: int) -> Iterator[Figure]:
-    """Measure the rebuild of all read models beside the bare loop."""
-    turns = in_turns(rebuild, bare_loop, [[on]] * rounds)
-    events = _count(on)
-    yield Figure(
-        name="rebuild-against-bare-loop",
-        says="dựng lại mọi bảng đọc, so với vòng đọc, giải mã, COPY trần",
-        rounds=turns.speedups(),
-        aim=0.50,
-        sense="least",
-        beside=turns.rates(events, events),
-    )
+def in_process(stage: Stage) -> Steps:
+    """Rebuild without the start of a program, which would outweigh a short history."""
+    with stage.copy(stage.history.owner) as on:
+        while True:
+            yield Rebuild(on.owner, PROJECTIONS).run
 
 
-def against_runner(on: Ground, rounds: int, events: int) -> Iterator[Figure]:
-    """Measure the same rebuild beside the stock runner on one trivial read model, per event."""
-    numbers = count(1)
-    turns = in_turns(
-        rebuild,
-        lambda on: stock.project(on.owner, f"counting{next(numbers)}", events),
-        [[on]] * rounds,
-    )
-    whole = _count(on)
-    yield Figure(
-        name="rebuild-against-stock-runner",
-        says="dựng lại mọi bảng đọc, so với ProjectionRunner gốc, mỗi sự kiện",
-        rounds=turns.speedups(whole / events),
-        aim=25.0,
-        sense="least",
-        beside=turns.rates(whole, events),
-    )
+def as_program(stage: Stage) -> Steps:
+    """Run `thidua rebuild`, as an operator does."""
+    with stage.copy(stage.history.owner) as on:
+        settings = {"DATABASE_URL": on.owner, "THIDUA_DATA": str(on.directory)}
+        while True:
+            yield Program("ledger.command", ["rebuild"], settings)
 
 
-def rebuild(on: Ground) -> None:
-    """Rebuild every read model, indexes included, and swap them in."""
-    Rebuild(on.owner, PROJECTIONS).run()
+def stock_runner(stage: Stage) -> Steps:
+    """Let the library's runner fill one trivial read model."""
+    events, rng = round(head(stage.history) * SHARE), seeded()
+    with stage.copy() as on:
+        with stock.application(on.owner) as app:
+            for _ in range(0, events, STREAM):
+                app.begin(*stock_card(rng))
+        for n in count():
+            with ExitStack() as running:  # the runner's stop is not timed
+                yield partial(running.enter_context, stock.projected(on.owner, f"run{n}", events))
 
 
-def bare_loop(on: Ground) -> None:
+def bare(stage: Stage) -> Steps:
     """Read every event, decode it, copy one narrow row for it."""
+    with stage.copy(stage.history.owner) as on:
+        while True:
+            yield partial(_bare_loop, on)
+
+
+def _bare_loop(on: Ground) -> None:
     with (
         psycopg.connect(on.owner) as reading,
         psycopg.connect(on.owner) as writing,
@@ -77,9 +77,3 @@ def bare_loop(on: Ground) -> None:
                 copy.write_row((recorded.position, recorded.stream, recorded.version))
         gc.enable()
         writing.execute("drop table public.narrow")
-
-
-def _count(on: Ground) -> int:
-    with psycopg.connect(on.owner) as owner:
-        row = owner.execute("select position from ledger.head").fetchone()
-    return int(row[0]) if row else 0

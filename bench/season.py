@@ -52,15 +52,15 @@ def leaves() -> dict[str, int]:
 
 
 @contextlib.contextmanager
-def served(data: Path, units: int, settings: Mapping[str, str] | None = None) -> Iterator[Served]:
+def served(data: Path, units: int) -> Iterator[Served]:
     """Yield a service on a new ledger in a directory, with a season of so many units."""
-    environment = {**os.environ, **(settings or {}), "THIDUA_DATA": str(data), "PORT": "0"}
+    environment = {**os.environ, "THIDUA_DATA": str(data), "PORT": "0"}
     configured = Settings(
         THIDUA_DATA=data, DATABASE_URL=None, HOST="127.0.0.1", PORT=0,
     )  # fmt: skip
     with addresses(configured) as where:
         with closing(open_ledger(where.owner, keyring(configured))) as owner:
-            codes = _season(owner, units)
+            codes = open_season(owner, units)
         with closing(
             open_ledger(where.service, keyring(configured), promises=promises(configured))
         ) as ledger:
@@ -94,7 +94,8 @@ def running(
         service.wait()
 
 
-def _season(ledger: Ledger, units: int) -> list[str]:
+def open_season(ledger: Ledger, units: int) -> list[str]:
+    """Record a season with its people in an empty ledger; return the codes of its units."""
     init(ledger, person=ADMIN.person, body=ADMIN.body, from_day=_FIRST)
     roles = [(STANDING.person, STANDING.body, Role.STANDING_BODY)]
     codes = [f"P{n:04d}" for n in range(1, units + 1)]

@@ -4,7 +4,6 @@ An application with a declarative aggregate, the library's own mapper, transcode
 recorder, in a schema of its own; and a projection of one trivial read model, run by its runner.
 """
 
-import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from decimal import Decimal
@@ -138,8 +137,9 @@ def application(owner: str) -> Iterator[Cards]:
         app.close()
 
 
-def project(owner: str, name: str, events: int, of: type[Application[Any]] = Cards) -> float:
-    """Return how many seconds the stock runner takes, from its start, for the first events."""
+@contextmanager
+def projected(owner: str, name: str, events: int) -> Iterator[None]:
+    """Start the stock runner, and yield once it has processed the first events."""
 
     class Named(Counting):
         last = events
@@ -147,8 +147,9 @@ def project(owner: str, name: str, events: int, of: type[Application[Any]] = Car
 
     Named.name = name
     env = environment(owner)
-    began = time.perf_counter()
-    with ProjectionRunner(application_class=of, projection_class=Named, view_class=Counts, env=env):
+    with ProjectionRunner(
+        application_class=Cards, projection_class=Named, view_class=Counts, env=env
+    ):
         if not Named.reached.wait(_PATIENCE_SECONDS):
             raise TimeoutError("the stock runner did not reach the last event")
-        return time.perf_counter() - began
+        yield

@@ -10,7 +10,6 @@ from pathlib import Path
 
 import pytest
 
-from bench.regulation_check import largest_file
 from ledger.kernel.topics import clause_about, topics
 from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import copy_of, examples
@@ -169,7 +168,9 @@ def test_no_value_of_another_type_stops_the_check(text):
 
 def test_the_largest_file_is_checked_and_a_larger_one_refused():
     case = WARD[WARD.index("[[cases]]") :].split("\n\n")[0] + "\n"
-    largest = largest_file()
+    more, words = range(2000 - WARD.count("[[clauses]]")), "Điều này. " * 25
+    clauses = "".join(f'[[clauses]]\nid = "x{n}"\ntext = "{words}"\n' for n in more)
+    largest = f"{WARD}\n{clauses}{case * 486}"
     assert len(check(largest).cases) == 500
     too_many = check(f'{largest}{case}[[clauses]]\nid = "y"').faults
     assert [fault.says[-11:] for fault in too_many] == ["tối đa 2000", " tối đa 500"]
