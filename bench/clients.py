@@ -26,7 +26,7 @@ class Address(NamedTuple):
 
 def request(method: HTTPMethod, path: str, headers: Mapping[str, str], body: bytes = b"") -> bytes:
     """Return a request as it is sent."""
-    headers = {"Host": "bench", **headers}
+    headers = {"Host": "127.0.0.1", **headers}
     lines = [f"{method} {path} HTTP/1.1", *(f"{n}: {v}" for n, v in headers.items())]
     if body:
         lines += ["Content-Type: application/json", f"Content-Length: {len(body)}"]
