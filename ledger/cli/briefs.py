@@ -100,6 +100,7 @@ def short_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> ShortA
     for level in dict.fromkeys(award.level_name for award in answer.awards):
         counts = Counter(AWARD_STATUSES[a.status] for a in answer.awards if a.level_name == level)
         foot.append(f"{level}: {', '.join(f'{n} {status}' for status, n in counts.most_common())}.")
+    foot += (f"{names.get(of, of)}. {says}." for of, says in answer.unrecorded.items())
     head = [awards_said(answer.awards, faults), _scope(ledger, answer)]
     return ShortAnswer(
         head, rows, foot, noun="loại sai sót", abridged=bool(foot or answer.structure)

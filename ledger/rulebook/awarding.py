@@ -4,7 +4,7 @@ Decisions made outside the ledger are recorded even if they break the rules (R-2
 `contradictions` names each broken rule with its clause. It never prevents an act.
 """
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import Literal, NamedTuple, get_args
 
 from ledger.kernel.topics import ClauseAbout, clause_about
@@ -40,6 +40,16 @@ ContradictionCode = Literal[
     "OUTSIDE_PLACES",
 ]
 
+STEP_NAMES: dict[str, str] = {
+    "NOT_NOMINATED": "suy tôn",
+    "NO_FILE": "hồ sơ",
+    "NO_STANDARDS": "thẩm định tiêu chuẩn",
+    "NOT_PUBLISHED": "công khai",
+    "NO_BALLOT": "Hội đồng bỏ phiếu",
+    "NOT_PROPOSED": "trình khen",
+}
+"""The steps that an office may take without entering them, by the code of their absence."""
+
 
 class AwardCase(NamedTuple):
     """How one award of one unit stands; `granted` is a grant that is not cancelled.
@@ -73,6 +83,8 @@ class AwardCase(NamedTuple):
     cluster_ballot_met: bool | None = None
     outside: str | None = None
     """Why the unit's place in its cluster does not give it this award, in Vietnamese."""
+    unrecorded: Collection[str] = ()
+    """The codes of the steps that the ledger has for no unit of the cluster."""
 
 
 class Contradiction(NamedTuple):
@@ -82,6 +94,18 @@ class Contradiction(NamedTuple):
     clause: str | None
     says: str
     positions: tuple[int, ...] = ()
+    serious: bool = True
+    """False if it only says that a step is not recorded."""
+
+
+def not_recorded(codes: Collection[str]) -> str:
+    """Return in Vietnamese that the ledger lacks some steps.
+
+    >>> not_recorded({"NOT_PROPOSED", "NOT_NOMINATED"})
+    'Chưa ghi nhận trong sổ: suy tôn, trình khen'
+    """
+    names = (name for code, name in STEP_NAMES.items() if code in codes)
+    return f"Chưa ghi nhận trong sổ: {', '.join(names)}"
 
 
 def steps_asked(rules: Regulation, level: str) -> tuple[Step, ...]:
@@ -141,7 +165,10 @@ def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Co
     if award and case.outside and (case.nominated or case.proposed or case.granted):
         found.append(Contradiction("OUTSIDE_PLACES", award.clause, case.outside))
     own = award.clause if award and not rules.is_shipped else None
-    return tuple(c._replace(clause=_clause(c.clause, own, rules)) for c in found)
+    return tuple(
+        c._replace(clause=_clause(c.clause, own, rules), serious=c.code not in case.unrecorded)
+        for c in found
+    )
 
 
 def _clause(about: str | None, own: str | None, rules: Regulation) -> str | None:
@@ -183,9 +210,13 @@ def _way(case: AwardCase, award: AwardRule) -> list[Contradiction]:
         found.append(Contradiction("NOT_PUBLISHED", STANDARD, says))
     if "NOMINATED" in award.before and not (case.nominated or case.lowered):
         says = "Cụm, khối không suy tôn mức này"
+        if "NOT_NOMINATED" in case.unrecorded:
+            says = "Chưa ghi nhận việc cụm, khối suy tôn"
         found.append(Contradiction("NOT_NOMINATED", NOMINATION, says))
     if "PROPOSED" in award.before and case.granted and not (case.proposed or case.proposed_higher):
         says = "Được tặng mà không có đề nghị đang có giá trị cho mức này"
+        if "NOT_PROPOSED" in case.unrecorded:
+            says = "Chưa ghi nhận việc trình khen"
         found.append(Contradiction("NOT_PROPOSED", PROPOSAL, says))
     return found
 
@@ -205,7 +236,9 @@ def _file(case: AwardCase) -> list[Contradiction]:
     """Find that a file is missing, incomplete, returned or late (B.III.3)."""
     found = []
     if case.file is None and case.asks_for_file:
-        found.append(Contradiction("NO_FILE", DOSSIER, "Chưa nhận hồ sơ theo hướng dẫn hằng năm"))
+        verb = "ghi nhận" if "NO_FILE" in case.unrecorded else "nhận"
+        says = f"Chưa {verb} hồ sơ theo hướng dẫn hằng năm"
+        found.append(Contradiction("NO_FILE", DOSSIER, says))
     if case.file == "INCOMPLETE":
         found.append(Contradiction("FILE_INCOMPLETE", DOSSIER, "Hồ sơ chưa đủ theo hướng dẫn"))
     if case.file == "RETURNED":

@@ -24,7 +24,7 @@ def by_harm(findings: Iterable[FindingView]) -> list[FindingView]:
 
 def serious(findings: Iterable[FindingView]) -> list[FindingView]:
     """Return what bears on an award, a grade or a score and is not mended, the worst first."""
-    return by_harm(f for f in findings if f.cured_on is None and kind_of(f).serious)
+    return by_harm(f for f in findings if f.cured_on is None and f.serious)
 
 
 def findings_said(findings: Sequence[FindingView]) -> str:

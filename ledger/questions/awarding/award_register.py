@@ -43,9 +43,17 @@ from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unkn
 from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
 from ledger.questions.awarding.nominations import is_passed_over, why_dropped
 from ledger.questions.awarding.place_views import outside_places
+from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
 from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
 from ledger.questions.organising.council_size import faults_of_count, head_count
-from ledger.rulebook.awarding import CONDITION, AwardCase, contradictions, steps_asked, void_grounds
+from ledger.rulebook.awarding import (
+    CONDITION,
+    AwardCase,
+    contradictions,
+    not_recorded,
+    steps_asked,
+    void_grounds,
+)
 from ledger.rulebook.placing import Placing, depends_on_cluster
 from ledger.rulebook.quota import TIES, over
 from ledger.rulebook.regulation import Regulation
@@ -82,6 +90,8 @@ class ContradictionView:
     clause: str | None
     says: str
     positions: tuple[int, ...] = ()
+    serious: bool = True
+    """False for a step that the ledger has for no unit of the cluster: it may have been taken."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -209,8 +219,13 @@ class AwardProgress:
     @property
     def faults(self) -> tuple[ContradictionView, ...]:
         """All that pages hold against the award: `lapsed`, then its contradictions, dated."""
-        dated = map(self.dated, self.contradictions)
+        dated = (self.dated(one) for one in self.contradictions if one.serious)
         return (self.lapsed, *dated) if self.lapsed else (*dated,)
+
+    @property
+    def unrecorded(self) -> tuple[str, ...]:
+        """The codes of the steps that are only not recorded."""
+        return tuple(one.code for one in self.contradictions if not one.serious)
 
     def dated(self, unmet: ContradictionView) -> ContradictionView:
         """Return a contradiction; one about unmet conditions says when, and how they stand now."""
@@ -276,6 +291,14 @@ class AwardRegister(Answer):
     guidance: GuidanceView | None = None
     structure: tuple[QuotaView, ...] = ()
     awards: tuple[AwardProgress, ...] = ()
+
+    @property
+    def unrecorded(self) -> dict[str, str]:
+        """One sentence for each cluster whose steps are not recorded."""
+        codes: dict[str, set[str]] = {}
+        for award in (award for award in self.awards if award.unrecorded):
+            codes.setdefault(award.cluster or award.unit, set()).update(award.unrecorded)
+        return {cluster: not_recorded(lacking) for cluster, lacking in codes.items()}
 
 
 Structure = Mapping[Level, tuple[QuotaView, frozenset[str]]]
@@ -390,6 +413,8 @@ class _ClusterRegister:
         self._read, self._listed, self._placing = read, listed, placing
         self._rules = rules = listed.rules
         awards = [member.award for member in listed.staying]
+        self._steps = steps_in(r for award in awards for r in award.past)
+        self._stored = read.histories([award.stream for award in awards])
         self._dropped = {
             (member.unit, level): why
             for member in listed.staying
@@ -435,7 +460,8 @@ class _ClusterRegister:
         award, rules = member.award, self._rules
         quota, inside = self.structure.get(level, (None, frozenset()))
         case = case_of_award(award, level, self._listed.guidance, over=quota.over if quota else 0)
-        case = case._replace(void=self._void(award, level))
+        unknown = unrecorded(self._steps, self._stored[award.stream], level)
+        case = case._replace(void=self._void(award, level), unrecorded=unknown)
         awards = (one.award for one in self._listed.staying)
         passed_over = bool(self._placing and is_passed_over(award, level, awards, self._placing))
         dropped = self._dropped.get((member.unit, level))

@@ -7,7 +7,6 @@ procedure are those of the cluster's year, up to the position and day that they 
 
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import asdict
 from datetime import date
 from hashlib import sha256
 from typing import NamedTuple
@@ -133,7 +132,10 @@ def procedure_heard(
         on=on,
         reading=READING,
         findings=tuple(
-            FindingHeard(**asdict(f) | {"rule": f.rule or None})
+            FindingHeard(
+                **{name: getattr(f, name) for name in FindingHeard.model_fields}
+                | {"rule": f.rule or None}
+            )
             for f in findings_to_seal(of)
             if f.unit in matter.parties or positions & {*f.positions}
         ),

@@ -27,8 +27,10 @@ from ledger.questions.working_year.findings.complaints import decided_below
 from ledger.questions.working_year.findings.conflicts import conflicting_grounds
 from ledger.questions.working_year.findings.duties import missed
 from ledger.questions.working_year.findings.impossible import impossible_streams
+from ledger.questions.working_year.findings.kinds import kind_by_code
 from ledger.questions.working_year.findings.signed_papers import of_signed_papers
 from ledger.questions.working_year.findings.year import as_of_its_day
+from ledger.rulebook.awarding import STEP_NAMES, not_recorded
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 
@@ -81,6 +83,22 @@ class FindingView:
     arose_on: date
     cured_on: date | None = None
     cured_by: tuple[int, ...] = ()
+    serious: bool = False
+    """Whether it bears on an award, a grade or a score, and says more than «not recorded»."""
+
+    @property
+    def is_unrecorded_step(self) -> bool:
+        """Whether it only says that the ledger has a step towards awards for nobody."""
+        return self.finding in STEP_NAMES and not self.serious
+
+
+def unrecorded_steps(found: Iterable[FindingView]) -> dict[str, str]:
+    """Return one sentence for each cluster whose steps towards awards are not recorded."""
+    codes: dict[str, set[str]] = {}
+    for one in found:
+        if one.is_unrecorded_step and not one.cured_on:
+            codes.setdefault(one.cluster or "", set()).add(one.finding)
+    return {cluster: not_recorded(lacking) for cluster, lacking in codes.items()}
 
 
 class Calendar(Answer):
@@ -390,6 +408,7 @@ def _finding_view(finding: Finding, cluster: str) -> FindingView:
         finding=finding.code, clause=finding.clause, rule=finding.rule, says=finding.says,
         cluster=cluster, unit=finding.unit, positions=finding.positions,
         arose_on=finding.arose_on, cured_on=finding.cured_on, cured_by=finding.cured_by,
+        serious=kind_by_code(finding.code).serious and not finding.only_unrecorded,
     )  # fmt: skip
 
 

@@ -143,6 +143,7 @@ def _add_progress(
         row.update(dropped=bool(why), dropped_because=why, breaks_rules=bool(faults))
         row["faults"] = "; ".join(fault.code for fault in faults) or None
         row["faults_says"] = ". ".join(fault.says for fault in faults) or None
+        row["not_recorded"] = "; ".join(award.unrecorded if award else ()) or None
         row["waiting"] = not why and row["status"] not in _NOT_WAITING
         row["document_number"] = document_number(row["document"])
 
@@ -302,6 +303,7 @@ AWARDS = declare(
     flag("breaks_rules", "Chưa đúng quy định về điều kiện, số lượng hoặc thủ tục"),
     text("faults", "Mã những điều chưa đúng, cách nhau bằng dấu chấm phẩy"),
     text("faults_says", "Những điều đó, như ở trang khen thưởng"),
+    text("not_recorded", "Mã những bước mà sổ chưa ghi cho cả cụm, khối; không tính là chưa đúng"),
     DELETED,
     present="status",
     # Faults and dropped nominations depend on the rivals, and a ballot's on other head counts.

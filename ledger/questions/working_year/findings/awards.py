@@ -28,13 +28,16 @@ from ledger.questions.awarding.award_grounds import AwardGrounds, case_without, 
 from ledger.questions.awarding.award_register import case_of_award
 from ledger.questions.awarding.nominations import why_dropped
 from ledger.questions.awarding.place_views import outside_places
+from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
-from ledger.rulebook.awarding import Contradiction, contradictions, void_grounds
+from ledger.rulebook.awarding import AwardCase, Contradiction, contradictions, void_grounds
 from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 
 _TOLD_APART = frozenset({"AGAINST_RULES", "OVER_QUOTA"})
 """What has findings of its own."""
+_Gap = tuple[AnyRecorded, AwardCase, str]
+"""The event with which a contradiction arose, the award's case then, and the code."""
 
 
 def awards(of: Dossier) -> Iterator[Finding]:
@@ -138,25 +141,42 @@ def steps_left_out(of: Dossier) -> Iterator[Finding]:
 
     By B.III.1.1, A.II.2.1.c, B.II.3 and B.III.3.
     """
-    guided = guidance_of(of)
-    for unit, history in _awards(of).items():
+    guided, histories = guidance_of(of), _awards(of)
+    firsts: dict[str, AnyRecorded] = {}
+    for r in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
+        firsts = dict.fromkeys(steps_in([r]), r) | firsts
+
+    def told(gap: _Gap, cure: AnyRecorded | None) -> Finding:
+        """Word it by the steps that the cluster has now, or had before the cure."""
+        since, case, code = gap
+        unit = Award.part(since.stream, "unit")
+        known = frozenset(
+            step
+            for step, r in firsts.items()
+            if not cure or (r.order < cure.order and r.act != cure.act)
+        )
+        unknown = unrecorded(known, of.with_errors.get(since.stream, ()), case.level)
+        found = contradictions(case._replace(unrecorded=unknown), of.rules)
+        name = recorded_names(histories[unit])[case.level]
+        return _finding(unit, name, next(c for c in found if c.code == code), since, cure)
+
+    for unit, history in histories.items():
         state = Award(stream=Award.stream_id(of.code, unit))
-        names = recorded_names(history)
-        open_: dict[tuple[Level, str], tuple[Contradiction, AnyRecorded]] = {}
+        open_: dict[tuple[Level, str], _Gap] = {}
         for recorded in history:
             state = state.after(recorded)
+            cases = (case_of_award(state, lv, guided) for lv in of.rules.in_order(state.levels))
             now = {
-                (level, c.code): c
-                for level in of.rules.in_order(state.levels)
-                for c in contradictions(case_of_award(state, level, guided), of.rules)
+                (case.level, c.code): (recorded, case, c.code)
+                for case in cases
+                for c in contradictions(case, of.rules)
                 if c.code not in _TOLD_APART
             }
             for key in [k for k in open_ if k not in now]:
-                yield _finding(unit, names[key[0]], *open_.pop(key), recorded)
-            for key, contradiction in now.items():
-                open_.setdefault(key, (contradiction, recorded))
-        for key, (contradiction, since) in open_.items():
-            yield _finding(unit, names[key[0]], contradiction, since, None)
+                yield told(open_.pop(key), recorded)
+            for key, gap in now.items():
+                open_.setdefault(key, gap)
+        yield from (told(gap, None) for gap in open_.values())
 
 
 def over_quota(of: Dossier) -> Iterator[Finding]:
@@ -251,6 +271,7 @@ def _finding(
         code=contradiction.code, clause=contradiction.clause, rule="R-26",
         says=f"{unit}, {award}: {contradiction.says}", unit=unit,
         positions=tuple(dict.fromkeys((since.position, *contradiction.positions))),
+        only_unrecorded=not contradiction.serious,
         arose_on=since.on, **cured([by] if by else []),
     )  # fmt: skip
 

@@ -29,6 +29,8 @@ class Finding:
     arose_on: date
     cured_on: date | None = None
     cured_by: tuple[int, ...] = ()
+    only_unrecorded: bool = False
+    """It only says that the ledger lacks a step, which may have been taken."""
 
 
 class Cure(TypedDict, total=False):
