@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 
 from ledger.acts.judging import Judging
-from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
+from ledger.aggregates.award import Award, AwardDecided, AwardNominated, AwardProposed
 from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.paper import same_numbered
@@ -18,6 +18,7 @@ from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import result_around
 from ledger.projections.eligibility import known_now
 from ledger.projections.history import units_of
 from ledger.projections.inversions import days_of, inversions
@@ -61,6 +62,7 @@ def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     notices += (says for card in histories for says in _remainders(card, events[0].position))
     for r in (r for r in events if r.dated):
         notices += (one.says for one in _of_criteria(read, r) if r.position in one.positions)
+    notices += (says for r in events for says in _lowered(read, r))
     told_all = {unit for r in events if type(r.facts) in _TOLD_ALL for unit in units_of(r)}
     for season, units in _units_by_season(read, bearing).items():
         found = dict[str, tuple[GroundConflict, ...]]()
@@ -76,6 +78,22 @@ def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     if not told_all and (more := notices[_MOST:]):
         notices[_MOST:] = [f"Còn {len(more)} điều tương tự; xem ở «Cần xem» sau khi ghi"]
     return notices
+
+
+def _lowered(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[str]:
+    """Yield from which higher award a nominee is lowered, or could be."""
+    if type(e := r.facts) is not AwardNominated or e.verdict.headline != "DOWNGRADED":
+        return
+    season, unit = (Award.part(r.stream, part) for part in ("season", "unit"))
+    rules, lower = read().regulations.by_id(r.regulation), e.said.award(e.level)
+    if e.verdict.requested != e.level:
+        higher = rules.award_name(e.verdict.requested)
+        yield f"{unit} bị hạ mức từ {higher}; {lower} là mức đã hạ, không hạ thêm"
+    elif result := result_around(read(), season, unit, rules):
+        first = result.placing_with({}, result.room_for_all).lowered.get(unit)
+        if first and rules.rank[first] < rules.rank[e.level]:
+            higher = rules.award_name(first)
+            yield f"{unit} bị hạ mức. Nếu {lower} là mức đã hạ từ {higher}, hãy ghi suy tôn mức đó"
 
 
 def _remainders(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:

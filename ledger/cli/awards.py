@@ -54,6 +54,8 @@ def awards_command(
         for found in award.faults:
             where = ", ".join(map(str, found.positions)) or "—"
             say(f"    {found.says} ({rules.cited(found.clause)}; sự kiện {where})")
+        for says in award.remarks:
+            say(f"    {says}")
     short.say()
 
 

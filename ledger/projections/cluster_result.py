@@ -36,9 +36,16 @@ from ledger.projections.projection import in_memory
 from ledger.projections.rosters import MemberPlace, bearing_on, places, rosters
 from ledger.projections.scores import SCORE, CardDraft
 from ledger.rulebook.case import Facts
-from ledger.rulebook.placing import Entrant, Placing, fill_places, places_among
+from ledger.rulebook.placing import (
+    Entrant,
+    Placing,
+    awards_on_request,
+    fill_places,
+    omitted_awards,
+    places_among,
+)
 from ledger.rulebook.quota import Places
-from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.regulation import AwardRule, Regulation
 from ledger.rulebook.scale import Summing
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
@@ -146,22 +153,60 @@ class ClusterResult:
         return {level: n for (of, level), n in self.guidance.quotas.items() if of == self.cluster}
 
     @cached_property
-    def asked(self) -> Mapping[str, int]:
-        """How many members are up for each award that needs a nomination; empty until one is."""
-        codes = (award.code for award in self.rules.awards if "NOMINATED" in award.before)
-        counts = {code: sum(one.is_up_for(code) for one in self.staying) for code in codes}
-        return counts if any(counts.values()) else {}
+    def omitted(self) -> frozenset[str]:
+        """The awards that no paper holds out to the cluster."""
+        return omitted_awards(self.rules, self.quotas)
+
+    @cached_property
+    def requests(self) -> Mapping[str, frozenset[str]]:
+        """Who is up for each award that goes only to such units."""
+        return {
+            code: frozenset(u for u, aims in self._aims.items() if code in aims)
+            for code in awards_on_request(self.rules, self.quotas)
+        }
+
+    @cached_property
+    def _aims(self) -> Mapping[str, frozenset[str]]:
+        return {one.unit: one.award.aims(self.rules.titles) for one in self.staying}
+
+    @cached_property
+    def room_for_all(self) -> Mapping[str, int]:
+        """Quotas that let a placing go on below the awards whose number nobody has set yet."""
+        return {c: len(self.members) for c, of in self.placing.awards.items() if of.unnumbered}
+
+    @cached_property
+    def has_nominations(self) -> bool:
+        """Whether the ledger has a nomination of any member."""
+        return any(one.award.nominated or one.award.titles for one in self.staying)
 
     @property
     def as_asked(self) -> "ClusterResult":
-        """The same without the places that nobody asked for: a quota is a ceiling (ADR 63)."""
+        """The same without the awards that nobody asked for: a quota is a ceiling (ADR 63)."""
         return self._capped or self
 
     @cached_property
     def _capped(self) -> "ClusterResult | None":
-        limited = {*self.quotas, *(award.code for award in self.rules.awards if award.is_limited)}
-        ceilings = {code: count for code, count in self.asked.items() if code in limited}
-        return replace(self, ceilings=ceilings) if ceilings != self.ceilings else None
+        if self.ceilings or not (self.has_nominations or any(self._aims.values())):
+            return None
+        limited = (a for a in self.rules.awards if a.is_limited or a.code in self.quotas)
+        ceilings = {a.code: 0 for a in limited if self._is_unasked(a)}
+        return replace(self, ceilings=ceilings) if ceilings else None
+
+    def _is_unasked(self, award: AwardRule) -> bool:
+        """Tell whether nobody is up for an award, and not just for want of a paper."""
+        code, aims = award.code, self._aims
+        if any(one.is_up_for(code) or code in aims[one.unit] for one in self.staying):
+            return False
+        placing = self.placing
+        fallen = (unit for unit, higher in placing.lowered.items() if higher == code)
+        if any(placing.grounds[unit].at_best(code)[1] in aims[unit] for unit in fallen):
+            return False
+        if self.has_nominations and "NOMINATED" in award.before:
+            return True
+        # Another grantor's decision may still come, unless the unit took a place further down.
+        numbered = {c for c, of in placing.awards.items() if of.number and not award.beside}
+        due = (*placing.awards[code].inside, *placing.awards[code].contending)
+        return "NOMINATED" in award.before and any(aims[unit] & numbered for unit in due)
 
     @cached_property
     def is_decided(self) -> bool:
@@ -211,6 +256,7 @@ class ClusterResult:
             {**self.quotas, **(quotas or {})},
             orders,
             self.ceilings,
+            self.requests,
         )
         has_room = any(places.unasked for places in placing.awards.values())
         return placing._replace(may_grow=has_room and not self.is_decided)
@@ -299,11 +345,19 @@ def result_among(
     read: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace], rules: Regulation
 ) -> ClusterResult:
     """Return the result among some of a cluster's members; with `NO_CLUSTER`, among any units."""
+    return result_of(season, cluster, members, rules, histories_of(read, season, cluster, members))
+
+
+def histories_of(
+    read: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace]
+) -> Histories:
+    """Return the streams that bear on that result."""
     ratings = PartyRating.stream_prefix(season)
-    streams = [
-        Season.stream_id(season),
-        Guidance.stream_id(season),
-        *(kind.stream_id(season, unit) for unit, _ in members for kind in OF_A_UNIT),
-        *(bearing_on(read, cluster, ratings) if cluster else read.streams(ratings)),
-    ]
-    return result_of(season, cluster, members, rules, read.histories(streams))
+    return read.histories(
+        [
+            Season.stream_id(season),
+            Guidance.stream_id(season),
+            *(kind.stream_id(season, unit) for unit, _ in members for kind in OF_A_UNIT),
+            *(bearing_on(read, cluster, ratings) if cluster else read.streams(ratings)),
+        ]
+    )

@@ -9,7 +9,7 @@ A missing fact is pending only if the answer at its best differs from the answer
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from decimal import ROUND_FLOOR, Decimal
+from decimal import ROUND_CEILING, ROUND_FLOOR, Decimal
 from functools import reduce
 from typing import Any, Literal, NamedTuple
 
@@ -385,9 +385,7 @@ class UnitGrounds:
         findings = self._deciding(self._grade)
         pending = bool(findings) or (best is not None and self._deferred and not rules.awards)
         if by_points is not None:
-            if self.facts.zero and (grade := rules.grades[by_points]).no_zero:
-                says = f"Có tiêu chí bị 0 điểm nên không đạt loại «{grade.name}»"
-                findings.append(self._about_points(grade.clause, "UNMET", says, "zero"))
+            findings += self._zero(rules.grades[by_points])
             closing = () if rules.awards else ("EXCLUDES", "DEFERS", "LOWERS")
             findings += [f for f, to in self._known if to.grade > by_points or f.effect in closing]
         return GradeVerdict(
@@ -397,6 +395,34 @@ class UnitGrounds:
             tuple(findings),
             codes.get(best),
         )
+
+    def against(self, code: str) -> list[EligibilityFinding]:
+        """Return the findings on an award, or those that keep the unit below a grade."""
+        if self.rules.awards:
+            return [*self.verdict(code).findings]
+        rank, closing = self.rules.grade_rank[code], ("EXCLUDES", "DEFERS", "LOWERS")
+        known = (f for f, to in self._known if to.grade > rank or f.effect in closing)
+        return [*self._zero(self.rules.grades[rank]), *known]
+
+    def mark(self, code: str) -> Decimal:
+        """Return the least total for an award or a grade, and for the grade that an award needs."""
+        rules, award = self.rules, self.rules.award(code)
+        rule = award or rules.grades[rules.grade_rank[code]]
+        marks = [rule.threshold or Decimal(0)]
+        if self._scale and self._total:
+            marks[0] = marks[0] * self._scale / self._total
+        if self._scale and rule.threshold_percent:
+            marks.append(rule.threshold_percent * self._scale / 100)
+        if award and self.facts.grade not in rules.grade_rank:
+            marks += (
+                self.mark(c) for c in self._lacking(award, self._limits) if not rules.award(c)
+            )
+        return max(marks).quantize(Decimal("0.01"), ROUND_CEILING)
+
+    def _zero(self, grade: GradeRule) -> Iterator[EligibilityFinding]:
+        if self.facts.zero and grade.no_zero:
+            says = f"Có tiêu chí bị 0 điểm nên không đạt loại «{grade.name}»"
+            yield self._about_points(grade.clause, "UNMET", says, "zero")
 
     # What limits leave of an award or a grade.
 

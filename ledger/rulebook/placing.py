@@ -9,6 +9,8 @@ for a fact keeps its place meanwhile. The result is advice: people nominate and 
 from collections.abc import Collection, Mapping, Sequence
 from decimal import Decimal
 from fractions import Fraction
+from itertools import pairwise
+from operator import attrgetter
 from typing import Any, NamedTuple
 
 from ledger.rulebook.case import Beyond, Facts
@@ -41,7 +43,8 @@ class AwardPlaces(NamedTuple):
     `unnumbered`: it goes by place, and nobody has said how many there are. `settled`: no open tie
     and no missing number, here or at a higher award, can change who is inside. `order` is
     the council's order of the tied units, where that broke the tie. `unasked` are the further
-    places that nobody asked for; `number` is without them.
+    places that nobody asked for; `number` is without them. `on_request`: it has no number, and
+    is filled only with the units that are up for it.
     """
 
     number: int | None
@@ -55,6 +58,7 @@ class AwardPlaces(NamedTuple):
     settled: bool = True
     order: tuple[str, ...] = ()
     unasked: int = 0
+    on_request: bool = False
 
 
 class Placing(NamedTuple):
@@ -84,6 +88,31 @@ def depends_on_cluster(rules: Regulation) -> bool:
     return not rules.is_shipped and (
         has_places(rules) or bool(rules.grades) or any(award.needs for award in rules.awards)
     )
+
+
+def omitted_awards(rules: Regulation, quotas: Collection[str]) -> frozenset[str]:
+    """Return the awards of the ladder that no paper holds out to a cluster.
+
+    Its quota paper omits them, and the regulation has no number. Without such a paper, they are
+    those that nothing but a quota would tell from the next lower award.
+
+    >>> from ledger.rulebook.regulation import regulation
+    >>> sorted(omitted_awards(regulation(), ["CITY_FLAG"])), *omitted_awards(regulation(), [])
+    (['CITY_MERIT', 'GOV_FLAG'], 'GOV_FLAG')
+    """
+    ladder = [award for award in rules.awards if not (award.beside or award.lowered_only)]
+    if not any(award.code in quotas for award in ladder):
+        asks = attrgetter("threshold", "threshold_percent", "party_least", "needs")
+        ladder = [a for a, lower in pairwise(ladder) if asks(a) == asks(lower) and not a.by_place]
+    return frozenset(a.code for a in ladder if not (a.is_limited or a.code in quotas))
+
+
+def awards_on_request(rules: Regulation, quotas: Collection[str]) -> frozenset[str]:
+    """Return the omitted awards, and those without a number that stand above one with a number."""
+    ladder = [award for award in rules.awards if not (award.beside or award.lowered_only)]
+    numbered = [n for n, a in enumerate(ladder) if a.is_limited or a.code in quotas]
+    above = (a.code for n, a in enumerate(ladder[: max(numbered, default=0)]) if n not in numbered)
+    return omitted_awards(rules, quotas).union(above)
 
 
 def comparable(
@@ -116,17 +145,19 @@ def fill_places(
     quotas: Mapping[str, int] | None = None,
     decided: Mapping[str, Sequence[str]] | None = None,
     ceilings: Mapping[str, int] | None = None,
+    requests: Mapping[str, Collection[str]] | None = None,
 ) -> Placing:
     """Return the grades and awards of a cluster.
 
     `quotas` are the numbers of the annual guidance, which override the regulation's `places`.
     `decided` is the council's order of tied units, by award. `ceilings` lower the numbers that are
     set; an award that needs a title, or is a share of it, goes by the title's full number.
+    `requests` has the units that are up for each of the `awards_on_request`.
     """
     cluster = _Cluster(entrants, rules, quotas or {}, decided or {})
     grades = cluster.limit_grades() if rules.grades else {}
     awards = cluster.fill_titles()
-    cluster.ceilings = ceilings or {}
+    cluster.ceilings, cluster.requests = ceilings or {}, requests or {}
     for title in (a for a in rules.awards if a.beside and a.code in cluster.ceilings):
         awards |= cluster.fill([title], {})
     ladder = [award for award in rules.awards if not award.beside]
@@ -180,6 +211,7 @@ class _Cluster:
         self.graded: dict[str, str | None] = {}
         self.titles: dict[str, AwardPlaces] = {}
         self.ceilings: Mapping[str, int] = {}
+        self.requests: Mapping[str, Collection[str]] = {}
 
     def limit_grades(self) -> dict[str, GradeVerdict]:
         """Return each unit's grade; those beyond a grade's limit fall to the next."""
@@ -230,8 +262,10 @@ class _Cluster:
             units = [u for u in self.ranks if u not in placed and self._open(u, award, falls_to)]
             quota = self._number(award, given)
             number = quota and min(quota, self.ceilings.get(award.code, quota))
-            if number is None and award.by_place:
+            on_request = award.code in self.requests
+            if number is None and award.by_place and not on_request:
                 break
+            unnumbered = number is None and award.by_place and not self.quotas
             # Those who lose an open tie above stand before all others here; who they are is open.
             waiting = tuple(unit for unit in undecided if unit in units)
             free = len(units) if number is None else number
@@ -248,7 +282,7 @@ class _Cluster:
             waiting = waiting if held else ()
             undecided = (*(undecided if losers else ()), *contending)
             placed |= {*waiting} - {*undecided}
-            settled = settled and not contending
+            settled = settled and not (contending or unnumbered)
             out = [unit for unit in self.ranks if unit not in placed and unit not in undecided]
             moved_up = {
                 unit: tuple(other for other in out if self.ranks[other] < self.ranks[unit])
@@ -256,9 +290,9 @@ class _Cluster:
                 if self.ranks[unit] > seats and number is not None
             }
             filled[award.code] = AwardPlaces(
-                number, *within, (*waiting, *contending), moved_up, settled=settled,
+                number, *within, (*waiting, *contending), moved_up, unnumbered, settled,
                 order=tuple(u for u in order if u in within.tied and within.state == "DECIDED"),
-                unasked=(quota or 0) - (number or 0),
+                unasked=(quota or 0) - (number or 0), on_request=on_request,
             )  # fmt: skip
         for award in awards[len(filled) :]:
             number = self._number(award, given)
@@ -269,6 +303,8 @@ class _Cluster:
     def _open(self, unit: str, award: AwardRule, falls_to: Mapping[str, str | None]) -> bool:
         """Tell whether a unit takes part in the filling of an award."""
         grounds, rank = self.grounds[unit], self.rules.rank
+        if unit not in self.requests.get(award.code, self.ranks):
+            return False
         if unit in falls_to:
             left = falls_to[unit]
             if left is None or rank[award.code] < rank[left]:

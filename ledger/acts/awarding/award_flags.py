@@ -11,9 +11,11 @@ from ledger.acts.context import ActContext
 from ledger.acts.scoring.recomputing import Histories, imagined, may_move, versions, with_events
 from ledger.aggregates.award import Award, AwardDecided, Level, ReviewCause
 from ledger.aggregates.award import Verdict as Relied
-from ledger.aggregates.award.award import Decision
+from ledger.aggregates.award.award import Decision, needs_review
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.grade import grade_stream
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.matter import Matters
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
@@ -21,15 +23,18 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event
+from ledger.projections.cluster_result import OF_A_UNIT
 from ledger.projections.eligibility import NOTHING_KNOWN, UnitCase, case, known_in_memory
 from ledger.projections.inversions import days_of
 from ledger.projections.projection import kind_of
+from ledger.projections.rosters import places
 from ledger.questions.awarding.award_grounds import (
     case_without,
     corrected_total,
     facts_after,
     relied,
 )
+from ledger.questions.awarding.lowering import Lowering, lowering
 from ledger.rulebook.regulation import Regulation
 
 CAUSES = {k: cast("ReviewCause", s.review_cause) for k, s in STREAMS.items() if s.review_cause}
@@ -65,7 +70,7 @@ def case_of(season: str, unit: str, histories: Histories, on: date) -> UnitCase:
 class StepVerdict(NamedTuple):
     """The verdict on an act's day, that from everything known, and the versions relied on.
 
-    `cause` is the first fact of a later day that makes them differ.
+    `cause` is the first fact of a later day that calls for a review.
     """
 
     then: Relied
@@ -74,29 +79,68 @@ class StepVerdict(NamedTuple):
     relies_on: dict[str, int]
 
 
-def step_verdict(desk: ActContext, season: str, unit: str, level: Level) -> StepVerdict:
+def step_verdict(
+    desk: ActContext, season: str, unit: str, level: Level, *, nominates: bool = False
+) -> StepVerdict:
     """Return the verdicts for a nomination, proposal or decision."""
     histories, on = histories_about(desk, season, unit), desk.mandate.on
-    award = desk.ledger.state(Award, season, unit)
+    award, rules = desk.ledger.state(Award, season, unit), desk.scope.rules
+    read, higher = {**versions(histories), award.stream: award.version}, level
 
     def without(events: Sequence[AnyRecorded]) -> Relied:
         of = case_without(histories, award, on, events)
-        return relied(of, level, award, desk.ledger.regulations.by_id(of.regulation))
+        return relied(of, level, award, desk.ledger.regulations.by_id(of.regulation), higher)
 
     later = facts_after(histories, unit, on) if desk.mandate.dated else []
     then = without(later)
+    if _falls_below(level, then):
+        found = _lowering(
+            desk, award, level, histories, read, rules, on if desk.mandate.dated else None
+        )
+        # Without a number, only the cluster's nomination says what the unit stood to get.
+        if found and (found.is_numbered or not nominates):
+            higher = found.higher
+            then = without(later)
     now = without(()) if later else then
-    causes = (r for n, r in enumerate(later, 1) if without(later[n:]).differs(then))
-    read = {**versions(histories), award.stream: award.version}
-    return StepVerdict(then, now, next(causes) if now.differs(then) else None, read)
+    moved = partial(needs_review, level, then, rules=rules)
+    causes = (r for n, r in enumerate(later, 1) if moved(without(later[n:])))
+    return StepVerdict(then, now, next(causes) if moved(now) else None, read)
+
+
+def _falls_below(level: Level, verdict: Relied) -> bool:
+    return verdict.headline == "DOWNGRADED" and verdict.requested == verdict.merit == level
+
+
+def _lowering(
+    desk: ActContext,
+    award: Award,
+    level: Level,
+    own: Histories,
+    read: dict[str, int],
+    rules: Regulation,
+    day: date | None = None,
+) -> Lowering | None:
+    """Return how the placing lowers a unit with its `own` histories; `read` gets the rivals'."""
+    season, year = award.code(1), desk.ledger.state(Season, award.code(1))
+    for cluster in desk.ledger.states(Cluster).values():
+        members = places(cluster, year, day)
+        if cluster.council == year.council and (award.code(2), None) in members:
+            streams = (kind.stream_id(season, unit) for unit, _ in members for kind in OF_A_UNIT)
+            rivals = desk.ledger.journal.histories([Guidance.stream_id(season), *streams])
+            read |= versions(rivals) | read
+            return lowering({**rivals, **own}, cluster, award, level, rules, day)
+    return None
 
 
 def verdict_now(
-    desk: ActContext, season: str, unit: str, level: Level
+    desk: ActContext, season: str, unit: str, level: Level, award: Award | None = None
 ) -> tuple[Relied, dict[str, int]]:
-    """Return the verdict on a unit from everything known, and the versions it relies on."""
-    judged = step_verdict(desk, season, unit, level)
-    return judged.now, judged.relies_on
+    """Return the verdict on a unit's grant from everything known, and the versions it relies on."""
+    histories = histories_about(desk, season, unit)
+    award = award or desk.ledger.state(Award, season, unit)
+    of = case_of(season, unit, histories, desk.mandate.on)
+    verdict = relied(of, level, award, desk.ledger.regulations.by_id(of.regulation))
+    return verdict, {**versions(histories), award.stream: award.version}
 
 
 def flags_on_late_grants(
@@ -144,7 +188,7 @@ def flags_after(
         reliance = versions(before) | reliance  # the version read first is the one relied on
         is_dated = any(act.on for act in acts if act.stream in streams)
         steps = _steps(made, causes) if is_dated else [_Step(causes[0], made, desk.mandate.on)]
-        flags += _flags(desk, award, before, steps)
+        flags += _flags(desk, award, before, steps, reliance)
     return flags, reliance
 
 
@@ -166,7 +210,7 @@ def _steps(made: Sequence[AnyRecorded], causes: Sequence[int]) -> Iterator[_Step
 
 
 def _flags(
-    desk: ActContext, award: Award, before: Histories, steps: Iterable[_Step]
+    desk: ActContext, award: Award, before: Histories, steps: Iterable[_Step], read: dict[str, int]
 ) -> Iterator[Act[Award]]:
     """Yield the flags on one unit's granted awards, for each step that changes their verdict."""
     season, unit, today = award.code(1), award.code(2), desk.ledger.today()
@@ -181,12 +225,17 @@ def _flags(
             award.stream, [*history, *(r for r in made if r.stream == award.stream)]
         )
         for level in (level for level in award.decisions if level in rules.rank):
-            verdict = relied(now, level, award, rules)
+            verdict, higher = relied(now, level, award, rules), None
             grant = left.decisions.get(level)
+            if _falls_below(level, verdict) and (
+                found := _lowering(desk, award, level, after, read, rules)
+            ):
+                verdict = relied(now, level, award, rules, higher := found.higher)
             then = _as_corrected(left, grant, card, verdict) if grant else None
-            if grant and then and not (grant.moved or level in flagged or verdict.differs(then)):
-                continue  # it is as it was granted, and no flag is left to close
-            if award.granted(level) and verdict.differs(relied(was, level, award, rules)):
+            is_first = grant and not (grant.moved or level in flagged)
+            if is_first and then and not needs_review(level, then, verdict, rules):
+                continue  # it is no worse than it was granted, and no flag is left to close
+            if award.granted(level) and verdict.differs(relied(was, level, award, rules, higher)):
                 flagged.add(level)
                 flag = _flag(award.stream, level, cause, (then, verdict), because, rules)
                 yield replace(flag, on=max(on, days[award.decisions[level].position]))

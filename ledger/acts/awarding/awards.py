@@ -142,7 +142,7 @@ def nominate(
         under=clause_about("cluster.members"),
         field="unit",
     )
-    verdict, *_, relies_on = step_verdict(desk, season, unit, level)
+    verdict, *_, relies_on = step_verdict(desk, season, unit, level, nominates=True)
     return desk.on(Award, season, unit).decide(
         lambda a: a.nominate(
             level,

@@ -43,7 +43,8 @@ from ledger.acts.policy import holds_role, require
 from ledger.acts.rights import RECORDER
 from ledger.acts.scope import named_by_stream, scope_of
 from ledger.acts.scoring.recomputing import decision, lines_due, versions
-from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged
+from ledger.aggregates.award import Award, AwardDecided, AwardReviewClosed, AwardReviewFlagged
+from ledger.aggregates.award.award import needs_review
 from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.dispute import DisagreementSettled, HearingFileFrozen
 from ledger.aggregates.meeting import MeetingHeld
@@ -67,7 +68,7 @@ from ledger.kernel.refusals import Conflict, Faults, LedgerError, NotAllowed, Re
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import LAST_POSITION, viet_day
 from ledger.ledger import Ledger
-from ledger.projections.inversions import inversions
+from ledger.projections.inversions import day_on_paper, inversions
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import event_view
 from ledger.questions.inspecting.corrected import copies_from, first_acts
@@ -250,6 +251,8 @@ class _Rewriting:
         self._last: AnyRecorded | None = None
         self._mended: list[tuple[AnyRecorded, AnyRecorded]] = []
         """Each wrong event that changes or goes, with the right one."""
+        self._rejudged: set[int] = set()
+        """The positions of grants that get the verdict of another day, and so other flags."""
         self._is_locked = False
         self.void: list[AnyRecorded] = []
         self.new: list[AnyRecorded] = []
@@ -269,6 +272,8 @@ class _Rewriting:
         for made in right:
             old = pairs.get(made.position)
             kept = {"implied": True} if old and is_implied else _verdict_kept(old, made)
+            if old and not kept and self._is_unreviewed(old):
+                self._rejudged.add(old.position)
             facts = renumbered(made.facts, numbers).model_copy(update=kept)
             own = {
                 "position": numbers[made.position],
@@ -300,6 +305,14 @@ class _Rewriting:
             raise Refused("nội dung không khác gì lần đã ghi; hãy sửa chỗ ghi nhầm")
         for old in (r for r in wrong if r.subject not in {new.subject for new in right}):
             _must_be_unused(self._desk.ledger, old, wrong)
+
+    def _is_unreviewed(self, decision: AnyRecorded) -> bool:
+        return type(e := decision.facts) is AwardDecided and not any(
+            type(r.facts) is AwardReviewClosed
+            and r.facts.level == e.level
+            and r.order > decision.order
+            for r in self._desk.state(Award, decision.stream).past
+        )
 
     def take(self, step: AnyRecorded, *, is_wrong: bool) -> None:
         """Go through one step: drop it, keep it, or record it anew."""
@@ -338,17 +351,19 @@ class _Rewriting:
             )
 
     def flag_new_grants(self) -> None:
-        """Flag an award that only the right entry grants, if its verdict has changed since."""
+        """Flag an award that the right entry grants or judges anew, if it is to be reviewed."""
         desk, today = self._desk, self._desk.mandate
         for grant in [r for r in self.new if isinstance(r.facts, AwardDecided)]:
             award, level = (
                 Award.folded(grant.stream, self._past.history(grant.stream)),
                 grant.facts.level,
             )
-            if not award.granted(level) or desk.state(Award, grant.stream).granted(level):
+            is_known = desk.state(Award, grant.stream).granted(level)
+            if not award.granted(level) or (is_known and grant.position not in self._rejudged):
                 continue
-            now, _ = verdict_now(desk, award.code(1), award.code(2), level)
-            if grant.facts.outcome == "GRANTED" and now.differs(grant.facts.verdict):
+            now, _ = verdict_now(desk, award.code(1), award.code(2), level, award)
+            is_worse = needs_review(level, grant.facts.verdict, now, desk.scope.rules)
+            if grant.facts.outcome == "GRANTED" and is_worse:
                 moved = {*now.positions} ^ {*grant.facts.verdict.positions}
                 last = self._past.at(max(moved, default=grant.position))
                 facts = award.flag_review(
@@ -437,6 +452,8 @@ class _Rewriting:
             (award,) = self._past.ledger.states_of(Award, [step.stream])
             if step.stream in self._past.rewritten and not award.granted(e.level):
                 return None
+            if e.decided in self._rejudged and e.after.differs(e.before):
+                return None
         here = {r.position for r in self._past.history(step.stream)}
         lost = {r.position for r in self.void if r.stream == step.stream} - here
         return e if lost.isdisjoint(positions_named(e)) else None
@@ -501,7 +518,8 @@ def _verdict_kept(wrong: AnyRecorded | None, right: AnyRecorded) -> dict[str, An
     """Return the verdict that an entry went by, if the right one gives the same award or grade."""
     if wrong is None or wrong.subject != right.subject or "contradicts" not in right.facts.as_known:
         return {}
-    if right.facts.contradicts and (right.on != wrong.on if wrong.dated else right.on < wrong.on):
+    is_redated = right.on != wrong.on if wrong.dated else right.on < wrong.on
+    if is_redated and (right.facts.contradicts or right.on == day_on_paper(right)):
         return {}  # it went by the facts of another day
     is_same = {"outcome", "grade"}.isdisjoint(differing(wrong.facts, right.facts))
     return {name: getattr(wrong.facts, name) for name in right.facts.as_known if is_same}

@@ -13,7 +13,7 @@ later, the award is flagged for review and stays granted (R-27).
 Stream: `award/<season>/<unit>`.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Self
 
@@ -68,6 +68,17 @@ def contradicts(level: Level, verdict: Verdict, rules: Regulation | None = None)
     if verdict.headline == "PENDING":
         return above(level, verdict.merit)
     return verdict.award is None or above(level, verdict.award)
+
+
+def needs_review(level: Level, then: Verdict, now: Verdict, rules: Regulation) -> bool:
+    """Tell whether a grant's verdict has changed, and not just for the better (R-27)."""
+    has_fallen = then.points is not None and (now.points is None or now.points < then.points)
+    return now.differs(then) and (
+        has_fallen
+        or now.headline not in {then.headline, "ELIGIBLE"}
+        or contradicts(level, then, rules)
+        or contradicts(level, now, rules)
+    )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -178,6 +189,35 @@ class Award(
             "GRANTED": self.granted(level),
         }
         return frozenset(filter(stands.get, stands))
+
+    def stages_in_quota(self, level: Level) -> frozenset[str]:
+        """Return those that take a place: a nomination that was lowered leaves it to the next."""
+        has_fallen = level == self.nominated and self.lowered_to not in {None, level}
+        return self.stages(level) - {"NOMINATED"} if has_fallen else self.stages(level)
+
+    def aims(self, titles: Container[Level]) -> frozenset[Level]:
+        """Return the awards of the ladder that it holds or is still up for, before lowering too.
+
+        A grant ends the way to other awards, except the office's own, which often comes first.
+        """
+        if not (self.nominated or self.proposals or self.decisions):
+            return frozenset()
+        ladder = [level for level in self.levels if level not in titles]
+        levels = [*filter(self.granted, ladder)]
+        if all(self.decisions[level].authority == "DISTRICT" for level in levels):
+            levels += (c for c in ladder if self.status(c) in {"NOMINATED", "PROPOSED", "DEFERRED"})
+        verdicts = (r.facts.verdict for level in levels for r in self.judged(level)[-1:])
+        fallen = (c for v in verdicts if _lowered(v) for c in (v.requested, v.award))
+        return frozenset({*levels, *fallen})
+
+    def judged_from(self, level: Level) -> Level | None:
+        """Return the award from which the last step or flag on a level saw the unit lowered."""
+        for e in (r.facts for r in reversed(self.past) if r.facts.level == level):
+            if type(e) is AwardReviewFlagged and e.after.requested != level:
+                return e.after.requested
+            if isinstance(e, AwardNominated | AwardProposed | AwardDecided):
+                return e.verdict.requested
+        return None
 
     def judged(self, level: Level | None = None) -> list[AnyRecorded]:
         """Return the steps that record a verdict, of one award or of all, in order."""

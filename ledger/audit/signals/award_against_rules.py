@@ -10,7 +10,7 @@ from ledger.aggregates.award import AwardDecided
 from ledger.audit.signals.grants import nominations, standing_grants
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalKind, SignalView, Stake
-from ledger.questions.working_year.findings.awards import over_quota
+from ledger.questions.working_year.findings.awards import is_lowered_twice, over_quota
 from ledger.rulebook.placing import depends_on_cluster
 
 AWARD_AGAINST_RULES = SignalKind(
@@ -28,7 +28,7 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
     outside = {one.positions[0] for one in findings if one.code == "OUTSIDE_PLACES"}
     for grant in grants:
         decision = grant.decided.facts
-        if decision.against_rules:
+        if decision.against_rules and not is_lowered_twice(record.dossier, grant.decided):
             why = f"xét theo quy định khi đó: {decision.verdict.words(decision.said)}"
         elif any(r.position in outside and r.facts.level == decision.level for r in grant.history):
             why = "theo thứ hạng hiện có, đơn vị ở ngoài số suất"
@@ -49,14 +49,16 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
 def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield the nominations against their verdict, and those that came when the number was full."""
     standing = [*nominations(record)]
+    units = record.result.units
+    taking = [r for r, unit in standing if units[unit.code].award.stages_in_quota(r.facts.level)]
     for r, unit in standing:
         level, rule = r.facts.level, record.rules.award(r.facts.level)
         number = record.result.quotas.get(level, rule.places) if rule else None
-        before = sum(o.facts.level == level and o.order < r.order for o, _ in standing)
+        before = sum(o.facts.level == level and o.order < r.order for o in taking)
         why = []
         if r.facts.against_rules:
             why.append(f"xét theo quy định khi đó: {r.facts.verdict.words(r.facts.said)}")
-        if number is not None and before >= number:
+        if number is not None and before >= number and r in taking:
             why.append(f"cụm, khối có {number} suất và đã suy tôn {before} đơn vị khác")
         # A later decision on any award of the ladder answers it; a title stands by itself.
         titles, award = record.rules.titles, record.result.units[unit.code].award

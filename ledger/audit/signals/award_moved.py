@@ -6,6 +6,7 @@ The new verdict is that of the award's last flag, or today's if the change has n
 from collections.abc import Iterator
 
 from ledger.aggregates.award.terms import CAUSES
+from ledger.aggregates.award.wording import Wording
 from ledger.audit.signals.grants import standing_grants
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView
@@ -36,6 +37,8 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
         if last and last.after.conclusion != then.conclusion:
             now = last.after.model_copy(update={"points": unit.total}) if unit else last.after
             since = f"sau đó {CAUSES[last.cause]}, nay xét theo quy định: {now.words(last.said)}"
+        elif not flags and (better := grounds.improved):
+            since = f"nay xét theo quy định: {better.words(Wording.of(record.rules))}"
         elif unit and gained and (changes or flags or unflagged):
             since = f"tổng điểm nay là {viet(unit.total)}"
         else:

@@ -60,8 +60,8 @@ def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Ma
         rivals = [f"{more} đơn vị điểm cao hơn các đơn vị sau", *rivals[more:]]
     paragraphs = {
         "Kết quả:": [
-            f"Đơn vị {', '.join([*facts, result.has])}",
-            f"Đơn vị {result.says}" if result.says != result.has else "",
+            f"Đơn vị {', '.join([*facts, result.says])}",
+            f"Đơn vị {result.has}" if result.has not in result.says else "",
         ],
         "Điều chưa đạt:": [
             f"{one.says} ({'; '.join(map(rules.cited, one.clauses or (None,)))})"

@@ -12,6 +12,7 @@ from functools import cached_property
 from itertools import groupby
 
 from ledger.aggregates.award import Award, Level, Verdict, contradicts
+from ledger.aggregates.award.award import needs_review
 from ledger.aggregates.award.events import only_lowered
 from ledger.aggregates.award.wording import Wording
 from ledger.aggregates.scorecard import LineRecomputed, SelfScoreSubmitted
@@ -105,9 +106,21 @@ def _entered_on(recorded: AnyRecorded) -> date:
     return recorded.recorded_at.astimezone(VIETNAM).date()
 
 
-def relied(of: UnitCase, level: Level, award: Award, rules: Regulation | None = None) -> Verdict:
-    """Return the verdict on one award in the form that award events record."""
+def relied(
+    of: UnitCase,
+    level: Level,
+    award: Award,
+    rules: Regulation | None = None,
+    higher: Level | None = None,
+) -> Verdict:
+    """Return the verdict on one award in the form that award events record.
+
+    A unit is lowered from its nomination. If that leaves it less than this level, it is lowered
+    from `higher`: by default, from where it was at the last step.
+    """
     requested, verdict = verdict_for(of, level, award.nominated_for, rules)
+    if verdict.headline == "DOWNGRADED" and requested == level:
+        requested, verdict = verdict_for(of, level, higher or award.judged_from(level), rules)
     positions = {p for f in verdict.findings for p in f.positions}
     positions.update(of.facts.points_positions, of.facts.party_positions)
     return Verdict(
@@ -164,6 +177,14 @@ class AwardGrounds:
         if level not in member.rules.rank:
             return None
         return relied(case(member.known), level, member.award, member.rules)
+
+    @property
+    def improved(self) -> Verdict | None:
+        """Today's verdict, if it has another conclusion that calls for no review."""
+        now, level, rules = self.now, self.step.facts.level, self.member.rules
+        if now is None or now.conclusion == self.then.conclusion:
+            return None
+        return None if needs_review(level, self.then, now, rules) else now
 
     @property
     def flags(self) -> list[AnyRecorded]:

@@ -7,9 +7,10 @@ contradictions, and the verdict of the rules then and now.
 """
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import date
+from functools import partial
 from operator import attrgetter
 from typing import Literal
 
@@ -35,12 +36,14 @@ from ledger.projections.cluster_result import (
     ClusterResult,
     MemberResult,
     cluster_result,
+    histories_of,
     result_among,
 )
 from ledger.projections.rosters import MemberPlace, places
 from ledger.projections.versions import mistaken
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
 from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
+from ledger.questions.awarding.lowering import lowered_once
 from ledger.questions.awarding.nominations import is_passed_over, why_dropped
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
@@ -177,6 +180,8 @@ class AwardProgress:
     """Set if `points_then` were mistyped, and corrected in place after the last step."""
     dropped: str | None = None
     """Why a mere nomination has ended. It waits for nothing, and later facts are no fault of it."""
+    remarks: tuple[str, ...] = ()
+    """What no paper confirms of a proposal or grant, though it breaks no rule."""
 
     @property
     def status_says(self) -> str:
@@ -388,6 +393,9 @@ def listed_result(read: Reckoning, season: str, cluster: str, regulation: str) -
 def _of_cluster(read: Reckoning, season: str, cluster: str, regulation: str) -> QuotasAndAwards:
     listed, placing = listed_result(read, season, cluster, regulation), None
     rules = listed.rules
+    if cluster:
+        units = {unit: _lowered_once(read, cluster, one) for unit, one in listed.units.items()}
+        listed = replace(listed, units=units)
     if rules.awards and depends_on_cluster(rules) and cluster in homes(read, season).values():
         placing = cluster_result(read, season, cluster, rules).placing
     register = _ClusterRegister(read, listed, placing)
@@ -396,6 +404,30 @@ def _of_cluster(read: Reckoning, season: str, cluster: str, regulation: str) -> 
         for member in listed.staying
         for level in rules.in_order(member.award.levels)
     )
+
+
+def _lowered_once(read: Reckoning, cluster: str, member: MemberResult) -> MemberResult:
+    """Return a member without the second lowering that earlier releases recorded."""
+    if not (award := member.award).against:
+        return member
+    home = read.state(Cluster, cluster)
+    members = places(home, read.state(Season, member.season))
+    histories = partial(histories_of, read, member.season, cluster, members)
+    mended = lowered_once(award, home, histories, read.regulations.by_id)
+    events = [mended.get(r.position, r) for r in award.past]
+    return replace(member, award=Award.folded(award.stream, events)) if mended else member
+
+
+def award_remarks(result: ClusterResult, award: Award, level: Level) -> Iterator[str]:
+    """Yield what no paper confirms of an award that is proposed or granted."""
+    rules, rule = result.rules, result.rules.award(level)
+    if not rule or rule.lowered_only or award.status(level) not in {"PROPOSED", "GRANTED"}:
+        return
+    if result.quotas and level in result.omitted:
+        yield f"{rule.name} nằm ngoài hướng dẫn hằng năm: văn bản đó không nêu số lượng mức này"
+    higher = rules.award(award.judged_from(level) or level) or rule
+    if not (higher.is_limited or higher.code in {level, award.nominated_for, *result.quotas}):
+        yield f"Tính là đã hạ mức từ {higher.name}; sổ chưa có văn bản xác nhận suất đó"
 
 
 def register_row(
@@ -436,6 +468,9 @@ class _ClusterRegister:
         placed = self._placing.awards.get(level) if self._placing else None
         quota = placed.number if placed else listed.quotas.get(level)
         ended = {unit for unit, of in self._dropped if placed and of == level}
+        taking = {one.unit: one.award.stages_in_quota(level) for one in listed.staying}
+        taken = Counter(stage for stages in taking.values() for stage in stages)
+        ended |= {unit for unit in taking if not taking[unit]}
         within = listed.within(level, quota, without=ended)
         tie = placed if award and placed and award.by_place and within.state == "NONE" else within
         row = QuotaView(
@@ -447,7 +482,7 @@ class _ClusterRegister:
             nominated=count["NOMINATED"],
             proposed=count["PROPOSED"],
             granted=count["GRANTED"],
-            over=over(max(count.values(), default=0), quota),
+            over=over(max(taken.values(), default=0), quota),
             tie=tie.state,
             tie_says=TIES[tie.state],
             tied=tie.tied,
@@ -482,6 +517,7 @@ class _ClusterRegister:
             beside=level in rules.titles,
             passed_over=passed_over,
             dropped=dropped,
+            remarks=(*award_remarks(self._listed, award, level),),
             within_quota=member.unit in inside if quota and quota.quota is not None else None,
             papers=fates(cited, noted_in(self._read)),
             contradictions=tuple(

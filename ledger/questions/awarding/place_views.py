@@ -21,7 +21,7 @@ class PlacesOfAward:
     clause: str
     number: int | None = None
     unasked: int = 0
-    """So many of them count for nobody, because fewer units were nominated."""
+    """So many of them count for nobody, because no unit is up for the award."""
     inside: tuple[str, ...] = ()
     tie: str = "NONE"
     tied: tuple[str, ...] = ()
@@ -148,7 +148,7 @@ def outside_places(placing: Placing, rules: Regulation, unit: str, code: str) ->
         reached = unit in (*places.inside, *places.contending)
         if reached or places.unnumbered or placing.lowered.get(unit) == higher.code:
             return None
-    if not award.by_place:
+    if not award.by_place or placing.awards[code].on_request:
         return None
     whose = "; ".join(_about_award(placing, award))
     return f"Đơn vị đứng thứ {placing.ranks[unit]}, ngoài số được xét theo thứ hạng: {whose}"
@@ -169,7 +169,7 @@ def why_outside(placing: Placing, unit: str, code: str) -> str:
 def unasked_places(placing: Placing, code: str) -> str:
     """Return in words how many places of an award nobody asked for."""
     never = "chưa" if placing.may_grow else "không"
-    return f"{placing.awards[code].unasked} suất {never} có đơn vị được suy tôn"
+    return f"{placing.awards[code].unasked} suất {never} có đơn vị được xét"
 
 
 def _may_move(facts: Facts) -> bool:
@@ -198,6 +198,10 @@ def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
     places = placing.awards[award.code]
     if places.unnumbered:
         yield "xét theo thứ hạng, nhưng hướng dẫn hằng năm chưa giao số lượng"
+        return
+    if places.on_request:
+        yield "không có số lượng được giao, chỉ xét đơn vị được suy tôn"
+        yield from [f"xét {', '.join(places.inside)}"] if places.inside else ()
         return
     quota = (places.number or 0) + places.unasked
     yield "không giới hạn số lượng" if places.number is None else f"có {quota} suất"
@@ -254,7 +258,7 @@ def _about_unit(placing: Placing, rules: Regulation, unit: str, *, brief: bool =
     return f"Đứng thứ {placing.ranks[unit]}{by}, {'; '.join(said)}"
 
 
-def _chances(  # noqa: C901 — one branch for each wording
+def _chances(  # noqa: C901, PLR0912 — one branch for each wording
     placing: Placing, rules: Regulation, unit: str, *, brief: bool
 ) -> Iterator[str]:
     """Yield what a unit gets or may get; if that is no award, for which it only lacks a place."""
@@ -267,7 +271,11 @@ def _chances(  # noqa: C901 — one branch for each wording
     missed: list[tuple[AwardRule, str]] = []
     for award in rules.awards:
         code, places = award.code, placing.awards[award.code]
-        name = award.name if places.number is None else f"{award.name} (có {places.number} suất)"
+        name = (
+            award.name
+            if places.number is None
+            else f"{award.name} (có {places.number + places.unasked} suất)"
+        )
         if unit in places.inside:
             yield f"được xét {name}{', còn thiếu thông tin' if _waits(placing, unit, code) else ''}"
             yield from _moved_up(placing, code, [unit])
@@ -277,7 +285,9 @@ def _chances(  # noqa: C901 — one branch for each wording
         elif placing.grounds[unit].admits(code) and not award.lowered_only:
             if places.unnumbered and (award.beside or not has_award):
                 yield f"{award.name} chưa được giao số lượng"
-            elif places.settled or places.inside or places.contending:
+            elif places.unasked and not has_award:
+                yield f"{award.name}: {unasked_places(placing, code)}"
+            elif not places.on_request and (places.settled or places.inside or places.contending):
                 missed.append((award, name))
         if unit in (places.contending or places.tied) and not (brief and places.contending):
             yield from _tie(places)

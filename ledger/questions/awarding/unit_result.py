@@ -17,10 +17,12 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_around
 from ledger.projections.rosters import MemberPlace, bearing_on, rosters
 from ledger.questions.answer import Answer, CutView, Moment
+from ledger.questions.awarding.award_register import award_remarks
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts_in
 from ledger.questions.awarding.obstacles import Contender, Obstacle
 from ledger.questions.awarding.place_views import grades_of_units, is_provisional, unasked_places
+from ledger.questions.awarding.recorded_steps import steps_in
 from ledger.questions.awarding.result_steps import ResultStep, result_steps
 from ledger.questions.owed.debts import debts_around
 from ledger.questions.owed.on_awards import Overruled, overruled
@@ -38,6 +40,8 @@ name_codes(
         "DECISION": "quyết định",
     },
 )
+_CLOSING = ("EXCLUDES", "DEFERS")
+_ENDED = {"CANCELLED": "bị hủy quyết định tặng", "DEFERRED": "có quyết định chưa xét tặng"}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -56,8 +60,8 @@ class UnitResult(Answer):
 
     `award` is what it was `granted`, or else stands to get; `by_rules` what its place gives it.
     `wanted` is the next higher award; or the one that it holds without a place, if it asked for no
-    higher. With all `obstacles` met and the rivals unchanged, the rules would give it that; with
-    one unmet they would not. `otherwise`: they give it that already, and people chose otherwise.
+    higher. `obstacles` are its own unmet conditions for that award; if it has none, its gap to the
+    last place. `otherwise`: the rules give it that, and recorded steps show another choice.
     `stopped_at` is the step towards it that the unit has not passed. `open` tells ties and awaited
     facts. `taken_by` is the rival in the last place. `layer` is that of the `total`.
     `says` is the answer and `has` what the unit gets; both follow the unit's name.
@@ -162,6 +166,10 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     }  # fmt: skip
 
 
+def _gists(obstacles: Sequence[Obstacle]) -> str:
+    return " và ".join(dict.fromkeys(one.gist for one in obstacles))
+
+
 class _Standing:
     """What the rules give a unit beside what was decided, and the words for both."""
 
@@ -170,10 +178,8 @@ class _Standing:
         self.among, self.rules, self.unit = among, among.rules, among.unit
         self.member, self.places = among.result.units[self.unit], among.placing.awards
         self.grants = {unit: self._decided(unit) for unit in among.result.units}
-        self.granted, self.by_rules = (
-            self.grants[self.unit],
-            among.gets(among.supposing(), self.unit),
-        )
+        self.granted, self.by_rules = self.grants[self.unit], among.sure
+        self.steps = steps_in(r for one in among.result.staying for r in one.award.past)
         self.denial = "" if self.granted or not self.by_rules else self._denial(self.by_rules)
         self.award = self.granted or (None if self.denial else self.by_rules)
         self.ties = [c for c, places in self.places.items() if self.unit in places.contending]
@@ -182,23 +188,37 @@ class _Standing:
         )
         self.is_scored = self.unit in among.placing.ranks
 
-        is_passed_over = not self.granted and self.stop(self.by_rules)[0] in {
-            "NOMINATION",
-            "BALLOT",
-        }
-        wanted = self.by_rules if self.denial or is_passed_over else among.above(self.award)
+        is_passed_over = self.stop(self.by_rules)[0] in {"NOMINATION", "BALLOT"}
+        is_below = self.by_rules and not among.covers(self.award, self.by_rules)
+        wanted = among.above(self.award)
+        if is_below or (is_passed_over and not self.granted):
+            wanted = self.by_rules
         self.undue = self._undue()
         if self.undue and not (wanted and self.member.is_up_for(wanted)):
             wanted = self.granted
         tied = next((code for code in among.ladder if code in self.ties), None)
         self.is_tied = bool(tied and not among.covers(self.award, tied))
         self.wanted = wanted = tied if self.is_tied else wanted
-        self.otherwise = bool(wanted and among.covers(self.by_rules, wanted))
+        self.is_due = bool(wanted and among.covers(self.by_rules, wanted))
+        self.instead = self._instead(wanted) if wanted and self.is_due else ""
+        self.otherwise = bool(self.instead)
         self.obstacles: tuple[Obstacle, ...] = ()
-        if wanted and not (self.otherwise or self.is_tied):
-            self.obstacles = (*among.obstacles(wanted),)
-        bars = [one.fact for one in self.obstacles if one.kind != "POINTS"]
-        self.unbarred = among.gets(among.supposing(bars), self.unit) if bars else None
+        lowest = next(reversed(among.ladder), None)
+        self.barred = among.unmet(lowest, _CLOSING) if lowest and self.rules.awards else []
+        if wanted and not (self.is_due or self.is_tied):
+            self.obstacles = (*(self.undue if wanted == self.granted else among.obstacles(wanted)),)
+        elif not wanted:
+            self.obstacles = (*self.barred,)
+
+    def _instead(self, code: str) -> str:
+        """Return what people chose in place of an award that the rules give the unit."""
+        held, rules = self.granted, self.rules
+        if held and not rules.awards:
+            return "quyết định xếp loại thấp hơn"
+        if said := self._denial(code) or self.stop(code)[1]:
+            return said
+        is_by_grantor = held and self._number(code) and rules.grantor(held) == rules.grantor(code)
+        return "quyết định tặng mức thấp hơn" if is_by_grantor else ""
 
     def _decided(self, unit: str) -> str | None:
         facts = self.among.result.units[unit].entrant.facts
@@ -212,14 +232,14 @@ class _Standing:
     def _holders(self, code: str) -> list[str]:
         return [unit for unit, granted in self.grants.items() if granted == code]
 
-    def _undue(self) -> str:
+    def _undue(self) -> list[Obstacle]:
         """Return why the rules do not give the unit what it was granted; empty if they do."""
         held, among = self.granted, self.among
-        if not held or held not in (*self.rules.requestable, *self.rules.grade_rank):
-            return ""
-        if any(among.covers(code, held) for code in (self.by_rules, *self.ties)):
-            return ""
-        return " và ".join(dict.fromkeys(one.gist for one in among.obstacles(held)))
+        if not held or any(among.covers(code, held) for code in (self.by_rules, *self.ties)):
+            return []
+        if held not in (*self.rules.requestable, *self.rules.grade_rank):
+            return among.unmet(held, _CLOSING)
+        return among.obstacles(held)
 
     def _lost_ballot(self, code: str) -> str:
         """Return which ballot on an award the unit lost; the council's overrides the cluster's."""
@@ -234,7 +254,7 @@ class _Standing:
     def stop(self, code: str | None) -> tuple[AwardStop | None, str]:
         """Return the step towards an award that the unit has not passed, and what happened there.
 
-        There are no words while the grantor has not decided on it.
+        There are no words for a step that the ledger has for no member.
         """
         award, result = self.member.award, self.among.result
         if not (code and (rule := self.rules.award(code))) or award.granted(code):
@@ -250,14 +270,15 @@ class _Standing:
         never = "không" if result.is_decided and not is_deferred else "chưa"
         as_high = [c for c in self.among.ladder if self.among.covers(c, code)]
         is_up = any(map(self.member.is_up_for, as_high))
-        if code in result.asked and not is_up:
+        if "NOMINATED" in rule.before and result.has_nominations and not is_up:
             lower = award.nominated and f"cụm, khối chỉ suy tôn {self._name(award.nominated)}"
             return "NOMINATION", lower or f"{never} được cụm, khối suy tôn"
         is_due = is_up and "PROPOSED" in rule.before
         is_due |= any(level == code for one in result.staying for _, level in one.award.proposals)
         if (is_due or award.proposed) and award.proposed not in as_high:
             lower = award.proposed and f"chỉ được đề nghị {self._name(award.proposed)}"
-            return "PROPOSAL", lower or f"{never} được đề nghị khen thưởng"
+            says = lower or f"{never} được đề nghị khen thưởng"
+            return "PROPOSAL", says if "NOT_PROPOSED" in self.steps else ""
         return "DECISION" if is_up or result.is_decided else None, ""
 
     def _denial(self, code: str) -> str:
@@ -323,41 +344,62 @@ class _Standing:
 
     @property
     def says(self) -> str:
-        """The answer in one line; an award that it holds against the rules comes first."""
+        """The answer in one line: what the unit has or has lost, then why it has no more."""
+        if not (self.is_scored or self.member.award.decisions or self.granted):
+            return "chưa có điểm"
+        more, ended = self._why_no_more, "; ".join(self._ended())
         if not (held := self.granted):
-            return self._why_no_more
-        undue = self.undue and f"theo số liệu hiện có thì {self.undue}"
+            is_told = not self.award or self.award == self.wanted
+            has = (
+                ""
+                if is_told
+                else self._entitled(str(self.award)) + " (tạm tính)" * self.provisional
+            )
+            return "; ".join(filter(None, (ended, has, more))) if ended or more else self.has
+        undue = _gists(self.undue) and f"theo số liệu hiện có thì {_gists(self.undue)}"
         undue = undue if self.is_scored else "chưa có điểm"
-        doubts = (self.overruled.get(held), self._lost_ballot(held), undue)
-        if not any(doubts):
-            return self._why_no_more
-        verb = "tặng" if self.rules.awards else "xếp"
-        says = f"được {verb} {self._name(held)}, nhưng {' và '.join(filter(None, doubts))}"
-        wants_more = self.wanted and self.wanted != held and self.member.is_up_for(self.wanted)
-        return f"{says}; {self._why_no_more}" if wants_more else says
+        has = f"được {'tặng' if self.rules.awards else 'xếp'} {self._name(held)}"
+        doubts = (self.overruled.get(held), self._lost_ballot(held), undue, *self._over_quota())
+        if any(doubts):
+            has += f", nhưng {' và '.join(filter(None, doubts))}"
+            wants_more = self.wanted and self.wanted != held and self.member.is_up_for(self.wanted)
+            more = more if wants_more else ""
+        elif not (ended or more):
+            return self.has
+        return "; ".join(filter(None, (has, ended, more)))
+
+    def _ended(self) -> Iterator[str]:
+        """Yield the awards that were cancelled or deferred, unless it holds a higher one."""
+        for code in (c for c in self.among.ladder if not self.among.covers(self.granted, c)):
+            if said := _ENDED.get(self.member.award.status(code)):
+                yield f"{said} {self._name(code)}"
 
     @property
-    def _why_no_more(self) -> str:
-        if not (self.is_scored or self.granted):
-            return "chưa có điểm"
-        if self.wanted and self.is_tied:
-            if lost := self._denial(self.wanted):
-                return f"ngang điểm ở suất cuối {self._name(self.wanted)}, nhưng {lost}"
-            return f"đang chờ phân định suất {self._name(self.wanted)}"
-        if self.wanted and self.otherwise:
-            instead = self.stop(self.wanted)[1] or self.denial
-            verb = "tặng" if self.rules.awards else "xếp"
-            instead = instead or f"được quyết định {verb} {self._name(str(self.granted))}"
-            return f"{self._entitled(self.wanted)} theo quy định, nhưng {instead}"
-        if not (self.wanted and self.obstacles):
-            return self.has
-        why = " và ".join(dict.fromkeys(one.gist for one in self.obstacles))
-        if self._is_passed_by_lower and (stopped := self.stop(self.wanted)[1]):
+    def _why_no_more(self) -> str:  # noqa: PLR0911 — one return for each wording
+        wanted = self.wanted
+        if self.barred and not self.award:
+            return f"{self._not} được khen thưởng vì {_gists(self.barred)}"
+        if not (wanted and self.is_scored):
+            return ""
+        name = self._name(wanted)
+        if self.is_tied:
+            lost = self._denial(wanted)
+            waits = f"đang chờ phân định suất {name}"
+            return f"ngang điểm ở suất cuối {name}, nhưng {lost}" if lost else waits
+        if self.is_due:
+            due = (
+                f"{self._entitled(wanted)} theo quy định{self.instead and ', nhưng '}{self.instead}"
+            )
+            return "" if self.member.award.status(wanted) in _ENDED else due
+        if not self.obstacles:
+            if self.award or not (places := self.places.get(wanted)) or not places.unasked:
+                return ""
+            unused = unasked_places(self.among.placing, wanted)
+            return f"{self._not} được khen thưởng; {name}: {unused}"
+        why = _gists(self.obstacles)
+        if self._is_passed_by_lower and (stopped := self.stop(wanted)[1]):
             why = f"{stopped}; nếu xét theo thứ hạng thì cũng {why}"
-        is_barred = self.rules.awards and self.unbarred and not self.award
-        return (
-            f"{self._not} được {'khen thưởng' if is_barred else self._name(self.wanted)} vì {why}"
-        )
+        return f"{self._not} được {name} vì {why}"
 
     @property
     def _is_passed_by_lower(self) -> bool:
@@ -387,10 +429,10 @@ class _Standing:
                 yield f"Các suất {self._name(self.wanted)} còn có thể đổi khi đủ thông tin"
 
     def remarks(self) -> Iterator[str]:
-        """Yield where nominations and decisions differ from the rules, and what a bar costs."""
+        """Yield where steps differ from the rules, and what no paper confirms."""
         among, award = self.among, self.member.award
-        if self.unbarred and self.wanted and among.covers(self.unbarred, self.wanted):
-            yield f"Nếu không vướng điều trên, đơn vị đủ điểm để được {self._name(self.unbarred)}"
+        if self.granted:
+            yield from award_remarks(among.result, award, self.granted)
         if self.rules.awards and self.award and not (self.granted or self.otherwise):
             asked = award.proposed or award.nominated
             if asked and asked != self.award:
@@ -398,13 +440,12 @@ class _Standing:
             if self._holders(self.award):
                 yield f"Quyết định tặng {self._name(self.award)} đã ghi chưa có tên đơn vị"
             elif not self.provisional:
-                yield "Chưa có quyết định tặng"
+                yield "Chưa ghi nhận quyết định tặng"
         step, stopped = self.stop(self.wanted)
         if stopped and self.obstacles and step in {"BALLOT", "DECISION"}:
             yield f"{self._name(str(self.wanted))}: {stopped}"
         elif stopped and self.obstacles:
             yield stopped[0].upper() + stopped[1:]
-        yield from self._over_quota()
         for code in (c for c in among.ladder if c in self.places and self.places[c].unasked):
             is_eligible = self.is_scored and among.placing.grounds[self.unit].admits(code)
             is_next = not self.wanted or among.covers(self.wanted, code)
@@ -415,14 +456,14 @@ class _Standing:
         held = self.granted
         if held in self.ties and (many := len(self._holders(held))) > (self._number(held) or many):
             yield (
-                f"{self._name(held)} đã tặng cho {many} đơn vị, trong khi có {self._number(held)} "
-                "suất; đơn vị ngang điểm ở suất cuối"
+                f"ngang điểm ở suất cuối: đã tặng cho {many} đơn vị, trong khi có "
+                f"{self._number(held)} suất"
             )
 
     @property
     def _contested(self) -> list[str]:
         """The awards with a number that the unit misses, the highest first."""
-        missed = (self.unbarred, self.wanted) if self.is_scored else ()
+        missed = (self.wanted,) if self.is_scored else ()
         higher = (c for c in self.among.ladder if not self.among.covers(self.award, c))
         return [code for code in higher if code in missed and self._number(code)]
 
@@ -439,7 +480,7 @@ class _Standing:
             grant = rival.award.decisions.get(granted or "")
             if grant and (then := grant.verdict.points) and then != rival.score.figure:
                 said[0] += f" khi sổ ghi {viet_whole(then)} điểm"
-            if placed and not among.covers(granted, placed):
+            if placed and self._number(placed) and not among.covers(granted, placed):
                 is_denied = placed in among.result.units[unit].award.decisions
                 how = "nhưng không được tặng" if is_denied else "theo quy định"
                 said.append(f"có suất {self._name(placed)} {how}")

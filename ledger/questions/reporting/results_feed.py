@@ -2,11 +2,14 @@
 
 from collections.abc import Iterator
 from datetime import date
+from functools import cache
 
 from ledger.aggregates.scorecard import Layer
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view
 from ledger.questions.awarding.unit_result import result_in
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.plain_words import for_officials
 from ledger.questions.reporting.feed_definitions.declaration import (
     SEASON,
     UNIT,
@@ -35,7 +38,9 @@ RESULTS = declare(
     flag("lacks_points", "Chưa được mức đó vì thiếu điểm so với mốc hoặc với suất cuối"),
     flag("lacks_rating", "Chưa được mức đó vì xếp loại của tổ chức đảng"),
     flag("barred", "Chưa được mức đó vì điều khác, như kỷ luật, thanh tra, hạn chế"),
-    points("needed", "Tổng điểm cần có để được mức đó, nếu thiếu điểm"),
+    points(
+        "needed", "Mốc điểm còn thiếu của mức đó; nếu đủ điều kiện thì là điểm để hơn suất cuối"
+    ),
     flag("provisional", "Kết quả còn là tạm tính"),
     FeedColumn("says", "text", "Kết quả và lý do, như ở trang của đơn vị", personal=True),
     *OF_UNIT,
@@ -57,6 +62,7 @@ def result_rows(
     with whole_feed(ledger, "units", as_of=as_of, season=season, cluster=cluster) as whole:
         units = {(str(r["season"]), str(r["unit"])): r for r in whole.rows if not r["deleted"]}
     read = ledger.reckoning(ledger.cut(whole.at.position, valid_on)[0])
+    names = cache(lambda code: names_in_season(ledger, code, whole.at.position, valid_on))
     for codes, unit in sorted(units.items()):
         result = result_in(read, cut_view(whole.at), *codes)
         rules = read.regulations.by_id(result.regulation)
@@ -69,7 +75,7 @@ def result_rows(
             "lacks_points": "POINTS" in kinds, "lacks_rating": "RATING" in kinds,
             "barred": "BAR" in kinds,
             "needed": next((f"{o.needed:.2f}" for o in result.obstacles if o.needed), None),
-            "provisional": result.provisional, "says": result.says,
+            "provisional": result.provisional, "says": for_officials(result.says, names(result.season)),
             **{column.name: unit[column.name] for column in OF_UNIT},
             "layer": result.layer,
             "layer_name": result.layer and layer_in_words(Layer(result.layer).value, rules),

@@ -144,6 +144,8 @@ def _add_progress(
         row["faults"] = "; ".join(fault.code for fault in faults) or None
         row["faults_says"] = ". ".join(fault.says for fault in faults) or None
         row["not_recorded"] = "; ".join(award.unrecorded if award else ()) or None
+        if award and award.verdict_then and row["contradicts"]:  # unless it was lowered twice
+            row["contradicts"] = award.verdict_then.against_rules
         row["waiting"] = not why and row["status"] not in _NOT_WAITING
         row["document_number"] = document_number(row["document"])
 

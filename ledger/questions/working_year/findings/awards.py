@@ -18,6 +18,7 @@ from ledger.aggregates.award import (
     Level,
     contradicts,
 )
+from ledger.aggregates.award.award import needs_review
 from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.guidance import Guidance, QuotaTieDecided
 from ledger.aggregates.scorecard import Layer, Scorecard
@@ -26,6 +27,7 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_grounds import AwardGrounds, case_without, facts_after, relied
 from ledger.questions.awarding.award_register import case_of_award
+from ledger.questions.awarding.lowering import lowered_once
 from ledger.questions.awarding.nominations import why_dropped
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
@@ -74,7 +76,8 @@ def awards(of: Dossier) -> Iterator[Finding]:
 def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
     """Yield findings, but no step is against the rules for facts that happened after its day.
 
-    Older releases recorded such verdicts. A grant then has to be reviewed instead.
+    Older releases recorded such verdicts. A grant then has to be reviewed instead. Nor is a step
+    against the rules because such a release lowered the unit twice.
     """
     for one in found:
         if one.code != "AGAINST_RULES" or not one.unit:
@@ -82,6 +85,8 @@ def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
             continue
         stream = Award.stream_id(of.code, one.unit)
         step = next(r for r in of.streams[stream] if r.position == one.positions[0])
+        if is_lowered_twice(of, step):
+            continue
         later = facts_after(of.streams, one.unit, step.on) if step.dated else []
         if not (later := [r for r in later if r.order < step.order]):
             yield one
@@ -102,6 +107,12 @@ def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
             yield replace(one, code="MOVED_AFTER_AWARD", rule=one.rule and "R-27", says=says)
 
 
+def is_lowered_twice(of: Dossier, step: AnyRecorded) -> bool:
+    """Tell whether a stored step is against the rules only by a second lowering."""
+    award = Award.folded(step.stream, of.streams[step.stream])
+    return step.position in lowered_once(award, of.cluster, lambda: of.streams, of.by_id)
+
+
 def unflagged(of: Dossier) -> Iterator[Finding]:
     """Granted awards whose total has moved, though no flag was recorded (R-27)."""
     for unit, history in _awards(of).items():
@@ -112,6 +123,8 @@ def unflagged(of: Dossier) -> Iterator[Finding]:
                 continue
             grounds = AwardGrounds(of.result.units[unit], grant)
             if (cause := grounds.unflagged) is None or (now := grounds.now) is None:
+                continue
+            if not (grounds.flags or needs_review(level, grounds.then, now, of.rules)):
                 continue
             stored = (r.facts for r in of.with_errors.get(grant.stream, ()))
             if any(type(e) is AwardReviewFlagged and e.after.points == now.points for e in stored):
@@ -195,7 +208,9 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
         unit = Award.part(recorded.stream, "unit")
         states[unit] = states[unit].after(recorded)
         for level, quota in quotas.items():
-            at_stage = Counter(stage for state in states.values() for stage in state.stages(level))
+            at_stage = Counter(
+                stage for state in states.values() for stage in state.stages_in_quota(level)
+            )
             if max(at_stage.values(), default=0) > quota:
                 since.setdefault(level, recorded)
             elif first := since.pop(level, None):

@@ -1,0 +1,82 @@
+"""An award is lowered once (hạ một mức, R-20): from the one that the unit's place gives it."""
+
+from collections.abc import Callable, Mapping
+from datetime import date
+from typing import NamedTuple
+
+from ledger.aggregates.award import Award, Level
+from ledger.aggregates.award.wording import Wording
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.season import Season
+from ledger.kernel.events import STREAMS, AnyRecorded, standing
+from ledger.projections.cluster_result import Histories, result_of
+from ledger.projections.inversions import happened_after
+from ledger.projections.projection import kind_of
+from ledger.projections.rosters import places
+from ledger.rulebook.regulation import Regulation, regulation
+
+
+class Lowering(NamedTuple):
+    """The award that a unit falls from, and the one that it falls to.
+
+    `is_numbered`: a quota gives it that place. Otherwise it only meets the award's conditions.
+    """
+
+    higher: Level
+    lower: Level
+    is_numbered: bool
+
+
+def lowering(
+    histories: Histories,
+    cluster: Cluster,
+    award: Award,
+    level: Level,
+    rules: Regulation,
+    day: date | None = None,
+) -> Lowering | None:
+    """Return how its cluster's placing lowers a unit, if that leaves it at least this level.
+
+    With a `day`, scores and facts that happened later are left out.
+    """
+    season, unit = award.code(1), award.code(2)
+    known = {
+        stream: [r for r in standing(history) if not happened_after(r, day)]
+        for stream, history in histories.items()
+        if day and STREAMS[kind_of(stream)].review_cause and not Season.owns(stream)
+    }
+    year = Season.folded(Season.stream_id(season), histories[Season.stream_id(season)])
+    members = places(cluster, year, day)
+    result = result_of(season, cluster.code(1), members, rules, {**histories, **known})
+    placing = result.placing_with({}, result.room_for_all)
+    higher = placing.lowered.get(unit)
+    lower = higher and placing.grounds[unit].at_best(higher)[1]
+    if not (higher and lower) or rules.rank[level] < rules.rank[lower]:
+        return None
+    return Lowering(higher, lower, result.placing.awards[higher].number is not None)
+
+
+def lowered_once(
+    award: Award,
+    cluster: Cluster,
+    read: Callable[[], Histories],
+    rules_of: Callable[[str], Regulation],
+) -> Mapping[int, AnyRecorded]:
+    """Return by position the stored steps that lowered a unit twice, with the right verdicts.
+
+    Releases before 0.8.0 recorded such steps. `read` gives the histories of the cluster's result.
+    """
+    mended = {}
+    for step in award.judged():
+        e = step.facts
+        if not (e.against_rules and e.verdict.headline == "DOWNGRADED"):
+            continue
+        rules, day = rules_of(e.verdict.regulation or regulation().id), step.dated and step.on
+        before = {s: [r for r in standing(h) if r.order < step.order] for s, h in read().items()}
+        if found := lowering(before, cluster, award, e.level, rules, day or None):
+            right = {"requested": found.higher, "merit": found.higher, "award": found.lower}
+            verdict = e.verdict.model_copy(update=right)
+            wording = Wording.of(rules).stored(e.level, *verdict.awards)
+            update = {"verdict": verdict, "contradicts": False, "wording": wording}
+            mended[step.position] = step.model_copy(update={"facts": e.model_copy(update=update)})
+    return mended
