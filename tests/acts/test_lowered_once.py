@@ -38,12 +38,15 @@ def lacking(office: Office, code: str = "HC1") -> None:
 
 
 def nominate(office: Office, level: str, code: str):
+    return nomination(office, level, code).events[0].facts
+
+
+def nomination(office: Office, level: str, code: str):
     office.put(
         "meeting.hold", HEAD, date(2024, 12, 24), season="2024", meeting=code, kind="YEAREND",
         cluster="C1", chair=HEAD_UNIT, present=list(UNITS),
     )  # fmt: skip
-    receipt = office.put("award.nominate", HEAD, level=level, meeting=code, **office.of(A))
-    return receipt.events[0].facts
+    return office.put("award.nominate", HEAD, level=level, meeting=code, **office.of(A))
 
 
 def propose(office: Office, level: str, by=COUNCIL):
@@ -240,3 +243,30 @@ def test_an_award_judged_on_a_ground_that_is_void_by_now_says_so(excellent):
     assert says in next(f.says for f in found if f.finding == "AGAINST_RULES")
     marked = {e.position: void_mark(e) for e in history(ledger, "2024", A).entries}
     assert "vô hiệu" in marked[at]
+
+
+def with_one_flag(office: Office) -> None:
+    quotas = [{"cluster": "C1", "level": lv, "number": 1} for lv in ("CITY_FLAG", "CITY_MERIT")]
+    office.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
+
+
+@pytest.mark.parametrize("typed_late", [False, True])
+def test_a_grant_of_what_the_placing_gives_breaks_no_rule_in_either_order(excellent, typed_late):
+    with_one_flag(excellent)
+    steps = [lacking, lambda office: grant(office, "CITY_MERIT")]
+    for step in reversed(steps) if typed_late else steps:
+        step(excellent)
+    (row,) = award_register(excellent.stand.ledger, "2024").awards
+    assert (row.faults, row.verdict_now.allowed) == ((), "CITY_MERIT")
+    (fed,) = feed(excellent.stand.ledger, "awards").rows
+    assert (fed["breaks_rules"], "NOT_PROPOSED" in fed["not_recorded"]) == (False, True)
+
+
+@pytest.mark.parametrize(("numbered", "left"), [(True, "CITY_MERIT"), (False, "LOCAL_MERIT")])
+def test_whoever_nominates_a_lowered_unit_is_told_the_higher_award(excellent, numbered, left):
+    if numbered:
+        with_one_flag(excellent)
+    lacking(excellent)
+    receipt = nomination(excellent, "CITY_MERIT", "TK")
+    assert receipt.events[0].facts.verdict.award == left
+    assert "từ Cờ thi đua Thành phố" in "".join(receipt.notices)

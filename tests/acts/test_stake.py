@@ -96,9 +96,9 @@ def test_a_disputed_rank_has_the_open_tie_at_stake(office):
     assert {*heard.stake.suppositions[0].bands[0].holdings[0].tied} == {A, C}
 
 
-def test_stake_answer_and_list_count_only_the_places_asked_for(office):
+def test_stake_answer_and_list_count_only_the_awards_asked_for(office):
     scored(office, **{A: 370, B: 365})
-    limit(office, GOV_FLAG=1, CITY_FLAG=2, CITY_MERIT=1)
+    limit(office, GOV_FLAG=1, CITY_FLAG=1, CITY_MERIT=1)
     claim(office, "YK", B, "374")
     assert sheet(office).stake.awards == ("GOV_FLAG", "CITY_FLAG")
     held = {"kind": "YEAREND", "chair": HEAD.body, "present": UNITS}

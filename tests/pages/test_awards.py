@@ -73,7 +73,7 @@ def test_the_register_shows_quotas_steps_papers_and_what_is_against_the_rules(de
     assert "Phường An Bình" in text
     for said in (
         "đã tặng", "chưa đủ", "muộn", "không đủ số phiếu đồng ý", "bị thu hồi theo",
-        "so với số lượng được giao", "Cụm, khối không suy tôn mức này",
+        "so với số lượng được giao", "Chưa ghi nhận trong sổ: suy tôn",
     ):  # fmt: skip
         assert said in text
     assert {"/clauses/B.III.1.1", "/clauses/B.III.2", "/clauses/B.III.3"} <= set(page.links)

@@ -1,4 +1,4 @@
-"""The one answer on a unit: in a commune's year, and by supposition in generated clusters."""
+"""The one answer on a unit: in a commune's year, and in generated clusters."""
 
 from dataclasses import replace
 from datetime import date
@@ -44,7 +44,10 @@ def on_paper(stand, kind, unit):
 
 def test_a_reprimand_costs_the_flag_by_half_a_point(commune):
     answer = public.unit_result(commune.ledger, SEASON, "TK1")
-    assert answer.says == "không được Cờ thi đua vì kém suất cuối 0,50 điểm"
+    assert (
+        answer.says
+        == "được tặng Giấy khen; không được Cờ thi đua vì kém suất cuối 0,50 điểm (THCSTK)"
+    )
     assert (answer.award, answer.granted, answer.taken_by) == ("GK", True, "THCSTK")
     assert [(one.needed, one.clauses) for one in answer.obstacles] == [(Decimal("95.01"), ("5",))]
     [step] = (step for step in answer.steps if step.decisive)
@@ -61,10 +64,10 @@ def test_a_missed_threshold_is_not_told_as_a_quota(commune):
     assert answer.taken_by is None
 
 
-def test_a_bar_names_what_it_costs_and_is_not_on_the_paper_of_the_rival(commune):
+def test_a_bar_promises_no_award_without_it_and_is_not_on_the_paper_of_the_rival(commune):
     barred, rival = (public.unit_result(commune.ledger, SEASON, u) for u in ("DONG", "TRUNG"))
     assert [(one.kind, one.clauses) for one in barred.obstacles] == [("RATING", ("6",))]
-    assert (barred.taken_by, barred.remarks[0].endswith("Cờ thi đua")) == ("TRUNG", True)
+    assert (barred.wanted, barred.remarks) == ("GK", ("Không được đề nghị khen thưởng",))
     assert "DONG" in [step.rival for step in rival.steps]
     assert "Hoàn thành nhiệm vụ" not in on_paper(commune, PaperKind.RESULT_STATEMENT, "TRUNG")
 
@@ -76,7 +79,7 @@ def test_a_decision_against_the_places_is_told_to_both_units(postgres, template)
         assert (passed.otherwise, passed.award, passed.taken_by) == (True, None, "TK1")
         assert (
             holder.says
-            == "được tặng Cờ thi đua, nhưng theo số liệu hiện có thì kém suất cuối 0,50 điểm"
+            == "được tặng Cờ thi đua, nhưng theo số liệu hiện có thì kém suất cuối 0,50 điểm (THCSTK)"
         )
         for block in tan_khe.BLOCKS:
             answers_hold(SEASON, block, stand)
@@ -133,7 +136,7 @@ def generated(rules, rng):
 
 
 @pytest.mark.parametrize("rules", RULES, ids=lambda rules: rules.id)
-def test_all_obstacles_met_give_the_place_and_none_can_be_spared(rules):
+def test_obstacles_are_all_unmet_conditions_or_else_the_gap_to_a_place(rules):
     tried = 0
     for seed in range(15):
         result = generated(rules, rng := Random(seed))  # noqa: S311 — seeded
@@ -141,7 +144,8 @@ def test_all_obstacles_met_give_the_place_and_none_can_be_spared(rules):
             result = replace(result, ceilings={code: rng.randrange(3) for code in rules.rank})
         for unit in result.units:
             own = Contender(result, unit)
-            if wanted := own.above(own.gets(own.placing, unit)):
+            is_tied = any(unit in places.contending for places in own.placing.awards.values())
+            if not is_tied and (wanted := own.above(own.sure)):
                 obstacles_decide(result, unit, wanted, own.obstacles(wanted))
                 tried += 1
     assert tried > 20
@@ -153,12 +157,14 @@ def test_all_obstacles_met_give_the_place_and_none_can_be_spared(rules):
     [
         (["NOMINATED"], {}, "AB"),
         (["NOMINATED"], {"A": "GK"}, ""),
-        (["NOMINATED"], {"B": "CO"}, "A"),
+        (["NOMINATED"], {"B": "CO"}, "AB"),
         (["NOMINATED"], dict.fromkeys("ABC", "CO"), "AB"),
         ([], {"A": "GK"}, "AB"),
     ],
 )
-def test_a_regulations_own_number_is_a_ceiling(limit, before, nominees, inside):
+def test_a_regulations_own_number_counts_in_full_unless_nobody_asked(
+    limit, before, nominees, inside
+):
     text = tan_khe.RULES.replace("places = 2", 'places = 2, before = ["NOMINATED"]')
     units = {}
     for n, unit in enumerate("ABCD"):

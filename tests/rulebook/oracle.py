@@ -125,3 +125,13 @@ def judge(case, *, decree=False):
     if "LOWERS" in effects:
         return "DOWNGRADED", HIGH_TO_LOW[HIGH_TO_LOW.index(merit) + 1], merit, found
     return "ELIGIBLE", merit, merit, found
+
+
+def allot(ranked, places, meets):
+    """Return what each unit gets when the awards go down the ranking, the highest first."""
+    left, gets = dict(places), {}
+    for unit in ranked:
+        gets[unit] = next((award for award in left if left[award] and meets(unit, award)), None)
+        if gets[unit]:
+            left[gets[unit]] -= 1
+    return gets

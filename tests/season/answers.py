@@ -1,10 +1,12 @@
-"""The answer on a unit is true by supposition: its obstacles suffice, and it can spare none."""
+"""The answer on a unit is true: its obstacles are all of its own unmet conditions, or else its gap."""
 
+import re
 from decimal import Decimal
 
 from ledger.kernel.refusals import Unknown
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.unit_result import unit_result
+from ledger.rulebook.eligibility import UnitGrounds
 
 
 def answers_hold(season, cluster, walk):
@@ -17,31 +19,58 @@ def answers_hold(season, cluster, walk):
             continue
         if answer.wanted is None or answer.total is None or answer.cluster != cluster:
             continue
-        assert answer.otherwise == has_place(result, member.unit, answer.wanted, {}), answer
-        if answer.otherwise:
-            assert "nhưng" in answer.says, answer
-        elif answer.obstacles:
+        places = result.placing.awards.get(answer.wanted)
+        if has_place(result, member.unit, answer.wanted, {}):
+            assert not answer.obstacles, answer
+            assert not answer.otherwise or re.search("nhưng|quyết định", answer.says), answer
+            continue
+        assert not answer.otherwise, answer
+        if answer.obstacles and answer.wanted in (
+            *result.rules.requestable,
+            *result.rules.grade_rank,
+        ):
             obstacles_decide(result, member.unit, answer.wanted, answer.obstacles)
-        else:
+        elif not (answer.obstacles or (places and (places.unasked or places.on_request))):
             assert any("phân định" in says for says in answer.open), answer
 
 
 def obstacles_decide(result, unit, wanted, obstacles):
-    met = {one.fact: one.needed for one in obstacles}
-    assert has_place(result, unit, wanted, met), (unit, wanted, obstacles)
-    fewer = [{fact: met[fact] for fact in met if fact != unmet} for unmet in met]
+    """Expect that it qualifies with all conditions met and not with fewer; a gap is to a holder."""
+    met = {one.fact: one.needed for one in obstacles if not one.holder and one.fact != "quota"}
+    assert qualifies(result, unit, wanted, met), (unit, wanted, obstacles)
+    # A grade or a title may be lacking just because of another condition.
+    fewer = [{f: met[f] for f in met if f != unmet} for unmet in met.keys() - {"grade", "lacks"}]
     fewer += [met | {"points": met["points"] - Decimal("0.01")}] if "points" in met else []
     for some in fewer:
-        assert not has_place(result, unit, wanted, some), (unit, wanted, some, obstacles)
+        some.pop("grade", None)
+        assert not qualifies(result, unit, wanted, some), (unit, wanted, some, obstacles)
+    for gap in (one for one in obstacles if one.holder):
+        placing = result.placing_with({}, result.room_for_all)
+        assert not met
+        assert placing.ranks[gap.holder] <= placing.ranks[unit]
+        if all(places.settled for places in placing.awards.values()) and not placing.lowered:
+            assert has_place(result, unit, wanted, {"points": gap.needed}), (unit, wanted, gap)
+            assert not has_place(result, unit, wanted, {"points": gap.needed - Decimal("0.02")})
 
 
-def has_place(result, unit, wanted, met):
-    entrant, rules = result.units[unit].entrant, result.rules
-    facts = entrant.facts._asdict()
+def qualifies(result, unit, wanted, met):
+    rules, facts = result.rules, result.placing.grounds[unit].facts
+    facts = facts if rules.awards else facts._replace(beyond=())
+    grounds = UnitGrounds(mended(facts, met, rules), rules)
+    if rules.awards:
+        return grounds.admits(wanted) and grounds.at_best(wanted)[1] == wanted
+    is_closed = any(f.effect in {"DEFERS", "LOWERS"} for f in grounds.grade().findings)
+    return (
+        not is_closed
+        and rules.grade_rank.get(grounds.grade().highest, 99) <= rules.grade_rank[wanted]
+    )
+
+
+def mended(known, met, rules):
+    facts = known._asdict()
     for fact in sorted(met, key=lambda fact: (len(fact), fact), reverse=True):
         match fact.rstrip("]").split("["):
             case ["points"]:
-                entrant = entrant._replace(ranks_by=entrant.ranks_by + met[fact] - facts[fact])
                 facts[fact] = met[fact]
             case ["party_rating"]:
                 facts |= {"party_rating": "EXCELLENT", "rated_by": None}
@@ -51,9 +80,16 @@ def has_place(result, unit, wanted, met):
                 facts[name] = facts[name][: int(n)] + facts[name][int(n) + 1 :]
             case _:
                 facts[fact] = type(facts[fact])()
-    unset = {code: 999 for code, places in result.placing.awards.items() if places.unnumbered}
-    supposed = entrant._replace(facts=entrant.facts._replace(**facts))
-    placing = result.placing_with({unit: supposed}, unset, loser=unit)
+    return known._replace(**facts)
+
+
+def has_place(result, unit, wanted, met):
+    entrant, rules = result.units[unit].entrant, result.rules
+    facts = mended(entrant.facts, met, rules)
+    supposed = entrant._replace(
+        facts=facts, ranks_by=entrant.ranks_by + facts.points - entrant.facts.points
+    )
+    placing = result.placing_with({unit: supposed}, result.room_for_all, loser=unit)
     if not rules.awards:
         tied = any(one.tied for one in placing.grounds[unit].facts.beyond)
         return (

@@ -4,6 +4,7 @@ proposed for."""
 from decimal import Decimal
 from typing import Any
 
+from tests.rulebook.oracle import allot
 from tests.season.oracle_awards import award_of, granted
 from tests.season.oracle_conduct import count, record_of
 from tests.season.oracle_facts import ENDS, SEASON, STARTS, Fact, counting, meets, memberships, of
@@ -191,6 +192,88 @@ def for_award(told: Any, level: str, asked: str | None) -> tuple[str, Any]:
     return own, verdict
 
 
+def aims(known: list[Fact], unit: str) -> set[str]:
+    """Return the awards that a unit holds or is still up for, before and after lowering."""
+    award, levels = award_of(known, unit), {*granted(known, unit)}
+    if levels <= {"LOCAL_MERIT"}:
+        levels |= {award["nominated"], *(lv for _, lv in award["proposed"])} - {*award["decided"]}
+        levels |= {lv for lv, d in award["decided"].items() if d["outcome"] == "DEFERRED"}
+    last = {f["level"]: f for f in known if f.get("awarded") == unit and "lowered" in f}
+    fallen = [f for level, f in last.items() if level in levels and f["lowered"]]
+    return levels | {f["lowered"] if f["asked"] in levels else f["asked"] for f in fallen}
+
+
+def falls_from(
+    history: list[Fact], unit: str, level: str, asked: str | None, *, nominates: bool = False
+) -> str | None:
+    """Return the award from which a unit is lowered: the one asked for, or else that of its place (R-20)."""
+    told, known = eligibility(history, unit), counting(history)
+    judged, v = for_award(told, level, asked) if told else (None, None)
+    if judged != level or (v["headline"], v["merit"]) != ("DOWNGRADED", level):
+        return asked
+    papers = of(known, "guidance issued")[-1:]
+    for cluster in {m["cluster"] for m in memberships(known) if m["unit"] == unit}:
+        numbers = {lv: n for f in papers for (c, lv), n in f["quotas"].items() if c == cluster}
+        offered = numbers.keys() & LADDER[:3] or LADDER[1:3]
+
+        def meets_award(other: str, award: str, offered: Any = offered) -> bool:
+            against = {f[3] for f in eligibility(history, other)["verdicts"][award]["findings"]}
+            is_short = ranked_by(history, other, None)[2] < (900 if award in FLAGS else 850)
+            is_barred = is_short or against & {"UNMET", "EXCLUDES", "DEFERS"}
+            return not is_barred and (award in offered or award in aims(known, other))
+
+        ranks = {row[0]: row[1] for row in standings(history, cluster) if row[1]}
+        ranked = sorted(ranks, key=lambda other: (ranks[other], other != unit))
+        first = allot(ranked, {lv: numbers.get(lv, 99) for lv in LADDER[:3]}, meets_award).get(unit)
+        if first in LADDER[: LADDER.index(level)] and (first in numbers or not nominates):
+            return first
+    return asked
+
+
+def asked_at(history: list[Fact], step: Fact) -> str | None:
+    """Return that award for a step, by the facts of its day."""
+    before = [f for f in history if f["at"] < step["at"]]
+    grounds = {"scorecard", "conduct", "matter", "party-rating"}
+    later = {
+        f["at"]
+        for f in counting(before)
+        if f["on"] > step["on"] and f["stream"].split("/")[0] in grounds
+    }
+    asked = award_of(counting(before), step["awarded"])["asked"]
+    then = [f for f in before if f["at"] not in later]
+    return falls_from(
+        then, step["awarded"], step["level"], asked, nominates=step["what"] == "nominated"
+    )
+
+
+def asked_for_grant(known: list[Fact], unit: str, level: str) -> str | None:
+    """Return that award as the nomination has it, or else the grant and its flags."""
+    own = (f for f in reversed(known) if f.get("awarded") == unit and f.get("level") == level)
+    award = award_of(known, unit)
+    since = (f.get("asked") for f in own if f["at"] >= award["decided"][level]["at"])
+    return next(
+        (a for a in (award["asked"], *since) if a in LADDER[: min(LADDER.index(level), 2)]), None
+    )
+
+
+def is_no_worse(level: str, grant: Fact, told: Any, asked: str | None) -> bool:
+    """Tell whether a grant needs no first review: it was and is in order, and nothing fell (R-27)."""
+    (was, _, had), (headline, _, points) = grant["verdict"], seen(told, level, asked)
+    is_against = grant["against"] or (told and against(level, for_award(told, level, asked)[1]))
+    has_fallen = had is not None and (points is None or points < had)
+    is_better = not (is_against or has_fallen) and headline in {was, "ELIGIBLE"}
+    return is_better or grant["verdict"] == seen(told, level, asked)
+
+
+def against(level: str, v: Any) -> bool:
+    """Tell whether a verdict allows less than a level. Missing information breaks no rule."""
+    if level == "LOCAL_MERIT" and v["award"] is None:
+        # The district's own reward has no bar of points: only “không xem xét”, “chưa xét”.
+        return v["headline"] in {"EXCLUDED", "DEFERRED"}
+    can_get = v["merit"] or level if v["headline"] == "PENDING" else v["award"]
+    return can_get is None or LADDER.index(can_get) > LADDER.index(level)
+
+
 def moved_awards(history: list[Fact], made: list[Fact], act: Any) -> list[Fact]:
     """Return the flags an act raises: a granted award stands, and is to be looked at again
     (R-27)."""
@@ -199,16 +282,17 @@ def moved_awards(history: list[Fact], made: list[Fact], act: Any) -> list[Fact]:
     known = counting(history)
     for unit in dict.fromkeys(f["awarded"] for f in known if "awarded" in f):
         for level in granted(known, unit):
-            asked = level, award_of(known, unit)["asked"]
+            asked = level, falls_from(after, unit, level, asked_for_grant(known, unit, level))
             was, now = eligibility(history, unit), eligibility(after, unit)
             grant = award_of(counting(after), unit)["decided"].get(level)
-            if grant and not grant["moved"] and grant["verdict"] == seen(now, *asked):
-                continue  # it is as it was granted, and the flag fell with the mistake
+            if grant and not grant["moved"] and is_no_worse(level, grant, now, asked[1]):
+                continue  # it is no worse than it was granted, and the flag fell with the mistake
             if seen(was, *asked) != seen(now, *asked):
                 stream = f"award/{SEASON}/{unit}"
                 because = next(f["at"] for f in made if may_speak_of(f["stream"], unit))
                 told = {"awarded": unit, "level": level, "because": because}
                 told["verdict"] = seen(now, *asked)
+                told["asked"] = now and for_award(now, *asked)[0]
                 flags.append({"what": "award flagged", "stream": stream, **told})
     for n, flag in enumerate(flags):
         flag.update(at=len(after) + 1 + n, on=act.on, by=act.by)
@@ -234,13 +318,20 @@ def late_grant(history: list[Fact], step: Fact) -> list[Fact]:
     if step["what"] != "award decided" or step["outcome"] != "GRANTED":
         return []
     later = yet_to_happen(history, step)
-    asked = step["level"], award_of(counting(history), step["awarded"])["asked"]
-    then, *since = (seen(case_for(history, step, later[n:]), *asked) for n in range(len(later) + 1))
-    if not since or since[-1] == then:
+    level, asked = step["level"], asked_at(history, step)
+    then, *since = (case_for(history, step, later[n:]) for n in range(len(later) + 1))
+    grant = {"verdict": seen(then, level, asked)}
+    grant["against"] = then and against(level, for_award(then, level, asked)[1])
+    worse = [
+        at
+        for at, told in zip(later, since, strict=True)
+        if not is_no_worse(level, grant, told, asked)
+    ]
+    if not worse or worse[-1] != later[-1]:
         return []
-    because = next(at for at, verdict in zip(later, since, strict=True) if verdict != then)
+    because, now = worse[0], seen(since[-1], level, asked)
     flag = {k: step[k] for k in ("stream", "awarded", "level", "by")}
-    flag |= {"at": step["at"] + 1, "on": history[because - 1]["on"], "verdict": since[-1]}
+    flag |= {"at": step["at"] + 1, "on": history[because - 1]["on"], "verdict": now}
     return [{"what": "award flagged", "because": because, **flag}]
 
 

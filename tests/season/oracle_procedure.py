@@ -3,7 +3,7 @@ returned proposals (B.II.3, B.III.1.1, B.III.2, B.III.3, R-25)."""
 
 from typing import Any
 
-from tests.season.oracle_answers import eligibility, seen
+from tests.season.oracle_answers import asked_for_grant, eligibility, seen
 from tests.season.oracle_awards import award_of, fact, granted, whose
 from tests.season.oracle_cluster import yearend
 from tests.season.oracle_facts import SEASON, Fact, held, of, of_year
@@ -128,7 +128,7 @@ def flag(history: list[Fact], known: list[Fact], act: Any, _scope: Any, no: Any)
         no(422, "B.II.3")
     if because in decided["flags"]:
         no(422, "B.III.1.1")
-    verdict = seen(eligibility(history, unit), level, award_of(known, unit)["asked"])
+    verdict = seen(eligibility(history, unit), level, asked_for_grant(known, unit, level))
     return [fact(act, "award flagged", level=level, because=because, verdict=verdict)]
 
 

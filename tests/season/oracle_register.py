@@ -86,11 +86,15 @@ def register(history: list[Fact], upto: int | None = None) -> Any:
         count = [sum(stage in up[u, level] for u in here) for stage in STAGES]
         quota = holds["quotas"].get((cluster, level))
         order = [f["order"] for f in of(known, "tie decided", cluster=cluster, level=level)]
-        candidates = [(u, points[u], mostly_women(known, u, level)) for u in here]
+        # A nomination that was lowered leaves its place to the next unit.
+        fell = [u for u in here if award_of(known, u)["lowered"] not in {None, level}]
+        taking = {u: up[u, level] - ({"nominated"} if u in fell else set()) for u in here}
+        taken = max(sum(stage in so for so in taking.values()) for stage in STAGES)
+        candidates = [(u, points[u], mostly_women(known, u, level)) for u in here if taking[u]]
         inside, tie, tied = places(
             candidates, len(here) if quota is None else quota, order[-1] if order else []
         )
-        over = 0 if quota is None else max(max(count) - quota, 0)
+        over = 0 if quota is None else max(taken - quota, 0)
         structure[cluster, level] = (quota, *count, over, tie, tied)
         within[cluster, level] = inside if quota is not None else set(units)
     awards = {

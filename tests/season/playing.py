@@ -21,7 +21,7 @@ from ledger.ledger import Ledger
 from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges
 from ledger.office.enrolment.unit_list import read_unit_list
 from ledger.tables.answers import NOTHING_ANSWERED
-from tests.season import oracle_answers, oracle_awards, oracle_procedure
+from tests.season import oracle_answers, oracle_procedure
 from tests.season.acts import Season
 from tests.season.comparing import DisagreementError
 from tests.season.oracle import Put, judge
@@ -256,16 +256,8 @@ def recounted(history: list[Fact], fact: Fact) -> Any:  # noqa: C901, PLR0911, P
         level = fact["level"]
         later = oracle_answers.yet_to_happen(history, fact)
         case = oracle_answers.case_for(history, fact, later) or NOTHING
-        before = counting(history, upto - 1)
-        asked = oracle_awards.award_of(before, fact["awarded"])["asked"]
-        asked, v = oracle_answers.for_award(case, level, asked)
-        rungs = oracle_answers.LADDER
-        # Missing information breaks no rule; points or a rating that are known may.
-        can_get = v["merit"] or level if v["headline"] == "PENDING" else v["award"]
-        against = can_get is None or rungs.index(can_get) > rungs.index(level)
-        if level == "LOCAL_MERIT" and v["award"] is None:
-            # The district's own reward has no bar of points: only “không xem xét”, “chưa xét”.
-            against = v["headline"] in {"EXCLUDED", "DEFERRED"}
+        asked, v = oracle_answers.for_award(case, level, oracle_answers.asked_at(history, fact))
+        rungs, against = oracle_answers.LADDER, oracle_answers.against(level, v)
         if what == "nominated" and v["headline"] == "DOWNGRADED":
             # “Hạ một mức khen thưởng”: the award is lowered, the nomination is not forbidden.
             against = rungs.index(v["merit"]) > rungs.index(level)

@@ -207,8 +207,9 @@ class Award(
         if all(self.decisions[level].authority == "DISTRICT" for level in levels):
             levels += (c for c in ladder if self.status(c) in {"NOMINATED", "PROPOSED", "DEFERRED"})
         verdicts = (r.facts.verdict for level in levels for r in self.judged(level)[-1:])
-        fallen = (c for v in verdicts if _lowered(v) for c in (v.requested, v.award))
-        return frozenset({*levels, *fallen})
+        fallen = [(v.requested, lower) for v in verdicts if (lower := _lowered(v))]
+        lowered_to = (lower for higher, lower in fallen if higher in levels)
+        return frozenset({*levels, *(higher for higher, _ in fallen), *lowered_to})
 
     def judged_from(self, level: Level) -> Level | None:
         """Return the award from which the last step or flag on a level saw the unit lowered."""

@@ -154,10 +154,10 @@ class Contender:
         gist = f"kém suất cuối {viet_whole(gap)} điểm ({last})"
         says = f"có {number} suất; {last} ở suất cuối, hơn đơn vị {viet(gap)} điểm"
         if not gap:
-            gist = says = f"ngang điểm với {last} ở suất cuối"
+            gist = says = f"ngang điểm ở suất cuối ({last})"
         if places and unit in {*places.tied} - {*places.contending}:
             why = why_outside(placing, unit, wanted)
-            gist, says = f"{gist} nhưng xếp sau", why[0].lower() + why[1:]
+            gist, says = f"ngang điểm nhưng xếp sau ở suất cuối ({last})", why[0].lower() + why[1:]
         yield Obstacle(
             kind="POINTS", fact="points", gist=gist, needed=facts.points + gap + CENT, holder=last,
             says=f"Tổng điểm {viet(facts.points)}: {says}", clauses=clauses,

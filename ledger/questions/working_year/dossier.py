@@ -45,7 +45,7 @@ from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regu
 E = TypeVar("E", bound=Event)
 
 _WITHOUT_CARD = (CardStage.MISSING, CardStage.CLOSED)
-_OF_UNITS = ("scorecard", "award", "conduct", "grade")
+_OF_UNITS = ("scorecard", "award", "conduct", "matter", "grade")
 _OF_SEASON = ("meeting", "dispute", "party-rating")
 _OF_DAYS = (
     Season.stream_prefix(),
@@ -359,15 +359,13 @@ def dossier(
     state = Cluster.folded(own[1], of_cluster)
     members = places(state, year)
     seasons = _of_council(year, [Season.folded(s, h) for s, h in histories.items() if s in every])
-    # Matters concern only places, which no shipped regulation has.
     issued = any(adopted.regulation not in SHIPPED for adopted in year.regulations)
-    of_units = (*_OF_UNITS, "matter") if issued else _OF_UNITS
     streams = [
         *own,
         ClusterYear.stream_id(season, cluster),
         Guidance.stream_id(season),
         *(Unit.stream_id(m.unit) for m in members),
-        *(f"{kind}/{season}/{m.unit}" for m in members for kind in of_units),
+        *(f"{kind}/{season}/{m.unit}" for m in members for kind in _OF_UNITS),
         *read.streams(CriteriaSet.stream_prefix(season, cluster)),
         *(s for kind in _OF_SEASON for s in read.streams(f"{kind}/{season}/")),
         *_batches(read.streams(ReprimandBatch.stream_prefix()), year, seasons),
