@@ -106,6 +106,14 @@ def _when_it_counted(ledger, answer, position):
 
 def _moves_place(result, unit, was, now):
     own, ranked_by = Contender(result, unit), result.scores[unit].figure
-    before, after = (own.supposing(more=total - ranked_by, loses=False) for total in (was, now))
+    entrant = result.units[unit].entrant
+    supposed = (
+        entrant._replace(
+            facts=entrant.facts._replace(points=total),
+            ranks_by=entrant.ranks_by + total - ranked_by,
+        )
+        for total in (was, now)
+    )
+    before, after = (result.placing_with({unit: one}, result.room_for_all) for one in supposed)
     tied = [[unit in places.contending for places in p.awards.values()] for p in (before, after)]
     return own.gets(before, unit) != own.gets(after, unit) or tied[0] != tied[1]

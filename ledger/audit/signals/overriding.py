@@ -127,7 +127,8 @@ def is_strong(read: Reckoning, override: Override, on: date) -> bool:
 
 def is_harmless(read: Reckoning, change: Override, on: date) -> bool:
     """Tell whether a plain correction mended a slip in time, or changed nothing that is judged."""
-    return change.is_plain and (change.is_clerical or not effects_of(read, change, on))
+    is_plain = change.is_plain and not _cleared_by_day(change)
+    return is_plain and (change.is_clerical or not effects_of(read, change, on))
 
 
 def override_signals(
@@ -174,7 +175,16 @@ def override_signals(
 
 def override_said(override: Override) -> str:
     """Return in Vietnamese what was done, as the end of a sentence about who did it."""
-    return override_deed(override) + (" của nơi khác" if is_of_others(override) else "")
+    said = override_deed(override) + (" của nơi khác" if is_of_others(override) else "")
+    for _, new, old, _ in override.links:
+        if (
+            old
+            and new.on != old.on
+            and [vars(r.facts).get("contradicts") for r in (old, new)] == [True, False]
+        ):
+            days = f"{viet_day(old.on)} thành {viet_day(new.on)}"
+            return f"{said}, đổi ngày {days} nên không còn trái quy định"
+    return said
 
 
 def is_of_others(override: Override) -> bool:
