@@ -176,15 +176,16 @@ def override_signals(
 def override_said(override: Override) -> str:
     """Return in Vietnamese what was done, as the end of a sentence about who did it."""
     said = override_deed(override) + (" của nơi khác" if is_of_others(override) else "")
+    return said + _cleared_by_day(override)
+
+
+def _cleared_by_day(override: Override) -> str:
+    """Return both days in words, if a corrected day made a step fit the rules."""
     for _, new, old, _ in override.links:
-        if (
-            old
-            and new.on != old.on
-            and [vars(r.facts).get("contradicts") for r in (old, new)] == [True, False]
-        ):
-            days = f"{viet_day(old.on)} thành {viet_day(new.on)}"
-            return f"{said}, đổi ngày {days} nên không còn trái quy định"
-    return said
+        is_clear = vars(new.facts).get("contradicts") is False
+        if is_clear and old and old.on != new.on and vars(old.facts).get("contradicts"):
+            return f", đổi ngày {viet_day(old.on)} thành {viet_day(new.on)} nên hết trái quy định"
+    return ""
 
 
 def is_of_others(override: Override) -> bool:
