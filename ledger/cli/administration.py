@@ -101,7 +101,7 @@ def erasure_reapply() -> None:
         raise CannotRun(unfinished[0])
 
 
-def init_command(
+def init_command(  # noqa: PLR0913, PLR0917 — its options
     who: Annotated[str, typer.Argument(metavar="NGƯỜI:CƠ_QUAN")],
     council: Annotated[str, typer.Option(help="Mã hội đồng.")] = "HDTDKT",
     name: Annotated[str, typer.Option(help="Tên hội đồng.")] = "Hội đồng Thi đua - Khen thưởng",
@@ -118,6 +118,13 @@ def init_command(
     others: Annotated[
         list[str] | None,
         typer.Option("--body", metavar="LOẠI=TÊN", help="Cơ quan khác, như OFFICE=Văn phòng."),
+    ] = None,
+    kept_from: Annotated[
+        datetime | None,
+        typer.Option(
+            formats=["%Y-%m-%d"],
+            help="Dùng sổ từ ngày nào; việc hết hạn trước đó mà chưa ghi không tính là quá hạn.",
+        ),
     ] = None,
 ) -> None:
     """Mở sổ cái trống: hội đồng, cơ quan thường trực và người quản trị đầu tiên."""
@@ -137,6 +144,7 @@ def init_command(
             from_day=day(from_day),
             is_clerk=clerk,
             bodies=bodies,
+            kept_from=day(kept_from),
         )
     done = "sổ cái đã mở từ trước" if receipt.again else "đã mở sổ cái"
     say(f"{done}: {len(receipt.events)} sự kiện; {person} là quản trị của {body}")

@@ -45,12 +45,14 @@ def init(  # noqa: PLR0913 — the options of its command
     from_day: date | None = None,
     is_clerk: bool = False,
     bodies: Mapping[str, str] = {},
+    kept_from: date | None = None,
 ) -> Receipt:
     """Found the ledger: the council, its standing body, and that body's first ADMIN.
 
     `is_clerk` gives that person the standing body's role too; `bodies` has further names by kind.
-    `from_day` is the first day for all of them, today if omitted. NotAllowed: this is not the
-    owner's connection. Refused: something is recorded already. In both cases nothing was recorded.
+    `from_day` is the first day for all of them, today if omitted. `kept_from` is the day from which
+    the ledger is kept. NotAllowed: this is not the owner's connection. Refused: something is
+    recorded already, or `kept_from` is after today. In both cases nothing was recorded.
     """
     if not _is_owner(ledger):
         raise NotAllowed(
@@ -71,6 +73,7 @@ def init(  # noqa: PLR0913 — the options of its command
             **given,
             **bodies,
             **({"is_clerk": True} if is_clerk else {}),
+            **({"kept_from": kept_from.isoformat()} if kept_from else {}),
         }
     )
     under = Mandate(by=by, on=on, command=LEDGER_INIT.act)
@@ -83,6 +86,9 @@ def init(  # noqa: PLR0913 — the options of its command
     if ledger.journal.head()[0]:
         raise Refused(ALREADY)
     plan = founding_plan(by, council, council_name, body_name, level, on)
+    if kept_from:
+        keeping = partial(Council.keep_ledger_from, kept_from=kept_from, first_day=ledger.today())
+        plan.put(Council, Council.stream_id(council), keeping, on=on)
     plan_office(plan, ledger, by, council, bodies, on, is_clerk=is_clerk)
     return ledger.journal.record(first_acts(plan), under=under, content=content)
 
