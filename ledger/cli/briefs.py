@@ -23,7 +23,12 @@ from ledger.questions.awarding.outcomes import BaselineKind
 from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.directory import names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials
-from ledger.questions.working_year.calendar import FindingsView
+from ledger.questions.working_year.calendar import (
+    FindingsView,
+    borne_out,
+    unrecorded_duties_said,
+    unrecorded_steps,
+)
 from ledger.questions.working_year.findings.kinds import KINDS
 
 _FEW_FINDINGS = 5
@@ -67,24 +72,31 @@ def short_outcomes(
 def short_findings(
     ledger: Ledger, answer: FindingsView, as_of: Moment, place: str | None
 ) -> ShortAnswer:
-    """Return the most harmful findings by topic, and how many there are of each kind."""
+    """Return the most harmful findings by topic, a count by kind, and what is not recorded."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
-    topics, rows = first_to_see(answer.findings), []
+    found = borne_out(answer.findings)
+    topics, rows = first_to_see(found), []
     are_few = sum(map(len, topics.values())) <= _FEW_FINDINGS
     for code, alike in topics.items():
         where = _places((finding.unit or finding.cluster for finding in alike), names)
         row = [f"{counted(len(alike)):>4}  {topic_name(code)}{where and f': {where}'}"]
         row += [f"      · {for_officials(finding.says, names)}" for finding in alike if are_few]
         rows.append("\n".join(row))
-    counts = Counter(kind_of(finding).code for finding in answer.findings)
+    counts = Counter(kind_of(finding).code for finding in found)
     kinds = "; ".join(
         f"{k.name.lower()} {counted(counts[k.code])}" for k in KINDS if counts[k.code]
     )
-    mended = sum(finding.cured_on is not None for finding in answer.findings)
+    mended = sum(finding.cured_on is not None for finding in found)
     whole = f"Tất cả {counted(counts.total())} phát hiện, đã khắc phục {counted(mended)}."
-    head = [findings_said(answer.findings), _scope(ledger, answer, _places([place], names))]
+    head = [findings_said(found), _scope(ledger, answer, _places([place], names))]
     foot = [f"{whole} Theo loại: {kinds}."] if rows else []
-    return ShortAnswer(head, rows, foot, noun="nhóm phát hiện", abridged=bool(rows))
+    steps = unrecorded_steps(answer.findings)
+    foot += [f"{names.get(code, 'Các cụm, khối')}. {says}." for code, says in steps.items()]
+    if answer.unrecorded_duties:
+        foot.append(f"{unrecorded_duties_said(answer.unrecorded_duties)}.")
+    if foot and not found:
+        head[0] += ", ngoài những việc chưa ghi"
+    return ShortAnswer(head, rows, foot, noun="nhóm phát hiện", abridged=bool(rows or steps))
 
 
 def short_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> ShortAnswer:

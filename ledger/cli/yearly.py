@@ -90,7 +90,7 @@ def _duty(duty: DutyView, rules: Regulation) -> str:
     note = f" ({duty.note})" if duty.note else ""
     unit = f" của {duty.unit}" if duty.unit else ""
     clause = rules.cited(duty.clause)
-    return f"{due:>10}  {duty.name}{unit}: {duty.state_name}{note}{done}{by}; {whose}; {clause}"
+    return f"{due:>10}  {duty.name}{unit}: {duty.state_said}{note}{done}{by}; {whose}; {clause}"
 
 
 def findings_command(
@@ -122,9 +122,10 @@ def findings_command(
 
         short = briefs.short_findings(ledger, answer, at, cluster or unit)
     short.end_on_a_terminal(whole=whole)
-    say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(answer.findings)} phát hiện")
+    listed = [finding for finding in answer.findings if not finding.before_ledger]
+    say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(listed)} phát hiện")
     say_regulation(rules, answer.regulation_status)
-    for finding in answer.findings:
+    for finding in listed:
         say(_finding(finding, rules))
     short.say()
 

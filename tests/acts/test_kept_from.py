@@ -1,14 +1,26 @@
 """An office says once from which day it keeps the ledger; what it missed before is no finding."""
 
+from dataclasses import replace
 from datetime import date, timedelta
 
 import pytest
 
+from ledger.cli.briefs import short_findings
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import VIETNAM
-from ledger.questions.working_year.calendar import calendar, calendars, findings_of_cluster
+from ledger.questions.working_year.calendar import (
+    FindingView,
+    borne_out,
+    calendar,
+    calendars,
+    findings_of_cluster,
+    findings_of_season,
+    findings_of_unit,
+)
+from ledger.questions.working_year.dossier import cluster_dossier
+from ledger.questions.working_year.findings.year import findings_to_seal
 from ledger.questions.working_year.ics_feed import ics
-from tests.acts.conftest import OFFICE, STANDING
+from tests.acts.conftest import HEAD, HEAD_UNIT, OFFICE, STANDING, UNITS, A
 
 ACT = "council.keep-ledger-from"
 
@@ -32,8 +44,10 @@ def test_only_duties_that_ended_before_the_day_with_nothing_recorded_are_not_ove
     assert after["REPRIMANDS/2024-05"].state_name == "trước khi dùng sổ"
     feed = ics(calendar(ledger, "2024", "C1")).decode()
     assert "SUMMARY:[trước khi dùng sổ]" in feed
-    changed = {key for key in after if after[key] != before[key]}
+    changed = {key for key in after if after[key].state != before[key].state}
     assert changed == {k for k, d in before.items() if d.state == "MISSING" and d.due < last_day}
+    assert changed == {key for key in after if after[key].before_ledger}
+    assert all(replace(before[k], before_ledger=False) == after[k] for k in after.keys() - changed)
     assert calendars(ledger, "2024")[0].duties == tuple(after.values())
     assert found() < findings
     assert {code.partition("_")[0] for code, _ in findings - found()} == {"MISSING"}
@@ -59,3 +73,63 @@ def test_conferences_due_before_the_day_are_not_missed_after_the_year(office, ke
     assert [one.says for one in findings if one.finding == "FEW_SESSIONS"] == [
         f"Trong năm chỉ họp {count} hội nghị của cụm, khối" for count in found
     ]
+
+
+def signing(office, code, present=UNITS):
+    """Record the signing conference, three days late."""
+    return office.put(
+        "meeting.hold", HEAD, date(2024, 4, 3), season="2024", meeting=code, kind="SIGNING",
+        cluster="C1", chair=HEAD_UNIT, present=list(present),
+    ).position  # fmt: skip
+
+
+@pytest.mark.parametrize(
+    ("present", "stays"),
+    [(UNITS, {"LATE_SIGNING"}), (UNITS[:2], {"MISSING_SIGNING", "FEW_SESSIONS"})],
+)
+def test_without_the_day_a_summary_lists_and_counts_what_it_would_with_it(office, present, stays):
+    ledger = office.stand.ledger
+    ledger.today = lambda: date(2025, 3, 1)
+    signing(office, "KY", present)
+    unsaid = findings_of_season(ledger, "2024")
+    office.put(ACT, STANDING, council="HD", kept_from="2025-03-01")
+    said = findings_of_season(ledger, "2024")
+    assert [f.finding for f in borne_out(unsaid.findings)] == [f.finding for f in said.findings]
+    assert stays <= {f.finding for f in borne_out(said.findings)}
+    folded = [f for f in unsaid.findings if f.before_ledger and f.finding != "FEW_SESSIONS"]
+    assert unsaid.unrecorded_duties == said.unrecorded_duties == len(folded)
+    own = [f for f in folded if f.unit == A]
+    assert findings_of_unit(ledger, "2024", A).unrecorded_duties == len(own) > 0
+
+
+def test_voiding_a_late_entry_leaves_an_unsealed_finding_until_it_is_entered_again(office):
+    ledger = office.stand.ledger
+
+    def found():
+        findings = borne_out(findings_of_cluster(ledger, "2024", "C1").findings)
+        return [(f.finding, f.positions) for f in findings if f.finding.endswith("_SIGNING")]
+
+    office.put(ACT, STANDING, council="HD", kept_from="2024-12-01")
+    late = signing(office, "KY")
+    office.put("event.declare-error", STANDING, position=late, reason="ghi nhầm")
+    assert found() == [("VOIDED_SIGNING", (late,))]
+    sealed = findings_to_seal(cluster_dossier(ledger.reckoning(), "2024", "C1", ledger.today()))
+    assert "VOIDED_SIGNING" not in {f.code for f in sealed}
+    again = signing(office, "KY-2")
+    assert found() == [("LATE_SIGNING", (again,))]
+
+
+def test_the_terminal_tells_unrecorded_steps_once_for_a_cluster(office):
+    ledger = office.stand.ledger
+    answer = findings_of_season(ledger, "2024")
+    steps = [
+        FindingView(
+            finding=code, clause=None, rule="", says="", cluster="C1", unit=unit, arose_on=answer.on
+        )
+        for code in ("NOT_PROPOSED", "NOT_NOMINATED")
+        for unit in UNITS
+    ]
+    short = short_findings(ledger, answer.model_copy(update={"findings": steps}), None, None)
+    assert not short.rows
+    assert " ".join(short.foot).count("Chưa ghi nhận trong sổ: suy tôn, trình khen") == 1
+    assert short.head[0] == "Không có phát hiện nào, ngoài những việc chưa ghi"

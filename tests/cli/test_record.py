@@ -5,6 +5,7 @@ import re
 import shlex
 import shutil
 import subprocess
+from datetime import date
 from types import SimpleNamespace
 from unicodedata import normalize
 
@@ -40,7 +41,7 @@ def loaded(thidua, monkeypatch, tmp_path):
     """Run the README's lines up to the self-scores; return what runs further commands."""
     monkeypatch.chdir(CLONE)
 
-    def load(stand):
+    def load(stand, without=()):
         def run(*words, status=0, **more):
             monkeypatch.setenv("THIDUA_DATA", str(tmp_path / str(id(stand))))
             ended, *said = thidua(SimpleNamespace(stand=stand), *words, **more)
@@ -48,7 +49,7 @@ def loaded(thidua, monkeypatch, tmp_path):
             return "".join(said)
 
         for words in readme_commands()[:2]:
-            run(*words)
+            run(*(word for word in words if word not in without))
         return run
 
     return load
@@ -107,6 +108,33 @@ def test_page_and_command_record_the_same_facts(run, loaded, stand, postgres, te
             clerk.press("Ghi vào sổ", dict.fromkeys(clerk.named("_sure"), "1"))
         assert facts(other) == facts(stand)
         assert stored(other)[1] == stored(stand)[1]
+
+
+@pytest.mark.parametrize(("without", "in_json"), [((), 2), (("--kept-from", "2025-01-01"), 36)])
+def test_what_was_due_before_the_ledger_is_counted_and_not_overdue(loaded, stand, without, in_json):
+    run = loaded(stand, without)
+    run("record", *PAPERS, *AS)
+    answer = json.loads(run("findings", "2024", "--json"))
+    assert (len(answer["findings"]), answer["unrecorded_duties"]) == (in_json, 33)
+    stand.ledger.today = lambda: date(2025, 3, 1)
+    app = application(stand.ledger)
+    browser = Browser(stand.ledger, app, TestClient(app))
+    browser.client.cookies.set("thidua-session", sessions.begin(stand.ledger, "lan"))
+    year = "/seasons/2024"
+    counting = [browser.read(year + p).main.text for p in ("/duties", "/clusters/C1/calendar")]
+    counting.append(run("findings", "2024"))
+    for text in counting:
+        assert "33 việc có hạn trước khi dùng sổ: chưa ghi, không rõ đã làm" in text
+    others = [browser.read(p).main.text for p in ("/", year, f"/desk/PNV:STANDING_BODY{year}/work")]
+    for text in (*counting, *others, run("calendar", "2024", "C1")):
+        assert not re.findall(r"(?i)quá hạn \d|\d việc quá hạn|đang chậm|chỉ họp", text)
+
+
+def test_a_ledger_is_not_kept_from_a_day_to_come(thidua, stand):
+    words = "init", "lan:PNV", "--kept-from", "2099-01-01"
+    status, _, complained = thidua(SimpleNamespace(stand=stand), *words)
+    assert (status, stored(stand)[0]) == (1, 0)
+    assert "muộn hơn ngày mở sổ" in complained
 
 
 def test_a_dry_run_and_a_refused_file_store_nothing(run, stand, tmp_path):

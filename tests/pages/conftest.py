@@ -1,7 +1,9 @@
 """The pages on a small season, in a test client, with somebody signed in."""
 
 from collections.abc import Iterator
+from contextlib import closing
 from dataclasses import dataclass
+from datetime import UTC, datetime
 
 import pytest
 from fastapi import FastAPI
@@ -14,6 +16,7 @@ from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
 from ledger.ledger import Ledger
 from tests.conftest import Stand, built, standing
+from tests.opening import open_ledger
 from tests.pages.reading import Read
 from tests.pages.story import Story
 
@@ -46,7 +49,14 @@ def application(ledger: Ledger, *, demo: bool = True) -> FastAPI:
 
 def with_story(postgres: str, empty: str) -> str:
     """Return the name of a template with the season in it."""
-    return built(postgres, empty, "with_story", lambda stand: Story(stand.ledger).tell())
+    return built(postgres, empty, "with_story", _tell)
+
+
+def _tell(stand: Stand) -> None:
+    """Record the season in a ledger opened on its first day, so that what it lacks is overdue."""
+    opening = iter([datetime(2024, 1, 1, tzinfo=UTC)])
+    with closing(open_ledger(stand.owner, pool=2)) as owner:
+        Story(owner.at_given_times(lambda: next(opening, datetime.now(UTC)))).tell()
 
 
 @pytest.fixture(scope="session")

@@ -75,7 +75,10 @@ def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: Cu
             awaited=sum(map(len, others.values()))
         ),
         awaited=others,
-        others=[list(rows) for _, rows in groupby(answer.others, key=attrgetter("due", "name"))],
+        others=[
+            list(rows)
+            for _, rows in groupby(answer.others, key=attrgetter("due", "name", "before_ledger"))
+        ],
         led=_led(ledger, hat, season) if cut == (None, None) else None,
         presented=presented,
         ready=ready,

@@ -15,7 +15,7 @@ from ledger.questions.organising.directory import NamesView
 from ledger.questions.plain_words import for_officials
 from ledger.questions.scoring.season_overview import ClusterOverview, is_left_out, is_past, progress
 from ledger.questions.scoring.standings import Standing
-from ledger.questions.working_year.calendar import FindingView
+from ledger.questions.working_year.calendar import FindingView, unrecorded_duties_said
 from ledger.questions.working_year.season_duties import DutyOfMany
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layers_under
@@ -224,9 +224,11 @@ def waiting(
         yield Urgent(f"{left.total()} đơn vị {step.awaited}", f"{where}.", "Xem đơn vị", path)
 
 
-def due(duties: Sequence[DutyOfMany]) -> Iterator[Urgent]:
-    """Yield the duties that are overdue, then the next deadline."""
-    if missing := [duty for duty in duties if duty.lateness == "MISSING"]:
+def due(duties: Sequence[DutyOfMany], unrecorded: int = 0) -> Iterator[Urgent]:
+    """Yield the duties that are overdue, the next deadline, then how many predate the ledger."""
+    if missing := [
+        duty for duty in duties if duty.lateness == "MISSING" and not duty.before_ledger
+    ]:
         first = min(missing, key=lambda duty: duty.due)
         why = f"Lâu nhất: {first.name}, hạn\u00a0{viet_day(first.due)}."
         count = counted(sum(len(duty.units) or 1 for duty in missing))
@@ -236,6 +238,8 @@ def due(duties: Sequence[DutyOfMany]) -> Iterator[Urgent]:
         day = viet_day(first.due)
         asked = (("before", first.due.isoformat()),)
         yield Urgent(f"Hạn gần nhất: ngày {day}", f"{first.name}.", "Xem việc", "/duties", asked)
+    if says := unrecorded_duties_said(unrecorded):
+        yield Urgent(says, "Vẫn ghi bổ sung được.", "Xem việc", "/duties")
 
 
 def cluster_heading(rows: Sequence[Standing], names: Mapping[str, str]) -> str:

@@ -40,7 +40,12 @@ from ledger.questions.scoring.season_overview import (
     season_overview,
 )
 from ledger.questions.scoring.standings import standings
-from ledger.questions.working_year.calendar import dossiers_in, duty_views, findings_in
+from ledger.questions.working_year.calendar import (
+    dossiers_in,
+    duty_views,
+    findings_in,
+    unrecorded_duties,
+)
 from ledger.questions.working_year.season_duties import not_in_time
 
 router = page_router()
@@ -139,7 +144,7 @@ def _due(
     read: Reckoning, season: str, clusters: tuple[str, ...], day: date, ends_on: date
 ) -> tuple[summary.Urgent, ...]:
     owed = {cluster: duty_views(read, season, cluster, day) for cluster in clusters}
-    return tuple(summary.due(not_in_time(owed, day, max(ends_on, day))))
+    return tuple(summary.due(not_in_time(owed, day, max(ends_on, day)), unrecorded_duties(owed)))
 
 
 @router.get("/seasons/{season}/units")

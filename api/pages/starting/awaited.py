@@ -58,6 +58,7 @@ class Awaiting(NamedTuple):
     late: int = 0
     ways: tuple[tuple[str, str], ...] = ()
     """Shorter ways, such as from a spreadsheet: their words and addresses."""
+    before_ledger: bool = False
 
 
 def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awaiting]]:
@@ -200,7 +201,10 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
             form = _form(ledger, hat, by, season, work.act, asked)
             place = {"season": season, "units": work.units, **asked}
             if form and work.act and is_open(ledger, work.act, place):
-                yield Awaiting(who, work.name, form, work.cluster, work.units, work.due, work.days)
+                yield Awaiting(
+                    who, work.name, form, work.cluster, work.units, work.due, work.days,
+                    before_ledger=work.before_ledger,
+                )  # fmt: skip
 
 
 def _debt(

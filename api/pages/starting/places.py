@@ -124,6 +124,7 @@ def _tasks(ledger: Ledger, place: RoleOverview, hat: Hat) -> list[Task]:
         Task(
             duty.name, place.forms.get(duty.duty), season, cluster, units, act_for(duty.duty),
             duty.due, duty.days if duty.state == "MISSING" else 0, clause=duty.clause,
+            before_ledger=duty.before_ledger,
         )
         for duty, units in place.duties
     ]  # fmt: skip
@@ -157,7 +158,7 @@ def _together(duties: Iterable[DutyView]) -> list[DutyOfUnits]:
     """Return the duties, the earliest due first, with those that only differ by unit as one."""
     found: dict[tuple[str, date, str], list[DutyView]] = {}
     for duty in duties:
-        found.setdefault((duty.name, duty.due or date.max, duty.state), []).append(duty)
+        found.setdefault((duty.name, duty.due or date.max, duty.state_said), []).append(duty)
     alike = sorted(found.items(), key=lambda one: one[0][1])
     return [DutyOfUnits(same[0], tuple(d.unit for d in same if d.unit)) for _, same in alike]
 

@@ -48,6 +48,8 @@ class Task(NamedTuple):
     """The address of the paper that has to be signed for it."""
     grounds: str | None = None
     """For a debt, the page with its grounds and its other ways."""
+    before_ledger: bool = False
+    """Whether it was due before the ledger began, and so is not called overdue."""
 
 
 class Agenda(NamedTuple):
@@ -65,6 +67,11 @@ class Agenda(NamedTuple):
     """How many of the reader's files wait to be recorded."""
 
     @property
+    def overdue(self) -> list[Task]:
+        """Return the stale tasks that fell due while the ledger was kept."""
+        return [task for task in self.stale if not task.before_ledger]
+
+    @property
     def answer(self) -> str:
         """Return the heading: how much waits.
 
@@ -77,9 +84,10 @@ class Agenda(NamedTuple):
             return f"{viet_count(self.files).capitalize()} tệp đang chờ ghi"
         if self.awaited:
             return f"{viet_count(self.awaited).capitalize()} việc đang chờ nơi khác"
-        if self.stale:
-            return f"Không có việc mới; còn {len(self.stale)} việc quá hạn đã lâu"
-        return "Không có việc mới" if self.left else "Không có việc nào đang chờ anh/chị"
+        if self.overdue:
+            return f"Không có việc mới; còn {len(self.overdue)} việc quá hạn đã lâu"
+        has_old = self.left or self.stale
+        return "Không có việc mới" if has_old else "Không có việc nào đang chờ anh/chị"
 
 
 def agenda(
@@ -172,15 +180,18 @@ def of_duties(ledger: Ledger, hat: Hat, season: str, own: Iterable[WorkView]) ->
     found: dict[tuple[object, ...], tuple[WorkView, str | None]] = {}
     for work in own:
         form = _form(ledger, hat, season, work)
-        key = (form, work.name, work.due) if form else (work,)
+        key = (form, work.name, work.due, work.before_ledger) if form else (work,)
         first, _ = found.get(key, (work, form))
         units = tuple(dict.fromkeys((*first.units, *work.units)))
         cluster = first.cluster if first.cluster == work.cluster else None
         found[key] = replace(first, cluster=cluster, units=units), form
     return [
-        Task(w.name, form, season, w.cluster, w.units, w.act, w.due, w.days, w.at_latest, w.clause)
+        Task(
+            w.name, form, season, w.cluster, w.units, w.act, w.due, w.days, w.at_latest, w.clause,
+            before_ledger=w.before_ledger,
+        )
         for w, form in found.values()
-    ]
+    ]  # fmt: skip
 
 
 def _form(ledger: Ledger, hat: Hat, season: str, work: WorkView) -> str | None:

@@ -13,6 +13,7 @@ from ledger.kernel.values import Code
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.working_year.calendar import (
     calendar,
+    unrecorded_duties_said,
 )
 
 router = page_router()
@@ -25,11 +26,14 @@ def calendar_page(
     """Return the duties of a cluster's year, as of a day."""
     answer = calendar(ledger, season, cluster, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
-    shown, routine = duties_shown(answer.duties, asked, answer.on, partial(called, names=names))
+    shown, routine, earlier = duties_shown(
+        answer.duties, asked, answer.on, partial(called, names=names)
+    )
     name, at = answer.name or cluster, f"/seasons/{season}/clusters/{cluster}"
     trail = ((name, f"{at}/standings"), ("Lịch nghĩa vụ", f"{at}/calendar"))
     page = Page(f"Lịch nghĩa vụ: {name}, năm {season}", *cut, trail=trail)
     return render(
         request, "calendar.html", page, answer=answer, names=names, shown=shown, routine=routine,
-        months=by_month(answer.duties),
+        months=by_month(answer.duties), earlier=earlier,
+        unrecorded=unrecorded_duties_said(sum(map(len, earlier))),
     )  # fmt: skip

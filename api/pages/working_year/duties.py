@@ -18,6 +18,7 @@ from ledger.exports.workbooks.duties import sheet_of_duties
 from ledger.exports.workbooks.sheet import XLSX, workbook
 from ledger.kernel.values import Code
 from ledger.questions.organising.directory import names_in_season, season_listed
+from ledger.questions.working_year.calendar import unrecorded_duties_said
 from ledger.questions.working_year.season_duties import LATENESS, season_duties
 
 router = page_router()
@@ -58,6 +59,7 @@ def duties_page(
         asked=day,
         fault=fault,
         lateness=LATENESS,
+        unrecorded=unrecorded_duties_said(answer.unrecorded_duties),
     )
 
 

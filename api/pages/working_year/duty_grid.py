@@ -47,7 +47,7 @@ def by_month(duties: Iterable[DutyView]) -> dict[date, DutyCell]:
     """Return a cell for each month in which something is due, by its first day."""
     found: dict[date, list[str | None]] = {}
     for duty in duties:
-        if duty.due and duty.state != "BEFORE_LEDGER":
+        if duty.due and not duty.before_ledger:
             found.setdefault(duty.due.replace(day=1), []).append(lateness_of(duty))
     return {month: _worst(found[month]) for month in sorted(found)}
 

@@ -21,7 +21,7 @@ ROWS = 25
 """So many rows a page shows at most."""
 WAITING = frozenset({"MISSING", "NOT_YET_DUE", "OPEN"})
 """The states of duties that somebody still has to carry out."""
-SETTLED = frozenset({"IN_TIME", "DONE", "BEFORE_LEDGER"})
+SETTLED = frozenset({"IN_TIME", "DONE"})
 """The states of duties of which there is nothing to say."""
 _LATE = ("MISSING", "LATE")
 
@@ -88,8 +88,8 @@ class PageOfRows(NamedTuple, Generic[T]):
 
 def duties_shown(
     duties: Iterable[DutyView], asked: Narrowed, on: date, called: Callable[[str], str]
-) -> tuple[PageOfRows[list[DutyView]], list[list[DutyView]]]:
-    """Return the duties that are asked for: a page of those that need a look, and the routine.
+) -> tuple[PageOfRows[list[DutyView]], list[list[DutyView]], list[list[DutyView]]]:
+    """Return a page of the duties that need a look, the routine, and those before the ledger.
 
     Duties that only differ by unit stand together. Somebody's turn is what is still to be done.
     """
@@ -98,23 +98,24 @@ def duties_shown(
     alike: dict[object, list[DutyView]] = {}
     for duty in known:
         if (
-            (not asked.late or duty.state in _LATE)
+            (not asked.late or (duty.state in _LATE and not duty.before_ledger))
             and (not asked.month or _same_month(duty.due, on))
             and (not asked.turn or (duty.state in WAITING and _owed(duty) == asked.turn))
         ):
-            key = (duty.name, duty.due, duty.state_name, duty.owed_by.role, duty.note)
+            key = (duty.name, duty.due, duty.state_said, duty.owed_by.role, duty.note)
             alike.setdefault(key, []).append(duty)
     routine = [same for same in alike.values() if same[0].state in SETTLED]
-    rows = [same for same in alike.values() if same[0].state not in SETTLED]
+    earlier = [same for same in alike.values() if same[0].before_ledger]
+    rows = [s for s in alike.values() if not (s[0].state in SETTLED or s[0].before_ledger)]
     rows.sort(key=lambda same: (same[0].state != "MISSING", same[0].state not in WAITING))
-    return page_of(rows, asked, turns), routine
+    return page_of(rows, asked, turns), routine, earlier
 
 
 def duties_of_many_shown(
     duties: Iterable[DutyOfMany], asked: Narrowed, on: date, disputes: Iterable[DisputeRow] = ()
 ) -> PageOfRows[DutyOfMany]:
     """Return a page of the duties that are asked for; `disputes` add whose turn it can be."""
-    known = list(duties)
+    known = [duty for duty in duties if not duty.before_ledger]
     turns = {row.turn.role: row.turn.role_name for row in disputes if row.turn}
     turns |= {d.owed_by.role: d.owed_by.role_name for d in known if d.lateness != "LATE"}
     rows = sorted(duties_asked_for(known, asked, on), key=lambda d: d.lateness != "MISSING")
@@ -126,12 +127,14 @@ def duties_asked_for(
 ) -> tuple[DutyOfMany, ...]:
     """Return the duties of all clusters that are asked for; a turn is that of a role.
 
-    A duty that all clusters have in common is also one of each cluster.
+    A duty that all clusters have in common is also one of each cluster. Those from before the
+    ledger are left out.
     """
     return tuple(
         duty
         for duty in duties
-        if (not asked.month or _same_month(duty.due, on))
+        if not duty.before_ledger
+        and (not asked.month or _same_month(duty.due, on))
         and (not asked.turn or (duty.lateness != "LATE" and duty.owed_by.role == asked.turn))
         and (not asked.cluster or duty.cluster in {None, asked.cluster})
         and (not asked.kind or subject_of(duty) == asked.kind)

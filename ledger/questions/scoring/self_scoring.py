@@ -74,7 +74,7 @@ def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
         unit=unit,
         cluster=cluster,
         due=own.due if own else None,
-        days=own.days if own and own.done_on is None else 0,
+        days=own.days if own and own.done_on is None and not own.before_ledger else 0,
         sent_on=own.done_on if own else None,
         taken=_card(ledger, season, unit, cut).stage not in OPEN_FOR_UNIT,
         before=before,

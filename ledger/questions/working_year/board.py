@@ -57,7 +57,8 @@ class WorkView:
     `act` meets the duty, and `urges` is the part of the calendar by which a reminder names it.
     `batch` is the month whose documents the office forwards. `at_latest`: the day is counted from
     the last lawful day of a conference whose own day nobody has named. `reminded_by` has the last
-    reminder of each duty, and is empty as long as one of them has none.
+    reminder of each duty, and is empty as long as one of them has none. `before_ledger`: they were
+    due before the ledger began, so they may have been done.
     """
 
     name: str
@@ -72,6 +73,7 @@ class WorkView:
     batch: str | None = None
     at_latest: bool = False
     reminded_by: tuple[int, ...] = ()
+    before_ledger: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -195,7 +197,7 @@ def _together(found: Iterable[tuple[str, Duty]]) -> Iterator[WorkView]:
     same: dict[tuple[object, ...], list[tuple[str, Duty]]] = defaultdict(list)
     for cluster, duty in found:
         own = cluster if duty.unit or duty.owed.code else None
-        same[duty.name, duty.last, duty.owed.role, own].append((cluster, duty))
+        same[duty.name, duty.last, duty.owed.role, own, duty.before_ledger].append((cluster, duty))
     for rows in sorted(same.values(), key=lambda rows: (rows[0][1].last, rows[0][1].name)):
         first = rows[0][1]
         of_cluster = first.unit is not None or first.owed.code is not None
@@ -207,6 +209,7 @@ def _together(found: Iterable[tuple[str, Duty]]) -> Iterator[WorkView]:
             days=first.days, act=act_for(first.key), urges=first.code,
             batch=first.part if first.code == "REPRIMANDS" else None, at_latest=first.at_latest,
             reminded_by=tuple(sorted({*reminders})) if all(reminders) else (),
+            before_ledger=first.before_ledger,
         )  # fmt: skip
 
 

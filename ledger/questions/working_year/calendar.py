@@ -22,10 +22,11 @@ from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.owed.terms import OwedBy
 from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
+from ledger.questions.working_year.duties.duty import NOT_KNOWN
 from ledger.questions.working_year.findings import Finding, findings
 from ledger.questions.working_year.findings.complaints import decided_below
 from ledger.questions.working_year.findings.conflicts import conflicting_grounds
-from ledger.questions.working_year.findings.duties import missed
+from ledger.questions.working_year.findings.duties import missed, voided_before_ledger
 from ledger.questions.working_year.findings.impossible import impossible_streams
 from ledger.questions.working_year.findings.kinds import kind_by_code
 from ledger.questions.working_year.findings.signed_papers import of_signed_papers
@@ -43,7 +44,8 @@ class DutyView:
     first day of a window. `days`: how many days late, too early or overdue. `done_by` are the
     positions of the events that met it, `rests_on` that of the one that set its day, `reminded_by`
     those of the reminders of it. `special` is the later day for special cases, and `note` says that
-    or that the days off are not official yet.
+    or that the days off are not official yet. `before_ledger`: it was due before the ledger began
+    and nothing is recorded of it, so it may have been done.
     """
 
     duty: str
@@ -63,6 +65,12 @@ class DutyView:
     reminded_by: tuple[int, ...] = ()
     special: date | None = None
     note: str | None = None
+    before_ledger: bool = False
+
+    @property
+    def state_said(self) -> str:
+        """Return the state as a reader is told it."""
+        return NOT_KNOWN if self.before_ledger else self.state_name
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -71,6 +79,7 @@ class FindingView:
 
     `cluster` is None for one that is the same for every cluster of the season. `clause` is None
     where the regulation is silent; `rule` is empty under a regulation that an office issued.
+    `before_ledger`: it only says that nothing is recorded of what was due before the ledger began.
     """
 
     finding: str
@@ -81,6 +90,7 @@ class FindingView:
     unit: str | None = None
     positions: tuple[int, ...] = ()
     arose_on: date
+    before_ledger: bool = False
     cured_on: date | None = None
     cured_by: tuple[int, ...] = ()
     serious: bool = False
@@ -128,6 +138,7 @@ class FindingsView(Answer):
     """The findings of a season, a cluster or a unit as of a day, by the day they arose.
 
     `regulation` is the one in force on the day, `regulation_status` whether a document has it.
+    `unrecorded_duties` counts the duties from before the ledger of which nothing is recorded.
     """
 
     season: str
@@ -137,6 +148,34 @@ class FindingsView(Answer):
     regulation: str
     regulation_status: str
     findings: tuple[FindingView, ...]
+    unrecorded_duties: int = 0
+
+
+def borne_out(found: Iterable[FindingView]) -> list[FindingView]:
+    """Return the findings that a summary lists: those that say more than «not recorded»."""
+    return [one for one in found if not (one.before_ledger or one.is_unrecorded_step)]
+
+
+def unrecorded_duties_said(count: int) -> str:
+    """Return the sentence on so many duties from before the ledger; empty if there are none."""
+    return f"{counted(count)} việc có hạn trước khi dùng sổ: {NOT_KNOWN}" if count else ""
+
+
+def unrecorded_duties(by_cluster: Mapping[str, Sequence[DutyView]], unit: str | None = None) -> int:
+    """Count the duties from before the ledger; one that several clusters share counts once."""
+    return len({
+        (duty.duty, None if duty.unit or duty.owed_by.role == Role.OFFICE else cluster)
+        for cluster, owed in by_cluster.items()
+        for duty in owed
+        if duty.before_ledger and unit in {None, duty.unit}
+    })  # fmt: skip
+
+
+@reckoned
+def _before_ledger(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyView, ...]:
+    rules = cluster_dossier(read, season, cluster, on).rules
+    owed = cluster_duties(read, season, cluster, on)
+    return tuple(_duty_view(duty, rules) for duty in owed if duty.before_ledger)
 
 
 def calendar(
@@ -226,7 +265,7 @@ def findings_of_cluster(
     of_papers = (_finding_view(f, cluster) for _, f in of_signed_papers(ledger, cut, [of]))
     found = [*_missed(read, season, cluster, of.on), *_faults(read, season, cluster, of.on)]
     found = sorted([*found, *of_papers], key=_order)
-    return _answer(ledger, at, valid_on, of.season, of.on, tuple(found), cluster=cluster)
+    return _answer(ledger, at, read, [of], of.season, of.on, tuple(found), cluster=cluster)
 
 
 def findings_of_unit(
@@ -243,7 +282,7 @@ def findings_of_unit(
         raise Unknown(f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}")
     found = tuple(f for f in findings_in(ledger, read, known) if f.unit == unit)
     last = known[-1]
-    return _answer(ledger, at, valid_on, last.season, last.on, found, unit=unit)
+    return _answer(ledger, at, read, known, last.season, last.on, found, unit=unit)
 
 
 def findings_of_season(
@@ -253,8 +292,8 @@ def findings_of_season(
     cut, at = ledger.cut(as_of, valid_on)
     of_season = season_at(ledger, season, cut)
     read, on = ledger.reckoning(cut), ledger.day_asked(as_of, valid_on)
-    found = findings_in(ledger, read, dossiers_in(ledger, read, season, on))
-    return _answer(ledger, at, valid_on, of_season, on, found)
+    years = dossiers_in(ledger, read, season, on)
+    return _answer(ledger, at, read, years, of_season, on, findings_in(ledger, read, years))
 
 
 def findings_in(
@@ -288,8 +327,9 @@ def _of_clusters(
 
 @reckoned
 def _missed(read: Reckoning, season: str, cluster: str, on: date) -> tuple[FindingView, ...]:
-    found = missed(cluster_duties(read, season, cluster, on))
+    owed = cluster_duties(read, season, cluster, on)
     of = cluster_dossier(read, season, cluster, on)
+    found = (*missed(owed), *voided_before_ledger(of, owed))
     return tuple(_finding_view(finding, cluster) for finding in as_of_its_day(of, found))
 
 
@@ -384,10 +424,11 @@ def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[s
         )
 
 
-def _answer(
+def _answer(  # noqa: PLR0913 — the parts of the answer
     ledger: Ledger,
     at: AsOf,
-    valid_on: date | None,
+    read: Reckoning,
+    years: Sequence[Dossier],
     season: Season,
     on: date,
     found: tuple[FindingView, ...],
@@ -395,10 +436,13 @@ def _answer(
     cluster: str | None = None,
     unit: str | None = None,
 ) -> FindingsView:
-    rules = ledger.regulations.of(season, on)
+    rules, valid_on = ledger.regulations.of(season, on), read.valid_on
+    clusters = (of.cluster.code(1) for of in years)
+    earlier = {code: _before_ledger(read, season.code(1), code, on) for code in clusters}
     return FindingsView(
         as_of=cut_view(at), valid_on=valid_on, season=season.code(1), cluster=cluster, unit=unit,
         on=on, regulation=rules.id, findings=found,
+        unrecorded_duties=unrecorded_duties(earlier, unit),
         regulation_status=ledger.regulations.status(rules, season, on, Cut(at.position, valid_on)),
     )  # fmt: skip
 
@@ -406,6 +450,7 @@ def _answer(
 def _finding_view(finding: Finding, cluster: str) -> FindingView:
     return FindingView(
         finding=finding.code, clause=finding.clause, rule=finding.rule, says=finding.says,
+        before_ledger=finding.before_ledger,
         cluster=cluster, unit=finding.unit, positions=finding.positions,
         arose_on=finding.arose_on, cured_on=finding.cured_on, cured_by=finding.cured_by,
         serious=kind_by_code(finding.code).serious and not finding.only_unrecorded,
@@ -427,4 +472,5 @@ def _duty_view(duty: Duty, rules: Regulation) -> DutyView:
         state_name=VIET_STATE[duty.state].format(days=counted(duty.days)),
         days=duty.days, done_on=duty.done_on, done_by=duty.done_by, rests_on=duty.rests_on,
         reminded_by=duty.reminded_by, special=due.special if due else None, note=duty.note,
+        before_ledger=duty.before_ledger,
     )  # fmt: skip

@@ -35,6 +35,7 @@ from ledger.journal.regulations import Regulations
 from ledger.kernel.events import AnyRecorded, Event, Recorded, standing, voided
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.topics import clause_about
+from ledger.kernel.values import VIETNAM
 from ledger.projections.cluster_result import ClusterResult, result_of
 from ledger.projections.rosters import MemberPlace, bearing_on, places
 from ledger.projections.versions import mistaken
@@ -144,6 +145,8 @@ class Dossier:
     """What replaces issued regulations, by their ids."""
     kept_from: date | None = None
     """The day from which the council keeps the ledger, if it has said so."""
+    opened_on: date = date.min
+    """The day on which the council's first event was recorded."""
     with_errors: Mapping[str, Sequence[AnyRecorded]] = field(default_factory=dict)
     """The whole histories of the streams that have void events."""
     count_faults: Sequence[CountFault] = ()
@@ -158,6 +161,11 @@ class Dossier:
     def ends_on(self) -> date:
         """Return the last day of the season."""
         return _day(self.season.ends_on)
+
+    @property
+    def knows_from(self) -> date:
+        """Return the first day of which «not recorded» means «not done»."""
+        return self.kept_from or self.opened_on
 
     @cached_property
     def code(self) -> str:
@@ -377,7 +385,7 @@ def dossier(
     named = {vars(r.facts).get("meeting") or "" for history in found.values() for r in history}
     if met := [s for s in named - found.keys() if s.startswith(Meeting.stream_prefix(season))]:
         found |= read.histories(sorted(met))  # such as those of a unit's former cluster
-    kept_from = Council.folded(council, found.pop(council, ())).kept_from
+    of_council = found.pop(council, ())
     elsewhere = [r for s in others for r in standing(found[s])]
     regulations = regulations or regulations_in(read)
     texts = read.histories(read.streams(REGULATIONS)) if issued else {}
@@ -395,7 +403,8 @@ def dossier(
         by_class={} if by_class is None else by_class,
         by_id=regulations.by_id,
         successors=regulations.successors(texts, year.council),
-        kept_from=kept_from,
+        kept_from=Council.folded(council, of_council).kept_from,
+        opened_on=of_council[0].recorded_at.astimezone(VIETNAM).date() if of_council else date.min,
     )
 
 

@@ -16,7 +16,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.owed.terms import OwedBy
-from ledger.questions.working_year.calendar import DutyView, duties_by_cluster
+from ledger.questions.working_year.calendar import DutyView, duties_by_cluster, unrecorded_duties
 
 Lateness = Literal["MISSING", "LATE", "COMING"]
 LATENESS: dict[str, str] = {
@@ -36,6 +36,7 @@ class DutyOfMany:
     """A duty that was not met in time, with all units of the cluster for which that is so.
 
     `units` are those that it concerns, `owed_by` who had to do it; `days` says how late it is.
+    `before_ledger`: it was due before the ledger began, so it may have been done.
     """
 
     lateness: Lateness
@@ -48,6 +49,7 @@ class DutyOfMany:
     days: int
     state_name: str
     done_by: tuple[int, ...] = ()
+    before_ledger: bool = False
 
 
 class SeasonDuties(Answer):
@@ -55,6 +57,7 @@ class SeasonDuties(Answer):
 
     `on` is the day for which that is worked out, `before` the last day asked about.
     `disputes` are the disagreements that are open on that day; they have no deadline of their own.
+    `unrecorded_duties` counts the duties from before the ledger of which nothing is recorded.
     """
 
     season: str
@@ -63,6 +66,7 @@ class SeasonDuties(Answer):
     regulation: str
     duties: tuple[DutyOfMany, ...]
     disputes: tuple[DisputeRow, ...] = ()
+    unrecorded_duties: int = 0
 
 
 def season_duties(
@@ -83,11 +87,13 @@ def season_duties(
     cut, at = ledger.cut(as_of, on if on < today or valid_on else None)
     season_at(ledger, season, Cut(cut.position))
     years = list(duties_by_cluster(ledger, season, cut, on))
-    rows = not_in_time({cluster: duties for cluster, _, duties in years}, on, before)
+    owed = {cluster: duties for cluster, _, duties in years}
+    rows = not_in_time(owed, on, before)
     still = disputes(ledger, season, state="OPEN", as_of=at.position, valid_on=cut.valid_on)
     return SeasonDuties(
         as_of=cut_view(at), valid_on=valid_on, season=season, on=on, before=before or on,
         regulation=years[-1][1] if years else "", duties=rows, disputes=still.disputes,
+        unrecorded_duties=unrecorded_duties(owed),
     )  # fmt: skip
 
 
@@ -102,7 +108,7 @@ def not_in_time(
             lateness = lateness_of(duty)
             if lateness and duty.due and duty.due <= until and not (before and lateness == "LATE"):
                 own = None if duty.unit is None and duty.owed_by.code is None else cluster
-                key = (duty.due, (duty.name, duty.state_name, duty.owed_by.role, own))
+                key = (duty.due, (duty.name, duty.state_said, duty.owed_by.role, own))
                 found[key].append((cluster, duty))
     rows = [_together(same, due) for (due, _), same in found.items()]
     rows.sort(key=lambda r: (r.name, r.cluster or ""))
@@ -125,6 +131,6 @@ def _together(same: list[tuple[str, DutyView]], due: date) -> DutyOfMany:
         units=tuple(dict.fromkeys(d.unit for _, d in same if d.unit)),
         owed_by=first.owed_by if len(owed) == 1 else
         OwedBy(role=first.owed_by.role, role_name=first.owed_by.role_name),
-        due=due, days=first.days, state_name=first.state_name,
+        due=due, days=first.days, state_name=first.state_name, before_ledger=first.before_ledger,
         done_by=tuple(sorted({position for _, d in same for position in d.done_by})),
     )  # fmt: skip

@@ -35,6 +35,7 @@ VIET_STATE: dict[State, str] = {
     "OPEN": "chưa làm, không quy định thời hạn",
     "DONE": "đã làm, không quy định thời hạn",
 }
+NOT_KNOWN = "chưa ghi, không rõ đã làm"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -54,6 +55,8 @@ class Duty:
     `rests_on` is the event that set the due day: the word on the conference's day, the cluster's
     own regulation; `reminded_by` are the reminders (đôn đốc) that named it. `at_latest`: the due
     day is counted from the last lawful day of a conference whose own day nobody has named.
+    `before_ledger`: it was due before the ledger began, and nothing is recorded of it. Its state is
+    BEFORE_LEDGER if the council has said when that was, and MISSING otherwise.
     """
 
     code: str
@@ -70,6 +73,7 @@ class Duty:
     done_by: tuple[int, ...] = ()
     reminded_by: tuple[int, ...] = ()
     at_latest: bool = False
+    before_ledger: bool = False
 
     @property
     def key(self) -> str:
@@ -124,11 +128,14 @@ def duty(  # noqa: PLR0913 — each is a fact of the duty
     `begun`: something is recorded of it that does not meet it, such as a meeting without a quorum.
     """
     state, days = _state(of.on, when, done, cutoff=cutoff)
-    if state == "MISSING" and not begun and when and of.kept_from and when.boundary < of.kept_from:
+    is_earlier = when is not None and when.boundary < of.knows_from
+    before_ledger = is_earlier and state == "MISSING" and not begun
+    if before_ledger and of.kept_from:
         state, days = "BEFORE_LEDGER", 0
     return Duty(
         code=code, name=name, clause=clause, owed=owed, due=when, state=state, days=days,
-        done_on=done.on if done else None, done_by=done.by if done else (), **more,
+        done_on=done.on if done else None, done_by=done.by if done else (),
+        before_ledger=before_ledger, **more,
     )  # fmt: skip
 
 

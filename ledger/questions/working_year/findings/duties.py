@@ -5,10 +5,13 @@ with its rule.
 """
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from datetime import timedelta
 
+from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import counted, viet_day
-from ledger.questions.working_year.duties import Duty
+from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.duties import Duty, duties
 from ledger.questions.working_year.findings.finding import Finding
 
 _ONE_DAY = timedelta(days=1)
@@ -19,7 +22,6 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
     for duty in known:
         if duty.due is None or duty.state not in _MISSED:
             continue
-        about = f"{duty.name}{f' ({duty.unit})' if duty.unit else ''}"
         mended = duty.state != "MISSING"
         early = duty.state == "TOO_EARLY"
         arose = duty.done_on if early and duty.done_on else duty.due.boundary + _ONE_DAY
@@ -29,13 +31,42 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
             code=f"{duty.state}_{duty.code}", clause=duty.clause,
             rule=_RULES.get(duty.code, "R-06"),
             says=_MISSED[duty.state].format(
-                about=about, days=counted(duty.days), last=viet_day(duty.due.last),
+                about=_about(duty), days=counted(duty.days), last=viet_day(duty.due.last),
                 opens=viet_day(duty.due.opens) if duty.due.opens else "",
             ) + (f"; {note}" if (note := duty.note) else ""),
             unit=duty.unit, positions=(*(p for p in (duty.rests_on,) if p), *duty.done_by),
             arose_on=arose, cured_on=duty.done_on if mended else None,
-            cured_by=duty.done_by if mended else (),
+            cured_by=duty.done_by if mended else (), before_ledger=duty.before_ledger,
         )  # fmt: skip
+
+
+def voided_before_ledger(of: Dossier, known: Iterable[Duty]) -> Iterator[Finding]:
+    """Yield the duties from before the ledger that only void entries meet. Never sealed.
+
+    Without this, declaring a late entry an error would leave no finding at all.
+    """
+    excused = {duty.key: duty for duty in known if duty.state == "BEFORE_LEDGER"}
+    if not (excused and of.void):
+        return
+    entered = {
+        stream: [r for r in history if not isinstance(r.facts, EnteredInError)]
+        for stream, history in of.with_errors.items()
+        if stream in of.streams
+    }
+    for met in duties(replace(of, streams={**of.streams, **entered}, by_class={})):
+        duty, void = excused.get(met.key), of.void.intersection(met.done_by)
+        if duty and duty.due and met.done_on and void:
+            yield Finding(
+                code=f"VOIDED_{duty.code}", clause=duty.clause, rule=_RULES.get(duty.code, "R-06"),
+                says=f"Đã bỏ vì ghi nhầm, chưa ghi lại: {_about(duty)}, từng ghi là làm ngày "
+                f"{viet_day(met.done_on)}, hạn đến hết ngày {viet_day(duty.last)}",
+                unit=duty.unit, positions=tuple(sorted(void)),
+                arose_on=duty.due.boundary + _ONE_DAY,
+            )  # fmt: skip
+
+
+def _about(duty: Duty) -> str:
+    return f"{duty.name} ({duty.unit})" if duty.unit else duty.name
 
 
 _MISSED = {

@@ -27,6 +27,8 @@ class Finding:
     unit: str | None = None
     positions: tuple[int, ...] = ()
     arose_on: date
+    before_ledger: bool = False
+    """It only says that nothing is recorded of what was due before the ledger began."""
     cured_on: date | None = None
     cured_by: tuple[int, ...] = ()
     only_unrecorded: bool = False

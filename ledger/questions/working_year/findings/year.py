@@ -522,14 +522,18 @@ def sessions(of: Dossier) -> Iterator[Finding]:
     if rule is None:
         return
     due = {kind: of.due(code) for code, kind in CONFERENCES.items() if of.deadline(code)}
-    kept_from, recorded = of.kept_from or date.min, {s.kind for s in of.sittings if s.held}
-    asked = rule.per_year if kept_from <= of.ends_on else min(rule.per_year, len(due))
-    asked -= sum(
-        when is None
-        or not of.cluster.stood(when.last)
-        or (when.boundary < kept_from and kind not in recorded)
-        for kind, when in due.items()
-    )
+    recorded = {s.kind for s in of.sittings if s.held}
+
+    def asked_from(day: date) -> int:
+        in_all = rule.per_year if day <= of.ends_on else min(rule.per_year, len(due))
+        return in_all - sum(
+            when is None
+            or not of.cluster.stood(when.last)
+            or (when.boundary < day and kind not in recorded)
+            for kind, when in due.items()
+        )
+
+    asked = asked_from(of.kept_from or date.min)
     held = [s for s in of.sittings if s.kind in CONFERENCES.values() and s.valid]
     thematic = [s for s in of.sittings if s.kind is MeetingKind.THEMATIC and s.valid]
     thematic = thematic[: max(rule.per_year - len(due), 0)]
@@ -540,7 +544,7 @@ def sessions(of: Dossier) -> Iterator[Finding]:
             code="FEW_SESSIONS", clause=rule.clause, rule="R-06",
             says=f"Trong năm chỉ họp {count} trên {asked} hội nghị của cụm, khối",
             positions=tuple(s.held.position for s in (*held, *thematic) if s.held),
-            arose_on=last + _ONE_DAY,
+            arose_on=last + _ONE_DAY, before_ledger=count >= asked_from(of.knows_from),
         )  # fmt: skip
 
 
