@@ -57,7 +57,7 @@ def test_a_cut_that_is_declared_an_error_is_named_with_its_reason(ledger, inspec
 
     said = rows_of(inspector, "NAM-NAY/outcomes?cluster=CUM-06&since=NOTICE")["UBND phường Mẫu A"]
     for words in (
-        "được lợi. Trước: 928,00 điểm; chỉ được xét", "936,00 điểm; được xét, có suất Cờ thi đua",
+        "Trước: 928,00 điểm; chỉ được xét", "936,00 điểm; được xét, có suất Cờ thi đua",
         "Việc bị bỏ: Điều chỉnh tiêu chí I.4: từ 62,00 thành 54,00", "Ghi nhầm đơn vị", "Thường trực",
     ):  # fmt: skip
         assert words in said
@@ -115,13 +115,10 @@ def test_the_page_is_beside_the_signals_and_answers_for_a_day_before_any_score(i
 
 
 def test_a_unit_that_never_had_a_place_has_lost_no_award(inspector):
-    pages = [*pages_from(inspector, "/seasons/2024/outcomes?cluster=KHOI-04")]
-    assert {s.text for p in pages for s in p.main.all(class_="shift")} == {
-        "Trước Nay",
-        "đổi điều kiện xét",
-    }
-    assert "Được, mất" not in pages[0].main.text
-    assert "làm thay đổi" not in pages[0].main.one("h1").text
+    page = inspector.read("/seasons/2024/outcomes?cluster=KHOI-04").main
+    assert page.all(class_="outcome")
+    assert "bị thiệt" not in page.text
+    assert "khen thưởng" not in page.one("h1").text
 
 
 def test_the_reports_link_to_the_feeds(inspector):

@@ -13,7 +13,7 @@ from ledger.aggregates.scorecard import ResultNotified
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.kernel.events import EnteredInError, standing
 from ledger.kernel.values import viet
-from ledger.questions.working_year.calendar import findings_of_season
+from ledger.questions.working_year.calendar import findings_of_season, unrecorded_steps
 
 EVENTS = "/seasons/2024/events"
 
@@ -217,7 +217,9 @@ def test_each_count_of_folded_matters_opens_as_many_and_no_finding_is_lost(visit
         heading = visit.read(link.attributes["href"]).main.one("h1").text
         assert heading.startswith(f"{link.one('b').text} việc")
     told = sum(len(p.main.all(class_="finding")) for p in pages_from(visit, f"{path}?part=all"))
-    assert told == len(findings_of_season(visit.ledger, "2024").findings)
+    findings = findings_of_season(visit.ledger, "2024").findings
+    assert told == sum(not one.is_unrecorded_step for one in findings)
+    assert all(says in visit.read(path).main.text for says in unrecorded_steps(findings).values())
 
 
 def test_what_is_missing_before_a_day_is_what_was_due_by_then_and_not_done(visit):

@@ -1,7 +1,8 @@
 """The page «Cần xem»: a season's one list of matters, and the addresses that open it filtered."""
 
 from collections import Counter
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from datetime import date
 from typing import Annotated
 
@@ -32,7 +33,7 @@ from ledger.questions.awarding.outcome_changes import BASELINES, SeasonOutcomes
 from ledger.questions.awarding.outcomes import BaselineKind
 from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.organising.directory import names_in_season, names_over_time
-from ledger.questions.working_year.calendar import findings_of_season
+from ledger.questions.working_year.calendar import FindingView, findings_of_season, unrecorded_steps
 
 router = page_router()
 
@@ -61,7 +62,7 @@ class MatterFilter:
             )
             and self.part in {"", "all", matter.part}
             and (not self.unit or any(unit in matter.units for unit in self.unit.split(",")))
-            and self.author in {"", matter.author}
+            and self.author in {"", *matter.authors}
         )
 
     def means(self, remark: CheckRemark, asked: Narrowed, on: date) -> bool:
@@ -79,6 +80,13 @@ class MatterFilter:
             and self.body in {None, *bodies_concerned(one)}
             and self.event in {0, *(link.event.position for link in one.links)}
         )
+
+    def without_other_overrides(
+        self, matter: SeasonMatter, asked: Narrowed, on: date
+    ) -> SeasonMatter:
+        """Return a matter with only those of its overrides that are asked for."""
+        kept = [r for r in matter.remarks if r.source != "override" or self.means(r, asked, on)]
+        return replace(matter, remarks=kept)
 
 
 async def _wanted(
@@ -123,13 +131,21 @@ def matters_page(
     names = names_in_season(ledger, season, *cut) if season else names_over_time(ledger, *cut)
     if cluster and cluster not in (outcomes.clusters if outcomes else names):
         raise Unknown("không có cụm, khối này")
-    answer, every = _every_matter(ledger, cut, outcomes, wanted.since or "FIRST_SCORE")
+    since = wanted.since or "FIRST_SCORE"
+    compares = "outcome" in wanted.why or "outcomes" in asked.kind or since != "FIRST_SCORE"
+    answer, every, findings = _every_matter(ledger, cut, outcomes, since if compares else None)
+    units = wanted.unit.split(",")
+    unrecorded = unrecorded_steps(
+        f for f in findings if cluster in {"", f.cluster} and (not wanted.unit or f.unit in units)
+    )
 
     is_placed = cluster or wanted.part or wanted.unit or wanted.author
     matters = [matter for matter in every if not is_placed or wanted.has(matter, cluster)]
     if is_pointed := bool(asked.narrows or wanted.person or wanted.body or wanted.event):
         on = ledger.day_asked(*cut)
         matters = [m for m in matters if any(wanted.means(r, asked, on) for r in m.remarks)]
+        if wanted.person or wanted.body or wanted.event:
+            matters = [wanted.without_other_overrides(m, asked, on) for m in matters]
     unfolds = is_pointed or wanted.part
     counts = Counter(tag for m in matters if unfolds or not m.part for tag in m.sources)
     parts: dict[str, list[SeasonMatter]] = {"": [], "minor": [], "late": []}
@@ -142,14 +158,14 @@ def matters_page(
     return render(
         request, "scrutiny/matter_list.html", page, answer=answer, season=season, names=names,
         wanted=vars(wanted), is_pointed=is_pointed, tags=TAGS, counts=counts, baselines=BASELINES,
-        shown=shown,
+        shown=shown, compares=compares, unrecorded=unrecorded,
         rows=matter_rows(ledger, caller_of(request).person, read, cut, shown.rows, outcomes),
-        changing=sum(bool(matter.shift and matter.shift.level) for matter in listed),
+        of_awards=sum(matter.is_of_award for matter in listed),
         folded={part: len(some) for part, some in parts.items()},
         topics=Counter(topic for m in parts["minor"] for topic in m.topics(wanted.why or TAGS)),
         clusters=sorted({cluster, *(matter.cluster for matter in every)} - {""}),
-        authors=sorted({matter.author for matter in every} - {""}),
-        undone=outcomes.undone(cluster) if outcomes else (),
+        authors=sorted({body for matter in every for body in matter.authors}),
+        undone=outcomes.undone(cluster) if outcomes and compares else (),
         other_seasons=other_seasons(ledger, season) if season and is_pointed and is_now else (),
     )  # fmt: skip
 
@@ -178,15 +194,15 @@ def findings_of_season_page(
 
 
 def _every_matter(
-    ledger: Ledger, cut: PageCut, outcomes: SeasonOutcomes | None, since: BaselineKind
-) -> tuple[Answer, list[SeasonMatter]]:
-    """Return the matters of a season; without one, the overrides of all seasons."""
+    ledger: Ledger, cut: PageCut, outcomes: SeasonOutcomes | None, since: BaselineKind | None
+) -> tuple[Answer, list[SeasonMatter], Sequence[FindingView]]:
+    """Return the matters and findings of a season; without one, the overrides of all seasons."""
     if outcomes is None:
         (until, at), on = ledger.cut(*cut), ledger.day_asked(*cut)
         read = ledger.reckoning(until)
         every = (one for some in ranked_overrides(ledger, read, OverrideFilter()) for one in some)
         matters = [SeasonMatter(one.season, "", [override_remark(read, one, on)]) for one in every]
-        return Answer(as_of=cut_view(at), valid_on=cut.valid_on), matters
+        return Answer(as_of=cut_view(at), valid_on=cut.valid_on), matters, ()
     read, season = outcomes.read, outcomes.season
     answer = signals(ledger, season, **cut._asdict())
     checks = CheckAnswers(
@@ -196,4 +212,4 @@ def _every_matter(
         answer.signals,
         changes_in(read, season)[::-1],
     )
-    return answer, matters_of(ledger, checks, since)
+    return answer, matters_of(ledger, checks, since), checks.findings

@@ -6,13 +6,12 @@ from typing import NamedTuple
 
 from api.pages.mending import objecting_desks
 from api.pages.rendering import PageCut
-from api.pages.scrutiny.matters import CURED, TAGS, CheckAnswers, SeasonMatter, matters_of
+from api.pages.scrutiny.matters import TAGS, CheckAnswers, SeasonMatter, matters_of
 from api.pages.scrutiny.sketches import ArrowSketch, BarsSketch, sketch_of
 from ledger.aggregates.unit import Unit
 from ledger.audit.signals.catalogue import by_importance, signals_within
 from ledger.audit.signals.override_list import OverrideView, bodies_concerned, override_views
 from ledger.audit.signals.record import season_record
-from ledger.audit.signals.stake import totals_around
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
@@ -20,11 +19,10 @@ from ledger.office.case_files.contents import ConcludedSignal
 from ledger.office.case_files.pinning import finding_as_signal
 from ledger.office.case_files.reading import concluded_signals, pinned_subjects
 from ledger.projections.versions import GRACE, carried_from
-from ledger.questions.answer import EventView
 from ledger.questions.awarding.outcome_changes import OutcomeRow, SeasonOutcomes
+from ledger.questions.awarding.unit_result import result_in
 from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.organising.directory import names_in_season
-from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.calendar import findings_of_cluster
 
 _COMPARING = frozenset({"UNEVEN", "SAME_FILE", "COPIED"})
@@ -40,9 +38,8 @@ class MatterRow(NamedTuple):
 
     matter: SeasonMatter
     tags: Sequence[str]
-    event: EventView | None
-    rival: str | None
-    """The other unit that the event is about."""
+    says: str
+    """The sentence of the unit's own page; empty in a fold, or without a unit."""
     sketch: ArrowSketch | BarsSketch | None
     outcomes: Sequence[OutcomeRow]
     overrides: Sequence[tuple[OverrideView, Sequence[str]]]
@@ -87,7 +84,7 @@ def unit_matters(
             [signal for signal in signals if signal.signal not in _COMPARING],
             changes_in(read, season, [*map(Unit.stream_id, units)]),
         )
-        matters = [m for m in matters_of(ledger, checks, "FIRST_SCORE") if {*units} & {*m.units}]
+        matters = [m for m in matters_of(ledger, checks, None) if {*units} & {*m.units}]
     rows = matter_rows(ledger, None, read, cut, [m for m in matters if not m.part], outcomes)
     folded = {part: sum(m.part == part for m in matters) for part in ("minor", "late")}
     return UnitMatters(season, units, names_in_season(ledger, season, *cut), rows, folded)
@@ -108,7 +105,6 @@ def matter_rows(
     moved = iter(
         outcomes.rows([one for m in matters for one in m.of("outcome")]) if outcomes else ()
     )
-    events = outcomes.views((m.event,) for m in matters if m.event) if outcomes else {}
     pinnable = {
         remark: remark.item if remark.source == "signal" else finding_as_signal(remark.item)
         for matter in matters
@@ -122,14 +118,11 @@ def matter_rows(
     rows, entered = [], _entered_late(read, matters)
     for matter in matters:
         pins = [("SIGNAL", pinnable[r].key) if r in pinnable else None for r in matter.remarks]
-        # A passing remark does not stand for a row that is about more.
-        leading = (
-            p for p, r in zip(pins, matter.remarks, strict=True) if matter.part or r.is_listed
+        acts = (r.events[0] for r in matter.remarks if r.source in {"override", "cancellation"})
+        plain = next(
+            (("EVENT", str(r.position)) for r in acts), ("FIGURE", "".join(matter.units[:1]))
         )
-        event = matter.event
-        plain = ("EVENT", str(event.position)) if event else ("FIGURE", "".join(matter.units[:1]))
-        telling = [r for r in matter.remarks if r.tag != CURED] or matter.remarks
-        tags = (r.tag or TAGS[s] for s in TAGS for r in telling if r.source == s != "outcome")
+        tags = (r.tag or TAGS[s] for s in TAGS for r in matter.remarks if r.source == s)
         objecting = (
             bodies_concerned(one) - {r.by.body for r in one.objections}
             for one in matter.of("override")
@@ -137,9 +130,8 @@ def matter_rows(
         rows.append(
             MatterRow(
                 matter=matter,
-                tags=[*dict.fromkeys(tags)] or [TAGS["outcome"]],
-                event=events.get(event.position) if event else None,
-                rival=unit_of(event) if event and unit_of(event) not in matter.units[:1] else None,
+                tags=[*dict.fromkeys(tags)],
+                says=_answer(matter, outcomes) if outcomes else "",
                 sketch=_sketch(matter),
                 outcomes=[next(moved) for _ in matter.of("outcome")],
                 overrides=[
@@ -147,7 +139,7 @@ def matter_rows(
                 ],
                 entered=entered,
                 pins=pins,
-                pin=next(filter(None, leading), plain),
+                pin=next(filter(None, pins), plain),
                 pinned=pinned,
                 concluded=[concluded[pin[1]] for pin in pins if pin and pin[1] in concluded],
             )
@@ -155,15 +147,16 @@ def matter_rows(
     return rows
 
 
+def _answer(matter: SeasonMatter, asked: SeasonOutcomes) -> str:
+    if matter.part or not (matter.units and matter.cluster):
+        return ""
+    return result_in(asked.read, asked.answer.as_of, matter.season, matter.units[0]).says
+
+
 def _sketch(matter: SeasonMatter) -> ArrowSketch | BarsSketch | None:
     """Return the first graphic of figures that the unit really had; UNEVEN supposes a total."""
     figures = [signal.figures for signal in matter.of("signal") if signal.signal != "UNEVEN"]
     figures += [crossing.stake.figures for crossing in matter.of("crossing")]
-    figures += [
-        totals_around(now.unit, then.total, now.total)
-        for _, now, then in matter.of("outcome")
-        if matter.points and now.unit == matter.units[0] and None not in {then.total, now.total}
-    ]
     drawn = [sketch for some in figures if (sketch := sketch_of(some))]
     return min(
         drawn,

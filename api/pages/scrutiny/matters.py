@@ -1,44 +1,41 @@
-"""Matters (việc cần xem): what the checks say of a season, grouped by act and by award (ADR 64)."""
+"""Matters (việc cần xem): what the checks say of a season, grouped by unit (ADR 64)."""
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import date
-from decimal import Decimal
 from functools import cached_property, partial
-from itertools import pairwise
 from typing import Any, Literal, NamedTuple
 
 from api.pages.scrutiny.comparisons import UnitMoved, units_moved
+from api.pages.scrutiny.same_matters import SIGNAL_OF
 from api.pages.working_year.harm import by_harm, kind_of, topic_name, topic_of
-from ledger.aggregates.award import AwardDecided
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.award import Award, AwardCancelled
 from ledger.audit.signals.overriding import is_harmless, is_strong
 from ledger.audit.signals.record import SeasonRecord, cluster_record
 from ledger.audit.signals.view import SignalView
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
-from ledger.projections.history import units_of
-from ledger.questions.awarding.deciding_acts import changed_traits, is_about
 from ledger.questions.awarding.outcome_changes import MovedUnit, SeasonOutcomes
-from ledger.questions.awarding.outcomes import AwardOutcome, BaselineKind
+from ledger.questions.awarding.outcomes import BaselineKind
 from ledger.questions.inspecting.overrides import Override
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.calendar import FindingView
-from ledger.rulebook.regulation import Regulation
 
-RemarkSource = Literal["finding", "override", "crossing", "signal", "outcome"]
+RemarkSource = Literal["finding", "cancellation", "override", "crossing", "signal", "outcome"]
 TAGS: dict[RemarkSource, str] = {
     "finding": "Chưa đúng quy định",
+    "cancellation": "Đã hủy",
     "override": "Sửa việc đã chốt",
     "crossing": "Tụt, lên mốc",
     "signal": "Khác thường",
     "outcome": "Đổi kết quả",
 }
 CURED = "Đã khắc phục"
-_STRONG, _DECIDING, _NOTABLE, _MINOR, _LATE = range(5)
+_STRONG, _NOTABLE, _MINOR, _LATE = range(4)
+_AGAINST_AWARDS = frozenset({"AWARD_AGAINST_RULES", "AGAINST_BALLOT"})
 _Events = Mapping[int, AnyRecorded]
 
 
@@ -46,8 +43,7 @@ _Events = Mapping[int, AnyRecorded]
 class CheckRemark:
     """What one check says; `item` is its own answer, and the lowest `weight` matters most.
 
-    `kinds` are the codes that an address may ask for; `title` names the first. Remarks are one
-    matter if they cite one act or award of their first unit, or share one of their `ties`.
+    `kinds` are the codes that an address may ask for; `title` names the first.
     """
 
     source: RemarkSource
@@ -57,34 +53,25 @@ class CheckRemark:
     title: str
     units: Sequence[str]
     events: Sequence[AnyRecorded]
-    ties: Collection[object] = ()
     tag: str = ""
 
     @property
-    def is_listed(self) -> bool:
-        """Whether it would keep its matter out of the folds."""
-        return self.weight < _MINOR
-
-
-class AwardShift(NamedTuple):
-    """A unit's best award or grade before and now, and the higher of the two, as codes."""
-
-    before: str | None
-    now: str | None
-    level: str | None
-    is_granted: bool
+    def doubts_award(self) -> bool:
+        """Whether it says that an award, or a step towards one, is against the rules."""
+        return self.weight < _MINOR and not {"AWARDS", *_AGAINST_AWARDS}.isdisjoint(self.kinds)
 
 
 @dataclass(frozen=True, eq=False)
 class SeasonMatter:
-    """One act or one award, with all remarks on it, the weightiest first."""
+    """A unit with its remarks, the weightiest first; or one that is minor, late or of no unit."""
 
     season: str
     cluster: str
     remarks: Sequence[CheckRemark]
-    rules: Regulation | None = None
     scored: Collection[str] = ()
     """The cluster's units that have a page."""
+    holders: Collection[str] = ()
+    """Those that hold an award or a grade."""
 
     def of(self, source: RemarkSource) -> list[Any]:
         """Return what one check says of it."""
@@ -110,69 +97,35 @@ class SeasonMatter:
         return {_MINOR: "minor", _LATE: "late"}.get(self.remarks[0].weight, "")
 
     @cached_property
-    def event(self) -> AnyRecorded | None:
-        """The act to tell: a grant that the unit gained, else the first remark's last about it."""
-        if (shift := self.shift) and shift.is_granted and shift.before != shift.now == shift.level:
-            for r in (r for remark in self.remarks for r in remark.events):
-                if type(r.facts) is AwardDecided and unit_of(r) == self.units[0]:
-                    return r
-        done = [r for r in self.remarks[0].events if r.facts.nature != "DERIVED"]
-        own = [r for r in done if unit_of(r) in self.units[:1]]
-        return (own or done)[-1] if done else None
+    def titles(self) -> Sequence[str]:
+        """What its further findings and signals are called, each thing once."""
+        titles: dict[str, str] = {}
+        for r in self.remarks:
+            if r.source in {"finding", "signal"} and r.kinds[0] not in {"OVERRIDE", "CROSSED"}:
+                same = SIGNAL_OF.get(r.kinds[0], r.kinds[0])
+                titles.setdefault(same, "" if r is self.remarks[0] else r.title)
+        return [*filter(None, titles.values())]
 
     @cached_property
-    def points(self) -> Decimal:
-        """What its author's deciding acts added to the main unit's points; 0 for a correction."""
-        event = self.event
-        if not event or event.corrects or unit_of(event) not in self.units[:1]:
-            return Decimal(0)
-        together = self.remarks[0].events if self.remarks[0].source == "outcome" else [event]
-        own = (r for r in together if (r.stream, r.whose) == (event.stream, event.whose))
-        moves = (
-            m.after - m.before for r in own for m in lines_set(r.facts) if m.before is not None
-        )
-        return sum(moves, Decimal(0))
+    def authors(self) -> Collection[str]:
+        """The bodies whose acts its remarks cite; of an override, who typed it."""
+        cited = (r for one in self.remarks if one.source != "override" for r in one.events)
+        whose = {r.whose for r in cited if r.whose and r.facts.nature != "DERIVED"}
+        return whose | {one.by.body for one in self.of("override")}
 
     @cached_property
-    def author(self) -> str:
-        """The body whose act that is; empty without one."""
-        if self.remarks[0].source == "override":
-            return str(self.remarks[0].item.by.body)
-        return (self.event and self.event.whose) or ""
+    def is_of_award(self) -> bool:
+        """Whether an award was cancelled, or is held with a remark against it."""
+        is_held = self.units[0] in self.holders if self.units else bool(self.holders)
+        is_doubted = is_held and any(remark.doubts_award for remark in self.remarks)
+        return is_doubted or "cancellation" in self.sources
 
     @cached_property
-    def shift(self) -> AwardShift | None:
-        """How the main unit's outcome changed; failing that, a rival's."""
-        moved = sorted(self.of("outcome"), key=lambda one: one.history.unit != self.units[0])
-        if not (moved and self.rules):
-            return None
-        sides = moved[0].baseline.outcome, moved[0].history.outcome
-        before, now = map(_best_award, sides)
-        # Of two awards with one threshold, it is the lower that a unit reaches or misses.
-        for high, low in pairwise(self.rules.awards):
-            is_told = low.code in {before, now} or any(high.code in s.granted for s in sides)
-            if high.threshold and high.threshold == low.threshold and not is_told:
-                before, now = (low.code if code == high.code else code for code in (before, now))
-        if before == now and len({side.graded or side.grade for side in sides}) > 1:
-            before, now = (side.graded or side.grade for side in sides)
-        level = next((code for code in self._ladder if code in {before} ^ {now}), None)
-        return AwardShift(before, now, level, now in sides[1].granted)
-
-    @cached_property
-    def order(self) -> tuple[int, bool, int]:
-        """Its place in the list: by the award at stake, granted ones first, then by weight."""
-        shift, ladder = self.shift, [*self._ladder, None]
-        level = ladder.index(shift.level) if shift else len(ladder)
-        return level, not (shift and shift.is_granted), self.remarks[0].weight
-
-    @property
-    def _ladder(self) -> list[str]:
-        return [*self.rules.rank, *self.rules.grade_rank] if self.rules else []
-
-
-def _best_award(outcome: AwardOutcome) -> str | None:
-    within = (code for code in outcome.open if code not in outcome.outside and not outcome.left)
-    return next(iter((*outcome.granted, *within)), None)
+    def order(self) -> tuple[bool, int, bool, bool]:
+        """Its place in the list: such awards first, then by weight, and by an award at stake."""
+        at_stake = any(signal.stake == "AWARD" for signal in self.of("signal"))
+        first = self.remarks[0]
+        return not self.is_of_award, first.weight, not at_stake, first.source != "override"
 
 
 class CheckAnswers(NamedTuple):
@@ -185,15 +138,20 @@ class CheckAnswers(NamedTuple):
     overrides: Sequence[Override]
 
 
-def matters_of(ledger: Ledger, checks: CheckAnswers, since: BaselineKind) -> list[SeasonMatter]:
-    """Return the matters in order. Only clusters whose answers have changed are grouped again."""
+def matters_of(
+    ledger: Ledger, checks: CheckAnswers, since: BaselineKind | None
+) -> list[SeasonMatter]:
+    """Return the matters in order. Only clusters whose answers have changed are grouped again.
+
+    A changed outcome is a remark only if a baseline is given.
+    """
     record, outcomes, read = checks.record, checks.outcomes, checks.outcomes.read
     said: dict[str, list[object]] = defaultdict(list)
     for signal in sorted(checks.signals, key=lambda signal: (-signal.points, signal.key)):
         said[signal.cluster].append(signal)
-    for finding in checks.findings:
+    for finding in (one for one in checks.findings if not one.is_unrecorded_step):
         said[finding.cluster or ""].append(finding)
-    for moved in outcomes.moved(since):
+    for moved in outcomes.moved(since) if since else ():
         said[moved.history.cluster].append(moved)
     for cluster in record.clusters:
         said[cluster] += _crossings(read, record.season, cluster, record.on)
@@ -206,7 +164,7 @@ def matters_of(ledger: Ledger, checks: CheckAnswers, since: BaselineKind) -> lis
         events = _events(read, record.season, cluster)
         matters += ledger.kept.made_from(
             (len(events), record.on, read.valid_on, outcomes.rules, items),
-            ("matters", record.season, cluster, len(outcomes.clusters)),
+            ("matters", record.season, cluster, len(outcomes.clusters), since),
             partial(_of_cluster, checks, cluster, items, events),
         )
     return sorted(matters, key=lambda matter: matter.order)
@@ -216,40 +174,43 @@ def _of_cluster(
     checks: CheckAnswers, cluster: str, items: Sequence[object], events: _Events
 ) -> list[SeasonMatter]:
     outcomes, on = checks.outcomes, checks.record.on
-    remarks = [
-        *(override_remark(outcomes.read, one, on) for one in items if isinstance(one, Override)),
-        *(_of_signal(one, events) for one in items if isinstance(one, SignalView)),
-        *(_of_outcome(one, outcomes) for one in items if isinstance(one, MovedUnit)),
-        *(_of_finding(f, events) for f in by_harm(f for f in items if isinstance(f, FindingView))),
-        *(one for one in items if isinstance(one, CheckRemark)),
-    ]
-    groups = _joined(sorted(remarks, key=lambda remark: remark.weight))
-    scored = {*own.units} if (own := checks.record.clusters.get(cluster)) else ()
-    return [
-        SeasonMatter(outcomes.season, cluster, group, outcomes.rules, scored) for group in groups
-    ]
+    signals = {one.key: one for one in items if isinstance(one, SignalView)}
+    findings = by_harm(one for one in items if isinstance(one, FindingView))
+    own = checks.record.clusters.get(cluster)
+    members = {unit: own.result.units[unit] for unit in own.members} if own else {}
+    remarks = [remark for member in members.values() for remark in _cancellations(member.award)]
+    keys: dict[CheckRemark, str] = {}
+    for one in (one for one in items if isinstance(one, Override)):
+        remark = override_remark(outcomes.read, one, on)
+        if signal := signals.get(f"OVERRIDE~{one.event.position}"):  # they share a row
+            remark = replace(remark, units=(*signal.units, *one.units))
+            keys[remark] = signal.key
+        remarks.append(remark)
+    remarks += (_of_finding(one, events, signals.values()) for one in findings)
+    for key, signal in signals.items():
+        remarks.append(_of_signal(signal, events))
+        keys[remarks[-1]] = key
+    remarks += (one for one in items if isinstance(one, CheckRemark))
+    remarks += (_of_outcome(one, outcomes) for one in items if isinstance(one, MovedUnit))
+
+    groups: dict[object, list[CheckRemark]] = defaultdict(list)
+    for remark in sorted(remarks, key=lambda remark: remark.weight):
+        is_of_unit = remark.units and remark.weight < _MINOR
+        groups[remark.units[0] if is_of_unit else keys.get(remark, remark)].append(remark)
+    scored = {*own.units} if own else ()
+    holders = {u for u, m in members.items() if m.entrant.facts.holds or m.entrant.facts.grade}
+    return [SeasonMatter(outcomes.season, cluster, g, scored, holders) for g in groups.values()]
 
 
-def _joined(remarks: Sequence[CheckRemark]) -> Iterable[list[CheckRemark]]:
-    """Return the connected groups of remarks (union-find), keeping their order."""
-    parents, first = [*range(len(remarks))], dict[object, int]()
-
-    def root(n: int) -> int:
-        while parents[n] != n:
-            n = parents[n]
-        return n
-
-    for n, remark in enumerate(remarks):
-        unit = next(iter(remark.units), None)
-        of_awards = (r for r in remark.events if r.topic.startswith("award."))
-        levels = (getattr(r.facts, "level", None) for r in of_awards if unit_of(r) == unit)
-        cited = *(r.act for r in remark.events), *filter(None, levels)
-        for tie in (*remark.ties, *((unit, one) for one in cited)):
-            parents[root(n)] = root(first.setdefault(tie, n))
-    groups = defaultdict(list)
-    for n, remark in enumerate(remarks):
-        groups[root(n)].append(remark)
-    return groups.values()
+def _cancellations(award: Award) -> Iterator[CheckRemark]:
+    """Yield a remark for each cancelled award that has not been decided anew."""
+    last = {r.facts.level: r for r in award.past if type(r.facts) is AwardCancelled}
+    for level, decision in award.decisions.items():
+        if decision.cancelled and (r := last.get(level)):
+            yield CheckRemark(
+                "cancellation", r, _STRONG, ["cancellations"], "Hủy quyết định tặng",
+                [award.code(2)], [r],
+            )  # fmt: skip
 
 
 @reckoned
@@ -263,17 +224,22 @@ def _of_signal(signal: SignalView, events: _Events) -> CheckRemark:
     return CheckRemark(
         "signal", signal, _STRONG if signal.strength == "STRONG" else weak, [signal.signal],
         signal.title, signal.units, [events[at] for at in signal.positions if at in events],
-        [signal.key],
     )  # fmt: skip
 
 
-def _of_finding(finding: FindingView, events: _Events) -> CheckRemark:
+def _of_finding(
+    finding: FindingView, events: _Events, signals: Iterable[SignalView]
+) -> CheckRemark:
     kind, topic = kind_of(finding), topic_of(finding)
-    is_notable = (kind.serious or kind.code == "PAPERS") and not finding.cured_on
+    is_notable = (finding.serious or kind.code == "PAPERS") and not finding.cured_on
     weight = _LATE if kind.code == "DEADLINES" else _NOTABLE if is_notable else _MINOR
     # Different duties cite the one event that set their days.
     cited = [events[at] for at in finding.positions if at in events and weight != _LATE]
-    units = [finding.unit] if finding.unit else [*filter(None, map(unit_of, cited[-1:]))]
+    units = [finding.unit] if finding.unit else [*{*filter(None, map(unit_of, cited))}]
+    if units[1:] or (cited and finding.finding == "OVER_QUOTA"):
+        # It is the cluster's, unless a signal says the same of one unit.
+        same = (s for s in signals if s.signal == SIGNAL_OF.get(finding.finding))
+        units = [s.units[0] for s in same if cited[-1].position in s.positions][:1]
     return CheckRemark(
         "finding", finding, weight, (topic, finding.finding, kind.code), topic_name(topic) or "",
         units, cited, tag=CURED if finding.cured_on else "",
@@ -286,23 +252,16 @@ def override_remark(read: Reckoning, one: Override, on: date) -> CheckRemark:
     kind = "corrections" if weight == _MINOR else "objected" if one.objections else "overrides"
     is_unsettled = one.over and not any(link.rested for link in one.links)
     tag = "Tự sửa sai" if one.is_plain else "Sửa việc của nơi khác" if is_unsettled else ""
-    ties = f"OVERRIDE~{one.event.position}", *((unit, one.event.act) for unit in one.units)
     return CheckRemark(
         "override", one, _STRONG if is_strong(read, one, on) else weight, [kind],
-        tag or TAGS["override"], one.units, [one.event], ties, tag,
+        tag or TAGS["override"], one.units, [one.event], tag,
     )  # fmt: skip
 
 
 def _of_outcome(moved: MovedUnit, outcomes: SeasonOutcomes) -> CheckRemark:
-    """Return a gain or loss; one that only followed from an act on a rival is told with that."""
-    _, history, baseline = moved
-    acts, units = outcomes.deciding(history, baseline), [history.unit]
+    acts = outcomes.deciding(moved.history, moved.baseline)
     events = [r for act in acts for r in act.events if r.position in act.decisive]
-    rivals = {unit for r in events for unit in units_of(r)}
-    ties = [(history.unit, code) for _, code in changed_traits(baseline.outcome, history.outcome)]
-    if len(rivals) == 1 and not any(is_about(history.unit, r) for r in events):
-        units, ties = [*rivals, *units], []
-    return CheckRemark("outcome", moved, _DECIDING, ["outcomes"], "", units, events, ties)
+    return CheckRemark("outcome", moved, _NOTABLE, ["outcomes"], "", [moved.history.unit], events)
 
 
 @reckoned
@@ -310,11 +269,9 @@ def _crossings(read: Reckoning, season: str, cluster: str, on: date) -> list[Che
     def remark(moved: UnitMoved) -> CheckRemark:
         tag = "Lên đủ mốc" if moved.points > 0 else "Tụt dưới mốc"
         tag = "Đổi hạng" if moved.stake.mark is None else tag
-        # All its changes count; it is told with the largest in its direction.
-        largest = max(moved.unit.changes, key=lambda c: (c.after - c.before) * moved.points)
         return CheckRemark(
             "crossing", moved, _NOTABLE if moved.stake.is_award else _MINOR, ["crossings"], tag,
-            [moved.unit.code], [largest.event], tag=tag,
+            [moved.unit.code], [change.event for change in moved.unit.changes], tag=tag,
         )  # fmt: skip
 
     record = SeasonRecord(season, on, {cluster: cluster_record(read, season, cluster, on)})

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from ledger.audit.signals.view import SignalView
 from ledger.questions.supposing.foreseen_findings import ForeseenFinding
 
-_SIGNAL_OF = {
+SIGNAL_OF = {
     "MOVED_AFTER_AWARD": "AWARD_MOVED",
     "AGAINST_RULES": "AWARD_AGAINST_RULES",
     "OUTSIDE_PLACES": "AWARD_AGAINST_RULES",
@@ -20,5 +20,5 @@ _SIGNAL_OF = {
 
 def not_among(raised: Sequence[SignalView], caused: Iterable[ForeseenFinding]) -> list[SignalView]:
     """Return the signals of an act that say more than the findings which it causes."""
-    told = {(_SIGNAL_OF.get(one.code), unit) for one in caused for unit in one.units}
+    told = {(SIGNAL_OF.get(one.code), unit) for one in caused for unit in one.units}
     return [signal for signal in raised if (signal.signal, *signal.units[:1]) not in told]

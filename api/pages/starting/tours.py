@@ -124,7 +124,7 @@ _CHECK = TourStep(
 TOURS: Mapping[str, Tour] = {
     "inspector": Tour("Thanh tra", Role.INSPECTOR, "Nên kiểm tra ở đâu?", _first_signal, (
         TourStep(
-            "Xem việc cần xem", "Sổ xếp lên đầu những việc làm đổi khen thưởng, như ở {name}.",
+            "Xem việc cần xem", "Sổ xếp lên đầu những đơn vị nên kiểm tra trước, như {name}.",
             "/seasons/{season}/matters",
         ),
         TourStep(
@@ -136,7 +136,7 @@ TOURS: Mapping[str, Tour] = {
             "/files/{file}",
         ),
         TourStep(
-            "Ghim vào hồ sơ", "Bấm «Ghim» ở việc đầu tiên của {name}.",
+            "Ghim vào hồ sơ", "Bấm «Ghim» ở dòng của {name}.",
             "/seasons/{season}/matters?unit={unit}",
         ),
         TourStep(
