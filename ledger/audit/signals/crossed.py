@@ -131,7 +131,10 @@ def _effect(
     by_anybody = _lines(history.since(known[0]))
     net = {line: remaining(points, by_anybody[line]) for line, points in _lines(steps).items()}
     points, unit = sum(net.values(), NO_POINTS), record.units.get(history.unit)
-    stake = record.stakes.of_points(unit, points) if unit and points else NO_STAKE
+    stake = NO_STAKE
+    if unit and points:
+        last = next(step for step in reversed(steps) if step.lines)
+        stake = record.stakes.when_made(unit, points, last.events[-1], net)
     first = next((baseline for baseline in known if _lasts(steps, baseline, history)), None)
     if stake.is_award or first is known[0]:
         return _Effect(steps, net, stake, known, first.outcome if first else None)
@@ -197,7 +200,10 @@ def _caused(
 def _through(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> str:
     """Return in words the last step that matters, unless it simply changed the unit's points."""
     cause = max(reversed(steps), key=lambda step: step.moved or not step.corrector)
-    last = max(reversed(_events_on(record, unit, cause)), key=lambda r: r.facts.nature != "DERIVED")
+    last = max(
+        reversed(_events_on(record, unit, cause)),
+        key=lambda r: r.facts.nature != "DERIVED" and not vars(r.facts).get("implied"),
+    )
     if cause.corrector:
         return f", do {cause.corrector.role.called(record.rules.names)} sửa chỗ ghi nhầm"
     if type(last.facts) is EnteredInError:
@@ -331,9 +337,10 @@ def _in_review(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
     net = unit.net_of(unprompted)
     raises = [change for change in unprompted if net.get(change.criterion, 0) > 0]
     if raises and (stake := stakes.of_changes(unit, raises)).is_award:
-        just_above = stake.mark is not None and unit.total - stake.mark <= near
+        gained = unit.lasting(raises)[1]
+        just_above = stake.mark is not None and (stake.without or 0) + gained - stake.mark <= near
         by_itself = any(change.event.whose == unit.code for change in raises)
-        strong = just_above and (by_itself or unit.lasting(raises)[1] >= unit.scaled(LEAST_RAISE))
+        strong = just_above and (by_itself or gained >= unit.scaled(LEAST_RAISE))
         return _of_changes(unit, raises, stake, "khi rà soát, không qua giải trình", strong=strong)
 
     is_near = any(abs(unit.total - least) <= near for least in stakes.thresholds(unit))
@@ -373,4 +380,4 @@ def _sentence(
         return f"{says}; kết quả xét khen thưởng thay đổi."
     crossing = totals and min(totals) < stake.mark <= max(totals)
     where = f"{'đạt' if points > 0 else 'dưới'} mốc {viet_whole(stake.mark)}"
-    return f"{says}, {where}." if crossing else f"{says}; vì thế nay {where}."
+    return f"{says}, {where}." if crossing else f"{says}; vì thế {where}."

@@ -34,7 +34,10 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
         distance = (unit.net - median(nets)).quantize(NO_POINTS)
         if unit.net <= nets[-1] or distance < unit.scaled(ABOVE_MEDIAN):
             continue
-        stake = cluster.stakes.of_points(unit, distance)
+        if unit.net > 0:
+            stake = cluster.stakes.when_made(unit, distance, unit.judged[-1].event)
+        else:
+            stake = cluster.stakes.of_points(unit, distance)
         fared = "giữ nguyên điểm"
         if unit.net:
             fared = f"{'được cộng' if unit.net > 0 else 'bị giảm'} {viet(abs(unit.net))} điểm"

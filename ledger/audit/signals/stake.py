@@ -2,14 +2,17 @@
 
 It goes by the thresholds of awards and grades, their limited places, and the rank. What a party
 rating or discipline closes to a unit is not at stake. A unit in an open tie counts as inside.
+A gain is measured by the totals of the day on which it was made, and a loss by the present ones.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import replace
 from decimal import ROUND_CEILING, Decimal
 from functools import cached_property
 
 from ledger.audit.signals.changes import ScoreChange, UnitRecord
 from ledger.audit.signals.view import NO_POINTS, SignalFigure, Stake, StakeLevel
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import viet, viet_whole
 from ledger.projections.cluster_result import ClusterResult
 from ledger.rulebook.case import Facts
@@ -26,7 +29,10 @@ class Stakes:
     def __init__(self, result: ClusterResult, units: Iterable[UnitRecord]) -> None:
         """Let the units compete with their present lines, also those of a review under way."""
         self._result, self._rules = result.as_asked, result.rules
-        self._entrants = {u.code: self._entrant(u, u.card.summing.uncut(u.lines)) for u in units}
+        self._whole, self._units = result, {unit.code: unit for unit in units}
+        self._entrants = {
+            code: self._entrant(u, u.card.summing.uncut(u.lines)) for code, u in self._units.items()
+        }
 
     def thresholds(self, unit: UnitRecord) -> dict[Decimal, str]:
         """Return the totals that awards and grades ask of a unit, each with what it is for."""
@@ -44,8 +50,13 @@ class Stakes:
     def of_changes(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
         """Return what some changes decide, net by line; its figures are the totals of the time."""
         net = unit.net_of(changes)
-        lines = {line: points - net.get(line, 0) for line, points in unit.lines.items()}
-        stake = self._stake(unit, unit.card.summing.uncut(lines))
+        stakes, then = self, unit
+        if sum(net.values()) > 0:
+            stakes, then = self._on_day_of(changes[-1].event, unit, net)
+        lines = {line: points - net.get(line, 0) for line, points in then.lines.items()}
+        stake = stakes.of_points(
+            then, unit.card.summing.uncut(then.lines) - unit.card.summing.uncut(lines)
+        )
         marks = (figure for figure in stake.figures if figure.part == "MARK")
         totals = totals_around(unit.code, *unit.around(changes)) if changes else ()
         return stake._replace(figures=(*totals, *marks))
@@ -60,6 +71,35 @@ class Stakes:
             return self._stake(unit, summing.uncut(unit.lines) - gained)
         lines = {**unit.lines, criterion: unit.lines[criterion] - gained}
         return self._stake(unit, summing.uncut(lines))
+
+    def when_made(
+        self, unit: UnitRecord, gained: Decimal, last: AnyRecorded, lines: Collection[str] = ()
+    ) -> Stake:
+        """Return what points decide that are left, on some `lines`, of acts up to the `last`."""
+        stakes, then = self._on_day_of(last, unit, lines) if gained > 0 else (self, unit)
+        return stakes.of_points(then, gained)
+
+    def _on_day_of(
+        self, event: AnyRecorded, unit: UnitRecord, kept: Collection[str]
+    ) -> tuple["Stakes", UnitRecord]:
+        """Return the stakes and a unit without the changes of later days.
+
+        Its later cuts on the `kept` lines stay, since a gain is counted net of them.
+        """
+        earlier = {}
+        for code, one in self._units.items():
+            since: dict[str, Decimal] = {}
+            for c in one.changes:
+                if c.event.on > event.on and c.event.order > event.order:
+                    since[c.criterion] = since.get(c.criterion, NO_POINTS) + c.points
+            if code == unit.code:
+                since = {line: p for line, p in since.items() if p > 0 or line not in kept}
+            if since:
+                lines = {line: p - since.get(line, 0) for line, p in one.lines.items()}
+                total = one.card.scale.cut(one.card.summing.uncut(lines))
+                earlier[code] = replace(one, lines=lines, total=total)
+        stakes = Stakes(self._whole, (self._units | earlier).values()) if earlier else self
+        return stakes, earlier.get(unit.code, unit)
 
     def _stake(self, unit: UnitRecord, uncut: Decimal) -> Stake:
         without = unit.card.scale.cut(uncut)

@@ -377,3 +377,13 @@ def test_a_crossing_is_dropped_if_signals_as_strong_have_all_its_events():
     first = seen("X", "A", 1, strong=True)
     assert crossing not in by_importance([crossing, first, seen("Y", "A", 2, strong=True)])
     assert crossing in by_importance([crossing, first, seen("Y", "A", 2)])
+
+
+@pytest.mark.parametrize(("total", "later", "strength"), [(895, 20, "STRONG"), (880, 15, None)])
+def test_a_gain_is_measured_on_the_day_on_which_it_was_made(total, later, strength):
+    played = Played(A=total)
+    played.adjust("A", 6)
+    played.explain("A", "II")
+    played.adjust("A", later, "II", on=NOTICE_DAY)
+    strengths = [signal.strength for signal in crossed(played.record()) if not signal.routine]
+    assert strengths == ([strength] if strength else [])
