@@ -8,6 +8,7 @@ from ledger.acts.correcting.falling import Along
 from ledger.aggregates.scorecard import Layer
 from ledger.aggregates.unit import Unit
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.owed.debts import debts
 from tests.acts.conftest import CITY, FIRST, HEAD_UNIT, PAPER, STANDING, UNITS, A, lines, member
@@ -123,9 +124,11 @@ def test_a_debt_of_a_void_unit_waits_for_its_new_registration(office):
     office.agreed(A)
     office.granted(A)
     put("event.declare-error", STANDING, position=office.card(A).past[0].position)
-    put("event.declare-error", STANDING, position=ledger.state(Unit, A).past[0].position)
+    first = ledger.state(Unit, A).past[0]
+    put("event.declare-error", STANDING, position=first.position)
     assert owed() == [("MOVED_AFTER_AWARD", "STANDING_BODY", "unit.register")]
-    put("unit.register", STANDING, code=A, from_day=FIRST)
+    again = put("unit.register", STANDING, code=A, name=first.facts.name, from_day=FIRST)
+    assert again not in [one.event.position for one in overrides_in(ledger.reckoning(), "2024")]
     assert owed() == [("MOVED_AFTER_AWARD", "COUNCIL", "award.close-review")]
 
 

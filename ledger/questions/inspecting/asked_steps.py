@@ -14,8 +14,9 @@ from ledger.aggregates.paper import same_paper
 from ledger.aggregates.reprimand import ReprimandDocumentWithdrawn
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.statement import statement
+from ledger.aggregates.unit import UnitRegistered
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded, EnteredInError, standing
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import documents_of
@@ -38,6 +39,10 @@ def is_asked_for(read: Reckoning, cluster: str, step: AnyRecorded) -> bool:
 @reckoned
 def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> bool:
     step = next((r for r in read.histories([own])[own] if r.position == position), None)
+    if step and type(step.facts) is UnitRegistered:  # owed once its first entry is void
+        return any(
+            r.facts == step.facts for r in read.histories([own])[own] if r.position < position
+        )
     if step is None or not (season := season_of(own)):
         return False
     facts = step.facts
@@ -55,6 +60,8 @@ def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> boo
         return True
     if not isinstance(facts, scorecard.CriterionAdjusted | scorecard.CouncilScoreDetermined):
         return False
+    if _deducts_first(facts, known[step.stream]):
+        return True
     due = [*_points_due(step, known[step.stream], past)]
     return bool(due) and all(
         after == before or any(code == line and low <= after <= high for line, low, high in due)
@@ -114,6 +121,18 @@ def _refers(decision: dispute.CouncilDecisionIssued, stream: str, step: AnyRecor
     return bool(body) and is_its_fact and body in {step.whose, step.author.body}
 
 
+def _deducts_first(facts: Event, card: Sequence[AnyRecorded]) -> bool:
+    """Tell whether the council only deducts for forwarded reprimands that the card lacks."""
+    if not isinstance(facts, scorecard.CouncilScoreDetermined) or not (facts.reprimands and card):
+        return False
+    applied = scorecard.Scorecard.folded(card[0].stream, card).reprimands
+    return (
+        len(facts.lines) <= len(facts.reprimands)
+        and all((paper.batch, paper.code) not in applied for paper in facts.reprimands)
+        and all(line.before is not None and line.after <= line.before for line in facts.lines)
+    )
+
+
 def _points_due(
     step: AnyRecorded, card: Sequence[AnyRecorded], past: Sequence[AnyRecorded]
 ) -> Iterator[tuple[str | None, Decimal, Decimal]]:
@@ -123,17 +142,30 @@ def _points_due(
     voidings = [r for r in card if type(r.facts) is EnteredInError]
     postings = [*statement(card)] if causes or voidings else []
     last = {p.criterion: p for p in postings}
+    withdrawals = {r.position for r in causes if type(r.facts) is ReprimandDocumentWithdrawn}
 
     def waits(line: str | None, cause: AnyRecorded) -> bool:
-        return line not in last or last[line].event.order < cause.order
+        later = [p for p in postings if p.criterion == line and p.event.order >= cause.order]
+        if cause.position in withdrawals:  # a cut is no answer, nor is the answer to another one
+            others = withdrawals - {cause.position}
+            return all(
+                cause.position not in _relied_on(p.event)
+                and (p.amount < 0 or others & _relied_on(p.event))
+                for p in later
+            )
+        return not later
 
     undone = [(p, r) for p in postings if p.kind == "REMAINDER" for r in voidings]
     for r in causes:
         why, decided = r.facts, dict[str | None, Decimal]()
         if isinstance(why, ReprimandDocumentWithdrawn):
-            for p in (p for p in postings if p.criterion and p.effect <= 0):
-                cites = any(same_paper(why.withdrawn, d) for d in documents_of(p.event.facts))
-                undone += [(p, r)] if cites or r.position in (step.facts.relies_on or ()) else []
+            cuts = [p for p in postings if p.criterion and p.effect <= 0]
+            citing = [
+                p
+                for p in cuts
+                if any(same_paper(why.withdrawn, d) for d in documents_of(p.event.facts))
+            ]
+            undone += [(p, r) for p in citing or (cuts if r.position in _relied_on(step) else ())]
         elif isinstance(why, scorecard.RecomputationFlagged):
             decided = {why.criterion: why.computed.points}
         elif isinstance(why, dispute.CouncilDecisionIssued):
@@ -146,3 +178,9 @@ def _points_due(
         if amounts:
             ends = now.after, now.after - sum(amounts.values())
             yield line, min(ends), max(ends)
+
+
+def _relied_on(step: AnyRecorded) -> set[int]:
+    if isinstance(step.facts, scorecard.ReprimandReversed):
+        return {step.facts.withdrawal}
+    return {*(vars(step.facts).get("relies_on") or ())}

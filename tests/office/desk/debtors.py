@@ -7,8 +7,10 @@ from starlette.testclient import TestClient
 
 from api.pages.starting.places import address_of
 from api.pages.starting.tasks import page_of_debt
+from ledger.audit.signals.overriding import override_said
 from ledger.audit.signals.query import signals
 from ledger.office.desk import sessions
+from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.owed.debts import debts
 from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import (
@@ -85,6 +87,8 @@ class Debtors(Office):
         assert debt not in self.owed(), debt
         overrides = [s for s in signals(ledger, "2024").signals if s.signal == "OVERRIDE"]
         caused = [s.says for s in overrides if max(s.positions) > before]
+        listed = overrides_in(ledger.reckoning(), "2024")
+        caused += [override_said(one) for one in listed if one.event.position > before]
         assert not caused, caused
 
     def pay(self, by, acts, way=0, typed=None, **wanted):

@@ -19,6 +19,7 @@ from ledger.aggregates.scorecard import Layer
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import Refused
 from ledger.questions.disagreements.ending import ENDINGS, ending_of
+from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import (
     CITY,
@@ -356,6 +357,58 @@ def test_a_deducted_reprimand_that_is_withdrawn(office, start, left):
     office.pay(by, (act,), typed=kept if left == 18 else None, code="WITHDRAWAL_UNANSWERED")
     office.pay_all()
     assert points(office, "II.4") == left
+
+
+def notify(office):
+    office.put("scorecard.complete-review", HEAD, **OF_A)
+    office.put(
+        "cluster.notify-results", HEAD, season="2024", cluster="C1", units=[A],
+        addressees=[{"kind": "UNIT", "code": A}],
+    )  # fmt: skip
+
+
+@pytest.mark.parametrize("start", ["open"])
+@pytest.mark.parametrize("settled_by", [[notify], [locked_card, granted_award]])
+def test_each_of_two_withdrawals_on_one_line_asks_for_its_own_step(office, settled_by):
+    paper = {"printed": "Số 2300/UBND-VP", "date": "2024-10-12"}
+    office.stand.ledger.today = lambda: date(2024, 12, 21)
+    office.put(
+        "reprimand.forward", OFFICE, season="2024", batch="T10", month="2024-10",
+        documents=[{"code": "VB1", "document": paper, "kind": "PHE_BINH", "units": [A]}],
+    )  # fmt: skip
+    office.put(
+        "scorecard.apply-reprimand", HEAD, batch="T10", document="VB1", criterion="II.4",
+        points="16", seen="18", **OF_A,
+    )  # fmt: skip
+    office.stand.ledger.today = lambda: TODAY
+    for settle in settled_by:
+        settle(office)
+    for batch in ("T10", "T11"):
+        office.put(
+            "reprimand.withdraw", OFFICE, season="2024", batch=batch, code="VB1", document=PAPER,
+            reason="nhầm đơn vị",
+        )  # fmt: skip
+    office.pay_all()
+
+
+@pytest.mark.parametrize("start", ["granted"])
+def test_a_deduction_for_a_new_reprimand_overrides_no_earlier_decision_on_its_line(office):
+    def cut(**cited):
+        line = {**LINE, "points": points(office) - 1, "seen": points(office)}
+        at = office.put(
+            "scorecard.determine", COUNCIL, reason="trừ", lines=[line], **cited, **SIGNED
+        )
+        listed = overrides_in(office.stand.ledger.reckoning(), "2024")
+        return any(one.event.act == at.events[0].act for one in listed)
+
+    cut()
+    paper = {"printed": "Số 2300/UBND-VP", "date": "2024-12-24"}
+    office.put(
+        "reprimand.forward", OFFICE, season="2024", batch="T12", month="2024-12",
+        documents=[{"code": "VB2", "document": paper, "kind": "PHE_BINH", "units": [A]}],
+    )  # fmt: skip
+    assert not cut(reprimands=[{"batch": "T12", "document": "VB2"}])
+    assert cut()
 
 
 @on_each_start
