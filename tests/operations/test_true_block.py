@@ -178,6 +178,10 @@ def check_results(clerk: Clerk) -> None:
         card = clerk.ask(f"{SEASON}/units/{unit}/scorecard")
         figures = card["totals"]["own"], card["totals"]["agreed"], card["figure"]
         assert [*map(float, figures)] == totals, unit
+        steps = clerk.ask(f"{SEASON}/units/{unit}/result")["steps"]
+        assert not any(step["event"]["implied"] for step in steps), unit
+        lost_to = [step["rival"] for step in steps if step["decisive"] and step["rival"]]
+        assert lost_to == ([OBJECTING] if unit == LATE else []), unit
     awards = clerk.ask(f"{SEASON}/awards")["awards"]
     granted = {(a["unit"], a["level_name"]) for a in awards if a["status"] == "GRANTED"}
     assert granted == {(HEAD, FLAG), (OFFICE, MERIT), (OBJECTING, MERIT)}

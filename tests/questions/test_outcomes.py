@@ -5,7 +5,7 @@ from itertools import permutations
 
 from ledger.aggregates.cluster import MemberAdmitted, MemberLeft
 from ledger.aggregates.party_rating import PartyRatingRecorded
-from ledger.aggregates.scorecard import ScorecardReturned, ScoreVerified
+from ledger.aggregates.scorecard import ReviewOpened, ScorecardReturned, ScoreVerified
 from ledger.kernel.events import EnteredInError
 from ledger.questions.awarding.deciding_acts import changed_traits, deciding_acts
 from ledger.questions.awarding.outcome_changes import before_and_now
@@ -15,6 +15,7 @@ from ledger.questions.awarding.outcomes import (
     OutcomeHistory,
     cluster_outcomes,
 )
+from ledger.questions.awarding.result_steps import _costly, _moved_by_others
 from ledger.rulebook.regulation import regulation
 from tests.audit.signals.seasons import FIRST, LAST, PAPER, Played
 
@@ -198,6 +199,31 @@ def test_a_rival_s_act_decides_a_place():
     played.adjust("A", -1)
     raised = played.adjust("B", 10)
     assert deciding(played) == {"A": [raised], "B": [raised]}
+
+
+def test_the_meeting_s_change_decides_and_not_the_agreement_that_made_it_count():
+    played = contested()
+    raised = played.adjust("B", 10, layer="AGREED")
+    played.agree_on("B")
+    assert deciding(played) == {"A": [raised], "B": [raised]}
+    assert _moved_by_others(played.reckoning(), "2024", "C1", "A") == ({raised: "B"}, True)
+
+
+def test_of_a_rival_s_minutes_only_the_change_that_moved_the_place_is_a_step():
+    played = contested()
+    played.on_card("B", ReviewOpened(submission=1, implied=True))
+    raised, _ = played.adjust("B", 10), played.adjust("B", 1, "II")
+    card = played.known["scorecard/2024/B"]
+    card[-2:] = [r.model_copy(update={"recorded_at": card[-3].recorded_at}) for r in card[-2:]]
+    assert _moved_by_others(played.reckoning(), "2024", "C1", "A") == ({raised: "B"}, True)
+
+
+def test_a_rating_decides_only_for_a_unit_whose_points_reach_a_place():
+    played = Played(A=930, B=925, C=920)
+    played.quotas(GOV_FLAG=0, CITY_FLAG=1)
+    rated, _ = rate(played, "A", "GOOD"), rate(played, "C", "GOOD")
+    placing = played.record().result.placing
+    assert [{*_costly(placing, unit)} for unit in "AC"] == [{rated}, set()]
 
 
 def test_only_an_award_beyond_a_unit_s_place_is_a_change():

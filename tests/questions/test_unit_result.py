@@ -96,8 +96,10 @@ def test_a_cut_after_which_the_unit_kept_its_place_is_not_blamed(postgres, templ
             )  # fmt: skip
         answer = public.unit_result(stand.ledger, SEASON, "THCSTK")
         assert [one.needed for one in answer.obstacles] == [Decimal("94.91")]
-        assert [step.says for step in answer.steps if step.decisive] == []
-        assert "TK1" in [step.rival for step in answer.steps]
+        assert [step.rival for step in answer.steps if step.decisive] == ["TK1"]
+        [row] = (row for row in paper_rows(stand.ledger, SEASON, "THCSTK") if "mất suất" in row[1])
+        assert row[0].startswith("19/12/")
+        assert "xét lại" not in row[1]
 
 
 def test_the_paper_tells_a_withdrawal_and_that_it_was_entered_after_the_grant(postgres, template):

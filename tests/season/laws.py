@@ -51,7 +51,7 @@ from ledger.kernel.values import DocumentRef, Value, viet
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
 from ledger.questions.awarding.award_register import AWARD_STATUSES, award_register
-from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
+from ledger.questions.awarding.deciding_acts import changed_traits, is_change, traits_of
 from ledger.questions.awarding.eligibility import eligibilities, eligibility
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.awarding.outcomes import AwardOutcome
@@ -686,15 +686,21 @@ def no_outcome_moves_unseen(walk: Any, _: Sequence[AnyRecorded], *, whole: bool)
 def named_acts_decide(season: str, cluster: str, walk: Any) -> None:
     """Without its deciding acts a change is gone. None can be spared, and no other does it alone."""
     without = cache(partial(outcome_without, walk.ledger, season))
+    chosen = walk.ledger.reckoning().chosen
     for unit in outcome_changes(walk.ledger, season, cluster=cluster).units:
         for one in unit.comparisons:
             then, now = (
                 AwardOutcome(*attrgetter(*AwardOutcome._fields)(v)) for v in (one.then, unit.now)
             )
             change = changed_traits(then, now)
+            # An act that only made earlier changes count gives way to those.
+            changing = [
+                act for act in unit.acts
+                if any(map(is_change, chosen([e.position for e in act.events])))
+            ]  # fmt: skip
             named, steps = (
                 [frozenset(e.position for e in act.events) for act in acts]
-                for acts in (one.deciding, unit.acts)
+                for acts in (one.deciding, changing)
             )
             said = f"{unit.unit} in {season} since {one.position}: {change} by {named}"
             assert bool(named) == bool(change), said

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 
 from ledger.aggregates.award import Award
+from ledger.aggregates.scorecard import Scorecard
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import (
     Cell,
@@ -29,7 +30,7 @@ _NAMED_RIVALS = 6
 def result_statement(
     ledger: Ledger, result: UnitResult, names: NamesView, letter: Letterhead
 ) -> PrintedPaper:
-    """Return the sheet. Of rivals it tells totals and awards, and none of their steps."""
+    """Return the sheet. Of rivals it tells totals, awards, and when one took its place."""
     whose = (names.get(code, code) for code in (result.unit, result.cluster) if code)
     said = result_sentences(ledger, result, names)
     return letter.paper(
@@ -83,7 +84,7 @@ def steps_table(
 ) -> Iterator[Part]:
     """Yield the table of the steps, if there are any."""
     rows = []
-    for step in (one for one in result.steps if with_rivals or not one.rival):
+    for step in (one for one in result.steps if with_rivals or one.decisive or not one.rival):
         event, about = step.event, [result.unit]
         says = f"{step.rival}: {step.says}" if step.rival else step.says
         says = sentence(for_officials(says, names, event.on, about=about))
@@ -96,6 +97,10 @@ def steps_table(
         text = f"{says}{f' Lý do: «{reason}».' if reason else ''}"
         if all(row.author for row in step.postings):
             text += f" {sentence('; '.join(source))}"
+        if step.rival and not with_rivals:
+            what = "Điểm" if Scorecard.owns(event.stream) else "Kết quả xét"
+            text = f"{what} của {step.rival} thay đổi, nên đơn vị mất suất theo thứ hạng"
+            text = sentence(for_officials(text, names, event.on))
         total = "" if step.total is None else viet(step.total)
         cells = Cell(viet_day(event.on)), Cell(text, bold=step.decisive), Cell(total, "right")
         rows.append(PrintedRow(cells))

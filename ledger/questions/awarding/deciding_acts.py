@@ -7,7 +7,7 @@ be incomplete without any one scorer, and each of them would decide.
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import date
-from functools import lru_cache, partial
+from functools import cache, lru_cache, partial
 from itertools import chain, combinations, islice
 from typing import NamedTuple
 
@@ -16,6 +16,8 @@ from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     CriterionAdjusted,
     CriterionScored,
+    ReviewCompleted,
+    ReviewOpened,
     ScoresAgreed,
     ScoreVerified,
 )
@@ -39,6 +41,8 @@ Traits = set[tuple[str, str]]
 """Fields of an outcome, each with an award or a grade that it has."""
 MOST_SETS = 60
 """So many sets of several acts are tried in the search for a smaller one."""
+_SETTLING = frozenset({ScoresAgreed, ScoreVerified, CriterionAdjusted, CouncilScoreDetermined})
+"""These can make a total count, or uphold it, without changing a line."""
 
 
 class Cause(NamedTuple):
@@ -133,6 +137,10 @@ def _causes(
     upholding = {*SETTING_TOPICS, EnteredInError.topic, ScoresAgreed.topic, ScoreVerified.topic}
     idle = [at for at in acts if at in year.idle and acts[at][0].topic in upholding]
     fewest = fewest_that(undo, likely) or fewest_that(undo, likely + idle)
+    # An agreement or the like gives way to the changes that it made count.
+    if not all(any(map(is_change, acts[at])) for at in fewest):
+        changes = fewest_that(undo, [at for at in likely + idle if any(map(is_change, acts[at]))])
+        fewest = changes or fewest
 
     gone = {at: [r.position for r in acts[at]] for at in fewest}
     for at in sorted(gone):
@@ -141,8 +149,12 @@ def _causes(
         if events[1:] and not any(r.corrects or Cluster.owns(r.stream) for r in acts[at]):
             own_first = sorted(events, key=lambda r: not is_about(history.unit, r))
             suffice = partial(is_undone, *(gone[other] for other in gone if other != at))
-            moving = [r.position for r in own_first if not _confirms(r)]
-            gone[at] = [*fewest_that(suffice, moving)] or gone[at]
+            moving = [r.position for r in own_first if is_change(r)]
+            settling = [
+                r.position for r in own_first if type(r.facts) in _SETTLING and not is_change(r)
+            ]
+            some = fewest_that(suffice, moving) or fewest_that(suffice, moving + settling)
+            gone[at] = [*some] or gone[at]
         yield Cause(events, tuple(r.position for r in events if r.position in gone[at]))
 
 
@@ -151,8 +163,25 @@ def is_about(unit: str, recorded: AnyRecorded) -> bool:
     return recorded.stream.endswith(f"/{unit}") or unit in recorded.facts.concerns()
 
 
-def _confirms(recorded: AnyRecorded) -> bool:
-    return type(facts := recorded.facts) is CriterionScored and facts.after == facts.self_scored
+def is_change(recorded: AnyRecorded) -> bool:
+    """Tell whether an event changes a figure or a fact, and does not only move a card on."""
+    if lines := lines_set(recorded.facts):
+        return any(line.before != line.after for line in lines)
+    return type(recorded.facts) not in {ReviewOpened, ReviewCompleted, ScoresAgreed, ScoreVerified}
+
+
+def deciding_place(year: ReplayedYear, unit: str, among: Sequence[int]) -> Sequence[int]:
+    """Return the fewest of some positions without which a unit's place would now be another."""
+    now = year.histories[unit].outcome
+
+    @cache
+    def moves(gone: frozenset[int]) -> bool:
+        supposed = _without(year, gone).outcome(unit)
+        return (supposed.inside, supposed.tied) != (now.inside, now.tied)
+
+    if not (among and moves(frozenset(among))):
+        return ()
+    return fewest_that(lambda some: moves(frozenset(some)), among)
 
 
 def fewest_that(suffice: Callable[[Sequence[int]], bool], among: Sequence[int]) -> Sequence[int]:

@@ -6,17 +6,19 @@ from dataclasses import replace
 from datetime import date
 from typing import NamedTuple, get_args
 
+from pydantic import Field
+
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import ScorecardReturned
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import STREAMS, AnyRecorded
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, Points, Value, viet
 from ledger.ledger import Ledger
-from ledger.projections.projection import kind_of
+from ledger.projections.history import units_of
 from ledger.projections.versions import mistaken
 from ledger.questions.answer import (
     Answer,
@@ -112,13 +114,15 @@ class CitedAct(Value):
     @property
     def telling(self) -> list[EventView]:
         """The events to show. An act may fill a whole table; the unit's own rows tell enough."""
-        return [event for event in self.events if event.position in self.own] or [*self.events[:3]]
+        done = [event for event in self.events if not event.implied] or self.events
+        return [event for event in done if event.position in self.own] or [*done[:3]]
 
 
 class DecidingAct(CitedAct):
     """An act without which a change would not be; `decisive`: the positions of what did it."""
 
     decisive: tuple[int, ...]
+    rivals: tuple[tuple[int, str], ...] = Field(default=(), exclude=True)
 
     @property
     def telling(self) -> list[EventView]:
@@ -126,10 +130,8 @@ class DecidingAct(CitedAct):
         return [event for event in self.events if event.position in self.decisive][:3]
 
     def rival(self, event: EventView) -> str:
-        """Return the other unit in whose record one of the events stands; empty if in none."""
-        kind = STREAMS[kind_of(event.stream)]
-        is_other = "unit" in kind.stream_key and event.position not in self.own
-        return kind.part(event.stream, "unit") if is_other else ""
+        """Return the other unit that one of the events is about; empty if there is none."""
+        return dict(self.rivals).get(event.position, "")
 
 
 class OutcomeComparison(Value):
@@ -455,7 +457,11 @@ def _cited(unit: str, act: ActEvents, events: Mapping[int, EventView]) -> CitedA
 
 
 def _decided(unit: str, cause: Cause, events: Mapping[int, EventView]) -> DecidingAct:
-    return DecidingAct(**vars(_cited(unit, cause.events, events)), decisive=cause.decisive)
+    # A cluster's events begin with their unit's name.
+    others = (r for r in cause.events if not (is_about(unit, r) or Cluster.owns(r.stream)))
+    rivals = tuple((r.position, units[0]) for r in others if len(units := units_of(r)) == 1)
+    cited = vars(_cited(unit, cause.events, events))
+    return DecidingAct(**cited, decisive=cause.decisive, rivals=rivals)
 
 
 def _unit(

@@ -13,16 +13,25 @@ from ledger.aggregates.award.terms import VOTERS
 from ledger.aggregates.grade import GradeDecided, UnitGrade
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_rating import PartyRatingRecorded
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import EnteredInError, Event, standing
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
 from ledger.kernel.values import VIETNAM, Points, viet_day, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.answer import EventView, views_at
-from ledger.questions.awarding.deciding_acts import is_about
+from ledger.questions.awarding.deciding_acts import deciding_place, is_about, is_change
 from ledger.questions.awarding.obstacles import AGAINST, CENT, Obstacle
-from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
+from ledger.questions.awarding.outcomes import (
+    AwardOutcome,
+    OutcomeHistory,
+    OutcomeStep,
+    ReplayedYear,
+    cluster_outcomes,
+    replayed_year,
+)
 from ledger.questions.scoring.explanation import Explanation, PostingView, entered_late
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import PARTY_LEVELS
@@ -62,11 +71,14 @@ def result_steps(
     """
     bars = {position for one in obstacles for position in one.positions[-1:]}
     others: dict[int, str | None] = {}
+    decisive = set() if any(one.kind == "POINTS" for one in obstacles) else {*bars}
     if cluster:
-        others |= _barred_above(
-            cluster_result(read, card.season, cluster).as_asked.placing, card.unit
-        )
-        others |= _moved_by_others(read, card.season, cluster, card.unit)
+        result = cluster_result(read, card.season, cluster)
+        if bars and result.rules.awards:
+            decisive = bars & {*_costly(result.placing, card.unit)}
+        moved, is_lost = _moved_by_others(read, card.season, cluster, card.unit)
+        others = {**_barred_above(result.as_asked.placing, card.unit), **moved}
+        decisive.update(sorted(moved)[-1:] if is_lost else ())
     moves = [*_moves(card, dict(_deciding(read, card, cluster, obstacles)))]
     positions = {*bars, *others, *_decisions(read, card.season, card.unit)}
     positions |= {e.position for p in card.postings for e in (*p.withdrawals, *p.amendments)}
@@ -76,8 +88,9 @@ def result_steps(
     for r, event in zip(chosen, views_at(ledger, chosen, read.cut), strict=True):
         steps.append(
             ResultStep(
-                says=_in_brief(r.facts) or event.says, event=event, decisive=r.position in bars,
-                rival=others.get(r.position), entered_on=entered_late(event),
+                says=_in_brief(r.facts) or event.says, event=event, entered_on=entered_late(event),
+                decisive=r.position in decisive,
+                rival=None if is_about(card.unit, r) else others.get(r.position),
             )
         )  # fmt: skip
     steps = [*merge(moves, steps, key=lambda step: (step.event.on, step.event.order))]
@@ -243,6 +256,17 @@ def _decisions(read: Reckoning, season: str, unit: str) -> list[int]:
     return [r.position for r in (*told, *read.state(UnitGrade, season, unit).past[-1:])]
 
 
+def _costly(placing: Placing, unit: str) -> Iterator[int]:
+    """Yield the positions of the facts that bar an award which the unit's points would reach."""
+    ranks = placing.ranks
+    for code, places in placing.awards.items() if unit in ranks else ():
+        ahead = sum(ranks.get(u, 0) < ranks[unit] for u in {*places.inside, *places.contending})
+        if places.number is None or ahead < places.number:
+            unmet = [f for f in placing.grounds[unit].verdict(code).findings if f.effect in AGAINST]
+            if all(finding.ground != "SCORE" for finding in unmet):
+                yield from (position for finding in unmet for position in finding.positions)
+
+
 def _barred_above(placing: Placing, unit: str) -> dict[int, str]:
     """Return by position the facts that keep out the nearest units whose place this one has."""
     return {
@@ -258,34 +282,57 @@ def _barred_above(placing: Placing, unit: str) -> dict[int, str]:
 @reckoned
 def _moved_by_others(
     read: Reckoning, season: str, cluster: str, unit: str
-) -> dict[int, str | None]:
-    """Return the event that last moved the unit's place, unless its own did; and whose it is."""
+) -> tuple[dict[int, str | None], bool]:
+    """Return the events that last moved the unit's place, unless its own did, each with its unit.
+
+    The flag tells whether it lost the place.
+    """
     result = cluster_result(read, season, cluster)
     if all(places.number is None for places in result.placing.awards.values()):
-        return {}
+        return {}, False
     on = read.valid_on or read.state(Season, season).ends_on or date.max
-    histories = cluster_outcomes(read, season, cluster, on)
-    for step in reversed(histories[unit].steps if unit in histories else ()):
-        was, now = step.before, step.after
-        if (was.inside, was.tied) == (now.inside, now.tied):
-            continue
-        if (was.open, step.total_before) != (now.open, step.total_after):
-            break
-        rivals = [
-            other
-            for other, history in histories.items()
-            for its in history.steps
-            if its.position == step.position and other != unit
-            if (its.before.open, its.total_before) != (its.after.open, its.total_after)
-            if (its.before.inside, its.before.tied) != (its.after.inside, its.after.tied)
-        ]
-        for recorded in step.events:
-            rival = next((other for other in rivals if is_about(other, recorded)), None)
-            if rival or (was.tied and Guidance.owns(recorded.stream)):
-                stands = standing(read.histories([recorded.stream])[recorded.stream])
-                is_fact = type(recorded.facts) is not EnteredInError
-                return {
-                    r.position: rival for r in stands if is_fact and r.position == recorded.position
-                }
-        break
-    return {}
+    year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003 — with reviews
+    own = year.histories[unit].steps if unit in year.histories else []
+    step = next((s for s in reversed(own) if _moves_place(s)), None)
+    if not step or _moves_case(step):
+        return {}, False
+    causes: list[tuple[AnyRecorded, str | None]] = [
+        (r, None) for r in step.events if step.before.tied and Guidance.owns(r.stream)
+    ]
+    for other, history in year.histories.items():
+        causes += ((r, other) for r in _changes_counted(year, history, step.position))
+    valid = {r.position for s in {r.stream for r, _ in causes} for r in standing(year.events[s])}
+    whose = {
+        r.position: other
+        for r, other in causes
+        if r.position in valid and type(r.facts) is not EnteredInError
+    }
+    latest = sorted(whose, reverse=True)
+    # Without a corrected event there would be no fact at all, and not the one that it replaced.
+    deciding = latest[:1] if step.corrector else deciding_place(year, unit, latest)
+    is_lost = any(code in step.after.outside for code in (*step.before.inside, *step.before.tied))
+    return {position: whose[position] for position in deciding}, is_lost
+
+
+def _changes_counted(
+    year: ReplayedYear, history: OutcomeHistory, position: int
+) -> Iterator[AnyRecorded]:
+    """Yield a unit's own changes that came to count at a position, if they moved its place."""
+    steps = [step for step in history.steps if step.position <= position]
+    last = steps.pop() if steps else None
+    if last and last.position == position and _moves_place(last) and _moves_case(last):
+        events = [r for r in last.events if is_about(history.unit, r)]
+        if last.total_before != last.total_after and not last.corrector:
+            counted = (s.position for s in steps if s.total_before != s.total_after)
+            since = max(counted, default=history.baselines[0].position)
+            card = year.events[Scorecard.stream_id(year.now.season, history.unit)]
+            events += (r for r in card if since < r.position < position and lines_set(r.facts))
+        yield from filter(is_change, events)
+
+
+def _moves_place(step: OutcomeStep) -> bool:
+    return (step.before.inside, step.before.tied) != (step.after.inside, step.after.tied)
+
+
+def _moves_case(step: OutcomeStep) -> bool:
+    return (step.before.open, step.total_before) != (step.after.open, step.total_after)

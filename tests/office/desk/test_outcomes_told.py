@@ -2,7 +2,18 @@
 
 from ledger.audit.signals.query import signals
 from ledger.questions.awarding.outcome_changes import outcome_changes
-from tests.acts.conftest import ADMIN, HEAD, INSPECTOR, PAPER, PARTY, STANDING, UNITS, A
+from tests.acts.conftest import (
+    ADMIN,
+    CITY,
+    DISTRICT,
+    HEAD,
+    INSPECTOR,
+    PAPER,
+    PARTY,
+    STANDING,
+    UNITS,
+    A,
+)
 from tests.regulations.ward import WARD
 
 
@@ -17,6 +28,35 @@ def test_of_a_table_of_ratings_a_unit_is_shown_its_own_row(office, at_desk):
     acts = page.main.one(class_="outcome").text
     shown = [r.facts.covers for r in rated if f"số {r.position} " in acts]
     assert shown == [(A,)]
+
+
+def test_a_rival_s_rating_stands_under_the_rival_s_name(office):
+    quota = {"cluster": "C1", "level": "CITY_FLAG", "number": 1}
+    office.put("guidance.issue", DISTRICT, season="2024", document=PAPER, quotas=[quota])
+    office.submitted(A)
+    office.submitted(UNITS[3], I_1="379")
+    office.rated(A, "GOOD")
+    named = {
+        unit.unit: [act.rival(e) for act in unit.comparisons[0].deciding for e in act.telling]
+        for unit in outcome_changes(office.stand.ledger, "2024").units
+    }
+    assert named == {A: [""], UNITS[3]: [A]}
+
+
+def test_steps_that_nobody_entered_make_no_row_and_a_cancelled_award_comes_first(office, at_desk):
+    office.verified(A)
+    office.rated(A, "EXCELLENT")
+    office.granted(A)
+    read = at_desk(INSPECTOR.person).read
+    page = read(f"/seasons/2024/matters?unit={A}").main
+    assert len(page.one(class_="unrecorded").all("li")) == 1
+    assert not page.all(class_="to-see")
+    office.put(
+        "award.cancel", CITY, level="CITY_FLAG", ground="UNLAWFUL_APPRAISAL", reason="sai",
+        document=PAPER, **office.of(A),
+    )  # fmt: skip
+    first = read("/seasons/2024/matters").main.all(class_="to-see")[0]
+    assert "Hủy quyết định tặng Cờ thi đua" in first.one(class_="cancellation").text
 
 
 def test_a_card_sent_again_is_told_with_its_return_and_the_comparisons_point_there(office, at_desk):
