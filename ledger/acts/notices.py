@@ -90,7 +90,7 @@ def _lowered(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[str]:
         higher = rules.award_name(e.verdict.requested)
         yield f"{unit} bị hạ mức từ {higher}; {lower} là mức đã hạ, không hạ thêm"
     elif result := result_around(read(), season, unit, rules):
-        first = result.placing_with({}, result.room_for_all).lowered.get(unit)
+        first = result.open_placing.lowered.get(unit)
         if first and rules.rank[first] < rules.rank[e.level]:
             higher = rules.award_name(first)
             yield f"{unit} bị hạ mức. Nếu {lower} là mức đã hạ từ {higher}, hãy ghi suy tôn mức đó"

@@ -159,9 +159,16 @@ class ClusterResult:
 
     @cached_property
     def requests(self) -> Mapping[str, frozenset[str]]:
-        """Who is up for each award that goes only to such units."""
+        """Who is up for each award that goes only to such units; a granted place stays taken."""
+        numbered = {a.code for a in self.rules.awards if a.is_limited or a.code in self.quotas}
+        numbered -= {a.code for a in self.rules.awards if a.beside or a.granted_by == "DISTRICT"}
+        holds = {one.unit: {*one.entrant.facts.holds} for one in self.staying}
         return {
-            code: frozenset(u for u, aims in self._aims.items() if code in aims)
+            code: frozenset(
+                u
+                for u, aims in self._aims.items()
+                if code in aims and not (code in holds[u] and numbered & holds[u])
+            )
             for code in awards_on_request(self.rules, self.quotas)
         }
 
@@ -173,6 +180,11 @@ class ClusterResult:
     def room_for_all(self) -> Mapping[str, int]:
         """Quotas that let a placing go on below the awards whose number nobody has set yet."""
         return {c: len(self.members) for c, of in self.placing.awards.items() if of.unnumbered}
+
+    @cached_property
+    def open_placing(self) -> Placing:
+        """The placing with those quotas."""
+        return self.placing_with({}, self.room_for_all) if self.room_for_all else self.placing
 
     @cached_property
     def has_nominations(self) -> bool:
@@ -199,13 +211,13 @@ class ClusterResult:
             return False
         placing = self.placing
         fallen = (unit for unit, higher in placing.lowered.items() if higher == code)
-        if any(placing.grounds[unit].at_best(code)[1] in aims[unit] for unit in fallen):
+        due = (*placing.awards[code].inside, *placing.awards[code].contending)
+        if not due and any(placing.grounds[u].at_best(code)[1] in aims[u] for u in fallen):
             return False
         if self.has_nominations and "NOMINATED" in award.before:
             return True
         # Another grantor's decision may still come, unless the unit took a place further down.
         numbered = {c for c, of in placing.awards.items() if of.number and not award.beside}
-        due = (*placing.awards[code].inside, *placing.awards[code].contending)
         return "NOMINATED" in award.before and any(aims[unit] & numbered for unit in due)
 
     @cached_property

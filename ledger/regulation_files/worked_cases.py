@@ -39,7 +39,7 @@ from ledger.rulebook.formulas import (
     rule_problems,
 )
 from ledger.rulebook.leaf import OUTSIDE_BASE, Leaf
-from ledger.rulebook.placing import Entrant, fill_places
+from ledger.rulebook.placing import Entrant, fill_places, omitted_awards
 from ledger.rulebook.quorum import quorum
 from ledger.rulebook.regulation import DisciplineForm, Duty, Lead, Regulation
 from ledger.rulebook.scale import NOTHING, Scale
@@ -434,7 +434,8 @@ class _UnitsCase(WorkedCase):
         entrants = [
             Entrant(u.code, u.facts(), u.women, u.people, criteria=u.criteria) for u in self.units
         ]
-        placing = fill_places(entrants, rules, quotas=self.places)
+        omitted = dict.fromkeys(omitted_awards(rules, self.places) if self.places else (), ())
+        placing = fill_places(entrants, rules, quotas=self.places, requests=omitted)
         found: dict[str, list[str]] = {code: [] for code in (*rules.rank, *rules.grade_rank)}
         for unit, graded in placing.grades.items():
             found.get(graded.grade or "", []).append(unit)

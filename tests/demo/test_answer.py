@@ -23,7 +23,7 @@ from tests.pages.axe import violations
 
 pytestmark = pytest.mark.slow
 
-WHY = "không được Cờ thi đua Thành phố vì thiếu 1 điểm so với mốc 900, kém suất cuối 18,50 điểm"
+WHY = "không được Cờ thi đua Thành phố vì thiếu 1 điểm so với mốc 900"
 
 
 @pytest.fixture(scope="module")
@@ -68,13 +68,18 @@ def test_a_unit_that_had_the_place_is_told_that_it_was_decided_otherwise(ledger)
 
 def test_places_that_nobody_asked_for_count_for_nobody(ledger):
     rows = {row["unit"]: row for row in result_rows(ledger, None, None, "2024", None)}
-    assert {unit for unit in rows if "nhưng" in rows[unit]["says"]} == {"PM02", "PM03", "PM09"}
+    assert {unit for unit in rows if "nhưng" in rows[unit]["says"]} == {
+        "PM01",
+        "PM02",
+        "PM03",
+        "PM09",
+    }
     assert rows["PB-08"]["says"] == "được tặng Cờ thi đua Thành phố"
     assert (rows["PB-02"]["needed"], rows["PB-02"]["layer"]) == ("921.51", "COUNCIL")
     assert rows["PM02"]["says"].startswith("được tặng Cờ thi đua Thành phố, nhưng không đủ phiếu")
     assert [rows[unit]["stopped_at"] for unit in ("PM09", "PM01")] == ["NOMINATION", "PROPOSAL"]
     assert "vì cụm, khối chỉ suy tôn Bằng khen" in rows["PM07"]["says"]
-    assert "ngang điểm ở suất cuối" in public.unit_result(ledger, "2024", "PM01").remarks[-1]
+    assert "ngang điểm ở suất cuối" in rows["PM01"]["says"]
 
 
 def test_a_deferred_unit_is_not_told_no(ledger):

@@ -15,6 +15,7 @@ from ledger.questions.awarding.ground_conflicts import ConflictCode
 from ledger.questions.organising import council_size
 from ledger.questions.working_year import findings
 from ledger.questions.working_year.calendar import FindingView
+from ledger.questions.working_year.findings.kinds import kind_by_code
 from ledger.rulebook.awarding import ContradictionCode
 from ledger.rulebook.regulation import regulation
 
@@ -28,7 +29,15 @@ WITHOUT_BALLOT = replace(
 
 
 def finding(code: str, cured_on: date | None = None) -> FindingView:
-    return FindingView(finding=code, clause=None, rule="", says="", arose_on=DAY, cured_on=cured_on)
+    return FindingView(
+        finding=code,
+        clause=None,
+        rule="",
+        says="",
+        arose_on=DAY,
+        cured_on=cured_on,
+        serious=kind_by_code(code).serious,
+    )
 
 
 def test_every_finding_that_is_not_about_a_duty_has_a_kind_and_a_title():

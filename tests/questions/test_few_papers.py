@@ -6,6 +6,7 @@ from itertools import combinations, product
 import pytest
 
 from ledger.aggregates.award import Award
+from ledger.aggregates.award.terms import GROUNDS
 from ledger.kernel.events import EnteredInError
 from ledger.rulebook.awarding import STEP_NAMES
 from ledger.rulebook.regulation import SHIPPED, from_text, regulation
@@ -176,3 +177,37 @@ def test_a_stored_grant_that_was_lowered_twice_keeps_its_sentence_and_accuses_no
     stored = right.model_copy(update={"verdict": twice, "contradicts": True})
     year.add("award/2024/A", stored, on=LAST)
     assert ("TRÁI" in stored.words(), year.accusations()) == (True, set())
+
+
+def test_a_quota_paper_that_is_typed_after_the_grant_confirms_or_refutes_the_higher_place():
+    lawful = three({}, A=LOWERED).grant({"A": FLAG, "B": GOV})
+    lawful.quotas(GOV_FLAG=1, **ONE_EACH)
+    assert lawful.accusations() == set()
+    unlawful = three({}, B=LOWERED).grant({"A": FLAG, "B": MERIT})
+    unlawful.quotas(**ONE_EACH)
+    assert {one[:2] for one in unlawful.accusations()} == {
+        *product(("register", "finding", "signal", "result"), "B")
+    }
+
+
+def test_a_nominee_for_the_citys_flag_is_not_lowered_from_an_award_that_nobody_asked_for():
+    year = three({GOV: 1, **ONE_EACH}, A=LOWERED)
+    for unit in "AB":
+        year.take("NOT_NOMINATED", unit, FLAG)
+    assert year.grant({"A": MERIT, "B": FLAG}).accusations() == set()
+    assert not any(told.otherwise for told in year.results().values())
+
+
+def test_a_flag_from_above_that_is_added_or_cancelled_moves_no_granted_place():
+    added = three().grant({"A": FLAG, "B": MERIT}).grant({"A": GOV})
+    assert [added.results()[unit].by_rules for unit in "BC"] == [MERIT, None]
+    year = three().grant({"A": GOV, "B": FLAG, "C": MERIT})
+    award = year.reckoning().state(Award, "2024", "A")
+    year.add(
+        award.stream,
+        award.cancel(
+            GOV, next(iter(GROUNDS)), authority="PRIME_MINISTER", document=PAPER, reason="sai"
+        ),
+    )
+    assert year.accusations() == added.accusations() == set()
+    assert year.results()["A"].says.startswith("bị hủy quyết định tặng Cờ")

@@ -50,7 +50,8 @@ def obstacles_decide(result, unit, wanted, obstacles):
         assert placing.ranks[gap.holder] <= placing.ranks[unit]
         if all(places.settled for places in placing.awards.values()) and not placing.lowered:
             assert has_place(result, unit, wanted, {"points": gap.needed}), (unit, wanted, gap)
-            assert not has_place(result, unit, wanted, {"points": gap.needed - Decimal("0.02")})
+            less = {"points": gap.needed - Decimal("0.02")}
+            assert not has_place(result, unit, wanted, less, or_higher=False), (unit, wanted, gap)
 
 
 def qualifies(result, unit, wanted, met):
@@ -83,7 +84,7 @@ def mended(known, met, rules):
     return known._replace(**facts)
 
 
-def has_place(result, unit, wanted, met):
+def has_place(result, unit, wanted, met, *, or_higher=True):
     entrant, rules = result.units[unit].entrant, result.rules
     facts = mended(entrant.facts, met, rules)
     supposed = entrant._replace(
@@ -96,7 +97,7 @@ def has_place(result, unit, wanted, met):
             rules.grade_rank.get(placing.grades[unit].highest, 99) + tied
             <= rules.grade_rank[wanted]
         )
-    higher = rules.awards[: rules.rank[wanted] + 1]
+    higher = rules.awards[: rules.rank[wanted] + 1][0 if or_higher else -1 :]
     return any(
         unit in placing.awards[a.code].inside for a in higher if a.beside == higher[-1].beside
     )

@@ -198,6 +198,7 @@ def aims(known: list[Fact], unit: str) -> set[str]:
     if levels <= {"LOCAL_MERIT"}:
         levels |= {award["nominated"], *(lv for _, lv in award["proposed"])} - {*award["decided"]}
         levels |= {lv for lv, d in award["decided"].items() if d["outcome"] == "DEFERRED"}
+    levels = levels - {None} or {*award["decided"]}
     last = {f["level"]: f for f in known if f.get("awarded") == unit and "lowered" in f}
     fallen = [f for level, f in last.items() if level in levels and f["lowered"]]
     return levels | {f["lowered"] if f["asked"] in levels else f["asked"] for f in fallen}
@@ -225,7 +226,9 @@ def falls_from(
         ranks = {row[0]: row[1] for row in standings(history, cluster) if row[1]}
         ranked = sorted(ranks, key=lambda other: (ranks[other], other != unit))
         first = allot(ranked, {lv: numbers.get(lv, 99) for lv in LADDER[:3]}, meets_award).get(unit)
-        if first in LADDER[: LADDER.index(level)] and (first in numbers or not nominates):
+        if first in LADDER[: LADDER.index(level)] and (
+            first in numbers.keys() - {"GOV_FLAG"} or not nominates
+        ):
             return first
     return asked
 

@@ -3,7 +3,7 @@
 
 from typing import Any
 
-from tests.season.oracle_answers import LADDER, ranked_by
+from tests.season.oracle_answers import LADDER, eligibility, falls_from, ranked_by
 from tests.season.oracle_awards import award_of, granted
 from tests.season.oracle_facts import ENDS, SEASON, STARTS, Fact, counting, meets, memberships, of
 from tests.season.oracle_procedure import carried, file_of, guidance
@@ -150,6 +150,8 @@ def against(known: list[Fact], unit: str, level: str, steps: Any) -> set[str]:
     found = miscounted(known, vote) if vote else set()
     if against_rules(known, unit, level, so):
         found.add("AGAINST_RULES")
+    if lowered_without_place(known, unit, level, so):
+        found.add("OUTSIDE_PLACES")
     if so & {"proposed", "granted"}:
         found |= left_out(level, steps) - taken_higher_up(known, unit, level)
         holds = guidance(known)
@@ -162,6 +164,28 @@ def against(known: list[Fact], unit: str, level: str, steps: Any) -> set[str]:
     if of_quota and of_quota[4] and so:
         found.add("OVER_QUOTA")
     return found
+
+
+def lowered_without_place(known: list[Fact], unit: str, level: str, so: set[str]) -> bool:
+    """Tell whether it was lowered to this award from one whose quota has no room for it (R-20)."""
+    own = [f["asked"] for f in of(known, "proposed", "award decided", awarded=unit, level=level)]
+    is_on = "granted" in so or ("proposed" in so and level not in award_of(known, unit)["decided"])
+    home = cluster_in_register(known, unit)
+    if not is_on or level not in OF_CITY or own[-1] == level:
+        return False
+    number, told = guidance(known)["quotas"].get((home, own[-1])), eligibility(known, unit)
+    verdict = told and told["verdicts"][own[-1]]
+    if (
+        number is None
+        or not verdict
+        or (verdict["headline"], verdict["merit"]) != ("DOWNGRADED", own[-1])
+    ):
+        return False
+    units = {m["unit"] for m in memberships(known) if m["cluster"] == home}
+    nominees = [u for u in units if award_of(known, u)["nominated"] == own[-1]]
+    return not (
+        falls_from(known, unit, level, None) or (unit in nominees and len(nominees) <= number)
+    )
 
 
 def miscounted(known: list[Fact], vote: Fact) -> set[str]:

@@ -1,7 +1,6 @@
 """The page «Cần xem»: a season's one list of matters, and the addresses that open it filtered."""
 
 from collections import Counter
-from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from typing import Annotated
@@ -33,7 +32,14 @@ from ledger.questions.awarding.outcome_changes import BASELINES, SeasonOutcomes
 from ledger.questions.awarding.outcomes import BaselineKind
 from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.organising.directory import names_in_season, names_over_time
-from ledger.questions.working_year.calendar import FindingView, findings_of_season, unrecorded_steps
+from ledger.questions.working_year.calendar import (
+    FindingsView,
+    borne_out,
+    findings_of_cluster,
+    findings_of_season,
+    unrecorded_duties_said,
+    unrecorded_steps,
+)
 
 router = page_router()
 
@@ -133,11 +139,15 @@ def matters_page(
         raise Unknown("không có cụm, khối này")
     since = wanted.since or "FIRST_SCORE"
     compares = "outcome" in wanted.why or "outcomes" in asked.kind or since != "FIRST_SCORE"
-    answer, every, findings = _every_matter(ledger, cut, outcomes, since if compares else None)
-    units = wanted.unit.split(",")
-    unrecorded = unrecorded_steps(
-        f for f in findings if cluster in {"", f.cluster} and (not wanted.unit or f.unit in units)
+    answer, every, found = _every_matter(
+        ledger, cut, outcomes, since if compares else None, whole=wanted.part == "all"
     )
+    if season and cluster:
+        found = findings_of_cluster(ledger, season, cluster, **cut._asdict())
+    units, findings = wanted.unit.split(","), found.findings if found else ()
+    unrecorded = unrecorded_steps(f for f in findings if not wanted.unit or f.unit in units)
+    if found and found.unrecorded_duties and not wanted.unit:
+        unrecorded[""] = unrecorded_duties_said(found.unrecorded_duties)
 
     is_placed = cluster or wanted.part or wanted.unit or wanted.author
     matters = [matter for matter in every if not is_placed or wanted.has(matter, cluster)]
@@ -194,22 +204,31 @@ def findings_of_season_page(
 
 
 def _every_matter(
-    ledger: Ledger, cut: PageCut, outcomes: SeasonOutcomes | None, since: BaselineKind | None
-) -> tuple[Answer, list[SeasonMatter], Sequence[FindingView]]:
-    """Return the matters and findings of a season; without one, the overrides of all seasons."""
+    ledger: Ledger,
+    cut: PageCut,
+    outcomes: SeasonOutcomes | None,
+    since: BaselineKind | None,
+    *,
+    whole: bool,
+) -> tuple[Answer, list[SeasonMatter], FindingsView | None]:
+    """Return the matters and findings of a season; without one, the overrides of all seasons.
+
+    Duties from before the ledger are matters only in the `whole` list.
+    """
     if outcomes is None:
         (until, at), on = ledger.cut(*cut), ledger.day_asked(*cut)
         read = ledger.reckoning(until)
         every = (one for some in ranked_overrides(ledger, read, OverrideFilter()) for one in some)
         matters = [SeasonMatter(one.season, "", [override_remark(read, one, on)]) for one in every]
-        return Answer(as_of=cut_view(at), valid_on=cut.valid_on), matters, ()
+        return Answer(as_of=cut_view(at), valid_on=cut.valid_on), matters, None
     read, season = outcomes.read, outcomes.season
     answer = signals(ledger, season, **cut._asdict())
+    found = findings_of_season(ledger, season, **cut._asdict())
     checks = CheckAnswers(
         read_record(ledger, read, season, None),
         outcomes,
-        findings_of_season(ledger, season, **cut._asdict()).findings,
+        found.findings if whole else borne_out(found.findings),
         answer.signals,
         changes_in(read, season)[::-1],
     )
-    return answer, matters_of(ledger, checks, since), checks.findings
+    return answer, matters_of(ledger, checks, since), found

@@ -23,7 +23,7 @@ from ledger.questions.awarding.outcome_changes import OutcomeRow, SeasonOutcomes
 from ledger.questions.awarding.unit_result import result_in
 from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.organising.directory import names_in_season
-from ledger.questions.working_year.calendar import findings_of_cluster
+from ledger.questions.working_year.calendar import borne_out, findings_of_cluster
 
 _COMPARING = frozenset({"UNEVEN", "SAME_FILE", "COPIED"})
 """Signals that only the whole season can tell."""
@@ -80,7 +80,7 @@ def unit_matters(
         checks = CheckAnswers(
             record,
             outcomes,
-            findings_of_cluster(ledger, season, cluster, **cut._asdict()).findings,
+            borne_out(findings_of_cluster(ledger, season, cluster, **cut._asdict()).findings),
             [signal for signal in signals if signal.signal not in _COMPARING],
             changes_in(read, season, [*map(Unit.stream_id, units)]),
         )

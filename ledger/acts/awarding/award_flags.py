@@ -35,6 +35,7 @@ from ledger.questions.awarding.award_grounds import (
     relied,
 )
 from ledger.questions.awarding.lowering import Lowering, lowering
+from ledger.rulebook.placing import omitted_awards
 from ledger.rulebook.regulation import Regulation
 
 CAUSES = {k: cast("ReviewCause", s.review_cause) for k, s in STREAMS.items() if s.review_cause}
@@ -97,8 +98,9 @@ def step_verdict(
         found = _lowering(
             desk, award, level, histories, read, rules, on if desk.mandate.dated else None
         )
-        # Without a number, only the cluster's nomination says what the unit stood to get.
-        if found and (found.is_numbered or not nominates):
+        # A nomination counts as the lowered one only below a numbered award of other conditions.
+        is_plain = found and found.is_numbered and found.higher not in omitted_awards(rules, ())
+        if found and (is_plain or not nominates):
             higher = found.higher
             then = without(later)
     now = without(()) if later else then

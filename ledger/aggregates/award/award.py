@@ -199,6 +199,7 @@ class Award(
         """Return the awards of the ladder that it holds or is still up for, before lowering too.
 
         A grant ends the way to other awards, except the office's own, which often comes first.
+        A refused or cancelled award counts until the unit is up for another.
         """
         if not (self.nominated or self.proposals or self.decisions):
             return frozenset()
@@ -206,6 +207,7 @@ class Award(
         levels = [*filter(self.granted, ladder)]
         if all(self.decisions[level].authority == "DISTRICT" for level in levels):
             levels += (c for c in ladder if self.status(c) in {"NOMINATED", "PROPOSED", "DEFERRED"})
+        levels = levels or [level for level in ladder if level in self.decisions]
         verdicts = (r.facts.verdict for level in levels for r in self.judged(level)[-1:])
         fallen = [(v.requested, lower) for v in verdicts if (lower := _lowered(v))]
         lowered_to = (lower for higher, lower in fallen if higher in levels)

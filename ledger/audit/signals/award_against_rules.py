@@ -24,7 +24,11 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one strong signal for each such award, and each such nomination that is undecided."""
     yield from _nominated(record)
     grants = [*standing_grants(record)]
-    findings = over_quota(record.dossier) if grants and depends_on_cluster(record.rules) else ()
+    findings = (
+        over_quota(record.dossier)
+        if grants and (record.result.quotas or depends_on_cluster(record.rules))
+        else ()
+    )
     outside = {one.positions[0] for one in findings if one.code == "OUTSIDE_PLACES"}
     for grant in grants:
         decision = grant.decided.facts

@@ -393,7 +393,7 @@ def _award_findings(record: ClusterRecord) -> dict[object, OverrideEffect]:
             "FINDING", f.unit, f.says
         )
         for f in (findings(record.dossier, ()) if levels else ())
-        if f.cured_on is None and kind_by_code(f.code).code == "AWARDS"
+        if f.cured_on is None and kind_by_code(f.code).code == "AWARDS" and not f.only_unrecorded
     }
 
 

@@ -43,7 +43,7 @@ from ledger.projections.rosters import MemberPlace, places
 from ledger.projections.versions import mistaken
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
 from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
-from ledger.questions.awarding.lowering import lowered_once
+from ledger.questions.awarding.lowering import lost_place, lowered_once
 from ledger.questions.awarding.nominations import is_passed_over, why_dropped
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
@@ -407,7 +407,7 @@ def _of_cluster(read: Reckoning, season: str, cluster: str, regulation: str) -> 
 
 
 def _lowered_once(read: Reckoning, cluster: str, member: MemberResult) -> MemberResult:
-    """Return a member without the second lowering that earlier releases recorded."""
+    """Return a member without the second lowering that its steps may have recorded."""
     if not (award := member.award).against:
         return member
     home = read.state(Cluster, cluster)
@@ -504,6 +504,9 @@ class _ClusterRegister:
             case = case._replace(over=over(quota.nominated, quota.quota))
         elif self._placing:
             case = case._replace(outside=outside_places(self._placing, rules, member.unit, level))
+        if (cluster := self._listed.cluster) and not case.outside:
+            home = partial(cluster_result, self._read, member.season, cluster, rules)
+            case = case._replace(outside=lost_place(award, level, home))
         cited = (d for r in award.past if r.facts.level == level for d in documents_of(r.facts))
         row = AwardProgress(
             unit=member.unit,

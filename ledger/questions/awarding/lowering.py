@@ -9,8 +9,8 @@ from ledger.aggregates.award.wording import Wording
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
 from ledger.kernel.events import STREAMS, AnyRecorded, standing
-from ledger.projections.cluster_result import Histories, result_of
-from ledger.projections.inversions import happened_after
+from ledger.projections.cluster_result import ClusterResult, Histories, result_of
+from ledger.projections.inversions import days_of, happened_after
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import places
 from ledger.rulebook.regulation import Regulation, regulation
@@ -43,17 +43,42 @@ def lowering(
     known = {
         stream: [r for r in standing(history) if not happened_after(r, day)]
         for stream, history in histories.items()
-        if day and STREAMS[kind_of(stream)].review_cause and not Season.owns(stream)
+        if day and STREAMS[kind_of(stream)].review_cause
     }
     year = Season.folded(Season.stream_id(season), histories[Season.stream_id(season)])
     members = places(cluster, year, day)
     result = result_of(season, cluster.code(1), members, rules, {**histories, **known})
-    placing = result.placing_with({}, result.room_for_all)
+    return _lowering_in(result, unit, level)
+
+
+def _lowering_in(result: ClusterResult, unit: str, level: Level) -> Lowering | None:
+    placing, rank = result.open_placing, result.rules.rank
     higher = placing.lowered.get(unit)
     lower = higher and placing.grounds[unit].at_best(higher)[1]
-    if not (higher and lower) or rules.rank[level] < rules.rank[lower]:
+    if not (higher and lower) or rank[level] < rank[lower]:
         return None
     return Lowering(higher, lower, result.placing.awards[higher].number is not None)
+
+
+def lost_place(award: Award, level: Level, home: Callable[[], ClusterResult]) -> str | None:
+    """Return in Vietnamese that a unit was lowered from a place that the quota does not give it.
+
+    Its cluster's nomination for the higher award is enough, if the nominees fit into the quota.
+    """
+    higher = award.judged_from(level)
+    if higher is None or higher == level or award.status(level) not in {"PROPOSED", "GRANTED"}:
+        return None
+    result, unit = home().as_asked, award.code(2)
+    placing, rules = result.open_placing, result.rules
+    if unit not in placing.ranks or level not in rules.requestable or higher not in rules.rank:
+        return None
+    grounds, number = placing.grounds[unit], result.placing.awards[higher].number
+    if number is None or not (grounds.lowers and grounds.admits(higher)):
+        return None
+    nominees = [one.unit for one in result.staying if one.award.is_nominated(higher)]
+    if _lowering_in(result, unit, level) or (unit in nominees and len(nominees) <= number):
+        return None
+    return f"Tính là hạ mức từ {rules.award_name(higher)}, mà theo thứ hạng đơn vị không có suất đó"
 
 
 def lowered_once(
@@ -64,7 +89,8 @@ def lowered_once(
 ) -> Mapping[int, AnyRecorded]:
     """Return by position the stored steps that lowered a unit twice, with the right verdicts.
 
-    Releases before 0.8.0 recorded such steps. `read` gives the histories of the cluster's result.
+    Releases before 0.8.0 recorded such steps. One also arises if a paper that gives the unit its
+    place is entered after it. `read` gives the histories of the cluster's result.
     """
     mended = {}
     for step in award.judged():
@@ -72,8 +98,15 @@ def lowered_once(
         if not (e.against_rules and e.verdict.headline == "DOWNGRADED"):
             continue
         rules, day = rules_of(e.verdict.regulation or regulation().id), step.dated and step.on
-        before = {s: [r for r in standing(h) if r.order < step.order] for s, h in read().items()}
-        if found := lowering(before, cluster, award, e.level, rules, day or None):
+        valid = {stream: standing(history) for stream, history in read().items()}
+        before = {s: [r for r in h if r.order < step.order] for s, h in valid.items()}
+        by_day = {
+            s: [r for r in h if Award.owns(s) or min(days_of(r), default=r.on) <= step.on]
+            for s, h in valid.items()
+            if s != award.stream and not Season.owns(s)
+        }
+        found = lowering(before, cluster, award, e.level, rules, day or None)
+        if found := found or lowering(before | by_day, cluster, award, e.level, rules, step.on):
             right = {"requested": found.higher, "merit": found.higher, "award": found.lower}
             verdict = e.verdict.model_copy(update=right)
             wording = Wording.of(rules).stored(e.level, *verdict.awards)

@@ -50,8 +50,7 @@ class Contender:
         self.result, self.unit, self.rules = result, unit, result.rules
         awards = [a for a in self.rules.awards if not a.beside] or self.rules.awards
         self.ladder = {rung.code: rung for rung in awards or self.rules.grades}
-        self.unnumbered = room = result.room_for_all
-        self.placing = result.placing_with({}, room) if room else result.placing
+        self.unnumbered, self.placing = result.room_for_all, result.open_placing
 
     @property
     def sure(self) -> str | None:
@@ -108,9 +107,9 @@ class Contender:
             )  # fmt: skip
         return [*bars.values()]
 
-    def findings(self, placing: Placing, rung: str) -> tuple[EligibilityFinding, ...]:
+    def findings(self, rung: str) -> tuple[EligibilityFinding, ...]:
         """Return the grounds of the unit's own case for a rung."""
-        grounds = placing.grounds[self.unit]
+        grounds = self.placing.grounds[self.unit]
         return (grounds.verdict(rung) if self.rules.awards else grounds.grade()).findings
 
     def _bar(self, fact: str, ground: EligibilityFinding) -> Obstacle:
@@ -151,7 +150,9 @@ class Contender:
         if placing.in_per_cent and own.facts.scale and its.facts.scale:
             theirs = theirs * own.facts.scale / its.facts.scale
         gap = (theirs - mine).quantize(CENT, ROUND_CEILING)
-        gist = f"kém suất cuối {viet_whole(gap)} điểm ({last})"
+        has_other = places and its.facts.holds and wanted not in its.facts.holds
+        who = f"theo thứ hạng là {last}" if has_other else last
+        gist = f"kém suất cuối {viet_whole(gap)} điểm ({who})"
         says = f"có {number} suất; {last} ở suất cuối, hơn đơn vị {viet(gap)} điểm"
         if not gap:
             gist = says = f"ngang điểm ở suất cuối ({last})"

@@ -230,7 +230,8 @@ class _Standing:
         return self.places[code].number if is_set else None
 
     def _holders(self, code: str) -> list[str]:
-        return [unit for unit, granted in self.grants.items() if granted == code]
+        units = self.among.result.units
+        return [u for u in units if code in {self.grants[u], *units[u].entrant.facts.holds}]
 
     def _undue(self) -> list[Obstacle]:
         """Return why the rules do not give the unit what it was granted; empty if they do."""
@@ -301,7 +302,7 @@ class _Standing:
         return f"{'có thể được xét' if is_waiting else verb} {self._name(code)}"
 
     def _awaited(self, code: str) -> Iterator[str]:
-        found = self.among.findings(self.among.placing, code)
+        found = self.among.findings(code)
         return (finding.says for finding in found if finding.effect == "PENDING")
 
     @property
@@ -363,7 +364,11 @@ class _Standing:
         if any(doubts):
             has += f", nhưng {' và '.join(filter(None, doubts))}"
             wants_more = self.wanted and self.wanted != held and self.member.is_up_for(self.wanted)
-            more = more if wants_more else ""
+            more = (
+                more
+                if wants_more and (not self.undue or _gists(self.undue) != _gists(self.obstacles))
+                else ""
+            )
         elif not (ended or more):
             return self.has
         return "; ".join(filter(None, (has, ended, more)))
@@ -379,6 +384,8 @@ class _Standing:
         wanted = self.wanted
         if self.barred and not self.award:
             return f"{self._not} được khen thưởng vì {_gists(self.barred)}"
+        if not (wanted or self.award) and self.among.result.quotas:
+            return "không có suất khen thưởng nào theo hướng dẫn hằng năm"
         if not (wanted and self.is_scored):
             return ""
         name = self._name(wanted)
@@ -449,7 +456,7 @@ class _Standing:
         for code in (c for c in among.ladder if c in self.places and self.places[c].unasked):
             is_eligible = self.is_scored and among.placing.grounds[self.unit].admits(code)
             is_next = not self.wanted or among.covers(self.wanted, code)
-            if is_eligible and is_next and not among.covers(self.award, code):
+            if self.award and is_eligible and is_next and not among.covers(self.award, code):
                 yield f"{self._name(code)}: {unasked_places(among.placing, code)}"
 
     def _over_quota(self) -> Iterator[str]:

@@ -110,6 +110,7 @@ def _rows(ledger: Ledger, season: SeasonListed, answer: FindingsView) -> Iterato
     duties, no_duty = dict(_duties(ledger, answer, names)), {c.name: None for c in _OF_DUTY}
     for number, f in enumerate(answer.findings, 1):
         kind = kind_by_code(f.finding)
+        title = "Chưa ghi nhận" if f.is_unrecorded_step else kind.titles.get(f.finding, kind.name)
         about = [code for code in (f.unit, f.cluster) if code]
         yield {
             "season": season.season, "number": number, "season_name": season.name,
@@ -118,7 +119,7 @@ def _rows(ledger: Ledger, season: SeasonListed, answer: FindingsView) -> Iterato
             "cluster": f.cluster, "cluster_name": f.cluster and names.get(f.cluster),
             "unit": f.unit, "unit_name": f.unit and names.get(f.unit),
             "kind": kind.code, "kind_name": kind.name,
-            "finding": f.finding, "finding_name": kind.titles.get(f.finding, kind.name),
+            "finding": f.finding, "finding_name": title,
             "serious": f.serious, "says": for_officials(f.says, names, about=about),
             "regulation": answer.regulation, "clause": f.clause,
             "arose_on": f.arose_on.isoformat(),

@@ -52,6 +52,7 @@ class ForeseenFinding(NamedTuple):
     units: tuple[str, ...]
     is_new: bool = True
     awards: tuple[str, ...] = ()
+    only_unrecorded: bool = False
 
 
 def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[ForeseenFinding, ...]:
@@ -72,7 +73,10 @@ def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Fore
         clusters = _clusters(after, season, events)
         others = _findings(before, after, season, clusters, today)
         others = [f for f in others if (f.code, (*f.units, *f.clusters)[0]) not in listed]
-        caused += sorted([*breaches, *_joined(others)], key=lambda f: f.code in _NOT_RECORDED)
+        caused += sorted(
+            [*breaches, *_joined(others)],
+            key=lambda f: (f.only_unrecorded, f.code in _NOT_RECORDED),
+        )
     names = NamesView(
         {
             event.stream.partition("/")[2]: event.facts.name
@@ -130,24 +134,26 @@ def _breaches(
     _, awards = quotas_and_awards(before, season, former.id)
     _, supposed = quotas_and_awards(after, season, rules.id)
     known = {(one.unit, one.level, breach) for one in awards for breach in one.contradictions}
-    alike: dict[tuple[str, str | None, str, bool], list[AwardProgress]] = {}
+    alike: dict[tuple[str, str | None, str, bool, bool], list[AwardProgress]] = {}
     for award in supposed:
         advances = award.status in {"PROPOSED", "GRANTED"} and (award.status_at or 0) > cut.position
         for breach in award.contradictions:
             is_new = (award.unit, award.level, breach) not in known
             if is_new or advances:
                 says = breach.says if is_new else award.dated(breach).says
-                key = (breach.code, breach.clause, says, is_new)
+                key = (breach.code, breach.clause, says, is_new, not breach.serious)
                 alike.setdefault(key, []).append(award)
     names = {award.level: award.level_name for award in supposed}
-    for (code, clause, says, is_new), same in alike.items():
+    for (code, clause, says, is_new, unknown), same in alike.items():
         units = tuple(award.unit for award in same)
         lines = tuple(
             f"{names[level]}: {'; '.join(award.unit for award in same if award.level == level)}"
             for level in rules.in_order(award.level for award in same)
         )
         clusters = tuple(dict.fromkeys(award.cluster for award in same if award.cluster))
-        yield ForeseenFinding(code, clause, says, season, rules.id, clusters, units, is_new, lines)
+        yield ForeseenFinding(
+            code, clause, says, season, rules.id, clusters, units, is_new, lines, unknown
+        )
 
 
 def _findings(

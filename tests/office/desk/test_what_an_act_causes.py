@@ -54,7 +54,8 @@ def test_a_sheet_of_proposals_shows_the_breaches_that_the_register_lists_afterwa
         (u, breach) for u in (A, B) for _, breach in listed for s in shown if u in s and breach in s
     ]
     assert {*told} == {*listed}
-    assert shown[0].startswith("Cụm, khối không suy tôn")  # before what is only not recorded yet
+    assert shown[0].startswith("Chưa ghi nhận việc cụm, khối suy tôn")
+    assert "điều chưa đúng quy định" not in check.main.text
     assert f"Cờ thi đua Thành phố: {A} Bằng khen Thành phố: {B}" in shown[0]
 
 

@@ -27,7 +27,7 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_grounds import AwardGrounds, case_without, facts_after, relied
 from ledger.questions.awarding.award_register import case_of_award
-from ledger.questions.awarding.lowering import lowered_once
+from ledger.questions.awarding.lowering import lost_place, lowered_once
 from ledger.questions.awarding.nominations import why_dropped
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
@@ -198,10 +198,10 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
     guided = {lv: n for (c, lv), n in guidance_of(of).quotas.items() if c == cluster}
     quotas = {level: n for level, n in guided.items() if level in of.rules.rank}
     histories = _awards(of)
+    placing = None
     if any(histories.values()) and depends_on_cluster(of.rules):
         placing = of.result.placing
         quotas = {level: p.number for level, p in placing.awards.items() if p.number is not None}
-        yield from _outside(of, placing)
     states = {unit: Award(stream=Award.stream_id(of.code, unit)) for unit in histories}
     since: dict[Level, AnyRecorded] = {}
     for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
@@ -217,20 +217,20 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
                 yield _over(of, level, quota, first, recorded)
     for level, first in since.items():
         yield _over(of, level, quotas[level], first, None)
+    yield from _outside(of, placing)
 
 
-def _outside(of: Dossier, placing: Placing) -> Iterator[Finding]:
+def _outside(of: Dossier, placing: Placing | None) -> Iterator[Finding]:
     """Yield the awards that a unit is up for although its present place does not give them."""
     histories = _awards(of)
     states = {u: Award.folded(Award.stream_id(of.code, u), h) for u, h in histories.items()}
     for unit, history in histories.items():
         state = states[unit]
-        for award in of.rules.awards:
-            if why_dropped(of.result.units[unit], award.code, states.values(), placing):
+        for award in (award for award in of.rules.awards if state.stages(award.code)):
+            if placing and why_dropped(of.result.units[unit], award.code, states.values(), placing):
                 continue
-            if state.stages(award.code) and (
-                says := outside_places(placing, of.rules, unit, award.code)
-            ):
+            says = outside_places(placing, of.rules, unit, award.code) if placing else None
+            if says := says or lost_place(state, award.code, lambda: of.result):
                 since = next(r for r in history if r.facts.level == award.code)
                 outside = Contradiction("OUTSIDE_PLACES", award.clause, says)
                 yield _finding(unit, award.name, outside, since, None)

@@ -3,8 +3,6 @@
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ledger.rulebook.awarding import STEP_NAMES
-
 
 class FindingKind(NamedTuple):
     """A kind of findings; `titles` names its findings in a few words, by code, the worst first."""
@@ -40,7 +38,12 @@ KINDS = (
         "NOT_IN_REGULATION": "Mức khen không còn trong quy định",
         "CLUSTER_BALLOT_UNMET": "Không đủ phiếu của cụm, khối",
         "UNEQUAL_TIE": "Xếp thứ tự khi không ngang điểm",
-        **{code: f"Chưa ghi nhận {name}" for code, name in reversed(STEP_NAMES.items())},
+        "NO_BALLOT": "Chưa bỏ phiếu",
+        "NO_STANDARDS": "Chưa xét tiêu chuẩn",
+        "NOT_PROPOSED": "Tặng khi chưa trình khen",
+        "NOT_NOMINATED": "Chưa được suy tôn",
+        "NOT_PUBLISHED": "Chưa công khai",
+        "NO_FILE": "Chưa có hồ sơ",
         "FILE_RETURNED": "Hồ sơ bị trả lại",
         "FILE_INCOMPLETE": "Hồ sơ chưa đủ",
         "FILE_LATE": "Hồ sơ gửi muộn",
