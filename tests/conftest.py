@@ -2,6 +2,7 @@
 
 import gc
 import os
+import sys
 from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
@@ -64,8 +65,12 @@ def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.It
     rotate(items)
     mark_slow(items)
     if session.config.args_source is pytest.Config.ArgsSource.TESTPATHS and not session.testsfailed:
-        check_pins(items)
-        check_mission(items)
+        try:
+            check_pins(items)
+            check_mission(items)
+        except pytest.UsageError as error:
+            sys.stderr.write(f"{error}\n")  # xdist only says that its workers are gone
+            raise
     sort_longest_first(items)
 
 
