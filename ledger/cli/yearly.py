@@ -122,7 +122,7 @@ def findings_command(
 
         short = briefs.short_findings(ledger, answer, at, cluster or unit)
     short.end_on_a_terminal(whole=whole)
-    listed = [finding for finding in answer.findings if not finding.before_ledger]
+    listed = calendars.borne_out(answer.findings)
     say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(listed)} phát hiện")
     say_regulation(rules, answer.regulation_status)
     for finding in listed:

@@ -86,7 +86,7 @@ def test_an_award_against_the_rules_has_a_cross_at_each_step_that_is_wrong_and_a
     (column,) = pipeline_of(award_register(decided.ledger, "2024"), regulation()).columns
     assert (column.marks["BALLOT"], column.marks["GRANTED"]) == ("fault", "done")
     main = decided.read(AWARDS).main
-    assert main.one("h1").text == "Đã tặng 1 trên 1 đề nghị; 1 đề nghị chưa đúng quy định"
+    assert main.one("h1").text == "Đã tặng 1 trên 1 trường hợp; 1 trường hợp chưa đúng quy định"
     assert len(main.one(class_="pipeline").all("path")) == [*column.marks.values()].count("fault")
     for asked, rows in (("against=1", 1), ("step=GRANTED", 1), ("step=BALLOT", 0)):
         assert len(decided.read(f"{AWARDS}?{asked}").main.all(id="PA-CITY_FLAG")) == rows

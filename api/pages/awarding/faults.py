@@ -50,15 +50,16 @@ def awards_said(
     """Return how many awards are granted and how many have faults, as a heading."""
     if not awards:
         return "Chưa có đơn vị nào được suy tôn, đề nghị"
-    kinds = Counter("suy tôn" if a.status == "NOMINATED" else "đề nghị" for a, _ in faults)
-    counted = ", ".join(f"{kinds[kind]} {kind}" for kind in ("đề nghị", "suy tôn") if kinds[kind])
+    noun = "đề nghị" if any(award.proposed_by for award in awards) else "trường hợp"
+    kinds = Counter("suy tôn" if a.status == "NOMINATED" else noun for a, _ in faults)
+    counted = ", ".join(f"{kinds[kind]} {kind}" for kind in (noun, "suy tôn") if kinds[kind])
     wrong = f"; {counted} chưa đúng quy định" if faults else ""
     if not (proposed := sum(award.is_proposal for award in awards)):
         units = {award.unit for award in awards if not award.dropped}
         return f"{len(units)} đơn vị đang được xét, chưa trình khen{wrong}"
     if granted := sum(award.status == "GRANTED" for award in awards):
-        return f"Đã tặng {granted} trên {proposed} đề nghị{wrong}"
-    return f"{proposed} đề nghị khen thưởng, chưa tặng{wrong}"
+        return f"Đã tặng {granted} trên {proposed} {noun}{wrong}"
+    return f"{proposed} {noun} khen thưởng, chưa tặng{wrong}"
 
 
 def _faults(award: AwardProgress, ends: list[LooseEnd]) -> list[str]:

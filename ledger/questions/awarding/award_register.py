@@ -421,12 +421,13 @@ def _lowered_once(read: Reckoning, cluster: str, member: MemberResult) -> Member
 def award_remarks(result: ClusterResult, award: Award, level: Level) -> Iterator[str]:
     """Yield what no paper confirms of an award that is proposed or granted."""
     rules, rule = result.rules, result.rules.award(level)
-    if not rule or rule.lowered_only or award.status(level) not in {"PROPOSED", "GRANTED"}:
+    if not rule or award.status(level) not in {"PROPOSED", "GRANTED"}:
         return
-    if result.quotas and level in result.omitted:
+    if result.quotas and not (level in result.quotas or rule.is_limited or rule.beside):
         yield f"{rule.name} nằm ngoài hướng dẫn hằng năm: văn bản đó không nêu số lượng mức này"
     higher = rules.award(award.judged_from(level) or level) or rule
-    if not (higher.is_limited or higher.code in {level, award.nominated_for, *result.quotas}):
+    is_confirmed = higher.is_limited or higher.code in {level, award.nominated_for, *result.quotas}
+    if not (is_confirmed or rule.lowered_only):
         yield f"Tính là đã hạ mức từ {higher.name}; sổ chưa có văn bản xác nhận suất đó"
 
 

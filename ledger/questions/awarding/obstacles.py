@@ -151,7 +151,7 @@ class Contender:
             theirs = theirs * own.facts.scale / its.facts.scale
         gap = (theirs - mine).quantize(CENT, ROUND_CEILING)
         has_other = places and its.facts.holds and wanted not in its.facts.holds
-        who = f"theo thứ hạng là {last}" if has_other else last
+        who = f"theo thứ hạng, suất đó là của {last}" if has_other else last
         gist = f"kém suất cuối {viet_whole(gap)} điểm ({who})"
         says = f"có {number} suất; {last} ở suất cuối, hơn đơn vị {viet(gap)} điểm"
         if not gap:

@@ -357,7 +357,8 @@ class _Standing:
                 else self._entitled(str(self.award)) + " (tạm tính)" * self.provisional
             )
             return "; ".join(filter(None, (ended, has, more))) if ended or more else self.has
-        undue = _gists(self.undue) and f"theo số liệu hiện có thì {_gists(self.undue)}"
+        unmet = "không đủ điều kiện vì " * any(one.kind != "POINTS" for one in self.undue)
+        undue = f"theo số liệu hiện có thì {unmet}{_gists(self.undue)}" if self.undue else ""
         undue = undue if self.is_scored else "chưa có điểm"
         has = f"được {'tặng' if self.rules.awards else 'xếp'} {self._name(held)}"
         doubts = (self.overruled.get(held), self._lost_ballot(held), undue, *self._over_quota())
@@ -462,10 +463,7 @@ class _Standing:
     def _over_quota(self) -> Iterator[str]:
         held = self.granted
         if held in self.ties and (many := len(self._holders(held))) > (self._number(held) or many):
-            yield (
-                f"ngang điểm ở suất cuối: đã tặng cho {many} đơn vị, trong khi có "
-                f"{self._number(held)} suất"
-            )
+            yield f"ngang điểm ở suất cuối ({self._number(held)} suất, đã tặng {many})"
 
     @property
     def _contested(self) -> list[str]:

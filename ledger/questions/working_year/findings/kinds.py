@@ -41,7 +41,7 @@ KINDS = (
         "NO_BALLOT": "Chưa bỏ phiếu",
         "NO_STANDARDS": "Chưa xét tiêu chuẩn",
         "NOT_PROPOSED": "Tặng khi chưa trình khen",
-        "NOT_NOMINATED": "Chưa được suy tôn",
+        "NOT_NOMINATED": "Chưa được suy tôn đúng mức",
         "NOT_PUBLISHED": "Chưa công khai",
         "NO_FILE": "Chưa có hồ sơ",
         "FILE_RETURNED": "Hồ sơ bị trả lại",

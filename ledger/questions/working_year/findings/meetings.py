@@ -107,7 +107,7 @@ def composition(of: Dossier) -> Iterator[Finding]:
         if detailed and clause and not any(r.facts.council_observer for r in detailed):
             yield Finding(
                 code="NO_OBSERVER", clause=clause, rule="R-06",
-                says=f"{_name(sitting, held)} không có thành viên Hội đồng theo dõi cụm, khối dự",
+                says=f"{_name(sitting, held)} không ghi thành viên Hội đồng theo dõi cụm, khối dự",
                 positions=tuple(r.position for r in detailed), arose_on=held.facts.held_on,
             )  # fmt: skip
 
