@@ -76,8 +76,8 @@ def test_a_figure_names_the_other_units_that_it_moves(ledger):
     kept, claimed = hearing_sheet(ledger, RUNNING, "YK-02").consequences.options
     assert kept.shifts == ()
     assert claimed.shifts == (
-        Shift(unit="PA", rank_before=2, rank=1, gains=("CO-TP",), loses=("BK-TP",)),
-        Shift(unit="PD", rank_before=1, rank=2, gains=("BK-TP",), loses=("CO-TP",)),
+        Shift(unit="PA", rank_before=2, rank=1, gains=("CO-TP",), loses=()),
+        Shift(unit="PD", rank_before=1, rank=2, gains=(), loses=("CO-TP",)),
     )
 
 
