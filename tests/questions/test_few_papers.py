@@ -177,6 +177,11 @@ def test_a_stored_grant_that_was_lowered_twice_keeps_its_sentence_and_accuses_no
     stored = right.model_copy(update={"verdict": twice, "contradicts": True})
     year.add("award/2024/A", stored, on=LAST)
     assert ("TRÁI" in stored.words(), year.accusations()) == (True, set())
+    year.quotas(CITY_FLAG=0, CITY_MERIT=1)
+    assert {
+        ("register", "A", "OUTSIDE_PLACES"),
+        ("finding", "A", "OUTSIDE_PLACES"),
+    } < year.accusations()
 
 
 def test_a_quota_paper_that_is_typed_after_the_grant_confirms_or_refutes_the_higher_place():

@@ -130,7 +130,7 @@ class _RecordedFacts:
             if duty.state == "LATE":
                 says = f"sổ ghi đơn vị đăng ký muộn {duty.days} ngày"
                 failed[duty.unit] = _Otherwise(says, duty.done_by)
-            elif duty.state == "MISSING" and 2 * in_time >= len(duties):
+            elif (duty.state == "MISSING" or duty.before_ledger) and 2 * in_time >= len(duties):
                 says = (
                     f"sổ không ghi đơn vị đăng ký đầy đủ đến hạn {viet_day(duty.last)}, "
                     f"trong khi {in_time} đơn vị khác có"

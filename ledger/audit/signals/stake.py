@@ -57,6 +57,10 @@ class Stakes:
         stake = stakes.of_points(
             then, unit.card.summing.uncut(then.lines) - unit.card.summing.uncut(lines)
         )
+        earlier = [change for change in changes if change.on < changes[-1].on]
+        is_gain = sum(net.values()) > 0 and sum(unit.net_of(earlier).values()) > 0
+        if is_gain and not stake.is_award and (first := self.of_changes(unit, earlier)).is_award:
+            stake = first
         marks = (figure for figure in stake.figures if figure.part == "MARK")
         totals = totals_around(unit.code, *unit.around(changes)) if changes else ()
         return stake._replace(figures=(*totals, *marks))
@@ -84,13 +88,15 @@ class Stakes:
     ) -> tuple["Stakes", UnitRecord]:
         """Return the stakes and a unit without the changes of later days.
 
-        Its later cuts on the `kept` lines stay, since a gain is counted net of them.
+        Its later cuts on the `kept` lines stay, since a gain is counted net of them. So does
+        the review of its rivals, whichever card the reviewer took first.
         """
         earlier = {}
         for code, one in self._units.items():
             since: dict[str, Decimal] = {}
             for c in one.changes:
-                if c.event.on > event.on and c.event.order > event.order:
+                is_same_review = code != unit.code and c.judged and not (c.late or c.prompted)
+                if c.event.on > event.on and c.event.order > event.order and not is_same_review:
                     since[c.criterion] = since.get(c.criterion, NO_POINTS) + c.points
             if code == unit.code:
                 since = {line: p for line, p in since.items() if p > 0 or line not in kept}

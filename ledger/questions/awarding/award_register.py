@@ -413,9 +413,7 @@ def _lowered_once(read: Reckoning, cluster: str, member: MemberResult) -> Member
     home = read.state(Cluster, cluster)
     members = places(home, read.state(Season, member.season))
     histories = partial(histories_of, read, member.season, cluster, members)
-    mended = lowered_once(award, home, histories, read.regulations.by_id)
-    events = [mended.get(r.position, r) for r in award.past]
-    return replace(member, award=Award.folded(award.stream, events)) if mended else member
+    return replace(member, award=lowered_once(award, home, histories, read.regulations.by_id))
 
 
 def award_remarks(result: ClusterResult, award: Award, level: Level) -> Iterator[str]:

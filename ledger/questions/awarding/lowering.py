@@ -1,6 +1,6 @@
 """An award is lowered once (hạ một mức, R-20): from the one that the unit's place gives it."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from datetime import date
 from typing import NamedTuple
 
@@ -8,7 +8,7 @@ from ledger.aggregates.award import Award, Level
 from ledger.aggregates.award.wording import Wording
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
-from ledger.kernel.events import STREAMS, AnyRecorded, standing
+from ledger.kernel.events import STREAMS, standing
 from ledger.projections.cluster_result import ClusterResult, Histories, result_of
 from ledger.projections.inversions import days_of, happened_after
 from ledger.projections.projection import kind_of
@@ -86,8 +86,8 @@ def lowered_once(
     cluster: Cluster,
     read: Callable[[], Histories],
     rules_of: Callable[[str], Regulation],
-) -> Mapping[int, AnyRecorded]:
-    """Return by position the stored steps that lowered a unit twice, with the right verdicts.
+) -> Award:
+    """Return a unit's awards, with the right verdicts in the steps that lowered it twice.
 
     Releases before 0.8.0 recorded such steps. One also arises if a paper that gives the unit its
     place is entered after it. `read` gives the histories of the cluster's result.
@@ -112,4 +112,8 @@ def lowered_once(
             wording = Wording.of(rules).stored(e.level, *verdict.awards)
             update = {"verdict": verdict, "contradicts": False, "wording": wording}
             mended[step.position] = step.model_copy(update={"facts": e.model_copy(update=update)})
-    return mended
+    return (
+        Award.folded(award.stream, [mended.get(r.position, r) for r in award.past])
+        if mended
+        else award
+    )

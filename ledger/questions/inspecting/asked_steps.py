@@ -16,7 +16,7 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.unit import UnitRegistered
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import documents_of
@@ -60,7 +60,7 @@ def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> boo
         return True
     if not isinstance(facts, scorecard.CriterionAdjusted | scorecard.CouncilScoreDetermined):
         return False
-    if _deducts_first(facts, known[step.stream]):
+    if _deducts_first(read, step, known[step.stream]):
         return True
     due = [*_points_due(step, known[step.stream], past)]
     return bool(due) and all(
@@ -121,16 +121,20 @@ def _refers(decision: dispute.CouncilDecisionIssued, stream: str, step: AnyRecor
     return bool(body) and is_its_fact and body in {step.whose, step.author.body}
 
 
-def _deducts_first(facts: Event, card: Sequence[AnyRecorded]) -> bool:
-    """Tell whether the council only deducts for forwarded reprimands that the card lacks."""
+def _deducts_first(read: Reckoning, step: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
+    """Tell whether the council only deducts for forwarded reprimands, at an ordinary price.
+
+    That is the tariff; without one, at most a hundredth of the scale.
+    """
+    facts = step.facts
     if not isinstance(facts, scorecard.CouncilScoreDetermined) or not (facts.reprimands and card):
         return False
-    applied = scorecard.Scorecard.folded(card[0].stream, card).reprimands
-    return (
-        len(facts.lines) <= len(facts.reprimands)
-        and all((paper.batch, paper.code) not in applied for paper in facts.reprimands)
-        and all(line.before is not None and line.after <= line.before for line in facts.lines)
-    )
+    tariffs = read.regulations.by_id(step.regulation).tariffs
+    scale = scorecard.Scorecard.folded(card[0].stream, card).scale.total
+    price = max((t.points for t in tariffs if t.on == "REPRIMAND"), default=scale / 100)
+    cuts = [(line.before or 0) - line.after for line in facts.lines]
+    is_one_each = len(cuts) <= len(facts.reprimands) and all(cut >= 0 for cut in cuts)
+    return is_one_each and sum(cuts) <= price * len(facts.reprimands)
 
 
 def _points_due(
@@ -173,6 +177,8 @@ def _points_due(
         elif isinstance(why, dispute.DisagreementSettled) and why.points is not None:
             decided = {why.matter.criterion: why.points} if why.matter.unit == unit else {}
         yield from ((line, points, points) for line, points in decided.items() if waits(line, r))
+    unnamed = withdrawals - (withdrawals & _relied_on(step) or withdrawals)
+    undone = [(p, r) for p, r in undone if r.position not in unnamed]
     for line, now in last.items():
         amounts = {id(p): p.amount for p, r in undone if p.criterion == line and waits(line, r)}
         if amounts:

@@ -72,6 +72,7 @@ FINDINGS = declare(
     text("events", "Các sự kiện làm căn cứ, như «#12 #40»"),
     text("cured_by", "Các sự kiện đã khắc phục, viết như cột trên"),
     *_OF_DUTY,
+    flag("before_ledger", "Việc có hạn trước khi dùng sổ và chưa ghi: không rõ đã làm hay chưa"),
     present="finding",
 )
 
@@ -126,6 +127,7 @@ def _rows(ledger: Ledger, season: SeasonListed, answer: FindingsView) -> Iterato
             "cured_on": f.cured_on.isoformat() if f.cured_on else None,
             "events": _listed(f.positions), "cured_by": _listed(f.cured_by),
             **duties.get((f.cluster, f.finding, f.says, f.positions), no_duty),
+            "before_ledger": f.before_ledger,
         }  # fmt: skip
 
 

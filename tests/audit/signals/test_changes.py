@@ -387,3 +387,21 @@ def test_a_gain_is_measured_on_the_day_on_which_it_was_made(total, later, streng
     played.adjust("A", later, "II", on=NOTICE_DAY)
     strengths = [signal.strength for signal in crossed(played.record()) if not signal.routine]
     assert strengths == ([strength] if strength else [])
+
+
+def test_a_small_later_raise_hides_no_crossing():
+    played = Played(A=895)
+    played.adjust("A", 6)
+    played.explain("A", "II")
+    played.adjust("A", 20, "II", on=NOTICE_DAY)
+    played.adjust("A", "0.5", on=NOTICE_DAY)
+    assert [signal.stake for signal in crossed(played.record()) if not signal.routine] == ["AWARD"]
+
+
+def test_a_head_that_reviews_itself_first_is_weighed_against_its_reviewed_rival():
+    played = Played(H=920, A=950)
+    played.quotas(CITY_FLAG=1)
+    played.adjust("H", 15)
+    played.adjust("A", -20, on=NOTICE_DAY)
+    record = played.record()
+    assert record.stakes.of_changes(record.units["H"], record.units["H"].changes).is_award

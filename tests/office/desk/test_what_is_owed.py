@@ -392,9 +392,10 @@ def test_each_of_two_withdrawals_on_one_line_asks_for_its_own_step(office, settl
 
 
 @pytest.mark.parametrize("start", ["granted"])
-def test_a_deduction_for_a_new_reprimand_overrides_no_earlier_decision_on_its_line(office):
-    def cut(**cited):
-        line = {**LINE, "points": points(office) - 1, "seen": points(office)}
+@pytest.mark.parametrize("size", [10, 11])
+def test_an_ordinary_deduction_for_a_new_reprimand_overrides_no_earlier_decision(office, size):
+    def cut(size=1, **cited):
+        line = {**LINE, "points": points(office) - size, "seen": points(office)}
         at = office.put(
             "scorecard.determine", COUNCIL, reason="trừ", lines=[line], **cited, **SIGNED
         )
@@ -407,7 +408,7 @@ def test_a_deduction_for_a_new_reprimand_overrides_no_earlier_decision_on_its_li
         "reprimand.forward", OFFICE, season="2024", batch="T12", month="2024-12",
         documents=[{"code": "VB2", "document": paper, "kind": "PHE_BINH", "units": [A]}],
     )  # fmt: skip
-    assert not cut(reprimands=[{"batch": "T12", "document": "VB2"}])
+    assert cut(size, reprimands=[{"batch": "T12", "document": "VB2"}]) == (size > 10)
     assert cut()
 
 

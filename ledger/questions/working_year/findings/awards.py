@@ -109,8 +109,13 @@ def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
 
 def is_lowered_twice(of: Dossier, step: AnyRecorded) -> bool:
     """Tell whether a stored step is against the rules only by a second lowering."""
-    award = Award.folded(step.stream, of.streams[step.stream])
-    return step.position in lowered_once(award, of.cluster, lambda: of.streams, of.by_id)
+    steps = _lowered_once(of, step.stream).judged()
+    return any(r.position == step.position and not r.facts.against_rules for r in steps)
+
+
+def _lowered_once(of: Dossier, stream: str) -> Award:
+    award = Award.folded(stream, of.streams[stream])
+    return lowered_once(award, of.cluster, lambda: of.streams, of.by_id)
 
 
 def unflagged(of: Dossier) -> Iterator[Finding]:
@@ -223,7 +228,7 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
 def _outside(of: Dossier, placing: Placing | None) -> Iterator[Finding]:
     """Yield the awards that a unit is up for although its present place does not give them."""
     histories = _awards(of)
-    states = {u: Award.folded(Award.stream_id(of.code, u), h) for u, h in histories.items()}
+    states = {unit: _lowered_once(of, Award.stream_id(of.code, unit)) for unit in histories}
     for unit, history in histories.items():
         state = states[unit]
         for award in (award for award in of.rules.awards if state.stages(award.code)):

@@ -78,7 +78,7 @@ KINDS = (
         "AGAINST_CONCURRENCE": "Họp khác ý kiến của Hội đồng",
         "WRONG_COMPOSITION": "Dự họp không đúng thành phần",
         "NOT_TREATED": "Hội nghị thiếu nội dung",
-        "NO_OBSERVER": "Thiếu đại diện dự họp",
+        "NO_OBSERVER": "Không ghi đại diện dự họp",
         "ABSENT": "Vắng họp",
     }),
     FindingKind("CLUSTERS", "Tổ chức cụm, khối", {
