@@ -8,6 +8,7 @@ class Excuse(Enum):
     """The value begins with the number of the law in docs/programmer/changing.md."""
 
     FLAG = "2: the flags on an award stay as they were raised while a mistake counted"
+    VOID_STEP = "2: a step towards an award stays serious after it was voided"
     TOLD = "2: a notified total that a correction changed stays a finding"
     ROSTER = "2: a corrected meeting gets the members that a later voiding left its cluster"
     AS_KNOWN = "2: verdicts, flags and sealed files differ from those without the corrected slip"

@@ -31,7 +31,13 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.falling import DERIVED
 from ledger.acts.judging import rehearsing
 from ledger.acts.scope import scope_of
-from ledger.aggregates.award import AwardCancelled, AwardDecided, AwardNominated, AwardProposed
+from ledger.aggregates.award import (
+    Award,
+    AwardCancelled,
+    AwardDecided,
+    AwardNominated,
+    AwardProposed,
+)
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import Objections
@@ -55,6 +61,7 @@ from ledger.questions.awarding.deciding_acts import changed_traits, is_change, t
 from ledger.questions.awarding.eligibility import eligibilities, eligibility
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.awarding.outcomes import AwardOutcome
+from ledger.questions.awarding.recorded_steps import steps_in
 from ledger.questions.disagreements.dispute import dispute
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.inspecting.attribution import objections_at
@@ -202,8 +209,25 @@ def is_seen_as_void(made: AnyRecorded, walk: Any) -> None:
 
 def as_if_never(read: Callable[[Ledger], Sequence[Any]], walk: Any) -> None:
     if walk.is_mended:
-        both = ([_present(row) for row in read(one)] for one in (walk.ledger, walk.twin.ledger))
-        alike(f"{read} with the mistakes, and without", *both)
+        ledgers = walk.ledger, walk.twin.ledger
+        ours, theirs = ([_present(row) for row in read(one)] for one in ledgers)
+        if ours != theirs:
+            _excuse_void_steps(ledgers, [*ours, *theirs])
+        alike(f"{read} with the mistakes, and without", ours, theirs)
+
+
+def _excuse_void_steps(ledgers: Sequence[Ledger], rows: Sequence[Any]) -> None:
+    """Take out how a missing step is weighed and worded, where the unit has a void one."""
+    void = {
+        (Award.part(stream, "unit"), code)
+        for ledger in ledgers
+        for stream, history in ledger.journal.below(Award.stream_prefix()).items()
+        for code in steps_in(r for r in history if r.position in voided(history))
+    }
+    for row in (row for row in rows if isinstance(row, dict)):
+        for one in (one for one in (row, *row.get("contradictions", ())) if "serious" in one):
+            if Excuse.VOID_STEP.covers((row["unit"], one.get("finding") or one["code"]) in void):
+                del one["serious"], one["says"]
 
 
 def _seasons(ledger: Ledger) -> Sequence[Any]:
