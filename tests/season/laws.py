@@ -225,6 +225,14 @@ def _excuse_void_steps(ledgers: Sequence[Ledger], rows: Sequence[Any]) -> None:
         for code in steps_in(r for r in history if r.position in voided(history))
     }
     for row in (row for row in rows if isinstance(row, dict)):
+        if "not_recorded" in row:  # of the feed; the register has the words
+            faults, unknown = (
+                {*(row[c] or "").split("; ")} - {""} for c in ("faults", "not_recorded")
+            )
+            own = {code for code in faults | unknown if (row["unit"], code) in void}
+            if Excuse.VOID_STEP.covers(own):
+                row.update(faults=sorted(faults | own), not_recorded=sorted(unknown - own))
+                del row["breaks_rules"], row["faults_says"]
         for one in (one for one in (row, *row.get("contradictions", ())) if "serious" in one):
             if Excuse.VOID_STEP.covers((row["unit"], one.get("finding") or one["code"]) in void):
                 del one["serious"], one["says"]
