@@ -151,17 +151,17 @@ def test_a_rating_under_a_granted_award_flags_it(office):
     assert office.eligibility(A, "CITY_FLAG")[0] == "PENDING"
 
 
-def test_a_score_under_a_granted_award_flags_it(office):
+def test_a_raise_under_a_granted_award_flags_it(office):
     office.verified(A)
     office.rated(A)
     office.put(
         "scorecard.determine", COUNCIL, document=PAPER, reason="thẩm định",
-        lines=[{"criterion": "I.1", "points": "300", "seen": "380"}], **office.of(A),
+        lines=[{"criterion": "I.1", "points": "390", "seen": "380"}], **office.of(A),
     )  # fmt: skip
     determined = last(office)
     office.granted(A, "CITY_MERIT")
     flag = declare(office, determined).events[1].facts
-    assert (flag.before.points, flag.after.points) == (Decimal("867.50"), Decimal("947.50"))
+    assert (flag.before.points, flag.after.points) == (Decimal("957.50"), Decimal("947.50"))
 
 
 def test_every_kind_of_stream_tells_what_it_concerns():

@@ -185,7 +185,7 @@ def test_an_override_that_is_typed_again_is_strong_only_once(desk):
 
 def test_a_decision_that_is_typed_again_has_changed_nothing(desk):
     desk.void(desk.grant(STANDING, on_behalf_of="TP"))
-    assert desk.listed() == ["OTHERS OUTCOME FINDING"]
+    assert desk.listed() == ["OTHERS OUTCOME"]  # its other steps were only not recorded
     desk.grant(STANDING, on_behalf_of="TP")
     assert desk.listed() == ["OTHERS", "ANEW"]
 
