@@ -1,4 +1,4 @@
-"""Programs written against release 0.2.0, 0.4.0, 0.5.0 or 0.6.0 find everything that it offered.
+"""Programs written against release 0.2.0, or 0.4.0 to 0.7.0, find everything that it offered.
 
 `promised_COMMIT.txt.xz` is what `promised.py` printed for a release; it is never made anew. A
 name that moves gets a line in `ledger/compat/old_names.txt`. New parameters and fields are optional.
@@ -22,6 +22,7 @@ KEPT = {
     "0.4.0": "promised_061b1c71.txt.xz",
     "0.5.0": "promised_fe430c9e.txt.xz",
     "0.6.0": "promised_a4848f1f.txt.xz",
+    "0.7.0": "promised_96e5f9f9.txt.xz",
 }
 
 
