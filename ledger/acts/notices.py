@@ -93,7 +93,7 @@ def _lowered(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[str]:
         first = result.open_placing.lowered.get(unit)
         if first and rules.rank[first] < rules.rank[e.level]:
             higher = rules.award_name(first)
-            yield f"{unit} bị hạ mức. Nếu {lower} là mức đã hạ từ {higher}, hãy ghi suy tôn mức đó"
+            yield f"{unit} bị hạ mức. Nếu cụm, khối đã hạ từ {higher}, hãy ghi suy tôn {higher}"
 
 
 def _remainders(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:

@@ -96,7 +96,7 @@ class Trust(NamedTuple):
     apps: Mapping[str, bytes]
     """The application's public keys by their key id, 8 hex digits."""
     signatures: bool = True
-    """Whether signatures are checked; False only in benchmarks."""
+    """Whether signatures are checked; the product always checks them."""
     reigns: tuple[Reign, ...] = ()
     """In order, since key changes are recorded. Before the first one, any known key may sign."""
 

@@ -153,15 +153,23 @@ class ClusterResult:
         return {level: n for (of, level), n in self.guidance.quotas.items() if of == self.cluster}
 
     @cached_property
+    def numbered(self) -> frozenset[str]:
+        """The awards whose number the quota paper or the regulation sets."""
+        return frozenset(a.code for a in self.rules.awards if a.is_limited or a.code in self.quotas)
+
+    @cached_property
     def omitted(self) -> frozenset[str]:
-        """The awards that no paper holds out to the cluster."""
+        """The awards that no paper offers the cluster."""
         return omitted_awards(self.rules, self.quotas)
 
     @cached_property
     def requests(self) -> Mapping[str, frozenset[str]]:
-        """Who is up for each award that goes only to such units; a granted place stays taken."""
-        numbered = {a.code for a in self.rules.awards if a.is_limited or a.code in self.quotas}
-        numbered -= {a.code for a in self.rules.awards if a.beside or a.granted_by == "DISTRICT"}
+        """The units that are up for each of the `awards_on_request`.
+
+        One that also holds a numbered award from above the office is left out: it keeps that place.
+        """
+        aside = {a.code for a in self.rules.awards if a.beside or a.granted_by == "DISTRICT"}
+        numbered = self.numbered - aside
         holds = {one.unit: {*one.entrant.facts.holds} for one in self.staying}
         return {
             code: frozenset(
@@ -183,7 +191,7 @@ class ClusterResult:
 
     @cached_property
     def open_placing(self) -> Placing:
-        """The placing with those quotas."""
+        """The placing with `room_for_all`."""
         return self.placing_with({}, self.room_for_all) if self.room_for_all else self.placing
 
     @cached_property
@@ -200,12 +208,14 @@ class ClusterResult:
     def _capped(self) -> "ClusterResult | None":
         if self.ceilings or not (self.has_nominations or any(self._aims.values())):
             return None
-        limited = (a for a in self.rules.awards if a.is_limited or a.code in self.quotas)
+        limited = (
+            a for a in self.rules.awards if a.code in self.numbered and "NOMINATED" in a.before
+        )
         ceilings = {a.code: 0 for a in limited if self._is_unasked(a)}
         return replace(self, ceilings=ceilings) if ceilings else None
 
     def _is_unasked(self, award: AwardRule) -> bool:
-        """Tell whether nobody is up for an award, and not just for want of a paper."""
+        """Tell whether the recorded steps show that nobody asked for an award."""
         code, aims = award.code, self._aims
         if any(one.is_up_for(code) or code in aims[one.unit] for one in self.staying):
             return False
@@ -214,11 +224,11 @@ class ClusterResult:
         due = (*placing.awards[code].inside, *placing.awards[code].contending)
         if not due and any(placing.grounds[u].at_best(code)[1] in aims[u] for u in fallen):
             return False
-        if self.has_nominations and "NOMINATED" in award.before:
+        if self.has_nominations:
             return True
         # Another grantor's decision may still come, unless the unit took a place further down.
         numbered = {c for c, of in placing.awards.items() if of.number and not award.beside}
-        return "NOMINATED" in award.before and any(aims[unit] & numbered for unit in due)
+        return any(aims[unit] & numbered for unit in due)
 
     @cached_property
     def is_decided(self) -> bool:

@@ -91,10 +91,10 @@ def depends_on_cluster(rules: Regulation) -> bool:
 
 
 def omitted_awards(rules: Regulation, quotas: Collection[str]) -> frozenset[str]:
-    """Return the awards of the ladder that no paper holds out to a cluster.
+    """Return the awards of the ladder that no paper offers a cluster.
 
     Its quota paper omits them, and the regulation has no number. Without such a paper, they are
-    those that nothing but a quota would tell from the next lower award.
+    those with the same conditions as the next lower award.
 
     >>> from ledger.rulebook.regulation import regulation
     >>> sorted(omitted_awards(regulation(), ["CITY_FLAG"])), *omitted_awards(regulation(), [])

@@ -421,10 +421,10 @@ def award_remarks(result: ClusterResult, award: Award, level: Level) -> Iterator
     rules, rule = result.rules, result.rules.award(level)
     if not rule or award.status(level) not in {"PROPOSED", "GRANTED"}:
         return
-    if result.quotas and not (level in result.quotas or rule.is_limited or rule.beside):
+    if result.quotas and not (level in result.numbered or rule.beside):
         yield f"{rule.name} nằm ngoài hướng dẫn hằng năm: văn bản đó không nêu số lượng mức này"
     higher = rules.award(award.judged_from(level) or level) or rule
-    is_confirmed = higher.is_limited or higher.code in {level, award.nominated_for, *result.quotas}
+    is_confirmed = higher.code in {level, award.nominated_for, *result.numbered}
     if not (is_confirmed or rule.lowered_only):
         yield f"Tính là đã hạ mức từ {higher.name}; sổ chưa có văn bản xác nhận suất đó"
 
@@ -505,7 +505,7 @@ class _ClusterRegister:
             case = case._replace(outside=outside_places(self._placing, rules, member.unit, level))
         if (cluster := self._listed.cluster) and not case.outside:
             home = partial(cluster_result, self._read, member.season, cluster, rules)
-            case = case._replace(outside=lost_place(award, level, home))
+            case = case._replace(outside=lost_place(award, level, rules, home))
         cited = (d for r in award.past if r.facts.level == level for d in documents_of(r.facts))
         row = AwardProgress(
             unit=member.unit,

@@ -13,7 +13,7 @@ from ledger.projections.cluster_result import ClusterResult, Histories, result_o
 from ledger.projections.inversions import days_of, happened_after
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import places
-from ledger.rulebook.regulation import Regulation, regulation
+from ledger.rulebook.regulation import DEFAULT, Regulation
 
 
 class Lowering(NamedTuple):
@@ -60,17 +60,19 @@ def _lowering_in(result: ClusterResult, unit: str, level: Level) -> Lowering | N
     return Lowering(higher, lower, result.placing.awards[higher].number is not None)
 
 
-def lost_place(award: Award, level: Level, home: Callable[[], ClusterResult]) -> str | None:
+def lost_place(
+    award: Award, level: Level, rules: Regulation, home: Callable[[], ClusterResult]
+) -> str | None:
     """Return in Vietnamese that a unit was lowered from a place that the quota does not give it.
 
     Its cluster's nomination for the higher award is enough, if the nominees fit into the quota.
     """
     higher = award.judged_from(level)
-    if higher is None or higher == level or award.status(level) not in {"PROPOSED", "GRANTED"}:
+    is_on = level in rules.requestable and award.status(level) in {"PROPOSED", "GRANTED"}
+    if not (is_on and higher and higher != level and higher in rules.rank):
         return None
     result, unit = home().as_asked, award.code(2)
-    placing, rules = result.open_placing, result.rules
-    if unit not in placing.ranks or level not in rules.requestable or higher not in rules.rank:
+    if unit not in (placing := result.open_placing).ranks:
         return None
     grounds, number = placing.grounds[unit], result.placing.awards[higher].number
     if number is None or not (grounds.lowers and grounds.admits(higher)):
@@ -97,7 +99,7 @@ def lowered_once(
         e = step.facts
         if not (e.against_rules and e.verdict.headline == "DOWNGRADED"):
             continue
-        rules, day = rules_of(e.verdict.regulation or regulation().id), step.dated and step.on
+        rules, day = rules_of(e.verdict.regulation or DEFAULT), step.on if step.dated else None
         valid = {stream: standing(history) for stream, history in read().items()}
         before = {s: [r for r in h if r.order < step.order] for s, h in valid.items()}
         by_day = {
@@ -105,7 +107,7 @@ def lowered_once(
             for s, h in valid.items()
             if s != award.stream and not Season.owns(s)
         }
-        found = lowering(before, cluster, award, e.level, rules, day or None)
+        found = lowering(before, cluster, award, e.level, rules, day)
         if found := found or lowering(before | by_day, cluster, award, e.level, rules, step.on):
             right = {"requested": found.higher, "merit": found.higher, "award": found.lower}
             verdict = e.verdict.model_copy(update=right)

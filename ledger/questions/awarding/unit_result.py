@@ -350,14 +350,12 @@ class _Standing:
             return "chưa có điểm"
         more, ended = self._why_no_more, "; ".join(self._ended())
         if not (held := self.granted):
-            is_told = not self.award or self.award == self.wanted
-            has = (
-                ""
-                if is_told
-                else self._entitled(str(self.award)) + " (tạm tính)" * self.provisional
-            )
+            has = ""
+            if self.award and self.award != self.wanted:
+                has = self._entitled(self.award) + (" (tạm tính)" if self.provisional else "")
             return "; ".join(filter(None, (ended, has, more))) if ended or more else self.has
-        unmet = "không đủ điều kiện vì " * any(one.kind != "POINTS" for one in self.undue)
+        is_unmet = any(one.fact not in {"points", "quota"} for one in self.undue)
+        unmet = "không đủ điều kiện vì " if is_unmet else ""
         undue = f"theo số liệu hiện có thì {unmet}{_gists(self.undue)}" if self.undue else ""
         undue = undue if self.is_scored else "chưa có điểm"
         has = f"được {'tặng' if self.rules.awards else 'xếp'} {self._name(held)}"
@@ -365,11 +363,8 @@ class _Standing:
         if any(doubts):
             has += f", nhưng {' và '.join(filter(None, doubts))}"
             wants_more = self.wanted and self.wanted != held and self.member.is_up_for(self.wanted)
-            more = (
-                more
-                if wants_more and (not self.undue or _gists(self.undue) != _gists(self.obstacles))
-                else ""
-            )
+            repeats = self.undue and _gists(self.undue) == _gists(self.obstacles)
+            more = more if wants_more and not repeats else ""
         elif not (ended or more):
             return self.has
         return "; ".join(filter(None, (has, ended, more)))

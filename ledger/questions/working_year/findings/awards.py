@@ -77,7 +77,7 @@ def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
     """Yield findings, but no step is against the rules for facts that happened after its day.
 
     Older releases recorded such verdicts. A grant then has to be reviewed instead. Nor is a step
-    against the rules because such a release lowered the unit twice.
+    against the rules only because it lowered the unit twice.
     """
     for one in found:
         if one.code != "AGAINST_RULES" or not one.unit:
@@ -162,7 +162,8 @@ def steps_left_out(of: Dossier) -> Iterator[Finding]:
     guided, histories = guidance_of(of), _awards(of)
     firsts: dict[str, AnyRecorded] = {}
     for r in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
-        firsts = dict.fromkeys(steps_in([r]), r) | firsts
+        for step in steps_in([r]):
+            firsts.setdefault(step, r)
 
     def told(gap: _Gap, cure: AnyRecorded | None) -> Finding:
         """Word it by the steps that the cluster has now, or had before the cure."""
@@ -235,7 +236,7 @@ def _outside(of: Dossier, placing: Placing | None) -> Iterator[Finding]:
             if placing and why_dropped(of.result.units[unit], award.code, states.values(), placing):
                 continue
             says = outside_places(placing, of.rules, unit, award.code) if placing else None
-            if says := says or lost_place(state, award.code, lambda: of.result):
+            if says := says or lost_place(state, award.code, of.rules, lambda: of.result):
                 since = next(r for r in history if r.facts.level == award.code)
                 outside = Contradiction("OUTSIDE_PLACES", award.clause, says)
                 yield _finding(unit, award.name, outside, since, None)
