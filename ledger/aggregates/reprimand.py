@@ -9,8 +9,8 @@ not an error. A document stays in its batch; if its issuer recalls it, another d
 it. A document belongs to the season of its own date, whichever batch contains it (R-28).
 Where no office forwards them, the standing body enters the documents themselves (`direct`).
 
-No table says how many points a document costs. Before the cluster's lock the Head decides this,
-after it the council: `apply_reprimand` and `determine` of `ledger.aggregates.scorecard`.
+Before the cluster's lock the Head decides how many points a document costs, after it the council.
+What it costs now is folded in `ledger.projections.reprimand_account`.
 
 Stream: `reprimand/<season>/<batch>`, the batch named as `2024-11`, or `2024-11-2` for a second one.
 """
@@ -163,10 +163,11 @@ class ReprimandDocumentWithdrawn(
 ):
     """The issuer withdrew a document by another one; a separate act gives the points back.
 
-    The withdrawal may be older than the month's batch, which contains the document anyway.
+    The withdrawal may be older than the month's batch, which contains the document anyway. Without
+    `only` it covers every unit, in every copy of the document.
     """
 
-    identity = ("code",)
+    identity = ("code", "only")
     sets = ()
     rests_on = (needs(ReprimandBatchForwarded, why="thu hồi văn bản ghi tại sự kiện số {}"),)
 
@@ -174,14 +175,21 @@ class ReprimandDocumentWithdrawn(
     withdrawn: Annotated[DocumentRef, Called("Văn bản bị thu hồi")]
     units: tuple[UnitCode, ...]
     document: Document
+    only: Annotated[tuple[UnitCode, ...] | None, Called("Chỉ thu hồi đối với")] = None
     reason: StatedText = None
+
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given: units only if it named some."""
+        return super().asked() | {"units": self.only or ()}
+
+    def covers(self, unit: str) -> bool:
+        """Tell whether it withdraws the document for a unit."""
+        return self.only is None or unit in self.only
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return (
-            f"Thu hồi {self.withdrawn.printed} đối với {', '.join(self.units)}, "
-            f"theo {self.document.printed}"
-        )
+        whom = f"{'riêng ' if self.only else ''}đối với {', '.join(self.units)}"
+        return f"Thu hồi {self.withdrawn.printed} {whom}, theo {self.document.printed}"
 
     def concerns(self) -> tuple[str, ...]:
         """Return the units that the document named."""
@@ -195,7 +203,10 @@ class ReprimandBatch(
     key=("season", "batch"),
     called="đợt văn bản phê bình, nhắc nhở {1}, năm {0}",
 ):
-    """A batch of documents; `withdrawn` has the position of each withdrawal, by code."""
+    """A batch of documents, with the position of each withdrawal.
+
+    `withdrawn` has those for all units, by code; `spared` the others, by code and unit.
+    """
 
     position: int = 0
     month: str = ""
@@ -203,18 +214,27 @@ class ReprimandBatch(
     nil: bool = False
     documents: Mapping[str, ReprimandDocument] = field(default_factory=dict)
     withdrawn: Mapping[str, int] = field(default_factory=dict)
+    spared: Mapping[tuple[str, str], int] = field(default_factory=dict)
 
     # Questions
 
     @property
     def standing(self) -> tuple[ReprimandDocument, ...]:
-        """Return the documents that were not withdrawn."""
-        return tuple(d for code, d in self.documents.items() if code not in self.withdrawn)
+        """Return the documents that still stand against some unit."""
+        return tuple(d for code, d in self.documents.items() if self.still_named(code))
+
+    def withdrawal(self, code: str, unit: str) -> int | None:
+        """Return the position at which this batch withdrew a document for a unit."""
+        return self.spared.get((code, unit)) or self.withdrawn.get(code)
+
+    def still_named(self, code: str) -> tuple[str, ...]:
+        """Return the units against which a document still stands in this batch."""
+        return tuple(u for u in self.documents[code].units if not self.withdrawal(code, u))
 
     def applicable(self, code: str, unit: str) -> ReprimandDocument:
         """Return the document if it may change this unit's points. Refused says why it may not."""
         paper = self._paper(code)
-        if code in self.withdrawn:
+        if self.withdrawal(code, unit):
             raise Refused(
                 f"văn bản {paper.document.printed} đã thu hồi", under=MONTHLY_BATCH, field="code"
             )
@@ -286,10 +306,14 @@ class ReprimandBatch(
         document: DocumentRef | None,
         reason: str | None,
         on: date | None = None,
+        units: Sequence[str] = (),
     ) -> ReprimandDocumentWithdrawn:
-        """Record that the issuer withdrew a document, no earlier than the document's own date."""
+        """Record that the issuer withdrew a document, no earlier than the document's own date.
+
+        With `units`, only for these.
+        """
         paper = self._paper(code)
-        if code in self.withdrawn:
+        if not (named := self.still_named(code)):
             raise Refused(
                 f"văn bản {paper.document.printed} đã thu hồi", under=MONTHLY_BATCH, field="code"
             )
@@ -300,6 +324,11 @@ class ReprimandBatch(
             field="document",
         )
         faults.reason(reason, "thu hồi văn bản phê bình, nhắc nhở")
+        for n, unit in enumerate(units):
+            why = "đã thu hồi đối với" if unit in paper.units else "không nêu đơn vị"
+            says = f"văn bản {paper.document.printed} {why} {unit}; chỉ còn {', '.join(named)}"
+            faults.check(unit in named, says, path=("units", n))
+        only = tuple(unit for unit in named if unit in units)
         if on and (issued := paper.document.date):
             faults.check(
                 issued <= on,
@@ -311,7 +340,8 @@ class ReprimandBatch(
         return ReprimandDocumentWithdrawn(
             code=code,
             withdrawn=paper.document,
-            units=paper.units,
+            units=only or named,
+            only=only if only and only != paper.units else None,
             document=recall,
             reason=reason,
         )
@@ -346,11 +376,25 @@ class ReprimandBatch(
                     nil=e.nil,
                     documents={d.code: d for d in e.documents},
                     withdrawn={},
+                    spared={},
                 )
+            case ReprimandDocumentWithdrawn(code=code, only=(*units,)):
+                spared = {(code, unit): recorded.position for unit in units}
+                return replace(self, spared={**spared, **self.spared})
             case ReprimandDocumentWithdrawn(code=code):
                 return replace(self, withdrawn={**self.withdrawn, code: recorded.position})
             case _:
                 return self
+
+
+def batch_known(stream: str, history: Sequence[AnyRecorded]) -> ReprimandBatch:
+    """Return a batch with its documents, even if the batch was entered in error."""
+    state = ReprimandBatch.folded(stream, history)
+    if state.position:
+        return state
+    blank = ReprimandBatch(stream=stream, version=len(history))
+    brought = [r for r in history if isinstance(r.facts, ReprimandBatchForwarded)]
+    return blank.after(brought[-1]) if brought else blank
 
 
 def duplicates(batches: Iterable[ReprimandBatch]) -> Mapping[Key, tuple[tuple[str, str], ...]]:

@@ -8,8 +8,8 @@ import typer
 from ledger.cli.console import end_with_json, say
 from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
 from ledger.kernel.values import viet, viet_day
+from ledger.projections.reprimand_account import DEDUCTED_BY
 from ledger.questions.scoring.double_effect import double_effect
-from ledger.questions.scoring.reprimand_deductions import DEDUCTED_BY
 from ledger.questions.scoring.reprimand_states import STATES, TURNS, ReprimandView
 from ledger.questions.scoring.reprimands import reprimands
 
@@ -60,6 +60,8 @@ def _say_paper(paper: ReprimandView, season: str) -> None:
     if paper.duplicate_of:
         first = paper.duplicate_of
         say(f"             trùng với mã {first.code}, đợt {first.season}/{first.batch}")
+    if paper.lines:
+        say(f"             {paper.cost}")
     if applied := paper.application:
         for line in applied.lines:
             moved = f"{viet(line.before)} → {viet(line.after)}"

@@ -44,7 +44,8 @@ class ReprimandDraft(StateDraft[ReprimandBatch]):
         rows: Contents = {
             (self.path[1], self.path[2], code, unit): (
                 d.kind, batch.month, batch.sent_on, d.document.printed, d.document.number,
-                d.document.symbol, d.document.date, d.issued_by_district, code in batch.withdrawn,
+                d.document.symbol, d.document.date, d.issued_by_district,
+                bool(batch.withdrawal(code, unit)),
             )
             for code, d in batch.documents.items()
             for unit in d.units

@@ -371,7 +371,7 @@ def test_lines_adjusted_as_one_act_have_the_totals_of_lines_adjusted_singly(
         for c in rng.sample([*leaves], len(leaves))
     ]
     together = state(*history).adjust_all(changes, meeting=meeting)
-    for criterion, points, seen, reason, documents, _ in changes:
+    for criterion, points, seen, reason, documents, *_ in changes:
         facts = {"seen": seen, "reason": reason, "documents": documents, "meeting": meeting}
         history.append(state(*history).adjust(criterion, points, **facts))
     assert together == tuple(history[len(SCORED) :])

@@ -11,7 +11,7 @@ from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
 from ledger.acts.offering import CONFIRMING, IN_SESSION, Offering
 from ledger.acts.rights import COUNCIL, STANDING_BODY
 from ledger.acts.scoring.recomputing import versions
-from ledger.acts.scoring.reprimand_papers import batches_known
+from ledger.acts.scoring.reprimand_papers import batches_known, seasons_known
 from ledger.acts.scoring.scorecards import CARD
 from ledger.aggregates.conduct import (
     Conduct,
@@ -35,7 +35,7 @@ from ledger.kernel.refusals import Faults
 from ledger.kernel.terms import Document, MeetingCode, ReasonText, SeasonCode, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code
-from ledger.questions.scoring.reprimand_costs import already_cost
+from ledger.questions.scoring.reprimands import already_cost
 from ledger.rulebook.eligibility import condition_name, to_confirm
 from ledger.rulebook.regulation import KindOfShortcoming, LevelOfParty
 
@@ -79,7 +79,7 @@ def find_shortcoming(  # noqa: PLR0913 — each is a field of the body
     faults.refuse()
     at = council_meeting(desk, season, meeting)
     card = desk.state(Scorecard, CARD.format(season=season, unit=unit))
-    cost = already_cost(grounds, document, batches_known(desk), card)
+    cost = already_cost(grounds, document, batches_known(desk), card, seasons_known(desk))
     finding = Act(
         Conduct,
         CONDUCT.format(season=season, unit=unit),

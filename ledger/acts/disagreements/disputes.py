@@ -1,6 +1,7 @@
 """Acts on disagreements (ý kiến khác nhau): members raise them, the council decides them."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
+from contextlib import suppress
 from datetime import date
 from decimal import Decimal
 from functools import partial
@@ -11,6 +12,7 @@ from pydantic import BeforeValidator, create_model
 from ledger.acts.act import Desk, act
 from ledger.acts.combined import Combined
 from ledger.acts.faults import at_places
+from ledger.acts.judging import would_record
 from ledger.acts.lookups import (
     after_what,
     meeting_named,
@@ -35,6 +37,8 @@ from ledger.acts.rights import (
     SCORER,
     STANDING_BODY,
 )
+from ledger.acts.scoring.cited_numbers import CitedNumbers
+from ledger.acts.scoring.determining import CitedForUnit, Withdrawals, determining
 from ledger.acts.scoring.scorecards import CARD
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import (
@@ -68,12 +72,13 @@ from ledger.aggregates.dispute.terms import (
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.terms import ForOther
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import ORDERED, Called, blank_counts
-from ledger.kernel.refusals import Moved, Refused
+from ledger.kernel.refusals import Conflict, Moved, Refused
 from ledger.kernel.terms import (
     Addressees,
     ClusterCode,
@@ -98,6 +103,7 @@ from ledger.questions.disagreements.hearing import papers, prepared, procedure_h
 from ledger.questions.disagreements.ties import orders_by_award, outcome_by_order, tied_units
 from ledger.questions.organising.season_streams import season_of
 from ledger.questions.owed.on_disputes import referee
+from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.working_year.dossier import Upto
 from ledger.rulebook.steps import asks_for_report, scoring_meeting
 
@@ -361,7 +367,7 @@ def _at_meeting(desk: Desk, dispute: Dispute, at: Meeting | None, receipt: Recei
     stream=DISPUTE,
     offer=Offering(when=lambda dispute: dispute.is_with_cluster, meetings=AT_ANY_MEETING),
 )
-def settle(
+def settle(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
     season: SeasonCode,
     dispute: Code,
@@ -371,6 +377,8 @@ def settle(
     documents: Annotated[Documents, NeededWhen("khi đổi điểm ngoài cuộc họp thống nhất điểm")] = (),
     meeting: MeetingCode | None = None,
     with_deputy: WithDeputy = False,
+    cited_numbers: CitedNumbers = None,
+    for_other: ForOther = False,
 ) -> Receipt:
     """Record that the cluster settled the disagreement itself.
 
@@ -386,7 +394,7 @@ def settle(
             "scorecard.adjust", (), unit=matter.unit, criterion=matter.criterion, points=points,
             seen=figure, reason=outcome or "-", documents=documents or [*dict.fromkeys(shown)],
             meeting=meeting if at and at.kind == scoring_meeting(desk.scope.rules) else None,
-            with_deputy=with_deputy,
+            with_deputy=with_deputy, cited_numbers=cited_numbers, for_other=for_other,
         )  # fmt: skip
     decision = partial(
         Dispute.settle, outcome=outcome, meeting=at.stream if at else None, points=points,
@@ -664,6 +672,12 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         tuple[UnitCode, ...],
         Called("Đơn vị có thành viên", "Mã các đơn vị có thành viên đã biểu quyết."),
     ] = (),
+    reprimands: Annotated[
+        tuple[CitedForUnit, ...],
+        Called("Văn bản phê bình", "Văn bản mà quyết định trừ điểm, hoặc trả lại điểm."),
+    ] = (),
+    withdrawals: Withdrawals = (),
+    for_other: ForOther = False,
 ) -> Receipt:
     """Decide the disagreement and determine every line that it names, in one transaction.
 
@@ -687,10 +701,32 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     fact = outside_fact(known, desk.ledger.journal.below)
     matter, rules, result = known.matter, desk.scope.rules, None
     leaders = Leaders(desk.ledger.reckoning(), desk.ledger.state(Season, season), desk.mandate.on)
-    referred = None if order else referee(leaders, desk.scope.cluster, known, lines)
+    cards, read = list[Act[Scorecard]](), dict[str, int]()
+    for n, cited in enumerate(reprimands):
+        says = f"quyết định không nêu điểm nào của {cited.unit}"
+        desk.faults.check(cited.unit in units, says, path=("reprimands", n, "unit"))
+    answered = {r.position: r.facts.concerns() for r in desk.ledger.journal.chosen(withdrawals)}
+    for unit in units:
+        mine = {e.criterion: (n, e) for n, e in enumerate(effects) if e.unit == unit}
+        decision, versions = determining(
+            desk, unit, [e for _, e in mine.values()],
+            reprimands={n: cited for n, cited in enumerate(reprimands) if cited.unit == unit},
+            withdrawals={
+                n: at for n, at in enumerate(withdrawals)
+                if unit in answered.get(at, ()) or not {*units} & {*answered.get(at, ())}
+            },
+            document=document, reason=reasons, for_other=for_other, dispute=stream,
+        )  # fmt: skip
+        placed = at_places(decision, "lines", [("effects", n) for n, _ in mine.values()])
+        cards.append(Act(Scorecard, Scorecard.stream_id(season, unit), placed))
+        read |= versions
+    after = leaders.read
+    with suppress(Refused, Conflict):  # they are reported with those of the decision
+        after = after.supposing(would_record(desk.ledger.journal, cards, desk.mandate))
+    referred = None if order else referee(leaders, desk.scope.cluster, known, lines, after)
     if matter and matter.kind == "RANKING":
         result = result_around(leaders.read, season, matter.unit or matter.raised_by, rules)
-    tied, ties, read = tied_units(result, matter), list[Act[Guidance]](), dict[str, int]()
+    tied, ties = tied_units(result, matter), list[Act[Guidance]]()
     if order and (effects or sorted(order) != sorted(tied)):
         says = f"hãy xếp đủ {', '.join(tied)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc"
         says = says if tied else "ý kiến này không về các đơn vị ngang nhau ở suất cuối"
@@ -725,22 +761,6 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         ),
     )
 
-    def determined(unit: str) -> Callable[[Scorecard], Decision | Sequence[Decision]]:
-        mine = {e.criterion: (n, e) for n, e in enumerate(effects) if e.unit == unit}
-        return at_places(
-            lambda card: card.determine(
-                {criterion: e.points for criterion, (_, e) in mine.items()},
-                seen={criterion: e.seen for criterion, (_, e) in mine.items()},
-                document=document,
-                reason=reasons,
-                dispute=stream,
-                rules=desk.scope.rules,
-            ),
-            "lines",
-            [("effects", n) for n, _ in mine.values()],
-        )
-
-    cards = [Act(Scorecard, Scorecard.stream_id(season, u), determined(u)) for u in units]
     receipt = desk.record([decided, *cards, *ties], relies_on=read)
     if tied and not (order or effects):
         says = "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi"
@@ -748,7 +768,16 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     elif outcome not in {None, "STANDS"} and not (effects or fact or order):
         says = "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi"
         receipt = receipt._replace(notices=(*receipt.notices, says))
-    return _compared(receipt, known)
+    cut = {e.unit for e in lines if e.before is not None and e.after < e.before} - {
+        c.unit for c in reprimands
+    }
+    unapplied = (
+        f"quyết định giảm điểm của {paper.unit} mà không dẫn {paper.document.printed}, "
+        "nên văn bản đó vẫn chưa được áp dụng"
+        for paper in (reprimands_in(after, season, cut) if cut else ())
+        if paper.state == "UNAPPLIED" and paper.belongs_to == season
+    )
+    return _compared(receipt._replace(notices=(*receipt.notices, *unapplied)), known)
 
 
 @act(

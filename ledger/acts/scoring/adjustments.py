@@ -4,11 +4,11 @@ from collections.abc import Sequence
 from typing import Annotated
 
 from ledger.acts.needed import NeededWhen, Seen
-from ledger.acts.scoring.cited_numbers import CitedNumbers
+from ledger.acts.scoring.cited_numbers import CitedNumbers, numbered
 from ledger.aggregates.scorecard import Adjustment
-from ledger.aggregates.scorecard.terms import ExplanationAt
+from ledger.aggregates.scorecard.terms import ExplanationAt, ForOther
 from ledger.kernel.terms import CriterionCode, CriterionPoints, Documents, ReasonText, UnitCode
-from ledger.kernel.values import DocumentRef, Value, numbers_cited
+from ledger.kernel.values import DocumentRef, Value
 
 
 class Adjusted(Value):
@@ -22,6 +22,7 @@ class Adjusted(Value):
     documents: Documents = ()
     explanation: ExplanationAt | None = None
     cited_numbers: CitedNumbers = None
+    for_other: ForOther = False
 
 
 def adjustments(
@@ -34,13 +35,10 @@ def adjustments(
             line.points,
             line.seen,
             line.reason or reason,
-            (*(line.documents or documents), *_cited(line)),
+            (*(line.documents or documents), *numbered(line.cited_numbers)),
             line.explanation,
+            line.for_other,
         )
         for line in lines
         if line.unit == unit
     ]
-
-
-def _cited(line: Adjusted) -> list[DocumentRef]:
-    return [DocumentRef(printed=f"Văn bản số {n}") for n in numbers_cited(line.cited_numbers or "")]

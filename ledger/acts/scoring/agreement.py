@@ -11,25 +11,15 @@ from ledger.acts.needed import NeededWhen, Paper, Reason, Seen
 from ledger.acts.offering import AGREEING, AT_PREPARATORY, Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.acts.scoring.cited_numbers import CitedNumbers
-from ledger.acts.scoring.reprimand_papers import (
-    PaperFound,
-    Withdrawn,
-    paper_for,
-    with_citations,
-    withdrawal_of,
-)
+from ledger.acts.scoring.determining import CitedPapers, Withdrawals, determining
 from ledger.acts.scoring.scorecards import CARD, OF_UNIT
-from ledger.aggregates.scorecard import CardStage, PaperCited, Scorecard, ScoresAgreed
+from ledger.aggregates.scorecard import CardStage, Scorecard, ScoresAgreed
 from ledger.aggregates.scorecard.stages import LOCKED, before_agreement, before_council
 from ledger.aggregates.scorecard.terms import (
-    BatchCode,
-    BatchSeason,
-    ReprimandCode,
+    ForOther,
     Unsettled,
-    WithdrawnAt,
 )
 from ledger.journal.journal import Act, Receipt
-from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
     ClusterCode,
@@ -40,7 +30,7 @@ from ledger.kernel.terms import (
     SeasonCode,
     UnitCode,
 )
-from ledger.kernel.values import Value, numbers_cited
+from ledger.kernel.values import Value
 from ledger.rulebook.steps import scoring_meeting
 
 AGREED_FOR_GOOD = (
@@ -145,14 +135,6 @@ class Determined(Value):
     seen: Seen = None
 
 
-class Cited(Value):
-    """A reprimand document that the council lets move points, where a batch brought it."""
-
-    batch: BatchCode
-    document: ReprimandCode
-    batch_season: BatchSeason | None = None
-
-
 @act(
     "scorecard.determine",
     OF_UNIT + "/determinations",
@@ -182,55 +164,23 @@ def determine(  # noqa: PLR0913 — each is a field of the body
     ],
     document: Paper = None,
     reason: Reason = None,
-    reprimands: Annotated[
-        tuple[Cited, ...],
-        Called("Văn bản phê bình", "Các văn bản phê bình, nhắc nhở làm thay đổi điểm."),
-    ] = (),
-    withdrawals: Annotated[
-        tuple[WithdrawnAt, ...],
-        Called("Văn bản bị thu hồi", "Số của các sự kiện thu hồi văn bản đã trừ điểm."),
-    ] = (),
+    reprimands: CitedPapers = (),
+    withdrawals: Withdrawals = (),
     cited_numbers: CitedNumbers = None,
+    for_other: ForOther = False,
 ) -> Receipt:
     """Determine lines by a decision of the council; an award resting on them is flagged.
 
-    A reprimand that came after the cluster's lock is cited in `reprimands`. To answer the
-    withdrawal of one that cost points, name the withdrawal's position in `withdrawals` (R-28).
+    A cut takes its points for the `reprimands` that it cites, and a raise gives theirs back. To
+    answer the withdrawal of one that cost points, name its position in `withdrawals` (R-28).
     """
     desk.faults.once((line.criterion for line in lines), field="lines")
-    desk.faults.once(map(str, withdrawals), field="withdrawals")
-    at = CARD.format(season=season, unit=unit)
-    relies_on: dict[str, int] = {}
-    if reprimands or withdrawals:
-        relies_on[at] = desk.state(Scorecard, at).version
-    papers: list[PaperFound] = []
-    answered: list[Withdrawn] = []
-    for n, c in enumerate(reprimands):
-        with desk.faults.at("reprimands", n):
-            papers.append(paper_for(desk, unit, c.batch_season or season, c.batch, c.document))
-    for n, w in enumerate(withdrawals):
-        with desk.faults.at("withdrawals", n):
-            answered.append(withdrawal_of(desk, w))
-    if desk.faults:  # with gaps in the list, the decision would report wrong places
-        papers, answered = [], []
-    for reliance in [*(p.relies_on for p in papers), *(w.relies_on for w in answered)]:
-        relies_on |= reliance
+    decision, relies_on = determining(
+        desk, unit, lines, reprimands=dict(enumerate(reprimands)),
+        withdrawals=dict(enumerate(withdrawals)), document=document, reason=reason,
+        cited_numbers=cited_numbers, for_other=for_other,
+    )  # fmt: skip
+    last = {line.criterion: n for n, line in enumerate(lines)}
     return desk.on(Scorecard, season, unit).decide(
-        at_places(
-            lambda card: with_citations(card, answered).determine(
-                {line.criterion: line.points for line in lines},
-                seen={line.criterion: line.seen for line in lines},
-                document=document,
-                reason=reason,
-                papers=[PaperCited(p.document.printed, p.places) for p in papers],
-                withdrawals=[w.withdrawal for w in answered],
-                rules=desk.scope.rules,
-                # A correction decides a line of a verification again through this act.
-                by_standing_body=desk.mandate.by.role is Role.STANDING_BODY,
-                cited_numbers=numbers_cited(cited_numbers or ""),
-            ),
-            "lines",
-            [("lines", n) for n in {line.criterion: n for n, line in enumerate(lines)}.values()],
-        ),
-        relies_on=relies_on,
+        at_places(decision, "lines", [("lines", n) for n in last.values()]), relies_on=relies_on
     )

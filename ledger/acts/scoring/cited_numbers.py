@@ -5,7 +5,7 @@ from typing import Annotated
 from pydantic import AfterValidator
 
 from ledger.kernel.fields import Called
-from ledger.kernel.values import Text, numbers_cited
+from ledger.kernel.values import DocumentRef, Text, numbers_cited
 
 
 def _with_numbers(text: str) -> str:
@@ -18,7 +18,12 @@ CitedNumbers = Annotated[
     Annotated[Text, AfterValidator(_with_numbers)] | None,
     Called(
         "Trừ theo văn bản số",
-        "Số, ký hiệu của văn bản phê bình, nhắc nhở chưa có trong sổ.",
+        "Số, ký hiệu của văn bản phê bình, nhắc nhở. Nếu nâng điểm: văn bản được trả lại điểm.",
         "412/UBND-VP",
     ),
 ]
+
+
+def numbered(cited: str | None) -> list[DocumentRef]:
+    """Return a reference to each document that some numbers cite."""
+    return [DocumentRef(printed=f"Văn bản số {n}") for n in numbers_cited(cited or "")]

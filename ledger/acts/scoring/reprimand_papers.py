@@ -12,17 +12,18 @@ from ledger.aggregates.paper import PaperRegister, fate_of
 from ledger.aggregates.reprimand import (
     ReprimandBatch,
     ReprimandDocumentWithdrawn,
+    batch_known,
     places_of,
 )
-from ledger.aggregates.scorecard import Scorecard, Withdrawal
+from ledger.aggregates.scorecard import Paper, Scorecard, Withdrawal
 from ledger.aggregates.scorecard.reprimand_references import Applied
 from ledger.aggregates.season import Season
 from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
-from ledger.questions.scoring.reprimand_costs import batch_known
-from ledger.questions.scoring.reprimand_deductions import deductions
+from ledger.projections.reprimand_account import Account, Accounts
+from ledger.questions.scoring.reprimand_states import Histories, accounts_on, listed
 
 REPRIMANDS = clause_about("reprimand.batch")
 
@@ -77,7 +78,7 @@ def paper_for(
             (s, c) for s, c in places if key and by_stream[s].documents[c].document.key() == key
         ]
     for other, its_code in places:
-        if at := by_stream[other].withdrawn.get(its_code):
+        if at := by_stream[other].withdrawal(its_code, unit):
             raise Refused(
                 f"văn bản {paper.document.printed} đã thu hồi (sự kiện số {at}, "
                 f"{viet_stream(other)})",
@@ -88,17 +89,22 @@ def paper_for(
     return PaperFound(paper.document, ((stream, code), *places), {**relied, stream: own.version})
 
 
-def withdrawal_of(desk: Desk, position: int, field: str | None = None) -> Withdrawn:
-    """Return the document that an event withdrew. Refused: the event is no valid withdrawal."""
+def withdrawal_of(
+    desk: Desk, position: int, field: str | None = None, unit: str | None = None
+) -> Withdrawn:
+    """Return the document that an event withdrew. Refused: it is no valid withdrawal for a unit."""
     for event in desk.ledger.journal.chosen([position]):
         if not isinstance(facts := event.facts, ReprimandDocumentWithdrawn):
             continue
         batch = desk.state(ReprimandBatch, event.stream)
-        if batch.position and batch.withdrawn.get(facts.code) == position:
+        if unit and not facts.covers(unit):
+            says = f"{facts.withdrawn.printed} chỉ thu hồi đối với {', '.join(facts.units)}"
+            raise Refused(says, under=REPRIMANDS, field=field)
+        if batch.position and position in {*batch.withdrawn.values(), *batch.spared.values()}:
             own = (event.stream, facts.code)
             others = places_of(batches_known(desk, event.stream), facts.withdrawn)
             places = (own, *(p for p in others if p != own))
-            ever = (position, *(p for p in _withdrawals(desk, places) if p != position))
+            ever = (position, *(p for p in _withdrawals(desk, places, unit) if p != position))
             relied = {event.stream: batch.version}
             return Withdrawn(facts.withdrawn, facts.document, Withdrawal(ever, places), relied)
     raise Refused(
@@ -108,27 +114,52 @@ def withdrawal_of(desk: Desk, position: int, field: str | None = None) -> Withdr
     )
 
 
-def with_citations(card: Scorecard, withdrawn: Sequence[Withdrawn]) -> Scorecard:
-    """Return a card on which withdrawn documents count as applied where a deduction cites them.
+def accounts_of(desk: Desk, card: Scorecard) -> Accounts:
+    """Return the accounts of the reprimands that name a card's unit."""
+    unit, seasons = card.code(2), seasons_known(desk)
+    return accounts_on(card, listed(_batches(desk), seasons, {unit}).get(unit, ()))
 
-    The card knows only what was applied by its place in a batch; those points go back as well.
+
+def account_at(books: Accounts, places: Sequence[Paper]) -> Account:
+    """Return the account of the document at some places."""
+    own = (account for ground, account in books.items() if {*places} & {*ground.places})
+    return next(own, Account())
+
+
+def as_accounted(
+    card: Scorecard,
+    books: Accounts,
+    *,
+    withdrawn: Sequence[Withdrawal] = (),
+    free: Sequence[Sequence[Paper]] = (),
+) -> Scorecard:
+    """Return a card that knows what only the accounts do, for a decision on it.
+
+    A `withdrawn` document counts as applied to the lines that it holds, also if a deduction only
+    cites it. The documents at `free` count as not applied.
     """
-    cited = {
-        one.withdrawal.places[0]: Applied(costs[0].position, tuple(costs[0].lowered))
-        for one in withdrawn
-        if not card.applied(one.withdrawal.places) and (costs := deductions(card, one.document, ()))
-    }
-    return card.but(reprimands={**card.reprimands, **cited})
+    gone = {place for places in free for place in places}
+    applied = {place: one for place, one in card.reprimands.items() if place not in gone}
+    for withdrawal in withdrawn:
+        account = account_at(books, withdrawal.places)
+        if made := account.application:
+            lines = tuple(one.criterion for one in account.held or made)
+            own = [place for place in withdrawal.places if place in applied] or withdrawal.places[
+                :1
+            ]
+            applied |= dict.fromkeys(own, Applied(made[0].event.position, lines))
+    return card.but(reprimands=applied)
 
 
-def _withdrawals(desk: Desk, places: Sequence[tuple[str, str]]) -> list[int]:
-    """Return where a document with these places was ever recorded as withdrawn."""
+def _withdrawals(desk: Desk, places: Sequence[Paper], unit: str | None) -> list[int]:
+    """Return where a document with these places was ever recorded as withdrawn for a unit."""
     histories = desk.ledger.journal.histories([stream for stream, _ in places])
     return [
         r.position
         for stream, code in places
         for r in histories[stream]
         if isinstance(r.facts, ReprimandDocumentWithdrawn) and r.facts.code == code
+        if unit is None or r.facts.covers(unit)
     ]
 
 
@@ -137,16 +168,23 @@ def batches_known(desk: Desk, *named: str) -> list[ReprimandBatch]:
 
     Batches entered in error are included, because points may have been changed by their documents.
     """
-    journal = desk.ledger.journal
+    return [batch_known(stream, history) for stream, history in _batches(desk, *named).items()]
+
+
+def seasons_known(desk: Desk) -> dict[str, Season]:
+    """Return the seasons of the council."""
     seasons = desk.states_below(Season, Season.stream_prefix())
-    here = [s.code(1) for s in seasons if s.council == desk.scope.council]
-    streams = dict.fromkeys(
-        [
-            *named,
-            *(b for season in here for b in journal.streams(ReprimandBatch.stream_prefix(season))),
-        ]
+    return {season.code(1): season for season in seasons if season.council == desk.scope.council}
+
+
+def _batches(desk: Desk, *named: str) -> Histories:
+    journal = desk.ledger.journal
+    streams = (
+        b
+        for code in seasons_known(desk)
+        for b in journal.streams(ReprimandBatch.stream_prefix(code))
     )
-    return [batch_known(s, h) for s, h in journal.histories(list(streams)).items()]
+    return journal.histories([*dict.fromkeys([*named, *streams])])
 
 
 def _of_season(desk: Desk, paper: DocumentRef, field: str) -> None:

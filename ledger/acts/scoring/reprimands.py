@@ -24,7 +24,7 @@ from ledger.aggregates.reprimand import (
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
-from ledger.kernel.terms import Listing, SeasonCode, SentOn
+from ledger.kernel.terms import Listing, SeasonCode, SentOn, UnitCode
 from ledger.kernel.values import Code
 from ledger.rulebook.deadlines import in_batch_of
 
@@ -140,9 +140,13 @@ def withdraw(
     code: Annotated[PaperCode, CodeOf("reprimand")],
     document: Paper = None,
     reason: Reason = None,
+    units: Annotated[
+        tuple[UnitCode, ...],
+        Called("Chỉ thu hồi đối với", "Bỏ trống nếu thu hồi đối với mọi đơn vị có tên."),
+    ] = (),
 ) -> Receipt:
     """Record that the issuer withdrew a document; acts on the scorecards give the points back."""
     on = desk.mandate.on if desk.mandate.dated else None
     return desk.on(ReprimandBatch, season, batch).decide(
-        lambda b: b.withdraw(code, document=document, reason=reason, on=on)
+        lambda b: b.withdraw(code, document=document, reason=reason, on=on, units=units)
     )

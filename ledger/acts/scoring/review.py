@@ -23,8 +23,21 @@ from ledger.acts.rights import (
     SCORING,
 )
 from ledger.acts.scoring.adjustments import Adjusted, adjustments
+from ledger.acts.scoring.cited_numbers import CitedNumbers, numbered
 from ledger.acts.scoring.recomputing import others_measured
-from ledger.acts.scoring.reprimand_papers import paper_for, with_citations, withdrawal_of
+from ledger.acts.scoring.reprimand_amounts import (
+    application_notices,
+    check_application,
+    check_reversal,
+    reversal_notices,
+)
+from ledger.acts.scoring.reprimand_papers import (
+    account_at,
+    accounts_of,
+    as_accounted,
+    paper_for,
+    withdrawal_of,
+)
 from ledger.acts.scoring.review_table import TableSteps, record_table
 from ledger.acts.scoring.scorecards import CARD, OF_UNIT
 from ledger.aggregates.meeting import Meeting, MeetingKind
@@ -32,6 +45,8 @@ from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
     CardStage,
     CriterionScored,
+    ReprimandApplied,
+    ReprimandReversed,
     ResultAddressees,
     ResultNotified,
     Scorecard,
@@ -40,9 +55,13 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.scorecard.stages import WITH_RESULT, scores_as
 from ledger.aggregates.scorecard.terms import (
+    Amount,
     BatchCode,
     BatchSeason,
     ExplanationAt,
+    ForOther,
+    Included,
+    PointsLeft,
     ReprimandCode,
     Result,
     WithdrawnAt,
@@ -179,10 +198,13 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
     meeting: MeetingCode | None = None,
     explanation: ExplanationAt | None = None,
     with_deputy: WithDeputy = False,
+    cited_numbers: CitedNumbers = None,
+    for_other: ForOther = False,
 ) -> Receipt:
     """Set other points on a criterion; `seen` is the figure that the author saw.
 
-    If the criteria set computes the points, they follow from the new measured value.
+    If the criteria set computes the points, they follow from the new measured value. A cut takes
+    its points for the reprimands that it cites, and a raise gives theirs back.
     """
     at, relies_on = _at_meeting(desk, season, meeting)
     others, versions = others_measured(desk, season, unit, measured)
@@ -194,7 +216,8 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
             reason=reason,
             measured=measured,
             others=others.get(criterion, ()),
-            documents=documents,
+            documents=(*documents, *numbered(cited_numbers)),
+            for_other=for_other,
             meeting=at,
             explanation=explanation,
             by_meeting=_by_meeting(desk, meeting),
@@ -351,7 +374,13 @@ def apply_reprimand(  # noqa: PLR0913 — each is a field of the body
     batch: BatchCode,
     document: ReprimandCode,
     criterion: CriterionCode,
-    points: CriterionPoints,
+    amount: Annotated[
+        Amount | None,
+        Called("Trừ bao nhiêu điểm?", "Số điểm trừ theo văn bản này.", "5"),
+        NeededWhen("khi không ghi số điểm còn lại của tiêu chí"),
+    ] = None,
+    included: Included = False,
+    points: PointsLeft = None,
     seen: Seen = None,
     batch_season: Annotated[BatchSeason | None, JUDGES_OTHERS] = None,
     reason: ReasonText | None = None,
@@ -359,17 +388,26 @@ def apply_reprimand(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Apply a reprimand document of a batch to a criterion's points, before the cluster's lock.
 
+    The line loses the `amount`, unless its figure has `included` that already. A request may give
+    the line's new `points` instead. With both, as a table has them, a correction of an earlier
+    step keeps the figure and not the amount.
+
     A document counts in the season of its own date, whichever batch contains it (R-28). A January
     batch may contain one of December, so `batch_season` may be another season.
     """
-    at = CARD.format(season=season, unit=unit)
-    seen_card = desk.state(Scorecard, at).version
+    known = desk.state(Scorecard, CARD.format(season=season, unit=unit))
     paper = paper_for(desk, unit, batch_season or season, batch, document)
     (stream, code), *elsewhere = paper.places
-    return desk.on(Scorecard, season, unit).decide(
-        lambda card: card.apply_reprimand(
+    books = accounts_of(desk, known)
+    account = account_at(books, paper.places)
+    free = [paper.places] if account.is_wiped else []
+
+    def decision(card: Scorecard) -> ReprimandApplied:
+        applied = as_accounted(card, books, free=free).apply_reprimand(
             criterion,
             points,
+            amount=amount,
+            included=included,
             seen=seen,
             reprimand=stream,
             code=code,
@@ -379,8 +417,15 @@ def apply_reprimand(  # noqa: PLR0913 — each is a field of the body
             reason=reason,
             with_deputy=with_deputy,
             conflict=conflict(desk, unit),
-        ),
-        relies_on={at: seen_card, **paper.relies_on},
+        )
+        if not desk.replays:
+            check_application(card, applied, [one for one in books.values() if one is not account])
+        return applied
+
+    relies_on = {known.stream: known.version, **paper.relies_on}
+    receipt = desk.on(Scorecard, season, unit).decide(decision, relies_on=relies_on)
+    return receipt._replace(
+        notices=(*application_notices(known, account, receipt), *receipt.notices)
     )
 
 
@@ -395,13 +440,18 @@ def apply_reprimand(  # noqa: PLR0913 — each is a field of the body
     stages=OPEN_FOR_HEAD,
     ends_with_season=True,
 )
-def reverse_reprimand(
+def reverse_reprimand(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
     season: SeasonCode,
     unit: UnitCode,
     *,
     withdrawal: WithdrawnAt,
-    points: CriterionPoints,
+    amount: Annotated[
+        Amount | None,
+        Called("Trả lại bao nhiêu điểm?", "Không quá số điểm đã trừ theo văn bản này.", "5"),
+        NeededWhen("khi không ghi số điểm còn lại của tiêu chí"),
+    ] = None,
+    points: PointsLeft = None,
     seen: Seen = None,
     reason: Reason = None,
     with_deputy: WithDeputy = False,
@@ -411,12 +461,15 @@ def reverse_reprimand(
     The criterion is the one whose points the document changed. After the lock, the council answers
     with a determination that cites the withdrawal.
     """
-    at = CARD.format(season=season, unit=unit)
-    seen_card = desk.state(Scorecard, at).version
-    paper = withdrawal_of(desk, withdrawal, "withdrawal")
-    return desk.on(Scorecard, season, unit).decide(
-        lambda card: with_citations(card, [paper]).reverse_reprimand(
+    known = desk.state(Scorecard, CARD.format(season=season, unit=unit))
+    paper = withdrawal_of(desk, withdrawal, "withdrawal", unit)
+    books = accounts_of(desk, known)
+    account = account_at(books, paper.withdrawal.places)
+
+    def decision(card: Scorecard) -> ReprimandReversed:
+        returned = as_accounted(card, books, withdrawn=[paper.withdrawal]).reverse_reprimand(
             points,
+            amount=amount,
             seen=seen,
             withdrawal=paper.withdrawal,
             withdrawn=paper.document,
@@ -424,9 +477,14 @@ def reverse_reprimand(
             reason=reason,
             with_deputy=with_deputy,
             conflict=conflict(desk, unit),
-        ),
-        relies_on={at: seen_card, **paper.relies_on},
-    )
+        )
+        if amount is not None and not desk.replays:
+            check_reversal(account, returned, amount)
+        return returned
+
+    relies_on = {known.stream: known.version, **paper.relies_on}
+    receipt = desk.on(Scorecard, season, unit).decide(decision, relies_on=relies_on)
+    return receipt._replace(notices=(*reversal_notices(account, receipt), *receipt.notices))
 
 
 @act(

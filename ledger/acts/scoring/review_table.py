@@ -5,6 +5,7 @@ Each step is put as the act that exists for it, under that act's rights and rule
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from decimal import Decimal
 from itertools import count
 from typing import Annotated, Any
 
@@ -14,13 +15,13 @@ from ledger.acts.act import Desk
 from ledger.acts.combined import Combined
 from ledger.acts.lookups import with_cards_here
 from ledger.acts.needed import Seen
-from ledger.acts.scoring.agreement import Cited
+from ledger.acts.scoring.determining import Cited
 from ledger.aggregates.award.terms import NominatedLevel
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScored
 from ledger.aggregates.scorecard.stages import Layer
-from ledger.aggregates.scorecard.terms import Unsettled
+from ledger.aggregates.scorecard.terms import Included, PointsLeft, Unsettled
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called
@@ -40,9 +41,12 @@ class HeadsLine(Value):
     points: CriterionPoints
 
 
-class ReprimandedLine(Cited, HeadsLine):
-    """The points that a reprimand leaves on a criterion; without `reason`, it has the act's."""
+class ReprimandedLine(Cited):
+    """What a reprimand takes from a criterion, or leaves there; `reason` replaces the act's."""
 
+    criterion: CriterionCode
+    included: Included = False
+    points: PointsLeft = None
     seen: Seen = None
     reason: ReasonText | None = None
 
@@ -135,6 +139,10 @@ def record_table(
     for at, row in rows:
         for n, line in enumerate(row.reprimands):
             cut = dict(line, unit=row.unit, reason=line.reason or reason, with_deputy=with_deputy)
+            with whole.part() as part:
+                cut |= _figure_and_amount(
+                    part.ledger.state(Scorecard, desk.scope.season, row.unit), line
+                )
             whole.put("scorecard.apply-reprimand", (*at, "reprimands", n), **cut)
     if completed := [row.unit for row in table if row.completed]:
         whole.put("cluster.complete-reviews", ("table",), units=completed, with_deputy=with_deputy)
@@ -151,6 +159,17 @@ def record_table(
             whole.put("award.nominate", at, unit=row.unit, level=level, **met)
     faults.check(faults or not whole.is_empty, "bảng không có việc nào để ghi", field="lines")
     return whole.record()
+
+
+def _figure_and_amount(card: Scorecard, line: ReprimandedLine) -> dict[str, Decimal]:
+    """Return whichever of the two a row lacks: with both, the line keeps the table's figure."""
+    now = card.figure(line.criterion, Layer.AGREED)
+    if now is None or line.included or line.criterion not in card.leaves:
+        return {}
+    if line.points is None and line.amount is not None:
+        left = max(now - line.amount, card.leaves[line.criterion].span()[0])
+        return {"points": left, "seen": now if line.seen is None else line.seen}
+    return {"amount": now - line.points} if line.amount is None and line.points is not None else {}
 
 
 def _check_unmoved(desk: Desk, table: Sequence[UnitSteps]) -> None:

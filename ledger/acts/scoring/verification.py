@@ -15,16 +15,14 @@ from ledger.acts.needed import NeededWhen, Reason, Seen
 from ledger.acts.offering import Offering
 from ledger.acts.rights import COUNCIL, STANDING_BODY
 from ledger.acts.scope import Scope, resolve
-from ledger.acts.scoring.agreement import Cited
 from ledger.acts.scoring.cited_numbers import CitedNumbers
-from ledger.acts.scoring.reprimand_papers import paper_for
+from ledger.acts.scoring.determining import CitedPapers, Withdrawals, determining
 from ledger.acts.scoring.review import OF_CLUSTER
 from ledger.acts.scoring.whole_cluster import Units, none_waits
-from ledger.aggregates.scorecard import CardStage, PaperCited, Scorecard
+from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.aggregates.scorecard.stages import before_council
+from ledger.aggregates.scorecard.terms import ForOther
 from ledger.journal.journal import Act, Receipt
-from ledger.kernel.actors import Role
-from ledger.kernel.events import Event
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
     ClusterCode,
@@ -35,7 +33,7 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import DocumentRef, Value, numbers_cited
+from ledger.kernel.values import DocumentRef, Value
 from ledger.questions.organising.directory import names_now, units_in_season
 
 VERIFY = "cluster.verify-scores"
@@ -49,11 +47,10 @@ class VerifiedLine(Value):
     points: CriterionPoints
     seen: Seen = None
     reason: Reason = None
-    reprimands: Annotated[
-        tuple[Cited, ...],
-        Called("Văn bản phê bình", "Nếu điểm bị trừ theo văn bản đã ghi vào sổ."),
-    ] = ()
+    reprimands: CitedPapers = ()
     cited_numbers: CitedNumbers = None
+    withdrawals: Withdrawals = ()
+    for_other: ForOther = False
 
 
 @act(
@@ -157,26 +154,12 @@ def _scopes(desk: Desk, season: str, clusters: Iterable[str]) -> Mapping[str, Sc
 
 def _set(desk: Desk, season: str, line: VerifiedLine, document: DocumentRef | None) -> None:
     """Record one line with its own reason, so that a reprimand costs only what it took."""
-    papers = []
-    for n, cited in enumerate(line.reprimands):
-        with desk.faults.at("reprimands", n):
-            of = cited.batch_season or season
-            papers.append(paper_for(desk, line.unit, of, cited.batch, cited.document))
+    decision, relies_on = determining(
+        desk, line.unit, [line], reprimands=dict(enumerate(line.reprimands)),
+        withdrawals=dict(enumerate(line.withdrawals)), document=document, reason=line.reason,
+        cited_numbers=line.cited_numbers, for_other=line.for_other,
+    )  # fmt: skip
     desk.faults.refuse()
-
-    def decision(card: Scorecard) -> Event:
-        return card.determine(
-            {line.criterion: line.points},
-            seen={line.criterion: line.seen},
-            document=document,
-            reason=line.reason,
-            papers=[PaperCited(paper.document.printed, paper.places) for paper in papers],
-            rules=desk.scope.rules,
-            by_standing_body=desk.mandate.by.role is Role.STANDING_BODY,
-            cited_numbers=numbers_cited(line.cited_numbers or ""),
-        )
-
-    relies_on = {stream: n for paper in papers for stream, n in paper.relies_on.items()}
     desk.on(Scorecard, season, line.unit).decide(
         at_places(decision, "lines", [()]), relies_on=relies_on
     )

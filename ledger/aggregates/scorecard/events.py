@@ -3,6 +3,7 @@
 The order in which they can happen and the decisions are in `ledger.aggregates.scorecard`.
 """
 
+from decimal import Decimal
 from typing import Annotated, Any, Literal
 
 from pydantic import Field
@@ -10,6 +11,7 @@ from pydantic import Field
 from ledger.aggregates.scorecard.terms import (
     Accepted,
     AdjustedLayer,
+    Amount,
     ClosedAs,
     ComputedPoints,
     Explanation,
@@ -140,6 +142,8 @@ THE_MEETING = "Cuộc họp"
 Implied = Annotated[Literal[True] | None, Called("Bước do sổ tự thêm")]
 """The ledger added the step to reach the next one; no paper says that anybody took it."""
 THE_LEDGER = "Sổ tự thêm"
+RaisedForOther = Annotated[Literal[True] | None, Called("Nâng điểm vì lý do khác")]
+"""The raise returns no points that a reprimand cost."""
 
 
 class SelfScoreSubmitted(
@@ -368,6 +372,7 @@ class CriterionAdjusted(
     with_deputy: WithDeputy = False
     conflict: Conflicted = None
     by_meeting: ByMeeting = None
+    for_other: RaisedForOther = None
     reason: StatedText = None
 
     def happens_under(self) -> str | None:
@@ -400,10 +405,14 @@ class ReprimandApplied(
     about="reprimand.batch",
     called="trừ điểm theo văn bản phê bình, nhắc nhở",
 ):
-    """Points were taken from a criterion for a reprimand or reminder document (C.3-2)."""
+    """Points were taken from a criterion for a reprimand or reminder document (C.3-2).
+
+    `amount` is given only if the line fell by another: at its floor, if its figure `included` the
+    amount already, or if a table's figure was kept under a correction.
+    """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
-    identity = ("reprimand", "reprimand_code")
+    identity = ("reprimand", "reprimand_code", "again")
     sets = (Sets("line", of="criterion", to="after", by_paper=False, adds=True, is_line=True),)
     rests_on = (
         needs(
@@ -416,6 +425,7 @@ class ReprimandApplied(
     )
     asked_as = (("after", "points"),)
     goes_by_lines = "AGREED"
+    as_known = ("from_table", "again")
 
     criterion: CriterionCode
     before: PointsBefore | None = None
@@ -427,18 +437,40 @@ class ReprimandApplied(
     with_deputy: WithDeputy = False
     conflict: Conflicted = None
     by_meeting: ByMeeting = None
+    amount: Amount | None = None
+    included: Annotated[Literal[True] | None, Called("Đã trừ trong điểm trước")] = None
+    from_table: Annotated[Literal[True] | None, Called("Điểm theo bảng")] = None
+    again: Annotated[int | None, Called("Lần áp dụng lại")] = None
+    """How many times it was applied before; each time its points came back."""
     reason: StatedText = None
 
+    @property
+    def size(self) -> Decimal | None:
+        """Return what the document was to cost; None if its author saw no points on the line."""
+        if self.amount is not None or self.before is None:
+            return self.amount
+        return self.before - self.after
+
+    @property
+    def keeps_figure(self) -> bool:
+        """Return whether its paper states the line's figure, rather than an amount."""
+        return bool(self.from_table or self.by_meeting or self.before is None) and not self.included
+
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given: the document by its code."""
-        return super().asked() | _cited(self.reprimand, self.reprimand_code)
+        """Return what its act was given: the document by its code, and the amount."""
+        sized = {"amount": self.size, "points": self.after if self.keeps_figure else None}
+        return super().asked() | _cited(self.reprimand, self.reprimand_code) | sized
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         applied = f"{THE_MEETING} áp dụng" if self.by_meeting else "Áp dụng"
+        moved = f"từ {viet(self.before)} thành {viet(self.after)} điểm"
+        if self.included:
+            moved = f"giữ {viet(self.after)} điểm, vì đã trừ {viet(self.amount)} điểm từ trước"
+        elif self.amount is not None:
+            moved += f" (mức trừ {viet(self.amount)} điểm)"
         return (
-            f"{applied} {self.document.printed} vào tiêu chí {self.criterion}: "
-            f"từ {viet(self.before)} thành {viet(self.after)} điểm"
+            f"{applied} {self.document.printed} vào tiêu chí {self.criterion}: {moved}"
             f"{_own(self.conflict, 'điều chỉnh' if self.before != self.after else 'rà soát')}"
         )
 
@@ -476,6 +508,10 @@ class ReprimandReversed(
     with_deputy: WithDeputy = False
     conflict: Conflicted = None
     reason: StatedText = None
+
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given: the amount."""
+        return super().asked() | {"amount": self.after - self.before, "points": None}
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
@@ -760,10 +796,15 @@ class ScoreVerified(
 
 
 class ReprimandCited(Value):
-    """A reprimand document for which the council took points after the cluster's lock (R-28)."""
+    """A reprimand document for which the council took points after the cluster's lock (R-28).
+
+    On a line that it raises, the council gives the points back.
+    """
 
     batch: BatchNamed
     code: ReprimandCode
+    criterion: CriterionCode | None = None
+    amount: Amount | None = None
 
 
 class CouncilScoreDetermined(
@@ -813,6 +854,7 @@ class CouncilScoreDetermined(
     by_standing_body: Annotated[Literal[True] | None, Called("Do Thường trực thẩm định")] = None
     cited_numbers: Annotated[tuple[Text, ...] | None, Called("Trừ theo văn bản số")] = None
     """Reprimands that no batch need have yet."""
+    for_other: RaisedForOther = None
     reason: StatedText = None
 
     def happens_under(self) -> str | None:
@@ -826,17 +868,15 @@ class CouncilScoreDetermined(
 
     def asked(self) -> dict[str, Any]:
         """Return what its act was given: documents by their codes."""
-        cited = [_cited(one.batch, one.code) for one in self.reprimands]
-        numbers = "; ".join(self.cited_numbers or ()) or None
-        of_each = {"reason": self.reason, "reprimands": cited, "cited_numbers": numbers}
-        return (
-            super().asked()
-            | of_each
-            | {
-                "lines": [dict(line, points=line.after) | of_each for line in self.lines],
-                "withdrawals": () if self.dispute else self.relies_on,
-            }
-        )
+        of_each = {
+            "reason": self.reason,
+            "reprimands": [dict(one) | _cited(one.batch, one.code) for one in self.reprimands],
+            "cited_numbers": "; ".join(self.cited_numbers or ()) or None,
+            "withdrawals": self.relies_on,
+            "for_other": self.for_other,
+        }
+        lines = [dict(line, points=line.after) | of_each for line in self.lines]
+        return super().asked() | of_each | {"lines": lines}
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""

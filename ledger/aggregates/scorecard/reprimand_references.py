@@ -1,5 +1,6 @@
 """Reprimand documents on a scorecard: where they are recorded, what they changed, if withdrawn."""
 
+from decimal import Decimal
 from typing import NamedTuple
 
 Paper = tuple[str, str]
@@ -18,6 +19,8 @@ class PaperCited(NamedTuple):
 
     printed: str
     places: tuple[Paper, ...]
+    criterion: str | None = None
+    amount: Decimal | None = None
 
 
 class Withdrawal(NamedTuple):

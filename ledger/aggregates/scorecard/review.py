@@ -41,7 +41,7 @@ from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.terms import Conflicted
 from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.rulebook.formulas import Measured
-from ledger.rulebook.leaf import Others
+from ledger.rulebook.leaf import NOTHING, Others
 
 
 class Adjustment(NamedTuple):
@@ -53,6 +53,7 @@ class Adjustment(NamedTuple):
     reason: str | None
     documents: tuple[DocumentRef, ...] = ()
     explanation: int | None = None
+    for_other: bool = False
 
 
 class Scoring(NamedTuple):
@@ -212,6 +213,7 @@ class Review(Computing):
         conflict: Conflicted = None,
         beside: Mapping[str, Decimal] | None = None,
         summed: Decimal | None = None,
+        for_other: bool = False,
     ) -> CriterionAdjusted:
         """Change the points of a criterion, of which the author saw `seen`.
 
@@ -280,6 +282,7 @@ class Review(Computing):
             with_deputy=with_deputy,
             by_meeting=by_meeting or None,
             conflict=None if by_meeting and points <= standing else conflict,
+            for_other=True if for_other and points > standing else None,
             reason=reason,
         )
 
@@ -318,6 +321,7 @@ class Review(Computing):
                     conflict=conflict,
                     beside=beside,
                     summed=summed,
+                    for_other=adjustment.for_other,
                 )
                 beside[adjusted.criterion] = adjusted.after
                 summed = adjusted.total if self.summing.is_sum(adjusted.total) else None
@@ -328,9 +332,11 @@ class Review(Computing):
     def apply_reprimand(  # noqa: PLR0913 — each is a fact of the event
         self,
         criterion: str,
-        points: Decimal,
+        points: Decimal | None = None,
         *,
         seen: Decimal | None,
+        amount: Decimal | None = None,
+        included: bool = False,
         reprimand: str,
         code: str,
         document: DocumentRef,
@@ -342,28 +348,45 @@ class Review(Computing):
     ) -> ReprimandApplied:
         """Take points from a criterion for a reprimand document, before the lock.
 
-        `points` is what the criterion has afterwards. The head decides it, within the criterion's
-        range and not above what it had before. Each document counts once; `places` are the other
-        places, in this batch or others, where the same document stands.
+        The criterion loses the `amount`, down to its floor, unless its figure `included` that. Or
+        it gets `points`, within its range and not above what it had. A table gives both. Each
+        document counts once; `places` are the others where the same document stands.
         """
         self._under_review("áp dụng văn bản phê bình, nhắc nhở")
         leaf = self._leaf(criterion)
         standing, faults = self.figure(criterion, Layer.AGREED), Faults()
+        everywhere = [(reprimand, code), *places]
         with faults.at():
-            self._unapplied(document.printed, [(reprimand, code), *places], "document")
-        with faults.at():
-            same(criterion, standing, seen)
-        with faults.at():
-            leaf.check(criterion, points)
+            self._unapplied(document.printed, everywhere, "document")
+        if seen is not None or points is not None:
+            with faults.at():
+                same(criterion, standing, seen)
         faults.check(
-            standing is None or points <= standing,
-            f"văn bản phê bình, nhắc nhở không nâng điểm: tiêu chí {criterion} đang là "
-            f"{viet(standing)} điểm",
-            under=REPRIMANDS,
-            field="points",
-        )
+            amount is not None or (points is not None and not included),
+            "phải ghi số điểm trừ theo văn bản", under=REPRIMANDS, field="amount",
+        )  # fmt: skip
+        faults.check(
+            amount is None or standing is not None,
+            f"tiêu chí {criterion} chưa có điểm của {scorer_named(leaf.scored_by)} để trừ",
+            under=REVIEW, field="criterion",
+        )  # fmt: skip
+        is_table = points is not None and amount is not None and not included
+        if standing is not None and amount is not None and not is_table:
+            points = standing if included else max(standing - amount, leaf.span()[0])
+        if points is not None:
+            with faults.at():
+                leaf.check(criterion, points)
+            faults.check(
+                standing is None or points <= standing,
+                f"văn bản phê bình, nhắc nhở không nâng điểm: tiêu chí {criterion} đang là "
+                f"{viet(standing)} điểm",
+                under=REPRIMANDS,
+                field="points",
+            )
         faults.refuse()
+        assert points is not None  # noqa: S101 — refused above
         layer = Layer.AGREED if criterion in self.settled else Layer.REVIEW
+        earlier = [e for r in self.past if type(e := r.facts) is ReprimandApplied]
         return ReprimandApplied(
             criterion=criterion,
             before=standing,
@@ -375,14 +398,21 @@ class Review(Computing):
             with_deputy=with_deputy,
             conflict=None if by_meeting else conflict,
             by_meeting=by_meeting or None,
+            amount=None
+            if standing is None or (amount == standing - points and not included)
+            else amount,
+            included=included or None,
+            from_table=is_table or None,
+            again=sum((e.reprimand, e.reprimand_code) in everywhere for e in earlier) or None,
             reason=reason,
         )
 
-    def reverse_reprimand(
+    def reverse_reprimand(  # noqa: PLR0913 — each is a fact of the event
         self,
-        points: Decimal,
+        points: Decimal | None = None,
         *,
         seen: Decimal | None,
+        amount: Decimal | None = None,
         withdrawal: Withdrawal,
         withdrawn: DocumentRef,
         document: DocumentRef,
@@ -392,16 +422,23 @@ class Review(Computing):
     ) -> ReprimandReversed:
         """Give back points that a document cost before it was withdrawn, before the lock.
 
-        They go to the criterion from which they were taken. If they were already given back in
-        another way, the points may stay as they are.
+        The criterion from which they were taken gains the `amount`, up to its maximum, or gets
+        `points`. If they were already given back in another way, it may stay as it is.
         """
         self._under_review("trả lại điểm do văn bản bị thu hồi")
         applied = self._unanswered(withdrawal, "withdrawal")
         criterion = applied.criteria[0]
         leaf = self._leaf(criterion)
         standing, faults = self.figure(criterion, Layer.AGREED), Faults()
-        with faults.at():
-            same(criterion, standing, seen)
+        if seen is not None or points is not None:
+            with faults.at():
+                same(criterion, standing, seen)
+        faults.check(
+            amount is not None or points is not None,
+            "phải ghi số điểm trả lại", under=REPRIMANDS, field="amount",
+        )  # fmt: skip
+        if points is None:
+            points = min((standing or NOTHING) + (amount or NOTHING), leaf.span()[1])
         with faults.at():
             leaf.check(criterion, points)
         faults.check(

@@ -329,6 +329,7 @@ class Scorecard(
         rules: Regulation | None = None,
         by_standing_body: bool = False,
         cited_numbers: Sequence[str] = (),
+        for_other: bool = False,
     ) -> CouncilScoreDetermined:
         """Determine lines by the council, after the cluster's lock, even after an award (R-27).
 
@@ -352,10 +353,19 @@ class Scorecard(
         faults.check(
             figures, "quyết định điểm phải nêu ít nhất một tiêu chí", under=COUNCIL, field="lines"
         )
-        for n, (printed, places) in enumerate(papers):
+        for n, (printed, places, line, amount) in enumerate(papers):
             with faults.at("reprimands", n):
                 self._unapplied(printed, places)
-            again = any(set(places) & set(before.places) for before in papers[:n])
+            faults.check(
+                line in figures if line else amount is None or len(figures) == 1,
+                f"hãy chọn tiêu chí của văn bản {printed} trong {', '.join(figures)}",
+                under=REPRIMANDS, path=("reprimands", n, "criterion"),
+            )  # fmt: skip
+            again = any(
+                {*places} & {*other.places}
+                and (line == other.criterion or not (line and other.criterion))
+                for other in papers[:n]
+            )
             faults.check(
                 not again, f"văn bản {printed} được dẫn hai lần", under=REPRIMANDS,
                 path=("reprimands", n),
@@ -379,13 +389,16 @@ class Scorecard(
             document=paper,
             dispute=dispute,
             reprimands=tuple(
-                ReprimandCited(batch=batch, code=code)
-                for batch, code in (p.places[0] for p in papers)
+                ReprimandCited(batch=batch, code=code, criterion=line, amount=amount)
+                for _, ((batch, code), *_), line, amount in papers
             ),
             relies_on=(*relies_on, *(w.position for w in withdrawals)),
             verifies=LOCKED.isdisjoint({self.stage, self.closed_from}) or None,
             by_standing_body=by_standing_body or None,
             cited_numbers=tuple(cited_numbers) or None,
+            for_other=True
+            if for_other and any(f.after > (f.before or 0) for f in changed)
+            else None,
             reason=reason,
         )
 

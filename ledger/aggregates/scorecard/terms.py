@@ -2,10 +2,12 @@
 
 from typing import Annotated, Literal
 
+from pydantic import AfterValidator
+
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import NUMBER, Called, CodeOf, Link, Topics
 from ledger.kernel.terms import CriterionCode, SeasonCode, UnitCode
-from ledger.kernel.values import Code, Position, Text
+from ledger.kernel.values import Code, Points, Position, Text
 from ledger.rulebook.formulas import Computed
 
 Submission = Annotated[int, Called("Lần gửi")]
@@ -58,6 +60,28 @@ ReprimandCode = Annotated[
     Code,
     Called("Mã văn bản", "Mã của văn bản phê bình, nhắc nhở trong đợt.", "412"),
     CodeOf("reprimand"),
+]
+
+Amount = Annotated[
+    Points,
+    AfterValidator(abs),
+    Called("Số điểm trừ", "Số điểm mà văn bản này bị trừ.", "5"),
+]
+"""What one reprimand costs. Papers write it with a minus sign or without."""
+Included = Annotated[
+    bool,
+    Called("Đã trừ rồi", "Đánh dấu nếu điểm đang có của tiêu chí đã trừ số điểm này."),
+]
+PointsLeft = Annotated[
+    Points | None,
+    Called("Điểm của tiêu chí sau đó", "Bỏ trống nếu đã ghi số điểm trừ hoặc trả lại.", "12.50"),
+]
+ForOther = Annotated[
+    bool,
+    Called(
+        "Nâng điểm vì lý do khác",
+        "Đánh dấu nếu không phải trả lại điểm đã trừ theo văn bản phê bình, nhắc nhở.",
+    ),
 ]
 
 AdjustedLayer = Literal["REVIEW", "AGREED"]

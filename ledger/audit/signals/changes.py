@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
+from itertools import groupby
 from statistics import median
 from typing import NamedTuple
 
@@ -13,7 +14,6 @@ from ledger.aggregates.scorecard import (
     CriterionScored,
     ExplanationGiven,
     Layer,
-    Paper,
     ResultNotified,
     Scorecard,
     SelfScoreSubmitted,
@@ -24,10 +24,10 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Recorded
 from ledger.kernel.values import SCALE, DocumentRef
 from ledger.projections.cluster_result import MemberResult
+from ledger.projections.reprimand_account import Account, DeductedBy
 from ledger.questions.answer import documents_of
 from ledger.questions.inspecting.corrected import is_reasoned
-from ledger.questions.scoring.reprimand_deductions import DeductedBy, deductions, given_back
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import Listed, accounts_on
 from ledger.rulebook.case import Facts
 
 
@@ -68,12 +68,16 @@ class ScoreChange(NamedTuple):
 
 
 class PaperCost(NamedTuple):
-    """The points, above zero, that one event took for a reprimand, and from which lines."""
+    """The points, above zero, that one event took for a reprimand, and from which lines.
+
+    Unless it `is_exact`, that is the most which the event may have taken for it.
+    """
 
     position: int
     by: DeductedBy
     points: Decimal
     criteria: tuple[str, ...]
+    is_exact: bool = True
 
 
 class UnitPaper(NamedTuple):
@@ -199,13 +203,13 @@ def unit_record(
     name: str,
     cluster: str,
     left: bool,
-    papers: Sequence[tuple[ReprimandView, Sequence[Paper]]],
+    papers: Sequence[Listed],
     disputed: Mapping[str, int],
     reasoned: Collection[object] = (),
 ) -> UnitRecord:
     """Return the record of a member that has a self-score.
 
-    `papers` are the reprimands that name the unit, each with its places in batches. `disputed` has
+    `papers` are the reprimands that name the unit. `disputed` has
     for a line the position of the unit's first disagreement on it. `reasoned` are the commands
     whose author gave a reason on the check page.
     """
@@ -215,8 +219,14 @@ def unit_record(
     notice = next((r for r in since if type(r.facts) is ResultNotified), None)
     postings = tuple(statement([self_score, *since]))
     moves = list(_moves(postings))
-    moved = {(r.position, criterion): after - before for r, criterion, before, after in moves}
-    charged = tuple(_paper(card, paper, places, moved) for paper, places in papers)
+    books, season = accounts_on(card, papers), card.code(1)
+    charged = tuple(
+        UnitPaper(
+            p.batch, p.code, p.kind, p.document, p.forwarded, (*_costs(books[one.on(season)]),)
+        )
+        for one in papers
+        if (p := one.view).state == "UNAPPLIED" and (p.belongs_to or p.season) == season
+    )
     deducted = {(d.position, c) for p in charged for d in p.deductions for c in d.criteria}
     spoke = dict(disputed)
     for r in since:
@@ -266,23 +276,14 @@ def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Deci
             yield row.event, line, row.before, row.after
 
 
-def _paper(
-    card: Scorecard,
-    paper: ReprimandView,
-    places: Sequence[Paper],
-    moved: Mapping[tuple[int, str], Decimal],
-) -> UnitPaper:
-    """Return what a reprimand cost. Confirmed self-scores count from the full points."""
-    costs = []
-    for one in deductions(card, paper.document, places):
-        lost = {
-            line.criterion: -moved.get((one.position, line.criterion), line.after - was)
-            for line in one.lines
-            if (was := one.lowered.get(line.criterion)) is not None
-        }
-        lost = {criterion: points for criterion, points in lost.items() if points > 0}
-        if lost and given_back(card, one) is None:
-            costs.append(PaperCost(one.position, one.by, sum(lost.values(), NO_POINTS), (*lost,)))
-    return UnitPaper(
-        paper.batch, paper.code, paper.kind, paper.document, paper.forwarded, tuple(costs)
-    )
+def _costs(account: Account) -> Iterator[PaperCost]:
+    """Yield by event the deductions of an account that stand; the first, if that is not known."""
+    made = [one for one in account.deductions if one.most and account.most]
+    for position, (*cuts,) in groupby(
+        [d for d in made if d.unreturned] or made[:1], lambda d: d.event.position
+    ):
+        least, most = (
+            sum((d.least for d in cuts), NO_POINTS),
+            sum((d.most for d in cuts), NO_POINTS),
+        )
+        yield PaperCost(position, cuts[0].by, most, tuple(d.criterion for d in cuts), least == most)

@@ -16,7 +16,7 @@ from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import LOCKED, CardStage, Paper
+from ledger.aggregates.scorecard import LOCKED, CardStage
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.audit.signals.changes import UnitRecord, unit_record
@@ -29,7 +29,7 @@ from ledger.projections.versions import FactVersions
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
 from ledger.questions.inspecting.corrected import reasoned_acts
 from ledger.questions.inspecting.overrides import clerical_acts
-from ledger.questions.scoring.reprimand_states import ReprimandView, reprimand_states
+from ledger.questions.scoring.reprimand_states import Listed, listed
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.dossier import Dossier, cluster_dossier
 from ledger.rulebook.regulation import Regulation
@@ -196,22 +196,13 @@ def _tables(read: Reckoning, units: Iterable[UnitRecord]) -> Iterator[ScoredTabl
 
 
 @reckoned
-def _papers(read: Reckoning, season: str) -> Mapping[str, list[tuple[ReprimandView, list[Paper]]]]:
-    """Return by unit the season's reprimands that stand, each with its places in batches."""
+def _papers(read: Reckoning, season: str) -> Mapping[str, list[Listed]]:
+    """Return by unit the reprimands of the season's council."""
     seasons = read.states(Season)
     ours = {code for code, one in seasons.items() if one.council == seasons[season].council}
     streams = read.streams(ReprimandBatch.stream_prefix())
     batches = read.histories([s for s in streams if ReprimandBatch.part(s, "season") in ours])
-    views = reprimand_states(batches, {}, seasons)  # without cards, all that stand are unapplied
-    at: dict[tuple[str, ...], list[Paper]] = defaultdict(list)
-    by_unit: dict[str, list[tuple[ReprimandView, list[Paper]]]] = defaultdict(list)
-    for view in views:
-        first = view.duplicate_of or view
-        same = at[view.unit, first.season, first.batch, first.code]
-        same.append((ReprimandBatch.stream_id(view.season, view.batch), view.code))
-        if view.state == "UNAPPLIED" and (view.belongs_to or view.season) == season:
-            by_unit[view.unit].append((view, same))
-    return by_unit
+    return listed(batches, seasons)
 
 
 def _disputed(dossier: Dossier) -> Mapping[str, dict[str, int]]:

@@ -89,6 +89,8 @@ def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[Priced
                 lines = first.criteria if first else (*charged_to[paper.kind],)
                 no_room = price is not None and cost < price and _at_limit(record, unit, lines)
                 excused = _excuse(unit, first, no_room=no_room, mixed=mixed)
+                if first and not (first.is_exact or papers[1:] or excused) and cost > (price or 0):
+                    excused = "không rõ số điểm trừ theo văn bản"
                 rows.append(PricedPaper(unit, paper, first, cost, price, basis, excused))
     return tuple(rows)
 

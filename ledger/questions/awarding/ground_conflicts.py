@@ -363,7 +363,7 @@ def _on_recalled(
         if unit in batch.documents[code].units:  # its withdrawal makes the points owed
             cuts = [event for name, event in citing[noted] if name == "line"]
             citing[noted] = [one for one in citing[noted] if one[0] != "line"]
-            if code not in batch.withdrawn:
+            if not batch.withdrawal(code, unit):
                 says = f"{noted.words()}, nhưng vẫn còn trong danh sách phê bình, nhắc nhở {unit}"
                 events = batch.past[0], *cuts, *read.chosen([noted.position])
                 found.append(_conflict("RECALLED_GROUND", says, _WITHDRAW, *events))

@@ -19,7 +19,7 @@ from ledger.aggregates.dispute import (
 from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard import CouncilScoreDetermined, Layer, Scorecard
 from ledger.aggregates.scorecard.movements import is_set_after, movements
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -29,7 +29,7 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import Histories
 from ledger.projections.history import units_of
 from ledger.projections.versions import as_corrected, carried_from
-from ledger.questions.scoring.reprimand_states import LineMoved, ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands_in
 
 RATED = ("level", "after")
@@ -90,24 +90,14 @@ def is_referred(read: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
 def returned_papers(
     read: Reckoning, dispute: Dispute, effects: Sequence[Effect]
 ) -> Iterator[ReprimandView]:
-    """Yield the reprimands that stand, though a decision gives back all that they cost."""
-    raised = {(e.unit, e.criterion): e for e in effects if (e.before or 0) < e.after}
-    for paper in reprimands_in(read, dispute.code(1), {u for u, _ in raised}) if raised else ():
-        cut = paper.application if paper.state == "APPLIED" else None
-        if (
-            cut
-            and cut.lost > 0
-            and all(_returns(raised.get((paper.unit, m.criterion)), m) for m in cut.lines)
-        ):
-            yield paper
-
-
-def _returns(effect: Effect | None, cut: LineMoved) -> bool:
-    """Tell whether a line gets back its points from before a cut, or exactly the cut's size."""
-    if effect is None or effect.before is None or cut.before is None:
-        return False
-    is_its_size = effect.after - effect.before == cut.before - cut.after
-    return effect.before < cut.before and (effect.after >= cut.before or is_its_size)
+    """Yield the reprimands that stand, though a decision gave back all that they cost."""
+    season, raised = dispute.code(1), {e.unit for e in effects if (e.before or 0) < e.after}
+    for paper in reprimands_in(read, season, raised) if raised else ():
+        if paper.state == "APPLIED" and paper.ended:
+            card = read.state(Scorecard, season, paper.unit)
+            ends = (r.facts for r in card.past if r.position == paper.ended)
+            if any(type(e) is CouncilScoreDetermined and e.dispute == dispute.stream for e in ends):
+                yield paper
 
 
 def unapplied_lines(read: Reckoning, dispute: Dispute) -> Iterator[tuple[Scorecard, str, Decimal]]:

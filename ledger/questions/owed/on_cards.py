@@ -42,7 +42,14 @@ def setting(
         return leaders.reviewer(cluster), OwedAct("scorecard.open-review", unit)
     if card.stage in TAKES:
         act = "scorecard.reverse-reprimand" if withdrawal else "scorecard.adjust"
-        asked |= {"withdrawal": withdrawal} if withdrawal else {}
+        if withdrawal:
+            amount = points - card.figures(Layer.AGREED)[criterion]
+            asked = {
+                **unit,
+                "criterion": criterion,
+                "withdrawal": withdrawal,
+                "amount": viet_whole(amount),
+            }
         for e in (r.facts for r in card.past if isinstance(r.facts, CriterionAdjusted)):
             if e.meeting and e.criterion == criterion in card.settled:
                 asked["meeting"] = Meeting.part(e.meeting, "meeting")
@@ -115,11 +122,12 @@ def withdrawal_debts(
         is_owed = paper.state == "WITHDRAWN_UNANSWERED" and paper.belongs_to in {None, season}
         if not (is_owed and paper.application and paper.withdrawal):
             continue
-        card, line = read.state(Scorecard, season, paper.unit), paper.application.lines[0]
-        now = card.figures(Layer.COUNCIL).get(line.criterion, line.after)
-        before = line.after if line.before is None else line.before
-        cut = ", ".join(moved.criterion for moved in paper.application.lines)
-        points = max(now, min(before, now + before - line.after))
+        card, held = read.state(Scorecard, season, paper.unit), [n for n in paper.lines if n.most]
+        line, cut = held[0], ", ".join(one.criterion for one in held)
+        now = card.figures(Layer.COUNCIL).get(line.criterion)
+        if now is None:
+            continue
+        points = min(now + line.lost, card.leaves[line.criterion].span()[1])
         if who := setting(leaders, cluster, card, line.criterion, points, paper.withdrawal):
             yield Debt(
                 code="WITHDRAWAL_UNANSWERED", unit=paper.unit,
@@ -135,7 +143,8 @@ def _with_withdrawals(read: Reckoning, season: str) -> tuple[str, ...]:
     """Return the units of withdrawn documents that a season brought, or that are dated in it."""
     year, units = read.state(Season, season, undated=True), set[str]()
     for batch in read.states(ReprimandBatch).values():
-        for paper in (one for one in batch.documents.values() if one.code in batch.withdrawn):
+        withdrawn = {*batch.withdrawn, *(code for code, _ in batch.spared)}
+        for paper in (one for one in batch.documents.values() if one.code in withdrawn):
             if batch.code(1) == season or (
                 (day := paper.document.date) and year.within(day) == day
             ):

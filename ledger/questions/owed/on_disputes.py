@@ -9,6 +9,7 @@ from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD
 from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import viet_whole
@@ -40,16 +41,23 @@ _ASKS = {
 
 
 def referee(
-    leaders: Leaders, cluster: str | None, state: Dispute, effects: Sequence[Effect]
+    leaders: Leaders,
+    cluster: str | None,
+    state: Dispute,
+    effects: Sequence[Effect],
+    after: Reckoning,
 ) -> str | None:
-    """Return the body that must carry out a decision which does not let the matter stand."""
+    """Return the body that must carry out a decision which does not let the matter stand.
+
+    `after` has the cards as the decision would leave them.
+    """
     read, matter = leaders.read, state.matter
     if fact := outside_fact(state, read.below):
         return fact.by.body if _is_clerks(fact) else fact.whose
     if matter is None:
         return None
     if matter.kind == "SCORE":
-        batches = read.chosen([paper.forwarded for paper in returned_papers(read, state, effects)])
+        batches = read.chosen([paper.forwarded for paper in returned_papers(after, state, effects)])
         return batches[0].whose if batches else None
     if effects or _ties(leaders, cluster, state):
         return None
@@ -107,9 +115,10 @@ def dispute_debts(
             papers = returned_papers(read, state, decision.facts.effects)
             for paper in (p for p in papers if read.chosen([p.forwarded])[0].whose == body.code):
                 asked = {"season": paper.season, "batch": paper.batch, "code": paper.code}
+                asked["units"] = paper.unit
                 yield debt(
                     fact=paper.forwarded, ways=(OwedAct("reprimand.withdraw", asked), answer),
-                    step=f"thu hồi «{paper.document.printed}» với mọi đơn vị có tên trong đó, "
+                    step=f"thu hồi «{paper.document.printed}» đối với {paper.unit}, "
                     "hoặc trả lời là giữ nguyên",
                 )  # fmt: skip
         else:

@@ -6,7 +6,6 @@ finding and the unit's eligibility show it permanently.
 """
 
 from datetime import date
-from decimal import Decimal
 from typing import Literal
 
 from ledger.aggregates.conduct import SHORTCOMINGS
@@ -76,8 +75,7 @@ def double_effect(  # noqa: PLR0913 — each is a parameter of the question
         ),
     )
     (case,) = [u for u in supposed.units if u.unit == unit]
-    applied = paper.application if paper.answer is None else None
-    lost = applied.lost if applied else Decimal(0)
+    applied, lost = paper.application if paper.points_most else None, paper.points_lost
     found = double_effects(ledger, season, unit, Cut(listed.as_of.position, valid_on))
     drawn = [at for at, cost in found.items() if applied and applied.position in cost]
     return DoubleEffect(
@@ -92,21 +90,21 @@ def double_effect(  # noqa: PLR0913 — each is a parameter of the question
         findings=tuple(drawn),
         before=case.before,
         after=case.after,
-        says=_says(paper, lost, shortcoming, case.before, case.after),
+        says=_says(paper, shortcoming, case.before, case.after),
     )
 
 
 def _says(
     paper: ReprimandView,
-    lost: Decimal,
     shortcoming: Shortcoming,
     before: UnitOutcome,
     after: UnitOutcome,
 ) -> str:
     """Return the double effect in one sentence."""
     kind = SHORTCOMINGS[shortcoming]
-    printed = paper.document.printed
-    cost = f"{printed} đã trừ {viet(lost)} điểm của đơn vị" if lost else f"{printed} chưa trừ điểm"
+    printed, lost = paper.document.printed, paper.points_most
+    doubt = "" if paper.points_least == lost else f"từ {viet(paper.points_least)} đến "
+    cost = printed + (f" đã trừ {doubt}{viet(lost)} điểm của đơn vị" if lost else " chưa trừ điểm")
     moved = [
         was.requested
         for was, would in zip(before.verdicts, after.verdicts, strict=True)

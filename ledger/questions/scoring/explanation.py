@@ -46,6 +46,7 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, DocumentRef, Points
 from ledger.ledger import Ledger
+from ledger.projections.reprimand_citations import rests_on
 from ledger.projections.versions import GRACE, FactVersions, as_corrected
 from ledger.questions.answer import (
     Answer,
@@ -58,7 +59,6 @@ from ledger.questions.answer import (
     version_view,
 )
 from ledger.questions.inspecting.proof import ProofView, proof_view
-from ledger.questions.scoring.reprimand_deductions import rests_on
 from ledger.questions.scoring.scorecard import (
     CardHistory,
     LayerPoints,

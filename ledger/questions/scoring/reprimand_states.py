@@ -1,12 +1,13 @@
 """The state of each reprimand document for each unit that it names (R-28).
 
-It is computed from the events of batches and scorecards only. The query on a season's reprimands
-and the findings both use it.
+It is computed from the events of batches and scorecards only; all points are those of the paper's
+account (`ledger.projections.reprimand_account`).
 """
 
+from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
 from typing import Literal, NamedTuple
@@ -16,6 +17,7 @@ from ledger.aggregates.reprimand import (
     ReprimandBatch,
     ReprimandDocument,
     ReprimandDocumentWithdrawn,
+    batch_known,
 )
 from ledger.aggregates.scorecard import (
     LOCKED,
@@ -27,15 +29,18 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.season import Season
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import DocumentRef, Points
-from ledger.projections.versions import as_corrected
-from ledger.questions.scoring.reprimand_costs import batch_known
-from ledger.questions.scoring.reprimand_deductions import (
+from ledger.kernel.values import DocumentRef, Points, viet_whole
+from ledger.projections.reprimand_account import (
+    Account,
+    Accounts,
     DeductedBy,
     Deduction,
-    deductions,
-    given_back,
+    LineCost,
+    accounts,
 )
+from ledger.projections.reprimand_citations import ScoreGround
+from ledger.projections.versions import as_corrected
+from ledger.rulebook.leaf import NOTHING
 
 PaperState = Literal[
     "UNAPPLIED",
@@ -118,6 +123,10 @@ class ReprimandView(PaperPlace):
     `answer` are positions, the answer that of what gave points back or decided to leave them.
     `application` is the first event that applied or cited the document; `repeated` are deductions
     for it while an earlier one stood.
+
+    It costs between `points_least` and `points_most`; `points_lost` counts doubtful points once on
+    the card, and `lines` has all this by criterion. `ended` is the event since which it costs
+    nothing. `idle`: it is applied, costs nothing, and nobody said why.
     """
 
     unit: str
@@ -135,6 +144,38 @@ class ReprimandView(PaperPlace):
     withdrawal: int | None = None
     answer: int | None = None
     repeated: tuple[RepeatedDeduction, ...] = ()
+    points_lost: Points = NOTHING
+    points_least: Points = NOTHING
+    points_most: Points = NOTHING
+    points_returned: Points = NOTHING
+    lines: tuple[LineCost, ...] = ()
+    ended: int | None = None
+    idle: bool = False
+
+    @property
+    def cost(self) -> str:
+        """Return in Vietnamese what it costs now."""
+        least, most = viet_whole(self.points_least), viet_whole(self.points_most)
+        held = ", ".join(line.criterion for line in self.lines if line.most)
+        if not held:
+            back = viet_whole(self.points_returned)
+            return f"đã trả lại {back} điểm" if self.points_returned else "không trừ điểm"
+        if least == most:
+            return f"trừ {most} điểm ở tiêu chí {held}"
+        return f"trừ từ {least} đến {most} điểm ở tiêu chí {held}, sổ không rõ bao nhiêu"
+
+
+class Listed(NamedTuple):
+    """A document for one unit as the batches have it, and what a card's steps know it by."""
+
+    view: ReprimandView
+    ground: ScoreGround
+
+    def on(self, season: str) -> ScoreGround:
+        """Return what the card of a season knows it by: numbers begin anew every year."""
+        return (
+            self.ground if self.view.belongs_to == season else self.ground._replace(document=None)
+        )
 
 
 class _Standing(NamedTuple):
@@ -164,36 +205,61 @@ def reprimand_states(
     without them a document belongs to its batch's. In the order of the documents' dates, then of
     batches, codes and units. With `units`, only for these.
     """
-    known = seasons or {}
+    by_unit: dict[str, list[Scorecard]] = defaultdict(list)
+    papers = listed(batches, seasons or {}, units)
+    for stream, history in cards.items():
+        if (unit := Scorecard.part(stream, "unit")) in papers:
+            by_unit[unit].append(Scorecard.folded(stream, history))
+    found = [view for unit, own in papers.items() for view in _on_cards(own, by_unit[unit], cards)]
+    return tuple(sorted(found, key=_order))
+
+
+def listed(
+    batches: Histories, seasons: Mapping[str, Season], units: AbstractSet[str] | None = None
+) -> dict[str, list[Listed]]:
+    """Return by unit the documents that name it, the earliest first, as if none were applied."""
     papers = [
         _Standing(batch, paper)
         for batch in (ReprimandBatch.folded(s, h) for s, h in batches.items())
         for paper in batch.documents.values()
     ]
     papers.sort(key=lambda p: (p.batch.past[0].order, p.paper.code))
-    wanted = [p for p in papers if units is None or not units.isdisjoint(p.paper.units)]
     by_number: dict[str, list[_Standing]] = {}
     for standing in papers:
         by_number.setdefault(number_of(standing.paper.document), []).append(standing)
     # What a batch entered in error had brought no longer stands, but points may rest on it.
-    lost = _of_lost_batches(batches)
-    withdrawals = _withdrawals(batches)
-    named = {unit for standing in papers for unit in standing.paper.units}
-    states = {s: Scorecard.folded(s, h) for s, h in cards.items() if s.split("/")[2] in named}
-    found: list[ReprimandView] = []
-    for standing in wanted:
-        group = _copies(standing, by_number[number_of(standing.paper.document)], known)
+    lost, withdrawals = _of_lost_batches(batches), _withdrawals(batches)
+    found: dict[str, list[Listed]] = {}
+    for standing in (p for p in papers if units is None or not units.isdisjoint(p.paper.units)):
+        group = _copies(standing, by_number[number_of(standing.paper.document)], seasons)
         gone = [p for document, p in lost if same_numbered(standing.paper.document, document)]
-        at = [p.place for p in group] + gone
-        ever = [p for place in at for p in withdrawals.get(place, ())]
-        belongs = attributed(standing, known)
-        found += [
-            _reprimand_view(standing, group, (at, ever), (unit, belongs), (cards, states))
-            for unit in standing.paper.units
-            if units is None or unit in units
-        ]
-    found.sort(key=lambda r: (r.document.date or date.min, r.season, r.batch, r.code, r.unit))
-    return tuple(found)
+        at = (*(p.place for p in group), *gone)
+        for unit in (u for u in standing.paper.units if units is None or u in units):
+            ever = (r for place in at for r in withdrawals.get(place, ()) if r.facts.covers(unit))
+            ground = ScoreGround(group[0].paper.document, at, tuple(r.position for r in ever))
+            view = _as_listed(standing, group, unit, attributed(standing, seasons))
+            found.setdefault(unit, []).append(Listed(view, ground))
+    return {unit: sorted(own, key=lambda one: _order(one.view)) for unit, own in found.items()}
+
+
+def accounts_on(card: Scorecard, papers: Sequence[Listed]) -> Accounts:
+    """Return the accounts of a unit's documents on one of its cards."""
+    return accounts(card, (one.on(card.code(1)) for one in papers))
+
+
+def application_of(deductions: Sequence[Deduction]) -> ReprimandApplication | None:
+    """Return the deductions of one event as answers have them."""
+    lines = tuple(
+        LineMoved(criterion=d.criterion, before=d.before, after=d.after) for d in deductions
+    )
+    return next(
+        (ReprimandApplication(position=d.event.position, by=d.by, lines=lines) for d in deductions),
+        None,
+    )
+
+
+def _order(view: ReprimandView) -> tuple[date, str, str, str, str]:
+    return view.document.date or date.min, view.season, view.batch, view.code, view.unit
 
 
 def attributed(standing: _Standing, seasons: Mapping[str, Season]) -> str | None:
@@ -245,88 +311,100 @@ def _of_lost_batches(batches: Histories) -> list[tuple[DocumentRef, Paper]]:
     ]
 
 
-def _withdrawals(batches: Histories) -> dict[Paper, list[int]]:
-    """Return the positions of all withdrawals of each document."""
-    found: dict[Paper, list[int]] = {}
+def _withdrawals(batches: Histories) -> dict[Paper, list[AnyRecorded]]:
+    """Return all withdrawals of each document, void ones too."""
+    found: dict[Paper, list[AnyRecorded]] = {}
     for stream, history in batches.items():
         for recorded in history:
             if isinstance(recorded.facts, ReprimandDocumentWithdrawn):
-                found.setdefault((stream, recorded.facts.code), []).append(recorded.position)
+                found.setdefault((stream, recorded.facts.code), []).append(recorded)
     return found
 
 
-def _reprimand_view(
-    standing: _Standing,
-    group: Sequence[_Standing],
-    paper: tuple[Sequence[Paper], Sequence[int]],
-    whose: tuple[str, str | None],
-    of_cards: tuple[Histories, Mapping[str, Scorecard]],
+def _as_listed(
+    standing: _Standing, group: Sequence[_Standing], unit: str, belongs: str | None
 ) -> ReprimandView:
-    """Return the state of one document for one unit."""
-    (at, ever), (unit, belongs), (cards, states) = paper, whose, of_cards
-    stream = own = Scorecard.stream_id(belongs, unit)
-    for other in states:
-        if other.endswith(f"/{unit}") and states[other].applied(at):
-            stream = other
-    card = states.get(stream)
-    cited = standing.paper.document if stream == own else None  # numbers begin anew every year
-    costs = deductions(card, cited, at) if card else []
-    applied = costs[0] if costs else None
-    answers = [card.answered[p] for p in ever if p in card.answered] if card else []
-    first = next(p for p in [*_of_district(group, unit), standing])
-    withdrawn = standing.batch.withdrawn.get(standing.paper.code) or min(
-        (w for p in group if (w := p.batch.withdrawn.get(p.paper.code))), default=None
+    batch, paper = standing
+    first = next(
+        (p for p in group if p.paper.issued_by_district and unit in p.paper.units), standing
     )
-    state = _state(
-        standing,
-        duplicate=first is not standing,
-        withdrawn=bool(withdrawn),
-        applied=bool(applied),
-        answered=bool(answers),
+    withdrawn = batch.withdrawal(paper.code, unit) or min(
+        (w for p in group if (w := p.batch.withdrawal(p.paper.code, unit))), default=None
     )
-    place = standing.view()
+    state: PaperState = "WITHDRAWN_UNAPPLIED" if withdrawn else "UNAPPLIED"
+    if not paper.issued_by_district:
+        state = "NOT_DISTRICT"
+    elif first is not standing:
+        state = "DUPLICATE"
     return ReprimandView(
-        season=place.season,
-        batch=place.batch,
-        code=place.code,
-        unit=unit,
-        document=standing.paper.document,
-        kind=standing.paper.kind,
-        belongs_to=belongs,
-        forwarded=standing.batch.position,
-        sent_on=standing.batch.sent_on,
-        issued_by_district=standing.paper.issued_by_district,
-        state=state,
-        turn=_turn(card) if state in _TO_DO and belongs is not None else None,
-        notified=_notified(cards.get(stream, ()), applied.position if applied else None),
+        **vars(standing.view()), unit=unit, document=paper.document, kind=paper.kind,
+        belongs_to=belongs, forwarded=batch.position, sent_on=batch.sent_on,
+        issued_by_district=paper.issued_by_district, state=state, withdrawal=withdrawn,
         duplicate_of=first.view() if first is not standing else None,
-        application=_application(applied) if applied else None,
-        withdrawal=withdrawn,
-        answer=min(answers, default=None),
-        repeated=tuple(_repeated(card, costs)) if card and len(costs) > 1 else (),
-    )
+    )  # fmt: skip
+
+
+def _on_cards(
+    papers: Sequence[Listed], cards: Sequence[Scorecard], histories: Histories
+) -> Iterator[ReprimandView]:
+    """Yield a unit's documents, each with its account on the card that applied it, or its own."""
+    books: dict[str, Accounts] = {}
+    for one in papers:
+        view, ground = one
+        own = [card for card in cards if card.code(1) == view.belongs_to]
+        if found := [card for card in cards if card.applied(ground.places)] or own:
+            card = found[-1]
+            if card.stream not in books:
+                books[card.stream] = accounts_on(card, papers)
+            view = _with_account(one, card, books[card.stream][one.on(card.code(1))])
+            applied = view.application.position if view.application else None
+            view = replace(view, notified=_notified(histories[card.stream], applied))
+        if view.state in _TO_DO and view.belongs_to is not None:
+            view = replace(view, turn=_turn(found[-1] if found else None))
+        yield view
 
 
 _TO_DO = frozenset({"UNAPPLIED", "WITHDRAWN_UNANSWERED"})
 
 
-def _of_district(group: Sequence[_Standing], unit: str) -> list[_Standing]:
-    """Return the batches that bring a document as the district's and for a unit, in order."""
-    return [p for p in group if p.paper.issued_by_district and unit in p.paper.units]
+def _with_account(paper: Listed, card: Scorecard, account: Account) -> ReprimandView:
+    view, ended = paper.view, account.ended_by
+    if not account.deductions:
+        return view
+    answers = [card.answered[p] for p in paper.ground.withdrawals if p in card.answered]
+    answer = min(answers, default=ended.position if ended and view.withdrawal else None)
+    state = view.state
+    if state == "UNAPPLIED" and not account.is_wiped:
+        state = "APPLIED"
+    elif state == "WITHDRAWN_UNAPPLIED" and (answer or account.most):
+        state = "WITHDRAWN_ANSWERED" if answer else "WITHDRAWN_UNANSWERED"
+    lines = () if view.duplicate_of else tuple(account.lines.values())
+    return replace(
+        view, state=state, answer=answer, ended=ended.position if ended else None, lines=lines,
+        application=None if state == "UNAPPLIED" else application_of(account.application),
+        repeated=tuple(_twice(account)), idle=state == "APPLIED" and _is_idle(card, account),
+        points_lost=sum((line.lost for line in lines), NOTHING),
+        points_least=sum((line.least for line in lines), NOTHING),
+        points_most=sum((line.most for line in lines), NOTHING),
+        points_returned=sum((line.returned for line in lines), NOTHING),
+    )  # fmt: skip
 
 
-def _state(
-    standing: _Standing, *, duplicate: bool, withdrawn: bool, applied: bool, answered: bool
-) -> PaperState:
-    if not standing.paper.issued_by_district:
-        return "NOT_DISTRICT"
-    if duplicate:
-        return "DUPLICATE"
-    if not withdrawn:
-        return "APPLIED" if applied else "UNAPPLIED"
-    if not applied:
-        return "WITHDRAWN_UNAPPLIED"
-    return "WITHDRAWN_ANSWERED" if answered else "WITHDRAWN_UNANSWERED"
+def _twice(account: Account) -> Iterator[RepeatedDeduction]:
+    for one in {d.event.position: d for d in account.deductions}.values():
+        if earlier := one.earlier:
+            back = min(filter(None, (one.given_back, earlier.given_back)), default=None)
+            yield RepeatedDeduction(
+                position=one.event.position, earlier=earlier.event.position, given_back=back
+            )
+
+
+def _is_idle(card: Scorecard, account: Account) -> bool:
+    """Tell whether a paper costs nothing, though its line had room and nobody gave a reason."""
+    last = account.deductions[-1]
+    event, floor = account.ended_by or last.event, card.leaves[last.criterion].span()[0]
+    is_reasoned = event.commitment or vars(event.facts).get("reason")
+    return not (account.most or is_reasoned or last.after == floor)
 
 
 def _turn(card: Scorecard | None) -> Turn | None:
@@ -342,27 +420,3 @@ def _notified(history: Sequence[AnyRecorded], before: int | None) -> bool:
     """Return whether a card's result was made known, before a position if one is given."""
     notices = (r.position for r in as_corrected(history) if isinstance(r.facts, ResultNotified))
     return any(before is None or position < before for position in notices)
-
-
-def _repeated(card: Scorecard, costs: Sequence[Deduction]) -> Iterator[RepeatedDeduction]:
-    """Yield each deduction that was made while an earlier one was not given back."""
-    made = [(one.position, given_back(card, one)) for one in costs if one.lowered]
-    for n, (position, back) in enumerate(made):
-        for earlier, its_back in made[:n]:
-            if its_back is None or its_back.position > position:
-                ends = [r.position for r in (back, its_back) if r]
-                yield RepeatedDeduction(
-                    position=position, earlier=earlier, given_back=min(ends, default=None)
-                )
-                break
-
-
-def _application(deduction: Deduction) -> ReprimandApplication:
-    return ReprimandApplication(
-        position=deduction.position,
-        by=deduction.by,
-        lines=tuple(
-            LineMoved(criterion=move.criterion, before=move.before, after=move.after)
-            for move in deduction.lines
-        ),
-    )

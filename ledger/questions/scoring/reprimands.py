@@ -4,12 +4,12 @@ A document belongs to the season of its own date, whatever batch brought it. It 
 each unit that it names. If two batches bring it, the later ones are duplicates.
 """
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
-from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded, batch_known
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
@@ -17,11 +17,17 @@ from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
+from ledger.projections.reprimand_citations import citations, cites
 from ledger.projections.rosters import places
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.scoring.reprimand_costs import already_cost, batch_known
-from ledger.questions.scoring.reprimand_states import ReprimandView, reprimand_states
+from ledger.questions.scoring.reprimand_states import (
+    ReprimandView,
+    accounts_on,
+    listed,
+    reprimand_states,
+)
 
 
 class Reprimands(Answer):
@@ -153,15 +159,46 @@ def double_effects(
         return {}
     card = Scorecard.folded(at, own[at])
     seasons = journal.below(Season.stream_prefix(), until=known)
-    states = [Season.folded(s, h) for s, h in seasons.items()]
-    council = next((s.council for s in states if s.code(1) == season), "")
-    of_council = [ReprimandBatch.stream_prefix(s.code(1)) for s in states if s.council == council]
-    batches = [batch_known(s, h) for s, h in journal.below(*of_council, until=cut).items()]
+    states = {Season.part(s, "season"): Season.folded(s, h) for s, h in seasons.items()}
+    here = {
+        c: s for c, s in states.items() if season in states and s.council == states[season].council
+    }
+    histories = journal.below(*map(ReprimandBatch.stream_prefix, here), until=cut)
+    batches = [batch_known(stream, history) for stream, history in histories.items()]
     named = sorted({p for r in findings for p in r.facts.relies_on})
     grounds = {r.position: r for r in journal.chosen(named)}
     return {
         r.position: already_cost(
-            [grounds[p] for p in r.facts.relies_on if p in grounds], r.facts.document, batches, card
+            [grounds[p] for p in r.facts.relies_on if p in grounds],
+            r.facts.document,
+            batches,
+            card,
+            here,
         )
         for r in findings
     }
+
+
+def already_cost(
+    grounds: Iterable[AnyRecorded],
+    document: DocumentRef | None,
+    batches: Sequence[ReprimandBatch],
+    card: Scorecard,
+    seasons: Mapping[str, Season] | None = None,
+) -> tuple[int, ...]:
+    """Return where reprimands that a finding is drawn from had cost points on a card (R-20).
+
+    `grounds` are the events that the finding names, `document` its own document. A paper whose
+    points have come back costs nothing.
+    """
+    unit, histories = card.code(2), {batch.stream: batch.past for batch in batches}
+    books = accounts_on(card, listed(histories, seasons or {}, {unit}).get(unit, ()))
+    named = {g for g in books if document and g.document and cites(document, g.document)}
+    for recorded in grounds:
+        if isinstance(facts := recorded.facts, ReprimandBatchForwarded):
+            places = {(recorded.stream, paper.code) for paper in facts.documents}
+            named |= {ground for ground in books if not places.isdisjoint(ground.places)}
+        elif recorded.stream == card.stream:
+            named |= {one.ground for one in citations(facts, books)}
+    held = (books[ground] for ground in named if books[ground].most)
+    return tuple(sorted({d.event.position for one in held for d in one.deductions if d.most}))

@@ -13,8 +13,9 @@ from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Position, Value
+from ledger.projections.reprimand_account import accounts
+from ledger.projections.reprimand_citations import ScoreGround
 from ledger.projections.versions import FactVersions, as_corrected
-from ledger.questions.scoring.reprimand_deductions import deductions
 from ledger.questions.supposing.consequences import WITHDRAWN, ExclusionCause, Paper, consequences
 from ledger.questions.supposing.resting import resting
 from ledger.questions.supposing.scenario import Scenario, WithdrawReprimand
@@ -117,14 +118,15 @@ def _citing(journal: Journal, season: str, papers: Mapping[Paper, int], cut: Cut
         (paper,) = [one for one in journal.at(position).facts.documents if one.code == code]
         cards = journal.histories([Scorecard.stream_id(season, unit) for unit in paper.units], cut)
         for stream, history in cards.items():
-            facts = {recorded.position: recorded.facts for recorded in history}
-            for cost in deductions(Scorecard.folded(stream, history), paper.document, ()):
-                match facts[cost.position]:
+            ground = ScoreGround(paper.document)
+            cuts = accounts(Scorecard.folded(stream, history), [ground])[ground].deductions
+            for event in {one.event.position: one.event for one in cuts}.values():
+                match event.facts:
                     case CriterionAdjusted(documents=[_]):
-                        yield cost.position
-                    case CouncilScoreDetermined(reprimands=(), dispute=None) as e:
-                        if len(e.lines) == len(cost.lines):
-                            yield cost.position
+                        yield event.position
+                    case CouncilScoreDetermined(reprimands=(), dispute=None, lines=lines):
+                        if len(lines) == sum(one.event is event for one in cuts):
+                            yield event.position
                     case _:
                         pass
 

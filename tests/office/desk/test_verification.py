@@ -16,9 +16,10 @@ from ledger.kernel.values import DocumentRef
 from ledger.office.desk import sessions
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.recognising import glance_at
+from ledger.projections.reprimand_account import accounts
+from ledger.projections.reprimand_citations import ScoreGround
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.inspecting.overrides import overrides_in
-from ledger.questions.scoring.reprimand_deductions import deductions
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.tables.candidates import NO
 from ledger.tables.opening import open_sheets
@@ -322,8 +323,9 @@ def test_the_standing_bodys_change_is_nowhere_called_the_councils(ward, at_desk)
     page = at_desk(STANDING.person).read(f"/seasons/{SEASON}/units/{A}/scorecard").main
     headings = {heading.text for heading in page.all("th")}
     assert ("Điểm sau cùng" in headings, "Hội đồng" in headings) == (True, False)
-    cited = DocumentRef.model_validate(PAPER)
-    assert [one.by for one in deductions(card(ward, A), cited, ())] == ["STANDING_BODY"]
+    cited = ScoreGround(DocumentRef.model_validate(PAPER))
+    deductions = accounts(card(ward, A), [cited])[cited].deductions
+    assert [one.by for one in deductions] == ["STANDING_BODY"]
 
 
 def test_pages_name_no_meeting_for_an_agreement():

@@ -25,6 +25,7 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
+from ledger.projections.reprimand_citations import rests_on
 from ledger.projections.versions import FactVersions
 from ledger.questions.reporting.feed_definitions import surroundings as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
@@ -52,7 +53,6 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     role_name,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
-from ledger.questions.scoring.reprimand_deductions import rests_on
 from ledger.rulebook.scale import NOTHING
 
 _SUBMITTED = SelfScoreSubmitted.topic

@@ -2,20 +2,17 @@
 
 # ruff: noqa: S608 — our own text
 
-from decimal import Decimal
 from typing import Any
 
 from psycopg import Connection
 
 from ledger.aggregates.dispute import Dispute, DisputeStage
 from ledger.aggregates.dispute.terms import Escalator, Kind, Outcome
-from ledger.aggregates.reprimand import ReprimandBatch, ReprimandKind
-from ledger.aggregates.scorecard import Scorecard
-from ledger.aggregates.scorecard.movements import LineMovement, lines_set
-from ledger.journal.reckoning import Reckoning
+from ledger.aggregates.reprimand import ReprimandKind
 from ledger.kernel.events import STREAMS
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
+from ledger.projections.reprimand_account import DeductedBy
 from ledger.questions.disagreements.ending import ENDINGS, ending_of
 from ledger.questions.reporting.feed_definitions import surroundings as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
@@ -46,16 +43,8 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     name_of,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
-from ledger.questions.scoring.reprimand_deductions import (
-    DeductedBy,
-    Deduction,
-    deductions,
-    given_back,
-)
-from ledger.questions.scoring.reprimand_states import PaperState, ReprimandView
+from ledger.questions.scoring.reprimand_states import PaperState
 from ledger.questions.scoring.reprimands import reprimands_in
-
-_NOTHING = Decimal(0)
 
 
 def _add_endings(
@@ -140,13 +129,12 @@ DISAGREEMENTS = declare(
 def _add_costs(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
-    """Add each document's state and points. A deduction for several counts at the first."""
+    """Add each document's state and points."""
     live = {(r["season"], r["batch"], r["code"], r["unit"]): r for r in rows if r["kind"]}
     for season in {season for season, *_ in live}:
-        read, counted = reckoning_on(ledger, connection, among), set[object]()
+        read = reckoning_on(ledger, connection, among)
         for view in reprimands_in(read, season, {unit for of, *_, unit in live if of == season}):
             applied = None if view.duplicate_of else view.application
-            deducted, returned = _cost(read, view, counted)
             if view.season == season and (
                 row := live.get((season, view.batch, view.code, view.unit))
             ):
@@ -154,37 +142,9 @@ def _add_costs(
                     document_number=document_number(row["printed"], row["number"], row["symbol"]),
                     issuer=view.document.issuer, state=view.state, belongs_to=view.belongs_to,
                     deducted_by=applied and applied.by,
-                    points_lost=deducted - returned, points_returned=returned,
+                    points_lost=view.points_lost, points_returned=view.points_returned,
+                    points_least=view.points_least, points_most=view.points_most,
                 )  # fmt: skip
-
-
-def _cost(read: Reckoning, view: ReprimandView, counted: set[object]) -> tuple[Decimal, Decimal]:
-    """Return what was deducted for a document and what came back, and note its lines as counted."""
-    deducted = returned = _NOTHING
-    if view.duplicate_of or not (first := view.application):
-        return deducted, returned
-    [event] = read.chosen([first.position])
-    history = read.histories([event.stream])[event.stream]
-    card = Scorecard.folded(event.stream, history)
-    place = ReprimandBatch.stream_id(view.season, view.batch), view.code
-    is_own = card.code(1) == view.belongs_to
-    applied = tuple(LineMovement("", m.criterion, m.before, m.after) for m in first.lines)
-    for at, by, moved in (
-        (first.position, first.by, applied),
-        *deductions(card, view.document if is_own else None, [place]),
-    ):
-        lines = tuple(m for m in moved if (at, m.criterion) not in counted)
-        counted.update((at, m.criterion) for m in lines)
-        deduction = Deduction(at, by, lines)
-        lowered = deduction.lowered
-        lost = sum(lowered[m.criterion] - m.after for m in lines if m.criterion in lowered)
-        answer = (m for r in card.past if r.position == view.answer for m in lines_set(r.facts))
-        raised = sum(
-            m.after - m.before for m in answer if m.criterion in lowered and m.before is not None
-        )
-        deducted += lost
-        returned += lost if given_back(card, deduction) else max(min(raised - returned, lost), 0)
-    return deducted, returned
 
 
 REPRIMANDS = declare(
@@ -213,10 +173,12 @@ REPRIMANDS = declare(
     name_of("deducted_by", "Tên bên trừ điểm", listed(DeductedBy)),
     points(
         "points_lost",
-        "Điểm đơn vị mất vì văn bản, dù ai trừ, đã bớt phần trả lại. Một lần trừ cho nhiều văn "
-        "bản được tính ở văn bản sớm nhất",
+        "Điểm đơn vị mất vì văn bản, dù ai trừ, đã bớt phần trả lại. Điểm không rõ của văn bản "
+        "nào được tính một lần, ở văn bản sớm nhất",
     ),
     points("points_returned", "Điểm đã trả lại khi thu hồi văn bản, hoặc khi tiêu chí về điểm cũ"),
+    points("points_least", "Điểm chắc chắn còn mất vì văn bản"),
+    points("points_most", "Điểm nhiều nhất có thể còn mất vì văn bản; không cộng các dòng"),
     DELETED,
     present="kind",
     select=f"""{sql.PLACED}, {sql.OBJECTED}

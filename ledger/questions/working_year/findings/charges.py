@@ -5,6 +5,7 @@ reports have no such link, so all charges together are also held against what th
 card may lose more, for other reasons. Nothing here changes a card: a person applies the points.
 """
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
@@ -20,11 +21,15 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     ScoreVerified,
 )
-from ledger.aggregates.scorecard.movements import lines_set
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Points, counted, viet, viet_day
-from ledger.questions.scoring.reprimand_deductions import deductions
-from ledger.questions.scoring.reprimand_states import LineMoved, ReprimandApplication, ReprimandView
+from ledger.projections.reprimand_account import LineCost, accounts
+from ledger.projections.reprimand_citations import ScoreGround
+from ledger.questions.scoring.reprimand_states import (
+    ReprimandApplication,
+    ReprimandView,
+    application_of,
+)
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import duties
 from ledger.questions.working_year.findings.finding import Finding
@@ -41,7 +46,8 @@ _NOTHING = Decimal("0.00")
 class Charge:
     """One matter, since when it is known, and the points that its tariff takes off.
 
-    `paper` is set for a reprimand; `application` is the deduction that names the document.
+    `paper` is set for a reprimand; `application` is the deduction that names the document, and
+    `lines` what the document costs now.
     """
 
     says: str
@@ -51,6 +57,7 @@ class Charge:
     positions: tuple[int, ...] = ()
     paper: ReprimandView | None = None
     application: ReprimandApplication | None = None
+    lines: tuple[LineCost, ...] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -95,7 +102,12 @@ def charged_cards(of: Dossier) -> Iterator[ChargedCard]:
     streams = {place.unit: Scorecard.stream_id(of.code, place.unit) for place in of.members}
     cards = {unit: Scorecard.folded(s, of.streams.get(s, ())) for unit, s in streams.items()}
     found = [*_reprimands(of), *_disciplines(of, cards), *_late_reports(of)]
-    if_chiefs = [one for one in _disciplines(of, cards, if_chief=True) if one not in found]
+    known = {(one.positions, one.points) for _, one in found}
+    if_chiefs = [
+        (unit, one)
+        for unit, one in _disciplines(of, cards, if_chief=True)
+        if (one.positions, one.points) not in known
+    ]
     for unit, card in cards.items():
         own = [charge for whose, charge in found if whose == unit]
         undecided = tuple(charge for whose, charge in if_chiefs if whose == unit)
@@ -110,7 +122,7 @@ def _reprimands(of: Dossier) -> Iterator[tuple[str, Charge]]:
                 yield paper.unit, Charge(
                     says=paper.document.printed, points=abs(tariff.points), clause=tariff.clause,
                     on=paper.sent_on or of.starts_on, positions=(paper.forwarded,), paper=paper,
-                    application=paper.application,
+                    application=paper.application, lines=paper.lines,
                 )  # fmt: skip
 
 
@@ -118,6 +130,7 @@ def _disciplines(
     of: Dossier, cards: dict[str, Scorecard], *, if_chief: bool = False
 ) -> Iterator[tuple[str, Charge]]:
     """Yield the charges for disciplines; `if_chief` takes a leader of unknown post for a chief."""
+    found: dict[str, list[tuple[ScoreGround, Charge]]] = defaultdict(list)
     for stream, history in of.streams.items():
         if not Conduct.owns(stream):
             continue
@@ -130,21 +143,19 @@ def _disciplines(
                 continue
             recorded = events[one.positions[0]]
             document = recorded.facts.document
-            applications = (
-                ReprimandApplication(
-                    position=cost.position, by=cost.by,
-                    lines=tuple(
-                        LineMoved(criterion=m.criterion, before=m.before, after=m.after)
-                        for m in cost.lines
-                    ),
-                )
-                for cost in deductions(cards[unit], document, ())
-            )  # fmt: skip
-            yield unit, Charge(
+            charge = Charge(
                 says=f"Kỷ luật {DISCIPLINES[one.form]}, theo {document.printed}",
                 points=abs(tariff.points), clause=tariff.clause, on=recorded.on,
-                positions=(recorded.position,), application=next(applications, None),
+                positions=(recorded.position,),
             )  # fmt: skip
+            # One decision may discipline several people, so the place tells them apart.
+            found[unit].append((ScoreGround(document, ((stream, str(recorded.position)),)), charge))
+    for unit, own in found.items():
+        books = accounts(cards[unit], (ground for ground, _ in own))
+        for ground, charge in own:
+            account = books[ground]
+            application = None if account.is_wiped else application_of(account.application)
+            yield unit, replace(charge, application=application, lines=(*account.lines.values(),))
 
 
 def _late_reports(of: Dossier) -> Iterator[tuple[str, Charge]]:
@@ -174,14 +185,17 @@ def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge])
     to_apply = max(in_all(due) - deducted, _NOTHING)
     room = None if limit is None else max(limit - deducted, _NOTHING)
     days = {r.position: r.on for r in card.past}
-    differences = [
-        (
-            days.get(made.position, of.on),
-            f"{says} đã trừ {viet(made.lost)} điểm, mức là {viet(points)} điểm",
-        )
-        for made, says, points in _as_made(card, charges)
-        if made.lost > points or (made.lost < points and room != _NOTHING)
-    ]
+    differences = []
+    # Deductions that name no paper may make up for a charge that is short.
+    spare = max(deducted - sum(line.least for one in charges for line in one.lines), _NOTHING)
+    for one in charges:
+        least = sum((line.least for line in one.lines), _NOTHING)
+        is_short = least + spare < one.points and room != _NOTHING
+        if one.application and (least > one.points or is_short):
+            most = sum((line.most for line in one.lines), _NOTHING)
+            taken = viet(least) if least == most else f"từ {viet(least)} đến {viet(most)}"
+            says = f"{one.says} đã trừ {taken} điểm, mức là {viet(one.points)} điểm"
+            differences.append((days.get(one.application.position, of.on), says))
     if to_apply and not differences and card.stage in _PAST_REVIEW:
         ended = min(r.on for r in card.past if isinstance(r.facts, _ENDS_REVIEW))
         named = "; ".join(f"{one.says}: {viet(one.points)}" for one in due)
@@ -195,30 +209,15 @@ def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge])
     )  # fmt: skip
 
 
-def _as_made(
-    card: Scorecard, charges: Sequence[Charge]
-) -> Iterator[tuple[ReprimandApplication, str, Decimal]]:
-    """Yield each deduction for one charge whose lines nobody has set anew for another reason."""
-    linked = [one.application.position for one in charges if one.application]
-    for one in charges:
-        made = one.application
-        if made is None or linked.count(made.position) > 1:
-            continue
-        later = [r for r in card.past if r.position > made.position and r.position not in linked]
-        anew = {m.criterion for r in later for m in lines_set(r.facts) if m.before != m.after}
-        if anew.isdisjoint(line.criterion for line in made.lines):
-            yield made, one.says, one.points
-
-
 def _deducted(card: Scorecard, charges: Sequence[Charge]) -> Decimal:
     """Return what a card has lost: its deductions, and what charges took from other lines.
 
     On a card without lines for deductions, all that was taken off the self-score counts.
     """
-    start = {code: _NOTHING for code, leaf in card.leaves.items() if leaf.type == "penalty"}
-    start = start or dict(card.own or card.counting)
-    for line in (m for one in charges if one.application for m in one.application.lines):
-        if line.before is not None:
-            start[line.criterion] = max(line.before, start.get(line.criterion, line.before))
-    now = {**card.own, **card.figures(Layer.COUNCIL)}
-    return sum((max(was - now.get(code, was), _NOTHING) for code, was in start.items()), _NOTHING)
+    penalties = {code: _NOTHING for code, leaf in card.leaves.items() if leaf.type == "penalty"}
+    start, now = penalties or card.own or card.counting, {**card.own, **card.figures(Layer.COUNCIL)}
+    lost = {code: max(was - now.get(code, was), _NOTHING) for code, was in start.items()}
+    held: dict[str, Decimal] = defaultdict(Decimal)
+    for line in (line for one in charges for line in one.lines if line.criterion not in penalties):
+        held[line.criterion] += line.lost
+    return sum((max(lost.get(code, _NOTHING), held[code]) for code in {*lost, *held}), _NOTHING)

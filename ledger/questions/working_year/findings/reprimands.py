@@ -67,14 +67,23 @@ def _twice(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Find
 
 def _unapplied(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
     applied = known.get(paper.application.position) if paper.application else None
-    if applied is not None and not paper.notified:
+    if applied is not None and not (paper.notified or paper.idle):
         return
+    says, since = f"chưa được áp dụng vào điểm{_turn(paper)}", None
+    if paper.idle and applied:
+        says, since = (
+            "đã áp dụng mà không trừ điểm nào, không nêu lý do; hãy sửa lần áp dụng đó",
+            applied,
+        )
+    elif paper.ended and not applied:
+        since = known.get(paper.ended)
+        says = f"hết bị trừ điểm do một lần nâng điểm không dẫn văn bản này{_turn(paper)}"
     yield Finding(
         code="UNAPPLIED_REPRIMAND", clause=clause_about("reprimand.batch"), rule="R-28",
-        says=f"{paper.document.printed} nêu {paper.unit} chưa được áp dụng vào điểm{_turn(paper)}",
-        unit=paper.unit, positions=(paper.forwarded,),
-        arose_on=paper.sent_on or _day(known, paper.forwarded),
-        **cured([applied] if applied else []),
+        says=f"{paper.document.printed} nêu {paper.unit} {says}",
+        unit=paper.unit, positions=(paper.forwarded, *([since.position] if since else ())),
+        arose_on=since.on if since else paper.sent_on or _day(known, paper.forwarded),
+        **cured([applied] if applied and not since else []),
     )  # fmt: skip
 
 

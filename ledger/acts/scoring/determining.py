@@ -1,0 +1,143 @@
+"""The decision that sets a locked card's lines, with the reprimands that it deducts or returns.
+
+The council's determination, a verification and the decision on a disagreement all make it here.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from decimal import Decimal
+from typing import Annotated, Protocol
+
+from ledger.acts.act import Desk
+from ledger.acts.faults import at_places
+from ledger.acts.scoring.reprimand_amounts import check_determination
+from ledger.acts.scoring.reprimand_papers import (
+    PaperFound,
+    Withdrawn,
+    account_at,
+    accounts_of,
+    as_accounted,
+    paper_for,
+    withdrawal_of,
+)
+from ledger.aggregates.scorecard import CouncilScoreDetermined, PaperCited, Scorecard
+from ledger.aggregates.scorecard.terms import (
+    Amount,
+    BatchCode,
+    BatchSeason,
+    ReprimandCode,
+    WithdrawnAt,
+)
+from ledger.journal.journal import Decided
+from ledger.kernel.actors import Role
+from ledger.kernel.fields import Called
+from ledger.kernel.terms import CriterionCode, UnitCode
+from ledger.kernel.values import DocumentRef, Value, numbers_cited
+from ledger.projections.reprimand_account import Accounts
+
+
+class Cited(Value):
+    """A reprimand document where a batch brought it, with the points that it moves on a line."""
+
+    batch: BatchCode
+    document: ReprimandCode
+    batch_season: BatchSeason | None = None
+    criterion: CriterionCode | None = None
+    amount: Amount | None = None
+
+
+class CitedForUnit(Cited):
+    """A reprimand document that moves points of one of the units that it names."""
+
+    unit: UnitCode
+
+
+CitedPapers = Annotated[
+    tuple[Cited, ...],
+    Called("Văn bản phê bình", "Văn bản phê bình, nhắc nhở bị trừ điểm, hoặc được trả lại điểm."),
+]
+Withdrawals = Annotated[
+    tuple[WithdrawnAt, ...],
+    Called("Văn bản bị thu hồi", "Số của các sự kiện thu hồi văn bản đã trừ điểm."),
+]
+
+
+class NewFigure(Protocol):
+    """A line of any of these acts."""
+
+    @property
+    def criterion(self) -> str:
+        """Its code."""
+
+    @property
+    def points(self) -> Decimal:
+        """Its new points."""
+
+    @property
+    def seen(self) -> Decimal | None:
+        """The points that the author saw."""
+
+
+def determining(  # noqa: PLR0913 — each is a fact of the event
+    desk: Desk,
+    unit: str,
+    lines: Sequence[NewFigure],
+    *,
+    reprimands: Mapping[int, Cited],
+    withdrawals: Mapping[int, int],
+    document: DocumentRef | None,
+    reason: str | None,
+    for_other: bool,
+    cited_numbers: str | None = None,
+    dispute: str | None = None,
+) -> tuple[Callable[[Scorecard], Decided | Sequence[Decided]], dict[str, int]]:
+    """Return the decision on a unit's card, and the versions that it relies on.
+
+    `reprimands` and `withdrawals` are keyed by their places in the request, which faults name.
+    """
+    season, papers, answered = str(desk.scope.season), list[PaperFound](), list[Withdrawn]()
+    desk.faults.once(map(str, withdrawals.values()), field="withdrawals")
+    for n, c in reprimands.items():
+        with desk.faults.at("reprimands", n):
+            papers.append(paper_for(desk, unit, c.batch_season or season, c.batch, c.document))
+    for n, position in withdrawals.items():
+        with desk.faults.at("withdrawals", n):
+            answered.append(withdrawal_of(desk, position, unit=unit))
+    if desk.faults:  # with gaps in the list, the decision would report wrong places
+        papers, answered = [], []
+    read = (*(one.relies_on for one in papers), *(one.relies_on for one in answered))
+    relies_on = {stream: version for versions in read for stream, version in versions.items()}
+    books: Accounts = {}
+    if papers or answered:
+        known = desk.state(Scorecard, Scorecard.stream_id(season, unit))
+        books, relies_on[known.stream] = accounts_of(desk, known), known.version
+    cited = [
+        PaperCited(paper.document.printed, paper.places, c.criterion, c.amount)
+        for paper, c in zip(papers, reprimands.values(), strict=False)
+    ]
+    raised = {line.criterion for line in lines if line.seen is not None and line.points > line.seen}
+    # A paper can be named again to give its points back, or to take them once they are back.
+    held = [(one, {n.criterion for n in account_at(books, one.places).held}) for one in cited]
+    free = [one.places for one, its in held if not its or its & raised]
+    withdrawn = [one.withdrawal for one in answered]
+
+    def decision(card: Scorecard) -> CouncilScoreDetermined:
+        determined = as_accounted(card, books, withdrawn=withdrawn, free=free).determine(
+            {line.criterion: line.points for line in lines},
+            seen={line.criterion: line.seen for line in lines},
+            document=document,
+            reason=reason,
+            dispute=dispute,
+            papers=cited,
+            withdrawals=withdrawn,
+            rules=desk.scope.rules,
+            # A correction decides a line of a verification again through the council's act.
+            by_standing_body=desk.mandate.by.role is Role.STANDING_BODY and not dispute,
+            cited_numbers=numbers_cited(cited_numbers or ""),
+            for_other=for_other,
+        )
+        if not desk.replays:
+            check_determination(card, determined, books)
+        return determined
+
+    placed = at_places(decision, "reprimands", [("reprimands", n) for n in reprimands])
+    return at_places(placed, "withdrawals", [("withdrawals", n) for n in withdrawals]), relies_on

@@ -1,0 +1,133 @@
+"""Hold the amounts that an act states for reprimands against their accounts (ADR 68).
+
+Only a stated amount is refused. A request that gives a line's points gets a notice instead.
+"""
+
+from collections.abc import Iterator
+from decimal import Decimal
+
+from ledger.acts.scoring.reprimand_papers import REPRIMANDS, account_at
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    ReprimandApplied,
+    ReprimandReversed,
+    Scorecard,
+)
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.journal.journal import Receipt
+from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.values import viet, viet_day
+from ledger.projections.reprimand_account import Account, Accounts, unattributed
+from ledger.rulebook.leaf import NOTHING
+
+
+def check_application(card: Scorecard, applied: ReprimandApplied, others: list[Account]) -> None:
+    """Refuse an amount that the line's figure cannot have included, or that its points belie."""
+    amount, code = applied.amount, applied.criterion
+    if amount is None:
+        return
+    if applied.included and amount > (room := unattributed(card, code, others)):
+        says = (
+            f"tiêu chí {code} chỉ có {viet(room)} điểm đã trừ mà chưa thuộc văn bản nào, "
+            f"nên không thể đã trừ {viet(amount)} điểm theo văn bản này"
+        )
+        raise Refused(says, under=REPRIMANDS, field="amount")
+    left = max((applied.before or NOTHING) - amount, card.leaves[code].span()[0])
+    if not applied.included and applied.after != left:
+        says = f"trừ {viet(amount)} điểm thì tiêu chí {code} còn {viet(left)} điểm"
+        raise Refused(says, under=REPRIMANDS, field="points")
+
+
+def check_reversal(account: Account, returned: ReprimandReversed, amount: Decimal) -> None:
+    """Refuse to give back more than the document can have cost, or points that belie the amount."""
+    if amount > (held := _held(account, returned.criterion)):
+        raise Refused(_too_much(returned.withdrawn.printed, held), under=REPRIMANDS, field="amount")
+    if returned.after - returned.before > amount:
+        says = f"trả lại {viet(amount)} điểm thì tiêu chí có {viet(returned.before + amount)} điểm"
+        raise Refused(says, under=REPRIMANDS, field="points")
+
+
+def check_determination(card: Scorecard, decided: CouncilScoreDetermined, books: Accounts) -> None:
+    """Refuse amounts that the lines of a decision do not bear out."""
+    faults = Faults(REPRIMANDS)
+    answered = [a for ground, a in books.items() if {*ground.withdrawals} & {*decided.relies_on}]
+    for line in decided.lines:
+        code, gain = line.criterion, line.after - (line.before or NOTHING)
+        stated = [
+            (n, one.amount, account_at(books, [(one.batch, one.code)]))
+            for n, one in enumerate(decided.reprimands)
+            if one.amount is not None and one.criterion in {None, code}
+        ]
+        others = [a for a in books.values() if all(a is not own for *_, own in stated)]
+        room = sum((_held(one, code) for one in answered), -gain)
+        room += unattributed(card, code, others) if stated and gain <= 0 else NOTHING
+        back = gain
+        for n, amount, account in stated:
+            if gain > 0 and (held := _held(account, code)):
+                says = (
+                    _too_much("văn bản", held)
+                    if amount > held
+                    else f"tiêu chí {code} chỉ tăng {viet(gain)} điểm"
+                )
+                back -= amount
+                faults.check(amount <= held and back >= 0, says, path=("reprimands", n, "amount"))
+            elif line.after > card.leaves[code].span()[0]:
+                room -= amount
+                says = f"điểm của tiêu chí {code} chưa trừ đủ số điểm ghi cho các văn bản"
+                faults.check(room >= 0, says, path=("reprimands", n, "amount"))
+    faults.refuse()
+
+
+def application_notices(card: Scorecard, account: Account, receipt: Receipt) -> Iterator[str]:
+    """Yield what is unusual in an application; `card` and `account` are as they were before it."""
+    for recorded in receipt.events:
+        if not isinstance(e := recorded.facts, ReprimandApplied) or e.included:
+            continue
+        code, printed, size = e.criterion, e.document.printed, e.size
+        if e.before is None:
+            yield f"nơi được giao chưa chấm tiêu chí {code}; nay nó có {viet(e.after)} điểm"
+        elif not size:
+            yield (
+                f"{printed} không trừ điểm nào: tiêu chí {code} vẫn là {viet(e.after)} điểm. "
+                "Nếu phải trừ, hãy ghi số điểm trừ; nếu đã trừ rồi, hãy đánh dấu «Đã trừ rồi»"
+            )
+        elif e.before - e.after < size:
+            yield f"tiêu chí {code} đã hết mức, chỉ trừ được {viet(e.before - e.after)} điểm"
+        if size and (first := next((d for d in account.deductions if d.unreturned), None)):
+            yield (
+                f"{printed} đã được trừ điểm ở tiêu chí {first.criterion} "
+                f"ngày {viet_day(first.event.on)}; đây là lần trừ thứ hai"
+            )
+        later = [
+            r
+            for r in card.past
+            if r.dated
+            and recorded.dated
+            and r.on > recorded.on
+            and type(r.facts) is not ReprimandApplied
+            if any(line.criterion == code for line in lines_set(r.facts))
+        ]
+        if size and later:
+            yield (
+                f"tiêu chí {code} đã được chấm ngày {viet_day(later[-1].on)}, sau việc này; "
+                "hãy xem điểm đó đã trừ văn bản này chưa"
+            )
+
+
+def reversal_notices(account: Account, receipt: Receipt) -> Iterator[str]:
+    """Yield how a reversal differs from what its document held before it."""
+    for e in (r.facts for r in receipt.events if isinstance(r.facts, ReprimandReversed)):
+        back, held = e.after - e.before, _held(account, e.criterion)
+        if back > held:
+            yield f"{_too_much(e.withdrawn.printed, held)}; ở đây trả lại {viet(back)} điểm"
+        elif back < account.least:
+            left = viet(account.least - back)
+            yield f"{e.withdrawn.printed} đã thu hồi, nhưng vẫn còn trừ {left} điểm"
+
+
+def _held(account: Account, criterion: str) -> Decimal:
+    return next((line.most for line in account.held if line.criterion == criterion), NOTHING)
+
+
+def _too_much(printed: str, held: Decimal) -> str:
+    return f"{printed} chỉ còn trừ {viet(held)} điểm, nên chỉ có chừng đó để trả lại"

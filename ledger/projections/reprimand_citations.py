@@ -1,0 +1,158 @@
+"""Citations (văn bản được dẫn): which papers a step of a scorecard names (C.3-2, R-28).
+
+The Head and the council can apply a document by its place in a batch. But a step names it just as
+well if it only cites it: as evidence for a line of the self-score, as the document of a score, an
+adjustment or a decision of the council, also before any batch has brought it. Its number and symbol
+are enough to cite it.
+"""
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from decimal import Decimal
+from functools import lru_cache
+from typing import NamedTuple
+
+from ledger.aggregates.paper import same_numbered
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    CriterionScored,
+    Paper,
+    ReprimandApplied,
+    ReprimandReversed,
+    SelfScoreSubmitted,
+)
+from ledger.kernel.events import AnyRecorded, Event
+from ledger.kernel.values import DocumentRef, fold_marks
+
+_NUMBERED = re.compile(r"(?<![\w/])0*(\d+[a-z]?)(?:/\d{4})? ?[/-] ?([a-z]\w*(?:[-/&]\w+)*)")
+"""A number with its symbol, in text without marks: 436/ubnd-vp, 12/2024/qd-ubnd, 88-tb/qu."""
+
+
+class ScoreGround(NamedTuple):
+    """A paper that may cost points, with its places in batches and all its withdrawals ever.
+
+    Without `document` only its places name it: numbers begin anew every year.
+    """
+
+    document: DocumentRef | None
+    places: tuple[Paper, ...] = ()
+    withdrawals: tuple[int, ...] = ()
+
+
+class Citation(NamedTuple):
+    """A paper that a step names, with the line and the amount if it states them.
+
+    `applies`: by its place, which counts even if no points move. `returns`: the step answers its
+    withdrawal. `includes`: the line's earlier figure may have the amount already.
+    """
+
+    ground: ScoreGround
+    criterion: str | None = None
+    amount: Decimal | None = None
+    applies: bool = False
+    returns: bool = False
+    includes: bool = False
+
+
+def citations(facts: Event, grounds: Collection[ScoreGround]) -> list[Citation]:
+    """Return those of some papers that a step names, each once for a line."""
+    named = [*_by_place(facts, grounds)]
+    placed = {one.ground for one in named}
+    if named and type(facts) is ReprimandApplied:  # its title may mention other papers
+        return named
+    for criterion, documents in _documents(facts):
+        named += (
+            Citation(ground, criterion)
+            for ground in grounds
+            if ground.document and ground not in placed
+            if any(cites(cited, ground.document) for cited in documents)
+        )
+    return named
+
+
+def rests_on(recorded: AnyRecorded, paper: DocumentRef) -> bool:
+    """Tell whether a step of a card cites a document as a ground of its points."""
+    return bool(citations(recorded.facts, [ScoreGround(paper)]))
+
+
+def _by_place(facts: Event, grounds: Collection[ScoreGround]) -> Iterator[Citation]:
+    for ground in grounds:
+        match facts:
+            case ReprimandApplied() as e if (e.reprimand, e.reprimand_code) in ground.places:
+                yield Citation(ground, e.criterion, e.size, applies=True, includes=bool(e.included))
+            case ReprimandReversed() as e if (e.reprimand, e.reprimand_code) in ground.places:
+                yield Citation(ground, e.criterion, returns=True)
+            case CouncilScoreDetermined() as e:
+                is_answered = not {*e.relies_on}.isdisjoint(ground.withdrawals)
+                cited = [one for one in e.reprimands if (one.batch, one.code) in ground.places]
+                for one in cited:
+                    yield Citation(
+                        ground,
+                        one.criterion,
+                        one.amount,
+                        applies=True,
+                        returns=is_answered,
+                        includes=True,
+                    )
+                if is_answered and not cited:
+                    yield Citation(ground, returns=True)
+
+
+def _documents(facts: Event) -> Iterator[tuple[str | None, Sequence[DocumentRef]]]:
+    """Yield the documents that a step cites for a line; without a line, for all that it sets."""
+    match facts:
+        case SelfScoreSubmitted(lines=lines):
+            yield from (
+                (n.criterion, n.evidence) for n in lines if n.evidence and n.scored_by == "SELF"
+            )
+        case CriterionScored() | CriterionAdjusted() if facts.documents:
+            yield facts.criterion, facts.documents
+        case ReprimandApplied():
+            yield facts.criterion, (facts.document,)
+        case CouncilScoreDetermined():
+            numbered = (DocumentRef(printed=number) for number in facts.cited_numbers or ())
+            yield None, (facts.document, *numbered)
+
+
+def cites(cited: DocumentRef, paper: DocumentRef) -> bool:
+    """Tell whether a reference is to a document, or names it in its own title.
+
+    People often type no more than what is printed, so number and symbol are enough, unless the
+    issuer or the year is another one.
+
+    >>> paper = DocumentRef(printed="Văn bản số 436/UBND-VP phê bình", date="2024-11-28")
+    >>> typed = ("CV 436/ubnd-vp", "Văn bản số 436", "QĐ 9/QĐ-HĐ, trừ điểm theo số 436/UBND-VP")
+    >>> [cites(DocumentRef(printed=printed), paper) for printed in typed]
+    [True, True, True]
+    >>> others = ("Văn bản số 43", "Văn bản số 1436/UBND-VP", "Biên bản 436/BB", "Văn bản")
+    >>> [cites(DocumentRef(printed=printed), paper) for printed in others]
+    [False, False, False, False]
+    """
+    if (cited.file and cited.file == paper.file) or same_numbered(cited, paper):
+        return True
+    own, its = _numbers(paper)[:1], _numbers(cited) + _NUMBERED.findall(_plain(cited.subject or ""))
+    if own and own[0] in its:
+        return own[0] != its[0] or not _told_apart(cited, paper)
+    typed, printed = _plain(cited.printed), _plain(paper.printed)
+    begins = typed[-1:].isdecimal() and not its and printed.startswith((f"{typed}/", f"{typed} "))
+    return (typed == printed or begins) and not (own and its) and not _told_apart(cited, paper)
+
+
+def _told_apart(one: DocumentRef, other: DocumentRef) -> bool:
+    """Tell whether two references name different years or issuers; «UBND quận» may go on."""
+    if one.date and other.date and one.date.year != other.date.year:
+        return True
+    short, long = sorted((_plain(one.issuer or ""), _plain(other.issuer or "")), key=len)
+    return not long.startswith(short)
+
+
+def _numbers(document: DocumentRef) -> list[tuple[str, str]]:
+    """Return a document's own number and symbol, then those of documents that its title names."""
+    given = f"{document.number}/{document.symbol}" if document.number and document.symbol else ""
+    return _NUMBERED.findall(_plain(f"{given}; {document.printed}"))
+
+
+@lru_cache(maxsize=4_096)
+def _plain(text: str) -> str:
+    return " ".join(fold_marks(text).split()).replace("uy ban nhan dan", "ubnd")
