@@ -237,9 +237,9 @@ class _Line:
                 self._include(event, figures, one.ground, amount, taken)
             else:
                 self._share(event, figures, [one], taken, is_exact=not posting.is_first)
-        if unstated and returning and not raised:  # what one gave back, the other may have taken
-            hidden = {c.ground: costs[c.ground] for c in returning}
-            doubtful = sum((cost.most for cost in hidden.values()), NOTHING)
+        hidden = {one.ground: costs[one.ground] for one in returning}
+        doubtful = sum((cost.most for cost in hidden.values()), NOTHING)
+        if unstated and doubtful:  # what one paper gave back, another may have taken
             self._doubt(event, hidden, doubtful)
             self._share(event, figures, unstated, cut + doubtful, is_exact=False)
             self.pool -= doubtful

@@ -3,6 +3,7 @@
 Only what was valid when a step was recorded counts, and a cause asks for each step once.
 """
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from decimal import Decimal
 
@@ -10,8 +11,7 @@ from ledger.aggregates import award, dispute, scorecard
 from ledger.aggregates.complaint import ComplaintDecided
 from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.guidance import QuotaTieDecided
-from ledger.aggregates.paper import same_paper
-from ledger.aggregates.reprimand import ReprimandDocumentWithdrawn
+from ledger.aggregates.reprimand import ReprimandBatch, ReprimandDocumentWithdrawn
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.unit import UnitRegistered
@@ -19,8 +19,9 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
-from ledger.questions.answer import documents_of
+from ledger.projections.reprimand_account import Accounts
 from ledger.questions.organising.season_streams import season_of, streams_of
+from ledger.questions.scoring.reprimand_states import accounts_on, listed
 
 _OUTSIDE = ("party-rating", "reprimand", "conduct")
 _WITH_CAUSES = ("dispute", "complaint", "reprimand")
@@ -159,31 +160,36 @@ def _points_due(
             )
         return not later
 
-    undone = [(p, r) for p in postings if p.kind == "REMAINDER" for r in voidings]
+    remainders = [p for p in postings if p.kind == "REMAINDER"]
+    owed = [
+        (p.criterion, -p.amount) for p in remainders if any(waits(p.criterion, r) for r in voidings)
+    ]
+    named = [r for r in causes if r.position in (withdrawals & _relied_on(step) or withdrawals)]
+    for ground, account in _accounts(step.stream, card, past).items() if named else ():
+        own = [r for r in named if r.position in ground.withdrawals]
+        owed += (
+            (n.criterion, n.most) for n in account.held if any(waits(n.criterion, r) for r in own)
+        )
+    for line in dict(owed):
+        ends = last[line].after, last[line].after + sum(n for code, n in owed if code == line)
+        yield line, min(ends), max(ends)
     for r in causes:
         why, decided = r.facts, dict[str | None, Decimal]()
-        if isinstance(why, ReprimandDocumentWithdrawn):
-            cuts = [p for p in postings if p.criterion and p.effect <= 0]
-            citing = [
-                p
-                for p in cuts
-                if any(same_paper(why.withdrawn, d) for d in documents_of(p.event.facts))
-            ]
-            undone += [(p, r) for p in citing or (cuts if r.position in _relied_on(step) else ())]
-        elif isinstance(why, scorecard.RecomputationFlagged):
+        if isinstance(why, scorecard.RecomputationFlagged):
             decided = {why.criterion: why.computed.points}
         elif isinstance(why, dispute.CouncilDecisionIssued):
             decided = {e.criterion: e.after for e in why.effects if e.unit == unit}
         elif isinstance(why, dispute.DisagreementSettled) and why.points is not None:
             decided = {why.matter.criterion: why.points} if why.matter.unit == unit else {}
         yield from ((line, points, points) for line, points in decided.items() if waits(line, r))
-    unnamed = withdrawals - (withdrawals & _relied_on(step) or withdrawals)
-    undone = [(p, r) for p, r in undone if r.position not in unnamed]
-    for line, now in last.items():
-        amounts = {id(p): p.amount for p, r in undone if p.criterion == line and waits(line, r)}
-        if amounts:
-            ends = now.after, now.after - sum(amounts.values())
-            yield line, min(ends), max(ends)
+
+
+def _accounts(stream: str, card: Sequence[AnyRecorded], past: Sequence[AnyRecorded]) -> Accounts:
+    """Return the accounts of the reprimands that the batches among some events bring on a card."""
+    state, batches = scorecard.Scorecard.folded(stream, card), defaultdict(list)
+    for r in (r for r in past if ReprimandBatch.owns(r.stream)):
+        batches[r.stream].append(r)
+    return accounts_on(state, listed(batches, {}, {state.code(2)}).get(state.code(2), ()))
 
 
 def _relied_on(step: AnyRecorded) -> set[int]:
