@@ -9,8 +9,12 @@ from pathlib import Path
 import pytest
 
 from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.selection import streams_shown
+from ledger.journal.journal import Cut
 from ledger.kernel.refusals import Refused
 from ledger.questions.reporting.feeds import feed
+from ledger.questions.supposing.scenario import Scenario, WithdrawReprimand
+from ledger.questions.supposing.what_if import what_if
 from ledger.questions.working_year.calendar import findings_of_unit
 from tests.acts.conftest import COUNCIL, HEAD, INSPECTOR, OFFICE, PAPER, UNITS, A, member
 from tests.acts.reprimanding import RECALL, agree, apply, determine, forward, paper, told, withdraw
@@ -254,3 +258,26 @@ def test_kept_verifiers_accept_a_bundle_with_amounts(both, log, tmp_path, kept):
     command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
     ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert ran.returncode == 0, ran.stdout + ran.stderr
+
+
+def test_a_bundle_has_the_batch_of_a_reprimand_that_a_cut_only_cites(both):
+    both.reviewing(A)
+    adjust(both, "-5", "0", cited_numbers="12/UBND-VP")
+    ledger = both.stand.ledger
+    shown = streams_shown(ledger, "2024", A, None, Cut(ledger.journal.head()[0]))
+    assert "reprimand/2024/2024-11" in shown
+
+
+@pytest.mark.parametrize(("code", "gain"), [("VB1", 5), ("VB2", 2)])
+@pytest.mark.parametrize("is_locked", [False, True])
+def test_supposing_one_of_two_away_gives_back_what_it_costs(both, code, gain, is_locked):
+    both.reviewing(A)
+    deduct(both)
+    deduct(both, "VB2", "2")
+    if is_locked:
+        agree(both)
+        determine(both, "-8", "-7")
+    away = WithdrawReprimand(kind="WITHDRAW_REPRIMAND", batch="2024-11", document=code)
+    supposed = what_if(both.stand.ledger, Scenario(season="2024", decisions=(away,)))
+    (unit,) = [one for one in supposed.units if one.unit == A]
+    assert (unit.after.figure - unit.before.figure, unit.after.layer) == (gain, unit.before.layer)

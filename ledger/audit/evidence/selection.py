@@ -21,6 +21,7 @@ from ledger.aggregates.log import Log
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.objection import EntryObjected, Objections, is_objected_with
 from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     ReprimandApplied,
@@ -39,6 +40,7 @@ from ledger.projections.eligibility import streams_about
 from ledger.projections.events import cluster_of
 from ledger.projections.history import units_of
 from ledger.questions.inspecting.overrides import Override, OverrideLink, overrides_in
+from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.regulation import SHIPPED
 
 _REFERENCES = ("because_of", "relies_on", "causation", "withdrawal")
@@ -53,9 +55,11 @@ def streams_shown(
     """Return the complete streams for a bundle about a unit's score or a disagreement."""
     card = Scorecard.stream_id(season, unit)
     history = ledger.journal.histories([card], cut)[card]
+    papers = reprimands_in(ledger.reckoning(cut), season, {unit}) if history else ()
     wanted = [
         *_about(ledger, season, unit, cut),
         *_named_by(history),
+        *(ReprimandBatch.stream_id(p.season, p.batch) for p in papers if p.lines),
         *_regulations(ledger, season, cut),
         Evidence.stream_id(season, unit),
         Award.stream_id(season, unit),

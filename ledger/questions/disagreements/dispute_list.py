@@ -23,7 +23,7 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.dispute.terms import OUTCOMES, OUTSIDE_FACTS
 from ledger.aggregates.meeting import Meeting, MeetingKind
-from ledger.aggregates.scorecard import ReprimandApplied, Scorecard
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -45,6 +45,7 @@ from ledger.questions.disagreements.ending import COURSE, ending_of
 from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.owed.terms import OwedBy
+from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.working_year.dossier import meeting_days
 from ledger.rulebook.deadlines import due_before
 from ledger.rulebook.steps import has_meeting
@@ -339,8 +340,10 @@ def _parties(
         [card] = read.histories([Scorecard.stream_id(state.code(1), matter.unit)]).values()
         at = disputed_event(raised, card)
         facts += (r for r in card if r.position == at and r.author.role is not Role.MEMBER)
-    for batch in [r.facts.reprimand for r in facts if type(r.facts) is ReprimandApplied]:
-        facts += standing(read.histories([batch])[batch])[:1]
+        if facts:
+            papers = reprimands_in(read, state.code(1), {matter.unit})
+            own = (p for p in papers if p.application and p.application.position == at)
+            facts += read.chosen([p.forwarded for p in own if not p.duplicate_of])
     units = matter.parties
     if matter.kind == "RANKING":
         result = result_around(read, state.code(1), matter.unit or matter.raised_by, clusters.rules)

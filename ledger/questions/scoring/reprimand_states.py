@@ -153,6 +153,11 @@ class ReprimandView(PaperPlace):
     idle: bool = False
 
     @property
+    def place(self) -> PaperPlace:
+        """Return where its batch brought it."""
+        return PaperPlace(season=self.season, batch=self.batch, code=self.code)
+
+    @property
     def cost(self) -> str:
         """Return in Vietnamese what it costs now."""
         least, most = viet_whole(self.points_least), viet_whole(self.points_most)
