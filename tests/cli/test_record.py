@@ -13,6 +13,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.office.desk import sessions
+from ledger.questions.scoring.reprimands import reprimands
 from tests.conftest import standing
 from tests.office.desk.conftest import Browser, application
 from tests.pages.clerk import Clerk
@@ -90,6 +91,42 @@ def test_the_readmes_lines_lead_to_a_history_a_verdict_and_a_feed(run, stand, tm
     assert "không có việc nào để ghi" in run("record", saved_again.pop(1), *AS, status=1)
     assert run("record", *saved_again, *AS).count("sổ đã có cả") == 3
     assert stored(stand) == before
+
+
+def minutes_noting(run, tmp_path, note):
+    """Record two reprimands of one unit; return minutes that cut 8 points of it with a note."""
+    run("record", changed(tmp_path, PAPERS[0], "Mẫu Mai", "Mẫu Cúc"), *AS)
+    return changed(tmp_path, PAPERS[1], "Cúc,I.2,410,", f"Cúc,I.2,402,{note}")
+
+
+def costs(stand):
+    return [p.cost for p in reprimands(stand.ledger, "2024").papers if p.state == "APPLIED"]
+
+
+def test_a_notes_papers_are_shown_and_applied_with_their_amounts(run, stand, tmp_path):
+    note = "Bị phê bình tại văn bản 45/UBND-VP (trừ 5 điểm); nhắc nhở tại CV 81/UBND-VP: -2đ"
+    minutes = minutes_noting(run, tmp_path, note)
+    shown = run("record", minutes, *AS, "--dry-run")
+    assert re.search("trừ 5 điểm theo «45/.*; trừ 2 điểm theo «81/.*; điều chỉnh giảm 1", shown)
+    assert not costs(stand)
+    run("record", minutes, *AS)
+    assert costs(stand) == ["trừ 5 điểm ở tiêu chí I.2", "trừ 2 điểm ở tiêu chí I.2"]
+
+
+def test_an_amount_that_the_note_lacks_is_asked(run, stand, tmp_path):
+    minutes = minutes_noting(run, tmp_path, "Theo 45/UBND-VP và 81/UBND-VP")
+    first, second = re.findall(r"Cần hỏi: .*--choose (\S+)=", run("record", minutes, *AS, status=1))
+    answers = "record", minutes, *AS, "--choose", f"{first}=6", "--choose"
+    assert "Cần hỏi" in run(*answers, f"{second}=hai ba", status=1)
+    run(*answers, f"{second}=2")
+    assert costs(stand) == ["trừ 6 điểm ở tiêu chí I.2", "trừ 2 điểm ở tiêu chí I.2"]
+
+
+def test_a_paper_that_is_chosen_for_a_line_bears_its_whole_cut(run, stand, tmp_path):
+    minutes = minutes_noting(run, tmp_path, "Theo 81/UBND-VP")
+    first, second = re.findall(r"--choose (\S+tru-\S+)=", run("record", minutes, *AS, "--dry-run"))
+    run("record", minutes, *AS, "--choose", f"{first}=I.2", "--choose", f"{second}=khong")
+    assert costs(stand) == ["trừ 8 điểm ở tiêu chí I.2"]
 
 
 def test_page_and_command_record_the_same_facts(run, loaded, stand, postgres, template):

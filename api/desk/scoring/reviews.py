@@ -96,6 +96,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         opens=OPEN,
         changes=changes,
         with_table=filled.is_filled("table."),
+        deductions=list(_deductions(filled, choices)),
         wrong=wrong,
         ungrounded=any(
             name.startswith("lines.") and not name.endswith((".points", ".reason"))
@@ -157,6 +158,18 @@ def _changes(filled: Filled) -> Iterator[Change]:
                 for one in says
             )
             yield Change(begins, unit, criterion, seen, points, reason, faults)
+
+
+def _deductions(filled: Filled, choices: Choices) -> Iterator[dict[str, str]]:
+    """Yield the reprimands that the draft's table applies, each with its unit and its title."""
+    for row in (f"table.{n}." for n in filled.rows("table")):
+        for line in (f"{row}reprimands.{n}." for n in filled.rows(f"{row}reprimands")):
+            own = {p: filled.value(line + p) for p in ("criterion", "amount", "included", "points")}
+            place = filled.value(f"{line}batch"), filled.value(f"{line}document")
+            papers = (p for p in choices.reprimands_of_season if (p.batch, p.code) == place)
+            if filled.is_filled(line):
+                printed = next((paper.document.printed for paper in papers), place[1])
+                yield own | {"unit": filled.value(f"{row}unit"), "printed": printed}
 
 
 def _rows_with_fields(answer: ClusterReview, lines: LineNames, filled: Filled) -> dict[str, Typed]:

@@ -19,7 +19,7 @@ from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.organisation import Dissolved, Divided
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
-from ledger.aggregates.scorecard import CouncilScoreDetermined, SelfScoreSubmitted
+from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied, SelfScoreSubmitted
 from ledger.aggregates.unit import Unit
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.fields import blank_counts, plain
@@ -208,6 +208,10 @@ def _of_table(events: Sequence[AnyRecorded]) -> Known:
         elif step == "lines":
             lines.append(said)
         elif step in {"scores", "reprimands", "dissents", "nominated"}:
+            e = recorded.facts
+            if isinstance(e, ReprimandApplied) and (e.included or (e.from_table and not e.amount)):
+                # A row follows from the one before it, so that one amount can be corrected alone.
+                said |= {"points": None, "seen": None}
             rows[unit][step] += (said.get("level", said),)
         elif step != "opened" or unit not in entered:
             rows[unit] |= {step: True, "unsettled": said.get("unsettled")}

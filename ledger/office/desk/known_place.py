@@ -683,19 +683,20 @@ class KnownPlace:
         return self.named_in_season(*(unit for unit, one in units.items() if here in one.clusters))
 
     @property
-    def open_matters(self) -> tuple[list[ReprimandView], list[DisputeRow]]:
-        """Return the cluster's unapplied reprimands, and its unresolved disagreements."""
-        season, cluster = self.season, self._place["cluster"]
-        rows = disputes(self._ledger, season, cluster=cluster).disputes
-        return self.unapplied_reprimands(cluster=cluster), [r for r in rows if r.is_unresolved]
+    def open_disputes(self) -> list[DisputeRow]:
+        """Return the cluster's unresolved disagreements."""
+        rows = disputes(self._ledger, self.season, cluster=self._place["cluster"]).disputes
+        return [row for row in rows if row.is_unresolved]
 
-    def unapplied_reprimands(
-        self, unit: str | None = None, cluster: str | None = None
-    ) -> list[ReprimandView]:
-        """Return the season's reprimands of a unit or a cluster that have cost no points yet."""
-        season = self.season
-        papers = reprimands(self._ledger, season, cluster=cluster).papers
-        due = (p for p in papers if p.state == "UNAPPLIED" and (p.belongs_to or p.season) == season)
+    @cached_property
+    def reprimands_of_season(self) -> list[ReprimandView]:
+        """Return the reprimands that count in the season, once for each unit that they name."""
+        papers = reprimands(self._ledger, self.season).papers
+        return [paper for paper in papers if (paper.belongs_to or paper.season) == self.season]
+
+    def unapplied_reprimands(self, unit: str | None = None) -> list[ReprimandView]:
+        """Return the season's reprimands, or a unit's, that have cost no points yet."""
+        due = (paper for paper in self.reprimands_of_season if paper.state == "UNAPPLIED")
         return [paper for paper in due if unit in {None, paper.unit}]
 
     @property

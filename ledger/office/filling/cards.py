@@ -90,15 +90,6 @@ def line_of(points: Decimal, note: str = "") -> ReadLine:
     return ReadLine(str(points).replace(".", ","), note=note, figure=points)
 
 
-def cuts_in(lines: Mapping[str, ReadLine], now: Mapping[str, Decimal | None]) -> dict[str, str]:
-    """Return in words each line that has fewer points than `now`, by criterion."""
-    return {
-        code: f"{code.replace(TARIFF_LINE, 'điểm trừ')}: từ {viet(was)} còn {viet(line.figure)}"
-        for code, line in lines.items()
-        if (was := now.get(code)) is not None and line.figure is not None and line.figure < was
-    }
-
-
 def read_cards(
     table: TableReading, choices: Choices, unit: str, layer: str = OWN
 ) -> dict[str, ReadCard]:

@@ -57,6 +57,8 @@ class FilledForm:
     """The fields that take the reason for what is sent otherwise; none if the form asks for it."""
     defaults: list[FormField] = field(default_factory=list)
     """Questions on what the file does not say, each with an answer that stands until changed."""
+    unanswered: list[FormField] = field(default_factory=list)
+    """Those of them that have no such answer, so that a part waits."""
     offers: Mapping[str, str] = field(default_factory=dict)
     """Check boxes of the form that are offered beside the file: their labels, by their names."""
     asks: Sequence[str] = ()

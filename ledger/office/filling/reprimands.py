@@ -1,19 +1,19 @@
 """Fill in a month's documents of criticism and reminder (văn bản phê bình, nhắc nhở)."""
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
 from ledger.aggregates.paper import same_paper
-from ledger.kernel.values import DocumentRef, numbers_cited, printed_day, printed_number, viet_day
+from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, STOPPED, FileKind, FilledForm
 from ledger.tables import Column
-from ledger.tables.candidates import NO, confirmed_unit
+from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import a_day, a_text
 from ledger.tables.faults import shown
 from ledger.tables.headings import is_foot, is_total, plain
@@ -45,7 +45,6 @@ COLUMNS = (
     ),
     Column("issuer", a_text, optional=True, headings=("Cơ quan ban hành", "Nơi ban hành")),
 )  # fmt: skip
-NOT_FOR_IT = "Bảng không trừ theo văn bản này"
 _NUMBER = re.compile(r"[0-9]\s*[/-]\s*[^\W\d]|^[0-9]+$")
 """The number of a document, as in 45/UBND-VP."""
 _SEVERAL = re.compile(r"^(UBND )?các ", re.IGNORECASE)
@@ -112,39 +111,6 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     form.is_empty = not papers
     form.is_known = bool(again) and not (papers or table.faults or form.doubts)
     return form
-
-
-def lacking_reprimands(choices: Choices, unit: str, reasons: Iterable[str]) -> Iterator[str]:
-    """Yield a warning for each reason of a cut that cites a reprimand which the ledger lacks."""
-    for reason in filter(_kinds, dict.fromkeys(reasons)):
-        known = (one.printed for one, units in choices.units_reprimanded.items() if unit in units)
-        numbers = {number for printed in known for number in numbers_cited(printed)}
-        if (cited := numbers_cited(reason)) and numbers.isdisjoint(cited):
-            yield (
-                f"{choices.names_of_units[unit]} bị trừ theo văn bản số {', '.join(cited)}, mà sổ "
-                "chưa có văn bản phê bình, nhắc nhở đó của đơn vị; hãy ghi cả văn bản ấy"
-            )
-
-
-def numbers_meant(
-    choices: Choices,
-    unit: str,
-    reason: str,
-    key: str,
-    ask: Callable[[str, str, Mapping[str, str]], str],
-) -> str:
-    """Ask whether a cut is for each document that its reason cites; return the numbers if so.
-
-    `ask` takes a key, a label and options, the likeliest first. Reprimands that wait for their
-    deduction are left out: the caller asks about them by name.
-    """
-    numbers = dict.fromkeys(numbers_cited(reason))
-    for paper in choices.unapplied_reprimands(unit) if numbers else ():
-        numbers.pop(next(iter(numbers_cited(paper.document.printed)), ""), None)
-    options = [("so", "Đúng, đó là văn bản phê bình, nhắc nhở"), (NO, NOT_FOR_IT)]
-    offered = dict(options if _kinds(reason) else reversed(options))
-    label = f"{choices.names_of_units[unit]} bị trừ theo văn bản số"
-    return "; ".join(n for n in numbers if ask(f"{key}-{n}", f"{label} {n}", offered) != NO)
 
 
 def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
@@ -284,14 +250,15 @@ def _fields(begins: str, printed: str, paper: _Paper, code: str) -> Iterator[tup
     for part in ("subject", "issuer"):
         if text := row.said(part):
             yield f"{begins}document.{part}", text
-    kinds = _kinds(row.text("kind")) or _kinds(f"{row.text('subject')} {printed}")
+    kinds = kinds_named(row.text("kind")) or kinds_named(f"{row.text('subject')} {printed}")
     if len(kinds) == 1:
         yield f"{begins}kind", kinds[0]
     for unit in paper.units:
         yield f"{begins}units", unit
 
 
-def _kinds(text: str) -> list[str]:
+def kinds_named(text: str) -> list[str]:
+    """Return the kinds of reprimand that a text speaks of."""
     named = (("PHE_BINH", "phe binh"), ("NHAC_NHO", "nhac nho"))
     return [kind for kind, word in named if word in plain(text)]
 

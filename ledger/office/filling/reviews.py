@@ -1,11 +1,11 @@
 """Fill in a cluster's review (rà soát điểm) from its table: every step that the table shows."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from decimal import Decimal
 from functools import partial
-from typing import Any
+from itertools import count
 from urllib.parse import urlencode
 
 from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, Scorecard, SelfScoreSubmitted
@@ -21,11 +21,11 @@ from ledger.office.filling.cards import (
     COLUMNS,
     ReadCard,
     ReadLine,
-    cuts_in,
     line_of,
     line_values,
     read_cards,
 )
+from ledger.office.filling.deductions import Deductions, NotedCell
 from ledger.office.filling.dissent import Dissent
 from ledger.office.filling.filled_form import (
     KINDS,
@@ -34,7 +34,6 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
-from ledger.office.filling.reprimands import lacking_reprimands, numbers_meant
 from ledger.office.filling.totals import TotalsTable
 from ledger.office.filling.typed_table import PAPER, typed_cards
 from ledger.rulebook.steps import agrees_at_conference, has_meeting
@@ -139,7 +138,7 @@ class _Review:
 
     def __init__(self, table: TableReading, choices: Choices, typed: Typed, title: str) -> None:
         self._table, self._choices, self._names = table, choices, choices.names_of_units
-        self._reprimands, self._disputes = choices.open_matters
+        self._disputes = choices.open_disputes
         self.draft, self.form, self.fields = Filled(typed), FilledForm(typed), dict[str, str]()
         self.ask = partial(self.form.ask, table)
         self.replaced: tuple[str, ...] = ()
@@ -280,12 +279,24 @@ class _Review:
                 accepts = "sửa sai ở phiếu điểm của đơn vị, hoặc không đọc cột đó"
                 self._table.faults.append(FileFault(self._table.file, 0, "", says, accepts=accepts))
             return
+        deductions = Deductions(self._table, choices, self.form, unit, in_steps=True)
+        cells = deductions.cells(card.lines, card.leaves, now, self._totals.reasons.get(unit, ""))
+        if cells is None:
+            self.replaced += tuple(self._line(unit, code) for code in card.lines)
+            row = self._rows[unit]
+            self.fields = {n: v for n, v in self.fields.items() if not n.startswith(row)}
+            return
         if stage is CardStage.SUBMITTED or (is_new and has_own):
             self._put(unit, opened="1")
-        if lacking := self._figures(unit, card, now):
+        if lacking := self._figures(unit, card, now, cells):
             self.form.doubts.append(f"{name}: chưa rà soát xong, còn tiêu chí {', '.join(lacking)}")
-            return
-        if paper != _UNFINISHED and stage is not CardStage.REVIEWED:
+        else:
+            self._conclude(unit, paper, disputed, is_new=is_new)
+
+    def _conclude(self, unit: str, paper: str, disputed: set[str], *, is_new: bool) -> None:
+        """Complete the review of a unit with all its lines, and agree it if the paper does."""
+        choices = self._choices
+        if paper != _UNFINISHED and choices.card_of(unit).stage is not CardStage.REVIEWED:
             self._put(unit, completed="1")
         if self._agrees(paper):
             self._put(unit, agreed="1", unsettled="\n".join(sorted(disputed)))
@@ -448,33 +459,28 @@ class _Review:
             }
         return stands
 
-    def _figures(self, unit: str, card: ReadCard, now: Mapping[str, Decimal | None]) -> list[str]:
+    def _figures(
+        self,
+        unit: str,
+        card: ReadCard,
+        now: Mapping[str, Decimal | None],
+        cells: Mapping[str, NotedCell],
+    ) -> list[str]:
         """Add the figures that differ; return the criteria that the table does not settle."""
-        name, form = self._names[unit], self.form
-        cuts = cuts_in(card.lines, now)
-        form.doubts += lacking_reprimands(self._choices, unit, (card.lines[c].note for c in cuts))
-        papers = dict[str, Any]()
-        for paper in (p for p in self._reprimands if p.unit == unit and cuts):
-            key = f"tru-{unit}-{paper.batch}-{paper.code}"
-            label = f"{name} bị trừ theo «{paper.document.printed}» ở"
-            code = self.ask(key, label, {_NO: "Bảng chưa trừ", **cuts})
-            if code != _NO and papers.setdefault(code, paper) is not paper:
-                form.doubts.append(f"chưa ghi {label} {code}: mỗi chỗ trừ chỉ dẫn một văn bản")
-        lacking = [
-            c
-            for c, leaf in card.leaves.items()
-            if c not in card.lines and not (leaf.may_be_blank and now.get(c) == 0)
-        ]
+        name, form, places = self._names[unit], self.form, count()
+        lacking = [c for c in card.missing if not (card.leaves[c].may_be_blank and now.get(c) == 0)]
         for n, (code, line) in enumerate(card.lines.items()):
             row, what = self._line(unit, code), name + _LINES.get(code, f", {code}")
-            if (before := self.draft.value(f"{row}points")) and before != line.points:
+            cell = cells.get(code)
+            points = line_of(cell.rest).points if cell and cell.shares else line.points
+            if (before := self.draft.value(f"{row}points")) and before != points:
                 form.drafted.append(FileDifference(what, before, line.points))
-            given = {"criterion": code, "seen": str(now.get(code, "")), "points": line.points}
+            given = {"criterion": code, "seen": str(now.get(code, "")), "points": points}
             if code not in now and card.leaves[code].scored_by == "HEAD":
                 self._put(unit, f"scores.{n}.", **given)
             elif code not in now:
                 lacking.append(code)
-            elif line.figure != now[code]:
+            elif line.figure != now[code] or (cell and cell.rest != cell.was):
                 own = self._choices.card_of(unit).own.get(code)
                 is_raised = own is not None and now[code] == own < (line.figure or 0)
                 link = self._correction(unit, {code: line}) if is_raised else ""
@@ -485,20 +491,23 @@ class _Review:
                     given["reason"] = why
                 else:
                     form.reason_in = ["reason"]
-                if (cited := papers.get(code)) is None:
+                if cell is None or cell.rest != cell.was:
                     given |= {GIVEN: "unit criterion seen", "unit": unit}
-                    note, key = line.note if code in cuts else "", f"so-{unit}-{code}"
-                    given["cited_numbers"] = numbers_meant(self._choices, unit, note, key, self.ask)
+                    given |= cell.fields if cell else {}
                     self.fields |= {row + part: value for part, value in given.items()}
-                    continue
-                given |= {
-                    "batch": cited.batch,
-                    "document": cited.code,
-                    "batch_season": cited.season,
-                }
-                self._put(unit, f"reprimands.{n}.", **given)
-            self.replaced += (row,)
+            if f"{row}points" not in self.fields:
+                self.replaced += (row,)
+            if cell:
+                self._apply(unit, cell, given.get("reason", cell.note), places)
         return lacking
+
+    def _apply(self, unit: str, cell: NotedCell, reason: str, places: Iterator[int]) -> None:
+        """Add a cell's papers, each from the figure that the one before it leaves."""
+        seen = cell.rest
+        for share in cell.shares:
+            row = {"criterion": cell.code, "seen": str(seen), "included": "1" * share.included}
+            self._put(unit, f"reprimands.{next(places)}.", reason=reason, **row, **share.fields)
+            seen = seen if share.included else max(seen - share.amount, cell.figure)
 
 
 def _to_review(choices: Choices) -> Tab:

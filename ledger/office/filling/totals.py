@@ -25,6 +25,11 @@ _UNSENT = re.compile("(?:khong|chua) (?:gui|nop|tu cham|cham|co)")
 _POINTS = re.compile(r"(?i)(?<![\w.,])(\d{1,6}(?:[.,]\d\d?)?) ?(?:điểm|đ)\b")
 
 
+def criteria_named(note: str) -> set[str]:
+    """Return what may be codes of criteria in a reason."""
+    return {code for found in _CRITERIA.findall(note) for code in re.findall(_CODE, "".join(found))}
+
+
 def criterion_named(note: str, codes: Collection[str], figures: Collection[Decimal]) -> str:
     """Return the only criterion that a reason names, if all points in it are among `figures`.
 
@@ -35,8 +40,7 @@ def criterion_named(note: str, codes: Collection[str], figures: Collection[Decim
     >>> criterion_named("Trừ 2 điểm mục 1, và 1 điểm vì nộp muộn", ["1"], [Decimal(3)])
     ''
     """
-    said = {code for found in _CRITERIA.findall(note) for code in re.findall(_CODE, "".join(found))}
-    named = said.intersection(codes)
+    named = criteria_named(note).intersection(codes)
     agrees = all(Decimal(n.replace(",", ".")) in figures for n in _POINTS.findall(note))
     return named.pop() if len(named) == 1 and agrees else ""
 

@@ -65,7 +65,6 @@ def typed_cards(
                 faults[cell] = f"phải từ {viet(low)} đến {viet(high)}"
             if figure != now.get(code, figure) and f"{cell}={viet(figure)}" in shown:
                 faults[cell] = f"sổ vừa đổi thành {viet(now[code])}; hãy xem lại theo văn bản"
-            line = line_of(figure, reason if figure != now.get(code) else "")
-            cards.setdefault(unit, ReadCard(leaves)).lines[code] = line
+            cards.setdefault(unit, ReadCard(leaves)).lines[code] = line_of(figure, reason)
             cards[unit].is_stopped |= cell in faults
     return cards, faults

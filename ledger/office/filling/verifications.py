@@ -12,12 +12,13 @@ from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
 from ledger.aggregates.scorecard.stages import only_council_changes
 from ledger.exports.workbooks.sheet import Tab
 from ledger.kernel.actors import Role
-from ledger.kernel.values import numbers_cited, viet
+from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed
 from ledger.office.filling import reviews
-from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, cuts_in, read_cards
+from ledger.office.filling.cards import COLUMNS, ReadCard, ReadLine, line_of, read_cards
+from ledger.office.filling.deductions import Deductions, NotedCell
 from ledger.office.filling.filled_form import (
     KINDS,
     STOPPED,
@@ -25,7 +26,6 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
-from ledger.office.filling.reprimands import NOT_FOR_IT, lacking_reprimands, numbers_meant
 from ledger.office.filling.totals import TotalsTable
 from ledger.tables.answers import Preview
 from ledger.tables.candidates import NO
@@ -202,7 +202,9 @@ class _Verification:
                 return
         elif total != now:
             return
-        self._record(unit, card, lines, f"{viet(total)} điểm")
+        reason = self.totals.reasons.get(unit, "")
+        listed = {code: line_of(n, reason) for code, n in card.figures(Layer.COUNCIL).items()}
+        self._record(unit, card, lines, f"{viet(total)} điểm", listed)
 
     def take(self, unit: str, read: ReadCard, repeated: ReadCard | None) -> None:
         """Take a unit's lines; a blank cell leaves its line as it is."""
@@ -220,7 +222,7 @@ class _Verification:
         if read.is_stopped or any(line.figure is None for line in lines.values()):
             self.form.leave(self._names[unit], STOPPED)
         elif not lines or self._is_open(unit, card):
-            self._record(unit, card, lines, next(read.says()))
+            self._record(unit, card, lines, next(read.says()), read.lines)
 
     def _is_open(self, unit: str, card: Scorecard) -> bool:
         """Tell whether a card has come far enough for a change; if not, say so."""
@@ -228,8 +230,23 @@ class _Verification:
             self.form.leave(self._names[unit], card.why_not_waiting)
         return is_open
 
-    def _record(self, unit: str, card: Scorecard, lines: Mapping[str, ReadLine], says: str) -> None:
+    def _record(
+        self,
+        unit: str,
+        card: Scorecard,
+        lines: Mapping[str, ReadLine],
+        says: str,
+        listed: Mapping[str, ReadLine],
+    ) -> None:
+        """Take the changed `lines`, and those of the `listed` ones that have a paper deducted."""
         choices, name = self._choices, self._names[unit]
+        deductions = Deductions(self._table, choices, self.form, unit, in_steps=False)
+        read = {**listed, **lines} if card.is_determinable(choices.rules) else {}
+        now = card.figures(Layer.COUNCIL) if read else {}
+        if (cells := deductions.cells(read, card.leaves, now)) is None:
+            return
+        deducted = {code for code, cell in cells.items() if cell.shares}
+        lines = {code: line for code, line in read.items() if code in lines or code in deducted}
         if lines and not self.is_councils and (decided := card.decided_by_council(lines)):
             self.form.leave(
                 self._names[unit], f"bảng khác điểm Hội đồng đã quyết định ở {', '.join(decided)}"
@@ -237,39 +254,32 @@ class _Verification:
         elif lines or card.waits_for_council(choices.rules):
             self.units.append(unit)
             self.form.read.append(f"{name}: {says}, {'khác' if lines else 'khớp'} với sổ")
-            self._put(unit, card, lines)
+            self._put(unit, card, lines, cells)
         elif card.stage is CardStage.VERIFIED:
             self.form.read.append(f"{name}: khớp với sổ, không ghi lại vì {card.why_not_waiting}")
         else:
             self.form.leave(self._names[unit], card.why_not_waiting)
 
-    def _put(self, unit: str, card: Scorecard, lines: Mapping[str, ReadLine]) -> None:
+    def _put(
+        self,
+        unit: str,
+        card: Scorecard,
+        lines: Mapping[str, ReadLine],
+        cells: Mapping[str, NotedCell],
+    ) -> None:
         name, now = self._names[unit], card.figures(Layer.COUNCIL)
-        cuts = cuts_in(lines, now)
-        self.form.doubts += lacking_reprimands(self._choices, unit, (lines[c].note for c in cuts))
-        cited = [
-            (paper, self._ask(f"tru-{unit}-{paper.batch}-{paper.code}", label, options))
-            for paper in (self._choices.unapplied_reprimands(unit) if cuts else ())
-            for label in [f"{name} bị trừ theo «{paper.document.printed}» ở"]
-            for named in [{c: cuts[c] for c in cuts if _cites(lines[c], paper.document.printed)}]
-            for options in [{**named, NO: NOT_FOR_IT, **cuts}]
-        ]
         for code, line in lines.items():
             row, what = f"lines.{len(self.form.sent)}.", f"{name}, {code}"
             self.form.sent.append(FileDifference(what, viet(now.get(code)), viet(line.figure)))
             given = {GIVEN: "unit criterion seen", "unit": unit, "criterion": code}
             given |= {"seen": str(now.get(code, "")), "points": line.points}
-            for n, paper in enumerate(paper for paper, at in cited if at == code):
-                parts = {"batch": paper.batch, "document": paper.code, "batch_season": paper.season}
-                given |= {f"reprimands.{n}.{part}": value for part, value in parts.items()}
+            cell = cells.get(code)
+            given |= cell.fields if cell else {}
+            for n, share in enumerate(cell.shares if cell else ()):
+                given |= {f"reprimands.{n}.{part}": value for part, value in share.fields.items()}
             if line.note:
                 asked = f"ly-do-{unit}-{code}", f"Lý do ({what})"
                 given["reason"] = self._ask(*asked, kind="line", first=line.note)
-            if code in cuts:
-                key = f"so-{unit}-{code}"
-                given["cited_numbers"] = numbers_meant(
-                    self._choices, unit, line.note, key, self._ask
-                )
             if not given.get("reason"):
                 self.form.reason_in = (*self.form.reason_in, f"{row}reason")
             self.fields += [(row + part, value) for part, value in given.items()]
@@ -277,11 +287,6 @@ class _Verification:
     def _differs(self, unit: str, both: str) -> None:
         name = self._names[unit]
         self.form.doubts.append(f"điểm cụm, khối chấm cho {name} khác với sổ: {both}")
-
-
-def _cites(line: ReadLine, paper: str) -> bool:
-    """Tell whether the reason of a line has the number of a paper."""
-    return any(number in numbers_cited(line.note) for number in numbers_cited(paper)[:1])
 
 
 def _to_verify(choices: Choices) -> Tab:

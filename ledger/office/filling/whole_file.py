@@ -144,6 +144,7 @@ class WholeFile(UnderstoodTable):
         table, form = self.table, self.form or FilledForm((), is_empty=True)
         self.remarks += [*form.read, *table.remarks, *form.doubts]
         self.assumed = [one for one in every(form.defaults) if not one.parts]
+        self.assumed = [one for one in self.assumed if one not in form.unanswered]
         self._refuse(
             (f._replace(accepts=None) if f.question else f for f in table.faults),
             (_question(q.key, q.asks, dict(q.choices)) for q in table.questions),
@@ -153,6 +154,7 @@ class WholeFile(UnderstoodTable):
             for d in form.sent
             if d.act
         )
+        self._refuse((), form.unanswered)
         if form.waits or form.links:
             raise Invalid("có phần chưa ghi được, như nêu ở trên")
         if form.is_empty and not form.is_known:

@@ -11,7 +11,7 @@ from api.pages.rendering import PageCut
 from api.pages.scoring.unit_course import course_of
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import Dispute
-from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.joint_changes import head_alone
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.office.desk.days import with_paper_day
@@ -46,6 +46,7 @@ awards = [{ clause = "1", code = "NHAT", name = "Giải Nhất", by_place = true
 """
 A, B, C = UNITS[2:5]
 MINUTES = {"source.printed": "Biên bản số 3/BB ngày 03/12/2026", "on": "03/12/2026"}
+PRINTED = "source.printed"
 WHY = {"reason": "Thiếu minh chứng"}
 TYPING = f"/desk/PNV:STANDING_BODY/seasons/{SEASON}/clusters/C1/review"
 EARLY = date(2026, 11, 16)
@@ -291,6 +292,209 @@ def test_a_cut_for_a_reprimand_that_the_ledger_lacks_is_told_at_the_preview(ward
         (1, f"Phường {A}", 45, 20, "Bị phê bình tại Công văn 412/UBND-VP"),
     )  # fmt: skip
     assert "theo văn bản số 412/UBND-VP, mà sổ chưa có" in seen.page.main.text
+
+
+BOTH = "Bị phê bình tại văn bản 305/VP (trừ 5 điểm); Bị nhắc nhở tại CV số 412/VP, trừ 02 điểm"
+
+
+def reprimanded(ward, *numbers):
+    papers = [
+        {"code": f"V{n}", "document": {"printed": f"Công văn số {n}/VP", "date": "2026-08-03"}}
+        for n in numbers
+    ]
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=[paper | {"kind": "PHE_BINH", "units": [A]} for paper in papers],
+    )  # fmt: skip
+
+
+def penalised(stand, own="0", *, by="SELF"):
+    """Return a ward whose unit has two reprimands, and a line «3» that can lose 10 points."""
+    penalty = {"code": "3", "name": "Điểm trừ", "max": "10", "type": "penalty", "scored_by": by}
+    ward = under(stand, RULES, [*HUNDRED, penalty])
+    lines = points("50", "20", own or "0")
+    ward.put("scorecard.submit", member(A), EARLY, lines=lines, **ward.of(A))
+    reprimanded(ward, 305, 412)
+    return ward
+
+
+def noted(at_desk, figure, note):
+    rows = [(f"Phường {A}", *cell) for cell in ((1, 50, ""), (2, 20, ""), (3, figure, note))]
+    head = ("Đơn vị", "Mã tiêu chí", "Điểm khối chấm", "Ghi chú")
+    return dropped_rows(at_desk, ["Bảng điểm khối chấm"], head, *rows)
+
+
+def costs(ward):
+    """Return what each paper costs for certain, None if it is unapplied; then the unit's total."""
+    papers = reprimands(ward.stand.ledger, SEASON).papers
+    assert all(p.points_least == p.points_most and not p.repeated for p in papers)
+    total = ward.stand.ledger.state(Scorecard, SEASON, A).sum(Layer.AGREED)[0]
+    return [*(None if p.state == "UNAPPLIED" else p.points_lost for p in papers), total]
+
+
+@pytest.mark.parametrize(
+    ("own", "figure", "note", "expected", "made"),
+    [
+        ("0", -5, BOTH.partition(";")[0], [5, None, 65], "applied"),
+        ("0", -7, BOTH, [5, 2, 63], "applied applied"),
+        ("0", -8, BOTH, [5, 2, 62], "adjusted applied applied"),
+        ("0", -3, "Bị nhắc nhở tại văn bản số 412", [None, 3, 67], "applied"),
+        ("-7", -7, BOTH, [5, 2, 63], "applied applied"),
+        ("-2", -7, BOTH, [5, 2, 63], "applied applied"),
+        ("-1", -7, BOTH, [5, 2, 63], "adjusted applied applied"),
+        ("-9", -7, BOTH, [5, 2, 63], "adjusted applied applied"),
+        ("-4", -4, "Bị phê bình tại 305/VP", [4, None, 66], "applied"),
+        ("0", -10, "305/VP, 412/VP: mỗi văn bản trừ 6 điểm", [6, 4, 60], "applied applied"),
+        ("0", -2, "Nộp muộn; không trừ theo 305/VP", [None, None, 68], "adjusted"),
+        (None, -7, BOTH, [5, 2, 63], "scored applied applied"),
+    ],
+)
+def test_each_paper_of_a_note_costs_its_amount_and_the_cell_keeps_its_figure(
+    stand, office, at_desk, own, figure, note, expected, made
+):
+    ward = penalised(stand, own, by="HEAD" if own is None else "SELF")
+    record(noted(at_desk, figure, note), MINUTES)
+    assert (costs(ward), steps(ward, A)) == (expected, f"submitted opened {made} completed")
+    rest = (r.position for r in past(ward, A) if "adjusted" in r.topic)
+    assert {ward.stand.journal.at(position).facts.reason for position in rest} <= {note}
+
+
+@pytest.mark.parametrize(
+    ("note", "says"),
+    [
+        ("Bị phê bình tại 305/VP và 412/VP", "chưa rõ mỗi văn bản trừ bao nhiêu điểm"),
+        (BOTH, "các văn bản trừ 7 điểm, mà tiêu chí 3 chỉ bị trừ 6"),
+    ],
+)
+def test_a_unit_waits_for_amounts_that_its_cell_bears(stand, office, at_desk, note, says):
+    ward = penalised(stand)
+    seen = noted(at_desk, -6, note)
+    assert says in seen.page.main.text
+    assert not seen.page.main.all("button", value="fill")
+    text = seen.press("Đọc lại", {seen.named("V305-3")[0]: "4,5", seen.named("V412-3")[0]: "-1,5"})
+    assert "trừ 4,50 điểm theo «Công văn số 305/VP»; trừ 1,50 điểm theo «Công văn số 412" in text
+    record(seen, MINUTES)
+    assert costs(ward) == [4.5, 1.5, 64]
+
+
+def test_a_paper_that_the_figure_cannot_have_is_doubted_and_stays_unapplied(stand, office, at_desk):
+    ward = penalised(stand)
+    seen = noted(at_desk, 0, BOTH)
+    assert "nêu «Công văn số 305/VP», mà điểm trong bảng chưa trừ đủ" in seen.page.main.text
+    record(seen, MINUTES)
+    assert costs(ward) == [None, None, 70]
+
+
+def test_a_late_paper_takes_the_rest_of_its_cell_and_another_amount_is_doubted(ward, at_desk):
+    typed_in(ward, EARLY, A)
+    reprimanded(ward, 305)
+    head = ["Bảng điểm khối chấm"], ("TT", "Đơn vị", "Tiêu chí 1", "Tiêu chí 2", "Ghi chú")
+    text = dropped_rows(at_desk, *head, (1, f"Phường {A}", 42, 20, BOTH)).page.main.text
+    assert "theo văn bản số 412/VP, mà sổ chưa có" in text
+    assert "nêu 2 điểm theo văn bản số 412/VP, mà sổ sẽ tính theo bảng là 3" in text
+    book = workbook(*head, (1, f"Phường {A}", 43, 20, BOTH))
+    browser = at_desk(STANDING.person)
+    seen = Previewing(browser, load(browser, "PNV:STANDING_BODY", "cluster.adjust", book, **C1))
+    record(seen, MINUTES)
+    paper = {"code": "V1", "document": {"printed": "Công văn số 412/VP", "date": "2026-09-03"}}
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 10, 2), season=SEASON, batch="D2", month="2026-09",
+        documents=[paper | {"kind": "NHAC_NHO", "units": [A]}],
+    )  # fmt: skip
+    assert costs(ward) == [5, 2, 63]
+
+
+@pytest.mark.parametrize(
+    ("figure", "note", "expected"),
+    [
+        (-1, "Trả lại điểm đã trừ theo 305/VP", [0, None, 69]),
+        (-1, "Theo văn bản 305/VP", [0, None, 69]),
+        (-5, "Bị phê bình tại 305/VP (trừ 5 điểm)", [5, None, 65]),
+        (-9, BOTH, [5, 2, 61]),
+        (-3, "305/VP đã thu hồi; bị nhắc nhở tại 412/VP (trừ 2 điểm)", [0, 2, 67]),
+    ],
+)
+def test_an_applied_paper_is_not_deducted_again_and_a_raise_may_return_it(
+    stand, office, at_desk, figure, note, expected
+):
+    ward = penalised(stand, "-1")
+    ward.put("scorecard.open-review", HEAD, EARLY, **ward.of(A))
+    cited = {"batch": "D1", "document": "V305", "criterion": "3", "amount": "5"}
+    ward.put("scorecard.apply-reprimand", HEAD, EARLY, **cited, **ward.of(A))
+    record(noted(at_desk, figure, note), MINUTES)
+    assert costs(ward) == expected
+
+
+def test_a_rows_note_gives_each_paper_the_line_that_fell_by_its_amount(ward, at_desk):
+    typed_in(ward, EARLY, A)
+    reprimanded(ward, 305, 412)
+    browser = at_desk(STANDING.person)
+    seen = Previewing(browser, browser.read(TYPING))
+    seen.press(
+        "Tiếp tục", {f"{A}/1": "48", f"{A}/2": "15", f"{A}/": BOTH, PRINTED: MINUTES[PRINTED]}
+    )
+    record(seen, {})
+    papers = reprimands(ward.stand.ledger, SEASON).papers
+    assert [p.cost for p in papers] == ["trừ 5 điểm ở tiêu chí 2", "trừ 2 điểm ở tiêu chí 1"]
+
+
+def test_a_rows_note_does_not_charge_another_cut_to_an_applied_paper(stand, office, at_desk):
+    ward = penalised(stand)
+    record(noted(at_desk, -7, BOTH), MINUTES)
+    browser = at_desk(STANDING.person)
+    seen = Previewing(browser, browser.read(TYPING))
+    seen.press(
+        "Tiếp tục", {f"{A}/1": "48", f"{A}/": f"{BOTH}; nộp muộn", PRINTED: MINUTES[PRINTED]}
+    )
+    record(seen, {})
+    assert costs(ward) == [5, 2, 61]
+
+
+def test_the_heads_sheet_shows_a_tables_papers_and_posts_them(stand, office, at_desk):
+    ward, browser = penalised(stand, "-2"), at_desk(HEAD.person)
+    head = ("Đơn vị", "Mã tiêu chí", "Điểm khối chấm", "Ghi chú")
+    book = workbook(head, (f"Phường {A}", 3, -7, BOTH))
+    seen = Previewing(browser, load(browser, f"{HEAD_UNIT}:HEAD", "cluster.adjust", book, **C1))
+    seen.press("Đưa vào phiếu", {seen.named("van-ban")[0]: MINUTES[PRINTED]})
+    text = seen.open(f"/desk/{HEAD_UNIT}:HEAD/seasons/{SEASON}/clusters/C1/review?criterion=3")
+    assert "đã trừ rồi 2 điểm theo «Công văn số 412/VP»" in text
+    assert ": trừ 5 điểm theo «Công văn số 305/VP»" in text
+    seen.press("Kiểm tra và ghi vào sổ")
+    seen.press("Ghi vào sổ")
+    assert costs(ward) == [5, 2, 63]
+
+
+@pytest.mark.parametrize(("own", "row"), [("0", 0), ("-2", 1)])
+def test_a_whole_table_is_corrected_with_its_amounts(stand, office, at_desk, own, row):
+    ward = penalised(stand, own)
+    record(seen := noted(at_desk, -8, BOTH), MINUTES)
+    for amount, expected in (("5", [5, 2, 62]), ("4", [4, 2, 63])):
+        seen.open(f"/events/{past(ward, A)[1].position}/correction?whole=1")
+        typed = {"on": "04/12/2026", f"table.0.reprimands.{row}.amount": amount}
+        checked = seen.press("Kiểm tra", {"corrects.reason": "Gõ nhầm"} | typed)
+        assert checked.startswith("Kiểm tra"), checked
+        assert "Đã sửa sai" in seen.press("Ghi")
+        assert costs(ward) == expected
+
+
+def test_a_table_need_not_have_the_regulations_line_of_deductions(stand, office, at_desk):
+    ward = under(
+        stand,
+        RULES + 'tariffs = [{ clause = "1", on = "REPRIMAND", points = "-2" }]',
+        HUNDRED,
+        tariff_line=True,
+    )
+    typed_in(ward, EARLY, A)
+    reprimanded(ward, 305, 412, 500)
+    ward.put("scorecard.open-review", HEAD, EARLY, **ward.of(A))
+    cited = {"batch": "D1", "document": "V500", "criterion": "TRU-QD", "amount": "2"}
+    ward.put("scorecard.apply-reprimand", HEAD, EARLY, **cited, **ward.of(A))
+    seen = dropped_rows(
+        at_desk, ["Bảng điểm khối chấm"], ("TT", "Đơn vị", "Tiêu chí 1", "Tiêu chí 2", "Ghi chú"),
+        (1, f"Phường {A}", 46, 20, "Bị nhắc nhở tại 305/VP và 412/VP"),
+    )  # fmt: skip
+    record(seen, MINUTES)
+    assert (costs(ward), steps(ward, A).split()[-1]) == ([2, 2, 2, 64], "completed")
 
 
 def test_a_table_without_self_scores_invents_none_and_waits_for_a_unit_left_out(ward, at_desk):

@@ -411,6 +411,36 @@ def test_a_reason_that_cites_a_reprimand_proposes_it(ward, at_desk, answer, appl
     assert [one.code for one in papers if one.state == "APPLIED"] == applied
 
 
+@pytest.mark.parametrize("total", [72, 73, 75, 80])
+def test_each_paper_of_a_reason_costs_its_amount_and_a_raise_returns_one(ward, at_desk, total):
+    papers = [
+        {"code": f"V{n}", "document": {"printed": f"Công văn số {n}/VP", "date": "2026-08-03"}}
+        for n in (4, 7)
+    ]
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=[paper | {"kind": "NHAC_NHO", "units": [A]} for paper in papers],
+    )  # fmt: skip
+
+    def verify(figure, reason):
+        head = ("Đơn vị", "Mã tiêu chí", "Điểm thẩm định", "Ghi chú")
+        book, browser = (
+            workbook(*HEAD_OF_PAPER, head, (f"Phường {A}", 2, figure, reason)),
+            at_desk(STANDING.person),
+        )
+        record(Previewing(browser, load(browser, "PNV:STANDING_BODY", VERIFY, book, **C1)))
+        return [
+            (p.points_least, p.points_most) for p in reprimands(ward.stand.ledger, SEASON).papers
+        ]
+
+    assert verify(total - 50, "Phê bình tại 4/VP (-5đ), nhắc nhở tại 7/VP (-2đ)") == [
+        (5, 5),
+        (2, 2),
+    ]
+    assert totals(ward)[0] == (total, True)
+    assert verify(total - 48, "Trả lại 2 điểm đã trừ theo 7/VP") == [(5, 5), (0, 0)]
+
+
 @pytest.mark.parametrize(
     ("number", "answer", "state"),
     [("14", None, "APPLIED"), ("14", NO, "UNAPPLIED"), ("4", None, "UNAPPLIED")],

@@ -1,0 +1,182 @@
+"""Read the documents that a cell's note (ghi chú) cites, and the points that it states for each.
+
+An amount that could belong to several documents, or to another matter, is given to none.
+"""
+
+import re
+import unicodedata
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from functools import lru_cache
+from itertools import pairwise
+from typing import NamedTuple
+
+from ledger.kernel.values import fold_marks
+
+_NUMBER = re.compile(
+    r"(?<![\w/])(?<!\w[.-])0*(\d+[a-z]?)(?: ?/ ?|-)"
+    r"((?:\d{4}/)?(?:[A-ZĐ]|(?=[a-zđ]+-[a-zđ]))\w*"
+    r"(?:(?:[/&-]|\.(?=[A-ZĐ]{2}))(?!\d+(?:[.,]\d+)? ?(?:đ|điểm)\b)\w+)*)"
+)
+"""As in 305/UBND-VP. All other patterns are for text without marks, in lower case."""
+_PAPER = r"(?:van ban|cong van|thong bao|cv|vb|tb)"
+_DAY = re.compile(r"\b\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}\b|\b(?:ngay|thang) \d+(?:[/.-]\d+)?")
+_FIGURE = re.compile(
+    r"(?P<verb>\b(?:tru|giam|tra lai|cong lai|hoan lai)(?: di| diem)?:? ?)?"
+    r"(?P<minus>(?<!\w)[-−–])?(?<![\w/])(?<!\d[.,])(?P<figure>\d{1,4}(?:[.,]\d\d?)?)"
+    r"(?![\d/]|[.,]\d)(?P<unit>(?: \([a-z ]+\))? ?(?:diem|d)\b)?"
+    rf"(?! ?(?:%|(?:lan|ngay|thang|ho so|{_PAPER})\b(?(unit)(?!))))"
+)
+_BEFORE_NUMBER = re.compile(rf"\b{_PAPER}\.?(?: so)?:? ?$")
+_NO_AMOUNT = re.compile(r"\b(?:con|con lai|tu|xuong|thanh|dat|duoc|toi da|cham|tong)\b[ :]*$")
+_TOTAL = re.compile(r"\btong(?: cong| so| diem| bi)*:? ?$")
+_EACH = re.compile(rf"(?:\bmoi |/ ?0?1? ?)(?:lan|{_PAPER})\b")
+_BREAK = re.compile(r"[;\n]|\.(?= |$)|,| va ")
+_ONLY_AMOUNT = re.compile(
+    r"\W*(?:(?:nen|bi|da|thi|do do) )*\W*(?:(?:theo quy|(?:o |tai )?(?:tieu chi|muc))\b.*)?"
+)
+_SUBJECT = re.compile(r"\b(?:ve viec|v/v)\b")
+_NO_REPRIMAND = re.compile(r"/(?:BC|KH|BB|HD|NQ|TTR)\b")
+_SPARED = re.compile(
+    r"\b(?:(?:khong|chua|mien|bo|thoi)(?: bi| con)? tru|(?:da|duoc|bi) (?:thu hoi|huy)"
+    rf"|(?:thu hoi|huy|huy bo) {_PAPER}|(?:tra lai|cong lai|hoan lai|khoi phuc) (?:diem|\d))"
+)
+
+
+@dataclass
+class Mention:
+    """A document in a note: its number as `numbers_cited` has it, or without a symbol.
+
+    `is_spared`: the note says that it costs nothing, or gives its `amount` back.
+    """
+
+    number: str
+    sentence: str
+    amount: Decimal | None = None
+    is_spared: bool = False
+
+    @property
+    def may_reprimand(self) -> bool:
+        """Tell it from a report, a plan or minutes."""
+        return not _NO_REPRIMAND.search(self.number)
+
+
+class CellNote(NamedTuple):
+    """The documents of a note, each once, and the amounts that are none's."""
+
+    mentions: tuple[Mention, ...]
+    loose: tuple[Decimal, ...]
+
+
+class _Token(NamedTuple):
+    start: int
+    end: int
+    value: str | Decimal
+    """A document's number, or an amount."""
+
+
+@lru_cache(maxsize=256)  # a row's note stands on each of its cells
+def read_note(note: str) -> CellNote:
+    """Return what a note cites.
+
+    >>> said = read_note("Trừ 5 điểm theo CV 305/UBND-VP; nhắc nhở tại 412/UBND-VP (−2,5)")
+    >>> [(one.number, str(one.amount)) for one in said.mentions]
+    [('305/UBND-VP', '5'), ('412/UBND-VP', '2.5')]
+    """
+    written = re.sub(r"[^\S\n]+", " ", unicodedata.normalize("NFC", note))
+    text = "".join(fold_marks(letter)[:1] or " " for letter in written)
+    tokens = sorted(_tokens(written, text))
+    masked = text
+    for start, end, _ in tokens:
+        masked = masked[:start] + " " * (end - start) + masked[end:]
+    breaks = [found.start() for found in _BREAK.finditer(masked)]
+    stops = [at for at in breaks if text[at] in ";\n."]
+    papers = {
+        t: Mention(t.value, written[_around(t, stops)].strip(";.\n "))
+        for t in tokens
+        if isinstance(t.value, str)
+    }
+    for token, mention in papers.items():
+        clause, sentence = _around(token, breaks), _around(token, stops)
+        is_alone = sum(_around(other, stops) == sentence for other in papers) == 1
+        mention.is_spared = bool(_SPARED.search(text[sentence if is_alone else clause]))
+    if any(one.may_reprimand for one in papers.values()):
+        tokens = [t for t in tokens if t not in papers or papers[t].may_reprimand]
+
+    each = [t for t in tokens if t not in papers and _EACH.search(text[_around(t, breaks)])]
+    tokens = [t for t in tokens if t not in each]
+    owners = _owners(tokens, masked, breaks)
+    for amount, paper in [*owners.items()]:
+        at = tokens.index(paper) + (1 if amount < paper else -1)
+        rival = tokens[at] if 0 <= at < len(tokens) else None
+        is_own = paper < amount and _around(amount, stops) == _around(paper, stops)
+        is_shared = rival in papers and rival not in owners.values() and not papers[rival].is_spared
+        if rival and is_shared and not (is_own and _around(rival, stops) != _around(paper, stops)):
+            del owners[amount]  # «305 và 412 (trừ 7 điểm)»
+        else:
+            papers[paper].amount = Decimal(amount.value)
+    for amount in each:
+        own = [t for t in papers if _around(t, stops) == _around(amount, stops)]
+        for one in (papers[t] for t in (own if own[1:] or each[1:] else papers) if t in tokens):
+            one.amount = Decimal(amount.value) if one.amount is None else one.amount
+
+    mentions: dict[str, Mention] = {}
+    for one in papers.values():
+        first = mentions.setdefault(one.number, one)
+        first.amount = one.amount if first.amount is None else first.amount
+        first.is_spared |= one.is_spared or one.amount == 0
+    loose = (Decimal(t.value) for t in tokens if t not in papers and t not in owners)
+    return CellNote(tuple(mentions.values()), tuple(loose))
+
+
+def _tokens(written: str, text: str) -> Iterator[_Token]:
+    """Yield the numbers of documents, and the amounts; days, totals and other figures are none."""
+    rest, last = text, -1
+    for found in _NUMBER.finditer(written):
+        start, end = found.span()
+        rest = rest[:start] + "_" * (end - start) + rest[end:]
+        if last < 0 or not _SUBJECT.search(_BREAK.split(text[last:start])[-1]):
+            yield _Token(start, end, f"{found[1]}/{found[2].upper()}")
+        last = end
+    rest, last = _DAY.sub(lambda day: "_" * len(day[0]), rest), -1
+    for found in _FIGURE.finditer(rest):
+        before, figure = rest[: found.start()], found["figure"]
+        if found["verb"] or found["minus"] or found["unit"]:
+            if not (_TOTAL.search(before) or (_NO_AMOUNT.search(before) and not found["verb"])):
+                yield _Token(*found.span(), Decimal(figure.replace(",", ".")))
+        elif figure.isdecimal() and (
+            _BEFORE_NUMBER.search(before) or (last > 0 and before[last:] in {", ", " va "})
+        ):
+            yield _Token(*found.span(), figure.lstrip("0"))
+            last = found.end()
+
+
+def _around(token: _Token, breaks: Sequence[int]) -> slice:
+    """Return the place of the clause or sentence that has a token."""
+    start = max((at + 1 for at in breaks if at < token.start), default=0)
+    return slice(start, min((at for at in breaks if at >= token.end), default=None))
+
+
+def _owners(tokens: Sequence[_Token], masked: str, breaks: Sequence[int]) -> dict[_Token, _Token]:
+    """Return the document of each amount: its neighbour in the clause, or else beside it.
+
+    `masked` is the text with blanks for all tokens.
+    """
+    pairs: list[tuple[bool, bool, _Token, _Token]] = []
+    for left, right in pairwise(tokens):
+        if isinstance(left.value, str) == isinstance(right.value, str):
+            continue
+        paper, amount = (left, right) if isinstance(left.value, str) else (right, left)
+        clause = _around(amount, breaks)
+        own = [isinstance(t.value, str) for t in tokens if _around(t, breaks) == clause]
+        is_apart = clause != _around(paper, breaks)
+        is_subject = _SUBJECT.search(gap := masked[paper.end : amount.start]) and ";" not in gap
+        if not is_apart or is_subject or _ONLY_AMOUNT.fullmatch(masked[clause]):
+            leads = own[-1] and not own[0]  # the clause has its amounts before their documents
+            pairs.append((is_apart, (amount is left) != leads, amount, paper))
+    owners: dict[_Token, _Token] = {}
+    for *_, amount, paper in sorted(pairs):
+        if amount not in owners and paper not in owners.values():
+            owners[amount] = paper
+    return owners
