@@ -43,6 +43,7 @@ from ledger.questions.awarding.outcomes import (
     BaselineKind,
     OutcomeHistory,
     cluster_outcomes,
+    moves_in_standings,
 )
 from ledger.rulebook.regulation import Regulation
 
@@ -78,6 +79,9 @@ class OutcomeDifference(Value):
 
 
 _UNDONE = OutcomeDifference(gained=None, says="đã đổi, rồi trở lại như cũ")
+_UNASKED = OutcomeDifference(
+    gained=None, says="chỉ đổi suất vì có mức khen thưởng không hoặc chưa ai được suy tôn"
+)
 
 
 class OutcomeView(Value):
@@ -176,7 +180,7 @@ class UnitOutcomeChange(Value):
     """A unit whose outcome differs from an earlier one; `acts` are those since the earliest.
 
     `routine`: its chances are as they were. A rating that it waited for or a nomination followed,
-    or a change was undone.
+    or a change was undone, or its place only shifted with an award that nobody asked for.
     """
 
     unit: str
@@ -207,7 +211,7 @@ def outcome_changes(
     """Return who gained and who lost. Unknown: there is no such season or cluster by then."""
     asked = SeasonOutcomes(ledger, season, as_of, valid_on, cluster)
     read, on = asked.read, asked.on
-    histories = (h for c in asked.clusters for h in cluster_outcomes(read, season, c, on).values())
+    histories = (h for c in asked.clusters for h in _as_in_standings(read, season, c, on))
     changed = sorted(filter(_compared, histories), key=lambda h: (_rank(h), h.unit))
     acts = [step.events for history in changed for step in history.steps]
     acts += (act.events for h in changed for one in _compared(h) for act in asked.deciding(h, one))
@@ -218,6 +222,20 @@ def outcome_changes(
         as_of=asked.answer.as_of, valid_on=valid_on, season=season, cluster=cluster,
         units=tuple(_unit(*one, events, asked) for one in zip(changed, names, strict=True)),
     )  # fmt: skip
+
+
+def _as_in_standings(
+    read: Reckoning, season: str, cluster: str, on: date
+) -> Iterator[OutcomeHistory]:
+    """Yield the histories, also with the acts that moved a place only in the standings of the time.
+
+    Places shift when an award that nobody asked for lapses. That is no gain or loss, but is shown.
+    """
+    shown = moves_in_standings(read, season, cluster, on)
+    for unit, history in cluster_outcomes(read, season, cluster, on).items():
+        moved = (step for step in history.steps if step.moved)
+        steps = {step.position: step for step in (*history.steps, *shown.get(unit, ()), *moved)}
+        yield replace(history, steps=[steps[position] for position in sorted(steps)])
 
 
 class MovedUnit(NamedTuple):
@@ -471,12 +489,16 @@ def _unit(
         for gained, says in differences(before, after, asked.rules, *history.regulations.values()):
             yield OutcomeDifference(gained=gained, says=says)
 
+    def unchanged(since: Baseline) -> OutcomeDifference:
+        own = cluster_outcomes(asked.read, asked.season, history.cluster, asked.on)[history.unit]
+        return _UNDONE if any(step.moved for step in own.since(since)) else _UNASKED
+
     baselines = _compared(history)
     comparisons = (
         OutcomeComparison(
             baseline=one.kind, position=one.position, on=one.on,
             then=OutcomeView(total=one.total, **one.outcome._asdict()),
-            differences=tuple(between(one.outcome, history.outcome)) or (_UNDONE,),
+            differences=tuple(between(one.outcome, history.outcome)) or (unchanged(one),),
             deciding=tuple(_decided(history.unit, a, events) for a in asked.deciding(history, one)),
         )
         for one in baselines

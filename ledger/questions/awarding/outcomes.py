@@ -152,7 +152,8 @@ class OutcomeHistory:
 class KnownYear:
     """The results of a cluster, and of those that shared a member with it, by some events.
 
-    `streams` are, by unit, those that bear on its own case. `ceilings` are by cluster.
+    `streams` are, by unit, those that bear on its own case. `ceilings` are by cluster; with
+    None, each result has those that its own events give it.
     """
 
     season: str
@@ -162,7 +163,7 @@ class KnownYear:
     histories: Histories = field(default_factory=dict)
     units: Mapping[str, MemberResult] = field(default_factory=dict)
     results: Sequence[ClusterResult] = ()
-    ceilings: Mapping[str, Mapping[str, int]] = field(default_factory=dict)
+    ceilings: Mapping[str, Mapping[str, int]] | None = field(default_factory=dict)
 
     def after(
         self, changed: Histories, cards: Mapping[str, CardDraft] | None = None
@@ -182,10 +183,11 @@ class KnownYear:
         if any(kind.owns(s) for s in changed for kind in (Season, Cluster, Guidance)):
             guidance = Guidance.folded(guided, histories.get(guided, ()))
             clusters = (Cluster.folded(s, h) for s, h in histories.items() if Cluster.owns(s))
+            ceilings = self.ceilings or {}
             results = [
                 ClusterResult(
                     cluster=c.code(1), rules=rules, guidance=guidance, units=units,
-                    members=places(c, year, self.on), ceilings=self.ceilings.get(c.code(1), {}),
+                    members=places(c, year, self.on), ceilings=ceilings.get(c.code(1), {}),
                 )
                 for c in clusters
                 if c.council == year.council
@@ -206,6 +208,7 @@ class KnownYear:
         award, rules = member.award, member.rules
         stays = home is not None and (unit, None) in home.members
         if home and stays and (home.quotas or depends_on_cluster(rules)):
+            home = home.as_asked if self.ceilings is None else home
             own, filled = _chances(home.placing.grounds[unit].facts, rules), home.placing.awards
             own = own._replace(
                 inside=tuple(
@@ -294,6 +297,24 @@ def replayed_year(
         replay.take(act)
     histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and h.baselines}
     return ReplayedYear(histories, stored, acts, replay.idle, replay.known)
+
+
+@reckoned
+def moves_in_standings(
+    read: Reckoning, season: str, cluster: str, on: date
+) -> Mapping[str, Sequence[OutcomeStep]]:
+    """Return by unit the steps that changed its outcome under the ceilings of their own moment.
+
+    Nothing is returned before an award is asked for: the histories then have every such step.
+    """
+    year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003 — with reviews
+    if not (year.acts and any(past for s, past in year.events.items() if Award.owns(s))):
+        return {}
+    replay = _Replay(KnownYear(season, on, read.regulations, year.now.streams, ceilings=None))
+    earlier = (r for h in year.events.values() for r in h if r.position < year.acts[0][0].position)
+    for act in (tuple(sorted(earlier, key=attrgetter("position"))), *year.acts):
+        replay.take(act)
+    return {unit: [s for s in h.steps if s.moved] for unit, h in replay.histories.items()}
 
 
 @reckoned

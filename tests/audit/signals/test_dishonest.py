@@ -248,6 +248,23 @@ def test_a_card_sent_again_with_more_points_is_seen(ledgers, first):
         assert is_at_the_top(ledger, find)
 
 
+def test_a_place_that_lapses_with_a_nomination_is_listed_as_routine_and_accuses_nobody(ledgers):
+    with ledgers(STARTS[3]) as ledger:
+        first = standings(ledger, SEASON, "CUM-02").rows[0].unit
+        path = {"season": SEASON, "unit": first}
+        nomination = as_head("award.nominate", path, level="GK-PHUONG", meeting="CUM-02-TONG-KET")
+        find = after_acts(ledger, STARTS[3], nomination)
+        assert find.units - {first}
+        assert is_on_the_page(ledger, find)
+        listed = {one.unit: one for one in outcome_changes(ledger, SEASON).units}
+        told = [listed[unit].comparisons[-1] for unit in find.units - {first}]
+        assert {(d.gained, d.says[:12]) for one in told for d in one.differences} == {
+            (None, "chỉ đổi suất")
+        }
+        crossed = (s for s in signals(ledger, SEASON).signals if s.signal == "CROSSED")
+        assert not any(find.events[0].position in s.positions for s in crossed)
+
+
 def test_a_leaving_that_is_still_ahead_is_on_the_page_as_it_is_in_the_standings(ledgers):
     with ledgers(STARTS[2]) as ledger:
         first = standings(ledger, SEASON, "CUM-02").rows[0].unit
