@@ -17,7 +17,7 @@ from typing import NamedTuple, Protocol, Self
 
 from ledger.aggregates.award import AwardNominated
 from ledger.aggregates.party_rating import PartyRating
-from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard import ResultNotified, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.journal import Cut, Journal
 from ledger.kernel.actors import Actor
@@ -341,7 +341,7 @@ def _things(r: AnyRecorded) -> Sequence[object]:
         return [r.subject, *((stream, "REVIEW", line.criterion) for line in facts.lines)]
     if type(facts) is AwardNominated and not facts.beside:  # it replaces one for any other award
         return [(stream, r.topic)]
-    if Scorecard.owns(stream):
+    if Scorecard.owns(stream) and type(facts) is not ResultNotified:
         return [(stream, line.layer, line.criterion) for line in lines_set(facts)]
     return [stream if PartyRating.owns(stream) and not facts.identity else r.subject]
 

@@ -1,11 +1,12 @@
 """OVERRIDE: an override that mattered, or to which somebody objects (ADR 57).
 
 What it changed is the difference between its clusters just before it and just after it. Later acts
-do not alter that, so what it removed can still be read.
+do not alter that, so what it removed can still be read. They only show whether a place mattered.
 """
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from datetime import date
 from difflib import SequenceMatcher
 from typing import Literal, NamedTuple
@@ -38,12 +39,13 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrected, standing
 from ledger.kernel.fields import STATED, fields_with, words_of
 from ledger.kernel.values import fold_marks, viet_day
+from ledger.projections.cluster_result import cluster_result
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import reason_of
 from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
 from ledger.questions.awarding.outcome_changes import differences
-from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
+from ledger.questions.awarding.outcomes import AwardOutcome, KnownYear, replayed_year
 from ledger.questions.inspecting.overrides import (
     ClusterSpan,
     Override,
@@ -84,11 +86,15 @@ _GONE = AwardOutcome(left=True)
 
 
 class OverrideEffect(NamedTuple):
-    """A change of a unit's outcome, or something that was removed, in the words that it had."""
+    """A change of a unit's outcome, or something that was removed, in the words that it had.
+
+    `has_lapsed`: it moved a place only by counting an award that in the end nobody asked for.
+    """
 
     kind: EffectKind
     unit: str | None
     says: str
+    has_lapsed: bool = False
 
 
 class _Seen(NamedTuple):
@@ -99,6 +105,14 @@ class _Seen(NamedTuple):
     rules: Regulation
     minor: Mapping[object, OverrideEffect]
     """All signals; a weak one counts only if it goes with a fact that is voided or corrected."""
+    known: KnownYear | None
+
+    def outcome_under(self, unit: str, cluster: str, ceilings: Mapping[str, int]) -> AwardOutcome:
+        """Return a unit's outcome if its cluster had had these ceilings."""
+        if not (self.known and unit in self.outcomes):
+            return _GONE
+        capped = [replace(r, ceilings=ceilings) for r in self.known.results if r.cluster == cluster]
+        return replace(self.known, results=capped).outcome(unit)
 
 
 def effects_of(read: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
@@ -121,7 +135,7 @@ def is_strong(read: Reckoning, override: Override, on: date) -> bool:
     light = {"REMARK", "OUTCOME"} if override.is_plain else {"REMARK"}
     return bool(override.objections) or (
         not override.is_clerical
-        and any(e.kind not in light for e in effects_of(read, override, on))
+        and any(not (e.kind in light or e.has_lapsed) for e in effects_of(read, override, on))
     )
 
 
@@ -255,9 +269,19 @@ def _changed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[
         was, now, *around = (s.outcomes.get(unit, _GONE) for s in (before, after, first, last))
         if _moved(was, now) & _moved(*around):
             said = differences(was, now, after.rules, before.rules)
-            effects.append(OverrideEffect("OUTCOME", unit, "; ".join(words for _, words in said)))
+            ceilings = dict(_final_ceilings(read, season, span.cluster))
+            sides = (side.outcome_under(unit, span.cluster, ceilings) for side in (before, after))
+            says, has_lapsed = "; ".join(w for _, w in said), bool(ceilings) and not _moved(*sides)
+            effects.append(OverrideEffect("OUTCOME", unit, says, has_lapsed))
     removed = first.removable.keys() - after.removable.keys() - last.removable.keys()
     return [*effects, *(effect for key, effect in before.removable.items() if key in removed)]
+
+
+@reckoned
+def _final_ceilings(read: Reckoning, season: str, cluster: str) -> tuple[tuple[str, int], ...]:
+    """Return a cluster's ceilings once it has a decision; until then any award can be asked for."""
+    result = cluster_result(read, season, cluster) if cluster in rosters(read, season) else None
+    return (*result.as_asked.ceilings.items(),) if result and result.is_decided else ()
 
 
 @reckoned
@@ -360,9 +384,10 @@ def _seen(read: Reckoning, season: str, cluster: str, on: date, position: int) -
     days = on, max(on, year.ends_on or on)
     now, ahead = ((rosters(then, season, day).get(cluster), year.regulation(day)) for day in days)
     day = min(days) if now == ahead else max(days)
-    scored = cluster_outcomes(then, season, cluster, day, reviews=False) if members else {}
-    outcomes = {unit: history.outcome for unit, history in scored.items()}
-    return _Seen(outcomes, removable, then.regulations.of(year, on), minor)
+    past = replayed_year(then, season, cluster, day, False) if members else None  # noqa: FBT003
+    outcomes = {unit: history.outcome for unit, history in past.histories.items()} if past else {}
+    rules = then.regulations.of(year, on)
+    return _Seen(outcomes, removable, rules, minor, past.now if past else None)
 
 
 def _pending(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEffect]]:

@@ -34,6 +34,9 @@ _RESETTING = {
 
 def is_asked_for(read: Reckoning, cluster: str, step: AnyRecorded) -> bool:
     """Tell whether an event does what a vote, decision, flag or withdrawal had left to be done."""
+    if isinstance(step.facts, scorecard.ResultNotified) and not step.corrects:
+        card = read.histories([step.stream])[step.stream]
+        return _tells_news(step.facts, [r for r in card if r.position < step.position])
     return not step.corrects and _is_asked_for(read, cluster, step.stream, step.position)
 
 
@@ -68,6 +71,13 @@ def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> boo
         after == before or any(code == line and low <= after <= high for line, low, high in due)
         for _, code, before, after, _ in lines_set(facts)
     )
+
+
+def _tells_news(notice: scorecard.ResultNotified, card: Sequence[AnyRecorded]) -> bool:
+    """Tell whether a notice has an addressee who has not had its figures yet."""
+    sent = (r.facts for r in standing(card) if not r.corrects)
+    same = (e for e in sent if isinstance(e, scorecard.ResultNotified) and e.told == notice.told)
+    return bool({*notice.addressees}.difference(*(earlier.addressees for earlier in same)))
 
 
 def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -> bool:

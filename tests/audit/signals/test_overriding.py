@@ -502,3 +502,26 @@ def test_the_council_orders_a_tie_anew_once_after_its_decision_on_the_ranking(de
     assert desk.listed() == []
     order(B, A)
     assert len(desk.listed()) == 1
+
+
+def test_a_notice_that_is_repeated_is_listed_unless_its_figures_or_an_addressee_are_new(desk):
+    desk.notify()
+    both = [{"kind": "UNIT", "code": B}, {"kind": "COUNCIL", "code": "HD"}]
+    desk.put("cluster.notify-results", HEAD, units=[B], addressees=both, **CLUSTER)
+    desk.adjust("380", "379")
+    desk.notify()
+    assert desk.listed() == ["ANEW"]
+    desk.notify()
+    assert desk.listed() == ["ANEW", "ANEW"]
+
+
+@pytest.mark.parametrize(("flags", "in_the_end"), [(1, "ANEW OUTCOME"), (2, "ANEW")])
+def test_moving_only_the_place_of_an_award_that_nobody_asked_for_is_weak(desk, flags, in_the_end):
+    numbers = {"GOV_FLAG": 1, "CITY_FLAG": flags}
+    quotas = [{"cluster": "C1", "level": level, "number": n} for level, n in numbers.items()]
+    desk.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
+    desk.notify()
+    desk.adjust("380", "379")
+    assert desk.listed() == ["ANEW OUTCOME"]
+    desk.grant()
+    assert desk.listed() == [in_the_end]
