@@ -107,6 +107,10 @@ class MemberResult:
         award = self.award
         return award.status(level) != "PREPARED" or level in {award.lowered_to, award.nominated_for}
 
+    def is_only_lowered_from(self, level: str) -> bool:
+        """Tell whether a step took it as lowered from an award that nobody asked for it."""
+        return not self.is_up_for(level) and level in map(self.award.judged_from, self.award.levels)
+
     def _tie_points(self) -> dict[str, Decimal]:
         """Return its points on each criterion that breaks ties and that its card has.
 
@@ -176,6 +180,7 @@ class ClusterResult:
                 u
                 for u, aims in self._aims.items()
                 if code in aims and not (code in holds[u] and numbered & holds[u])
+                if not self.units[u].is_only_lowered_from(code)
             )
             for code in awards_on_request(self.rules, self.quotas)
         }

@@ -59,6 +59,11 @@ def grant(office: Office, level: str):
     return office.put("award.decide", CITY, **of, **office.of(A)).events[0].facts
 
 
+def with_one_flag(office: Office) -> None:
+    quotas = [{"cluster": "C1", "level": lv, "number": 1} for lv in ("CITY_FLAG", "CITY_MERIT")]
+    office.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
+
+
 @pytest.fixture
 def excellent(office: Office) -> Office:
     """Unit A has more than 900 points, its party organisation is excellent."""
@@ -136,6 +141,7 @@ def test_several_shortcomings_lower_one_level_in_all(excellent):
 
 
 def test_a_unit_nominated_for_the_lower_award_itself_is_lowered_from_there(excellent):
+    with_one_flag(excellent)
     lacking(excellent)
     nominate(excellent, "CITY_FLAG", "TK")
     facts = propose(excellent, "CITY_FLAG")
@@ -151,6 +157,7 @@ def test_nominated_again_for_what_it_was_lowered_to_it_is_not_lowered_again(exce
 
 
 def test_a_cluster_that_asks_for_less_before_any_shortcoming_is_lowered_from_that(excellent):
+    with_one_flag(excellent)
     nominate(excellent, "GOV_FLAG", "TK1")
     assert nominate(excellent, "CITY_FLAG", "TK2").verdict.requested == "CITY_FLAG"
     lacking(excellent)
@@ -203,6 +210,7 @@ def test_the_answer_says_what_a_lowered_unit_may_be_proposed_for(excellent):
 
 
 def test_an_act_that_names_nobody_as_nominated_is_judged_by_its_own_level(excellent):
+    with_one_flag(excellent)
     lacking(excellent)
     excellent.put(
         "award.propose", STANDING, level="CITY_FLAG", document=PAPER, on_behalf_of="HD",
@@ -243,11 +251,6 @@ def test_an_award_judged_on_a_ground_that_is_void_by_now_says_so(excellent):
     assert says in next(f.says for f in found if f.finding == "AGAINST_RULES")
     marked = {e.position: void_mark(e) for e in history(ledger, "2024", A).entries}
     assert "vô hiệu" in marked[at]
-
-
-def with_one_flag(office: Office) -> None:
-    quotas = [{"cluster": "C1", "level": lv, "number": 1} for lv in ("CITY_FLAG", "CITY_MERIT")]
-    office.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
 
 
 @pytest.mark.parametrize("typed_late", [False, True])

@@ -155,11 +155,35 @@ LOWERED = Case(940, trouble="shortcoming")
 def test_a_unit_is_lowered_from_its_place_and_not_from_what_it_qualifies_for():
     assert ("register", "B", "AGAINST_RULES") in three(B=LOWERED).grant({"B": MERIT}).accusations()
     for quotas in ONE_EACH, {}:
-        assert ("register", "A", "AGAINST_RULES") in three(quotas, A=LOWERED).grant(
-            {"A": FLAG}
-        ).accusations()
         (row,) = three(quotas, A=LOWERED).grant({"A": MERIT}).register()
         assert (row.faults, bool(row.remarks)) == ((), not quotas)
+
+
+@pytest.mark.parametrize("entered", [[], ["NOT_NOMINATED"], ["NOT_NOMINATED", "NOT_PROPOSED"]])
+def test_without_a_quota_paper_a_lowered_unit_may_hold_the_citys_flag_with_a_remark(entered):
+    year = three({}, A=LOWERED)
+    assert year.results()["A"].award == MERIT
+    assert year.grant({"A": FLAG}, entered).accusations() == set()
+    (row,), told = year.register(), year.results()["A"]
+    assert (told.award, told.by_rules, told.remarks) == (FLAG, MERIT, row.remarks)
+    assert f"hạ mức từ {regulation().award(GOV).name}; sổ chưa có văn bản" in row.remarks[0]
+
+
+@pytest.mark.parametrize("case", [Case(899), Case(940, "GOOD")])
+def test_a_lowered_unit_that_misses_a_condition_of_the_flags_may_hold_neither(case):
+    year = three({}, A=case._replace(trouble="shortcoming")).grant({"A": FLAG})
+    assert ("register", "A", "AGAINST_RULES") in year.accusations()
+
+
+@pytest.mark.parametrize("quotas", [ONE_EACH, {GOV: 0, **ONE_EACH}], ids=["omitted", "zero"])
+def test_a_paper_without_a_governments_flag_refutes_that_lowering_whenever_it_is_typed(quotas):
+    first, late = (three(q, A=LOWERED).grant({"A": FLAG}) for q in (quotas, {}))
+    late.quotas(**quotas)
+    for year, code in (first, "AGAINST_RULES"), (late, "OUTSIDE_PLACES"):
+        assert ("register", "A", code) in year.accusations()
+        assert {one[:2] for one in year.accusations()} == {
+            *product(("register", "finding", "signal", "result"), "A")
+        }
 
 
 def test_a_nomination_that_is_lowered_leaves_its_place_to_the_next():

@@ -201,7 +201,9 @@ def aims(known: list[Fact], unit: str) -> set[str]:
     levels = levels - {None} or {*award["decided"]}
     last = {f["level"]: f for f in known if f.get("awarded") == unit and "lowered" in f}
     fallen = [f for level, f in last.items() if level in levels and f["lowered"]]
-    return levels | {f["lowered"] if f["asked"] in levels else f["asked"] for f in fallen}
+    sought = {award["asked"], award["nominated"], *(lv for _, lv in award["proposed"])}
+    higher = {f["asked"] for f in fallen} & {*sought, *award["decided"], award["lowered"]}
+    return levels | higher | {f["lowered"] for f in fallen if f["asked"] in levels}
 
 
 def falls_from(
@@ -230,6 +232,8 @@ def falls_from(
             first in numbers.keys() - {"GOV_FLAG"} or not nominates
         ):
             return first
+        if not numbers and level == "CITY_FLAG" and unit in ranks and not nominates:
+            return "GOV_FLAG"  # no paper says that the cluster had no place for it
     return asked
 
 

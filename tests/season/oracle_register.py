@@ -174,7 +174,11 @@ def lowered_without_place(known: list[Fact], unit: str, level: str, so: set[str]
     if not is_on or level not in OF_CITY or own[-1] == level:
         return False
     number, told = guidance(known)["quotas"].get((home, own[-1])), eligibility(known, unit)
-    verdict = told and told["verdicts"][own[-1]]
+    verdict, award = told and told["verdicts"][own[-1]], award_of(known, unit)
+    sought = {award["asked"], award["lowered"], award["nominated"], *award["decided"]}
+    sought |= {proposed for _, proposed in award["proposed"]}
+    if number is None and own[-1] not in sought and home in dict(guidance(known)["quotas"].keys()):
+        number = 0  # the paper omits it
     if (
         number is None
         or not verdict

@@ -48,7 +48,19 @@ def lowering(
     year = Season.folded(Season.stream_id(season), histories[Season.stream_id(season)])
     members = places(cluster, year, day)
     result = result_of(season, cluster.code(1), members, rules, {**histories, **known})
-    return _lowering_in(result, unit, level)
+    return _lowering_in(result, unit, level) or unconfirmed_lowering(result, unit, level)
+
+
+def unconfirmed_lowering(result: ClusterResult, unit: str, level: Level) -> Lowering | None:
+    """Return how a unit may have fallen to a level from an award that the placing leaves out.
+
+    Without a quota paper, nobody can say that its cluster had no place for that award.
+    """
+    grounds = result.open_placing.grounds.get(unit)
+    if result.quotas or level in result.numbered or not grounds:
+        return None
+    higher = next((c for c in result.omitted if grounds.at_best(c) == (c, level)), None)
+    return Lowering(higher, level, is_numbered=False) if higher and higher != level else None
 
 
 def _lowering_in(result: ClusterResult, unit: str, level: Level) -> Lowering | None:
@@ -75,6 +87,8 @@ def lost_place(
     if unit not in (placing := result.open_placing).ranks:
         return None
     grounds, number = placing.grounds[unit], result.placing.awards[higher].number
+    if result.quotas and higher in result.omitted and not result.units[unit].is_up_for(higher):
+        number = 0
     if number is None or not (grounds.lowers and grounds.admits(higher)):
         return None
     nominees = [one.unit for one in result.staying if one.award.is_nominated(higher)]

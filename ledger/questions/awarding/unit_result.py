@@ -20,6 +20,7 @@ from ledger.questions.answer import Answer, CutView, Moment
 from ledger.questions.awarding.award_register import award_remarks
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts_in
+from ledger.questions.awarding.lowering import unconfirmed_lowering
 from ledger.questions.awarding.obstacles import Contender, Obstacle
 from ledger.questions.awarding.place_views import grades_of_units, is_provisional, unasked_places
 from ledger.questions.awarding.recorded_steps import steps_in
@@ -240,7 +241,8 @@ class _Standing:
             return []
         if held not in (*self.rules.requestable, *self.rules.grade_rank):
             return among.unmet(held, _CLOSING)
-        return among.obstacles(held)
+        is_lowered = unconfirmed_lowering(among.result, self.unit, held)
+        return among.unmet(held, _CLOSING) if is_lowered else among.obstacles(held)
 
     def _lost_ballot(self, code: str) -> str:
         """Return which ballot on an award the unit lost; the council's overrides the cluster's."""
