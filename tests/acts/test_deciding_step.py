@@ -4,7 +4,7 @@ import pytest
 
 from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.reporting.feeds import whole_feed
-from tests.acts.conftest import HEAD, PAPER, STANDING, A
+from tests.acts.conftest import DISTRICT, HEAD, PAPER, STANDING, UNITS, A
 from tests.acts.dated_papers import figure
 
 
@@ -44,3 +44,14 @@ def test_a_cut_keeps_its_row_in_the_feed_when_the_self_score_is_void(office):
     office.put("event.declare-error", STANDING, position=office.card(A).submitted_at, reason="nhầm")
     with whole_feed(office.stand.ledger, "changes") as feed:
         assert [(row["event"], row["difference"]) for row in feed.rows] == [(cut, "-5.00")]
+
+
+@pytest.mark.parametrize(("flags", "is_blamed"), [(1, False), (2, True)])
+def test_a_fall_below_a_threshold_is_blamed_only_if_it_cost_a_place(office, flags, is_blamed):
+    quotas = [{"cluster": "C1", "level": "CITY_FLAG", "number": flags}]
+    office.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
+    office.reviewed(UNITS[3])
+    office.reviewing(A)
+    change(office, "I.1", -45)
+    cut = change(office, "I.2", -5)
+    assert blamed(office) == [cut] * is_blamed

@@ -23,7 +23,7 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.answer import EventView, views_at
 from ledger.questions.awarding.deciding_acts import deciding_place, is_about, is_change
-from ledger.questions.awarding.obstacles import AGAINST, CENT, Obstacle
+from ledger.questions.awarding.obstacles import AGAINST, CENT, Contender, Obstacle
 from ledger.questions.awarding.outcomes import (
     AwardOutcome,
     OutcomeHistory,
@@ -196,11 +196,28 @@ def _deciding(
                 if _is_to_blame(card.postings, at, mark + CENT)
             )
         if one.threshold and card.postings[-1].total < one.threshold:
-            fell = [at for at, was, now in falls if was >= one.threshold > now]
-            says = f"nên xuống dưới mốc\u00a0{viet_whole(one.threshold)}"
+            crossed = [(at, was) for at, was, now in falls if was >= one.threshold > now]
             yield from (
-                (at, says) for at in fell[-1:] if _is_to_blame(card.postings, at, one.threshold)
+                (at, f"nên xuống dưới mốc\u00a0{viet_whole(one.threshold)}")
+                for at, was in crossed[-1:]
+                if _is_to_blame(card.postings, at, one.threshold)
+                if not cluster or _gets_more(read, card.season, cluster, card.unit, was)
             )
+
+
+@reckoned
+def _gets_more(read: Reckoning, season: str, cluster: str, unit: str, total: Decimal) -> bool:
+    """Tell whether a unit would have or tie for another place with a higher total.
+
+    The quotas count in full: an award may have lapsed only because this unit fell.
+    """
+    among = Contender(result := cluster_result(read, season, cluster), unit)
+    own = result.units[unit].entrant
+    ranks_by = own.ranks_by and own.ranks_by + total - (own.facts.points or total)
+    raised = own._replace(facts=own.facts._replace(points=total), ranks_by=ranks_by)
+    placing = result.placing_with({unit: raised}, among.unnumbered)
+    is_tied = any(unit in places.contending for places in placing.awards.values())
+    return is_tied or among.gets(placing, unit) != among.gets(among.placing, unit)
 
 
 def _is_to_blame(rows: Sequence[PostingView], position: int, needed: Decimal) -> bool:
