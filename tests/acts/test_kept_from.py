@@ -4,6 +4,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 
 import pytest
+from starlette.testclient import TestClient
 
 from ledger.cli.briefs import short_findings
 from ledger.kernel.refusals import Refused
@@ -21,6 +22,7 @@ from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.findings.year import findings_to_seal
 from ledger.questions.working_year.ics_feed import ics
 from tests.acts.conftest import HEAD, HEAD_UNIT, OFFICE, STANDING, UNITS, A
+from tests.pages.conftest import Visit, application
 
 ACT = "council.keep-ledger-from"
 
@@ -133,3 +135,18 @@ def test_the_terminal_tells_unrecorded_steps_once_for_a_cluster(office):
     assert not short.rows
     assert " ".join(short.foot).count("Chưa ghi nhận trong sổ: suy tôn, trình khen") == 1
     assert short.head[0] == "Không có phát hiện nào, ngoài những việc chưa ghi"
+
+
+def test_the_whole_list_of_matters_calls_no_duty_from_before_the_ledger_overdue(office):
+    ledger = office.stand.ledger
+    with TestClient(app := application(ledger)) as client:
+        visit = Visit(ledger, app, client)
+        visit.sign_in(STANDING.person)
+        page = visit.read("/seasons/2024/matters?part=all").main
+        late = visit.read("/seasons/2024/matters?part=all&late=1").main
+    rows = [row.text for row in page.all(class_="to-see")]
+    assert sum("chưa ghi, không rõ đã làm" in row for row in rows) > 1
+    assert ("Quá hạn" in page.text, late.all(class_="to-see")) == (False, [])
+    answer = findings_of_season(ledger, "2024")
+    assert "Quá hạn" in answer.model_dump_json()
+    assert "as_unknown" not in answer.model_dump_json()

@@ -164,7 +164,7 @@ def findings_shown(
     rows = [
         finding
         for finding in known
-        if (not asked.late or finding.finding.startswith(_LATE))
+        if (not asked.late or (finding.finding.startswith(_LATE) and not finding.before_ledger))
         and (not asked.month or _same_month(finding.arose_on, on))
         and (not asked.turn or (finding.cured_on is None and finding.unit == asked.turn))
         and asked.cluster in {"", finding.cluster}

@@ -8,6 +8,9 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import date
 from functools import lru_cache
+from typing import Annotated
+
+from pydantic import Field
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
@@ -95,6 +98,7 @@ class FindingView:
     cured_by: tuple[int, ...] = ()
     serious: bool = False
     """Whether it bears on an award, a grade or a score, and says more than «not recorded»."""
+    as_unknown: Annotated[str, Field(exclude=True)] = ""
 
     @property
     def is_unrecorded_step(self) -> bool:
@@ -450,7 +454,7 @@ def _answer(  # noqa: PLR0913 — the parts of the answer
 def _finding_view(finding: Finding, cluster: str) -> FindingView:
     return FindingView(
         finding=finding.code, clause=finding.clause, rule=finding.rule, says=finding.says,
-        before_ledger=finding.before_ledger,
+        before_ledger=finding.before_ledger, as_unknown=finding.as_unknown,
         cluster=cluster, unit=finding.unit, positions=finding.positions,
         arose_on=finding.arose_on, cured_on=finding.cured_on, cured_by=finding.cured_by,
         serious=kind_by_code(finding.code).serious and not finding.only_unrecorded,

@@ -12,6 +12,7 @@ from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import counted, viet_day
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import Duty, duties
+from ledger.questions.working_year.duties.duty import NOT_KNOWN
 from ledger.questions.working_year.findings.finding import Finding
 
 _ONE_DAY = timedelta(days=1)
@@ -27,6 +28,7 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
         arose = duty.done_on if early and duty.done_on else duty.due.boundary + _ONE_DAY
         if duty.done_on == duty.due.boundary:
             arose = duty.due.boundary
+        unknown = f"{_about(duty)}, hạn đến hết ngày {viet_day(duty.due.last)}: {NOT_KNOWN}"
         yield Finding(
             code=f"{duty.state}_{duty.code}", clause=duty.clause,
             rule=_RULES.get(duty.code, "R-06"),
@@ -37,6 +39,7 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
             unit=duty.unit, positions=(*(p for p in (duty.rests_on,) if p), *duty.done_by),
             arose_on=arose, cured_on=duty.done_on if mended else None,
             cured_by=duty.done_by if mended else (), before_ledger=duty.before_ledger,
+            as_unknown=unknown if duty.before_ledger else "",
         )  # fmt: skip
 
 

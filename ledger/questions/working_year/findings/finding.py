@@ -29,6 +29,8 @@ class Finding:
     arose_on: date
     before_ledger: bool = False
     """It only says that nothing is recorded of what was due before the ledger began."""
+    as_unknown: str = ""
+    """How pages word such a duty; `says` is sealed in hearing files and names pinned findings."""
     cured_on: date | None = None
     cured_by: tuple[int, ...] = ()
     only_unrecorded: bool = False
