@@ -201,6 +201,13 @@ def test_a_rival_s_act_decides_a_place():
     assert deciding(played) == {"A": [raised], "B": [raised]}
 
 
+def test_a_rival_s_raise_decides_a_lost_place_even_if_the_quota_paper_is_typed_later():
+    played = Played(A=880, B=875, C=870)
+    raised = played.adjust("B", 7)
+    played.quotas(CITY_MERIT=1)
+    assert deciding(played, "FIRST_SCORE") == {"A": [raised], "C": [played.position]}
+
+
 def test_the_meeting_s_change_decides_and_not_the_agreement_that_made_it_count():
     played = contested()
     raised = played.adjust("B", 10, layer="AGREED")

@@ -12,6 +12,7 @@ from itertools import chain, combinations, islice
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     CriterionAdjusted,
@@ -123,10 +124,13 @@ def _causes(
 
     # Preferred is the latest step that moved the unit, then its other steps, then any other act.
     # A step that only brought it back to where it had been, as after a typo, comes last.
+    # So does the first quota paper: it only shows which places the points had won.
     steps, been, order = history.since(baseline), set(), {}
     for step in steps:
         is_back = (step.after, step.total_after) in been
-        order[step.position] = 3 if is_back and step.moved else 0 if step.moved else 1
+        had_places = step.before.inside or step.before.tied or step.before.outside
+        is_last = is_back or (Guidance.owns(step.events[0].stream) and not had_places)
+        order[step.position] = 3 if is_last and step.moved else 0 if step.moved else 1
         been.add((step.before, step.total_before))
     ends = {at: telling_events(act)[-1].position for at, act in acts.items()}
     likely = sorted(
