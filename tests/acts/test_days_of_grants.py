@@ -6,7 +6,7 @@ import pytest
 
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.public import award_register, signals
-from tests.acts.conftest import CITY, COUNCIL, PAPER, A
+from tests.acts.conftest import CITY, COUNCIL, DISTRICT, PAPER, A
 from tests.mistyping import read_back
 
 DECISION = {"printed": "Quyết định số 61/QĐ-UBND ngày 22/12/2024"}
@@ -54,6 +54,8 @@ def test_an_awaited_rating_that_turns_out_well_asks_for_no_review(office):
 
 @pytest.mark.parametrize(("day", "then"), [(22, ([], True)), (23, (["AGAINST_RULES"], False))])
 def test_a_day_corrected_to_that_of_the_decision_brings_its_verdict(office, day, then):
+    quotas = [{"cluster": "C1", "level": "CITY_FLAG", "number": 1}]
+    office.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
     office.verified(A)
     office.rated(A)
     office.put(

@@ -240,3 +240,11 @@ def test_a_flag_from_above_that_is_added_or_cancelled_moves_no_granted_place():
     )
     assert year.accusations() == added.accusations() == set()
     assert year.results()["A"].says.startswith("bị hủy quyết định tặng Cờ")
+
+
+def test_a_quota_paper_that_was_known_at_the_grant_counts_whatever_its_day():
+    year = three(A=LOWERED)
+    (paper,) = year.known["guidance/2024"]
+    year.known["guidance/2024"] = [paper.model_copy(update={"on": LAST.replace(year=2025)})]
+    (row,) = year.grant({"A": FLAG}).register()
+    assert [fault.code for fault in row.faults] == ["AGAINST_RULES"]

@@ -7,6 +7,7 @@ from typing import NamedTuple
 from ledger.aggregates.award import Award, Level
 from ledger.aggregates.award.wording import Wording
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.season import Season
 from ledger.kernel.events import STREAMS, standing
 from ledger.projections.cluster_result import ClusterResult, Histories, result_of
@@ -121,6 +122,8 @@ def lowered_once(
             for s, h in valid.items()
             if s != award.stream and not Season.owns(s)
         }
+        # A quota paper that was known counts, even if it is dated later.
+        by_day = {s: h for s, h in by_day.items() if h or not Guidance.owns(s)}
         found = lowering(before, cluster, award, e.level, rules, day)
         if found := found or lowering(before | by_day, cluster, award, e.level, rules, step.on):
             right = {"requested": found.higher, "merit": found.higher, "award": found.lower}
