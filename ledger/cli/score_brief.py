@@ -19,6 +19,7 @@ from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.organising.directory import NamesView, names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials, role_at, with_titles
 from ledger.questions.scoring.explanation import Explanation, PostingView
+from ledger.questions.scoring.reprimands import reprimands
 from ledger.rulebook.regulation import Regulation
 
 
@@ -39,6 +40,19 @@ def short_explanation(
     layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
     total = "chưa có tổng điểm" if answer.figure is None else f"tổng {viet(answer.figure)} điểm"
     head, foot = [f"{whose}: {total}{layer}"], [f"{proof_line(answer.proof)}."]
+    papers = reprimands(
+        ledger,
+        answer.season,
+        unit=answer.unit,
+        as_of=answer.as_of.position,
+        valid_on=answer.valid_on,
+    ).papers
+    if of_criterion:
+        code = answer.lines[0].criterion
+        papers = tuple(p for p in papers if any(line.criterion == code for line in p.lines))
+    if papers:
+        listed = (f"· {paper.document.printed}: {paper.standing}" for paper in papers)
+        foot[:0] = ["Văn bản phê bình, nhắc nhở:", *listed]
     if not of_criterion:
         said = result_sentences(ledger, result_on_card(ledger, answer), names)
         head += [

@@ -196,6 +196,12 @@ def test_a_refusal_prints_the_command_that_answers_it(run, stand, tmp_path):
     assert "Theo kết quả kiểm tra" in run("explain", "2024", "SEN", "I.2")
 
 
+def test_explain_lists_a_reprimand_that_costs_nothing(run):
+    run("record", PAPERS[0], *AS)
+    assert re.search(r"45/UBND-VP.*: chưa áp dụng", run("explain", "2024", "CUC"))
+    assert "phê bình" not in run("explain", "2024", "SEN")
+
+
 def test_a_signed_copy_is_stored_with_its_act_and_not_without(run, stand, tmp_path):
     (copy := tmp_path / "qd.pdf").write_bytes(PDF)
     body = {"name": "Thanh tra", "kind": "INSPECTORATE", "from_day": "2024-01-01"}

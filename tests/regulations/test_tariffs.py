@@ -73,18 +73,18 @@ def test_the_form_proposes_the_points_and_a_card_that_differs_is_shown(office, a
     ward.reviewing(A)
     acts, on_card = f"/desk/{HEAD_UNIT}:HEAD/acts", f"season={SEASON}&unit={A}&criterion=P.1"
 
-    def proposed(address: str) -> str:
+    def proposed(address: str, field: str = "points") -> str:
         form = head.read(f"{acts}/{address}").main
         said = form.one("section", **{"aria-labelledby": "charges"}).all("li")[0].text
         assert "QĐ 12/QĐ-UBND: trừ 10,00 điểm" in said
         assert "Điều 10 khoản 1" in said
-        return form.one("input", name="points").attributes["value"]
+        return form.one("input", name=field).attributes["value"]
 
     def differences() -> list[str]:
         found = findings_of_unit(stand.ledger, SEASON, A).findings
         return [one.says.partition(": ")[2] for one in found if one.finding == "OFF_TARIFF"]
 
-    assert proposed(f"scorecard.apply-reprimand?{on_card}&batch=D1") == "-10,00"
+    assert proposed(f"scorecard.apply-reprimand?{on_card}&batch=D1", "amount") == "10"
     typed = {"o.season": SEASON, "o.unit": A, "criterion": "P.1", "batch": "D1", "document": "V1"}
     check = head.send(f"{acts}/scorecard.apply-reprimand", **typed, points="-4", seen="0")
     short = "QĐ 12/QĐ-UBND đã trừ 4,00 điểm, mức là 10,00 điểm"

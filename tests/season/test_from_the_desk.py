@@ -248,7 +248,7 @@ def reviews(of):
     with head.doing("Áp dụng văn bản phê bình"):
         look_at(head, "chưa áp dụng")
         head.choose({"criterion": "III.1"})
-        head.fill({"points": "-20"})
+        head.fill({"amount": "20"})
         head.record()
     with head.doing("Yêu cầu giải trình"):
         head.to_room("Rà soát điểm")

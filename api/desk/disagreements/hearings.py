@@ -4,7 +4,8 @@ The forms on the sheet are those of the acts, sent to the same address as their 
 stored, checked and recorded in the same way.
 """
 
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterator, Sequence
+from dataclasses import replace
 from decimal import Decimal
 from functools import cache, partial
 from typing import Annotated
@@ -30,10 +31,13 @@ from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Invalid
-from ledger.kernel.values import Code, points
+from ledger.kernel.values import TEXT_LENGTH, Code, DocumentRef, points
 from ledger.ledger import Ledger
+from ledger.office.desk.choices import Choices
 from ledger.office.desk.fields import drawn, with_file_needed
 from ledger.office.desk.form_fields import Filled, FormField
+from ledger.office.desk.reprimand_fields import asked_together, of_raise, whose_points
+from ledger.projections.reprimand_citations import cites
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.disagreements.dispute_list import DisputeRow
@@ -50,6 +54,7 @@ from ledger.questions.organising.directory import (
 from ledger.questions.organising.persons import seer
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.owed.terms import OwedBy
+from ledger.questions.scoring.reprimand_states import ReprimandView
 
 router = page_router()
 
@@ -152,6 +157,7 @@ def hearing_page(
         ),
         ballot_day=tuple(f.within("ballot") for f in _fields(BALLOT, vote, "on")),
         decision_fields=_decision(decision, hats[DECISION]),
+        paper_fields=_whose_points(ledger, answer, decision, hats[DECISION]),
         outcome_fields=_fields(
             DECISION, decision if decision.typed else _as_voted(answer), "outcome"
         ),
@@ -250,6 +256,42 @@ def _decision(filled: Filled, hat: Hat | None) -> tuple[FormField, ...]:
     fields = _fields(DECISION, filled, "reasons", "document", "on")
     is_entered = hat is not None and hat.actor.role is not Role.COUNCIL
     return with_file_needed(fields, "document") if is_entered else fields
+
+
+def _whose_points(
+    ledger: Ledger, answer: HearingSheet, filled: Filled, hat: Hat | None
+) -> tuple[FormField, ...]:
+    """Return the fields that say for which reprimands a decision moves the disputed line."""
+    unit, line = answer.matter.unit, answer.matter.criterion or ""
+    if hat is None or unit is None:
+        return ()
+    place = {"season": answer.season, "unit": unit}
+    if not (papers := Choices(ledger, hat.actor, ACTIONS[DECISION], place).reprimands_of(unit)):
+        return ()
+    likely = () if filled.typed else _asked_to_deduct(answer, papers)
+    others = {field.name: field for field in drawn(ACTIONS[DECISION].body, filled)}
+    others["withdrawals"] = replace(
+        others["withdrawals"], value="", values=tuple(filled.typed.get("withdrawals", ()))
+    )
+    ticks = whose_points(papers, filled, criterion=line, with_unit=True, likely=likely)
+    return asked_together([*ticks, *of_raise(others, papers, line)])
+
+
+def _asked_to_deduct(answer: HearingSheet, papers: Sequence[ReprimandView]) -> list[ReprimandView]:
+    """Return the unapplied papers that a disagreement is about or cites, if a cut is in view."""
+    matter = answer.matter
+    motion = answer.ballot.motion if answer.ballot and matter.voted else None
+    wanted = motion.points if motion else matter.claimed
+    now = matter.figure if matter.changed_to is None else matter.changed_to
+    if wanted is not None and now is not None and wanted >= now:
+        return []
+    sides = [side for side in answer.sides if side.raised]
+    texts = (one.says for side in sides for one in side.statements if one.says)
+    cited = [DocumentRef(printed=text[:TEXT_LENGTH]) for text in texts]
+    cited += [one.document for side in sides for one in side.papers]
+    unapplied = [paper for paper in papers if paper.state == "UNAPPLIED"]
+    named = [paper for paper in unapplied if any(cites(one, paper.document) for one in cited)]
+    return named or [paper for paper in unapplied if paper.forwarded == matter.fact_at]
 
 
 def _fields(act: str, filled: Filled, *names: str) -> tuple[FormField, ...]:

@@ -1,17 +1,19 @@
-"""What the regulation's tariffs propose in the forms in which points are taken off."""
+"""Deductions at the desk: what the tariffs propose, and what a step does to reprimands."""
 
-from collections.abc import Iterator, Mapping
-from decimal import Decimal
+from collections.abc import Iterator, Mapping, Sequence
 
+from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Scorecard
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import viet_whole
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.questions.scoring.charges import charges_of
+from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.working_year.findings.charges import ChargedCard
+from ledger.rulebook.leaf import NOTHING
 
-_FOR_REPRIMAND = "scorecard.apply-reprimand"
-_DEDUCTING = frozenset(
-    {_FOR_REPRIMAND, "scorecard.adjust", "scorecard.score", "scorecard.determine"}
-)
+_APPLY = "scorecard.apply-reprimand"
+_DEDUCTING = frozenset({_APPLY, "scorecard.adjust", "scorecard.score", "scorecard.determine"})
 
 
 def charged(ledger: Ledger, act: str, place: Mapping[str, str]) -> ChargedCard | None:
@@ -22,7 +24,7 @@ def charged(ledger: Ledger, act: str, place: Mapping[str, str]) -> ChargedCard |
 def with_tariff(
     typed: list[tuple[str, str]], act: str, card: ChargedCard | None, choices: Choices
 ) -> list[tuple[str, str]]:
-    """Return a new form's fields, with the points that a line keeps under the tariffs."""
+    """Return a new form's fields, with what the tariffs propose."""
     given = dict(typed)
     proposed = _proposed(given, act, card, choices) if card else ()
     return [*typed, *((name, value) for name, value in proposed if name not in given)]
@@ -31,25 +33,45 @@ def with_tariff(
 def _proposed(
     given: Mapping[str, str], act: str, card: ChargedCard, choices: Choices
 ) -> Iterator[tuple[str, str]]:
-    """Yield the points for the chosen criterion; in a list, for the card's only deduction.
-
-    A reprimand is taken from any line that was chosen, the rest from lines for deductions.
-    """
+    """Yield a reprimand's amount, or what the chosen line for deductions keeps."""
+    if act == _APPLY:
+        waiting = next(
+            (one.points for one in card.charges if one.paper and not one.application), NOTHING
+        )
+        amount = waiting if card.room is None else min(waiting, card.room)
+        if amount and "points" not in given:
+            yield "amount", viet_whole(amount)
+        return
     lines = {
         name.removesuffix("criterion"): code
         for name, code in given.items()
         if name.rpartition(".")[2] == "criterion" and code in choices.leaves
+        if choices.leaves[code].type == "penalty"
     }
-    if act == _FOR_REPRIMAND:
-        waiting = (one.points for one in card.charges if one.paper and not one.application)
-        points = next(waiting, Decimal(0))
-        points = points if card.room is None else min(points, card.room)
-    else:
-        points = card.to_apply
-        lines = {at: code for at, code in lines.items() if choices.leaves[code].type == "penalty"}
-    if not points or len(lines) != 1:
+    if not card.to_apply or len(lines) != 1:
         return
     ((at, code),) = lines.items()
     lowest, highest = choices.leaves[code].span()
-    kept = max(choices.figures.get(code, highest) - points, lowest)
+    kept = max(choices.figures.get(code, highest) - card.to_apply, lowest)
     yield f"{at}points", str(kept).replace(".", ",")
+
+
+def reprimands_moved(
+    ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
+) -> Iterator[str]:
+    """Yield in Vietnamese the reprimands whose account some new figures would change.
+
+    The words of an adjustment or a determination do not tell that.
+    """
+    cards = [
+        r.stream for r in events if type(r.facts) in {CriterionAdjusted, CouncilScoreDetermined}
+    ]
+    if not cards:
+        return
+    read, season = ledger.reckoning(), Scorecard.part(cards[0], "season")
+    units = {Scorecard.part(stream, "unit") for stream in cards}
+    before = {(p.unit, p.forwarded, p.code): p.standing for p in reprimands_in(read, season, units)}
+    for paper in reprimands_in(read.supposing(events), season, units) if before else ():
+        if before.get((paper.unit, paper.forwarded, paper.code)) != paper.standing:
+            unit = names.get(paper.unit, paper.unit)
+            yield f"Sau khi ghi, với {unit}, {paper.document.printed}: {paper.standing}"

@@ -19,6 +19,7 @@ from api.desk.disagreements.ending_form import with_motion
 from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
 from api.desk.forms.beside_tables import keep_letters, letter_in
+from api.desk.forms.charges import reprimands_moved
 from api.desk.forms.cited_again import with_details
 from api.desk.forms.drafting import to_draft
 from api.desk.forms.forewarning import WHY, fault_of, reasons_given
@@ -256,6 +257,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
             *departing,
             *signed.notices,
             *_flaws(own),
+            *reprimands_moved(ledger, () if corrects else events, names),
             *absent_voters(ledger, own),
             *interested_voters(ledger, own),
             *off_the_session(ledger, own),

@@ -16,7 +16,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.rehearsal import NotRehearsed, Rehearsal, rehearse
 from ledger.aggregates.reprimand import batch_named
-from ledger.aggregates.scorecard import SelfScored
+from ledger.aggregates.scorecard import CouncilScoreDetermined, SelfScored
 from ledger.kernel.json_input import in_vietnamese
 from ledger.kernel.refusals import Fault, LedgerError, NotAllowed
 from ledger.kernel.values import viet_day
@@ -36,6 +36,7 @@ from ledger.office.desk.filled import body_of, left_empty, name_of, names_of_fau
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import lines_read, with_details_read
+from ledger.office.desk.reprimand_fields import ticked_in_vain
 from ledger.office.desk.uploads import Upload
 
 
@@ -98,6 +99,10 @@ def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
     filled = Filled(with_files(typed, uploads))  # a row may have a file and nothing else
     wrong = _at_the_day(ledger, form, go_on(typed, moved), uploads, found)
     faults = names_of_faults([(f.path, f.says) for f in wrong], filled) | _conflicts(form, filled)
+    facts = [r.facts for r in found.rehearsal.events] if found.rehearsal else []
+    decided = [line for e in facts if isinstance(e, CouncilScoreDetermined) for line in e.lines]
+    if decided and all(line.before == line.after for line in decided):
+        faults |= ticked_in_vain(filled)
     is_new = not faults and not is_correction(typed)
     day = day_said(ledger, form, found.body) if found.body and is_new else None
     return Tried(typed, found.body, found.rehearsal, faults, moved, day)

@@ -55,10 +55,13 @@ class UnitMoved(NamedTuple):
 
 
 class PaperCharged(NamedTuple):
-    """What a reprimand cost a unit in all; `is_unusual` if not the usual price, or twice."""
+    """A unit's reprimand, and the least and most that it costs.
+
+    `is_unusual`: that is not the usual price, or it was taken twice.
+    """
 
     priced: PricedPaper
-    cost: Decimal
+    cost: tuple[Decimal, Decimal]
     is_unusual: bool
 
 
@@ -116,7 +119,6 @@ def papers_charged(record: SeasonRecord) -> list[PaperCharged]:
     """Return each reprimand of each unit with what it cost, the unusual ones first."""
     rows, prices = [], usual_prices(record.units.values())
     for priced in (p for one in record.clusters.values() for p in priced_papers(one, prices)):
-        again = priced.paper.deductions[1:]
-        cost = priced.cost + sum(one.points for one in again)
-        rows.append(PaperCharged(priced, cost, priced.is_uneven or bool(again)))
-    return sorted(rows, key=lambda row: (not row.is_unusual, -row.cost))
+        is_twice = bool(priced.paper.deductions[1:])
+        rows.append(PaperCharged(priced, priced.paper.held, priced.is_uneven or is_twice))
+    return sorted(rows, key=lambda row: (not row.is_unusual, -row.cost[1]))

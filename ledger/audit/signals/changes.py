@@ -92,6 +92,8 @@ class UnitPaper(NamedTuple):
     document: DocumentRef
     forwarded: int
     deductions: tuple[PaperCost, ...]
+    held: tuple[Decimal, Decimal] = (NO_POINTS, NO_POINTS)
+    """The least and the most that it costs now."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -222,10 +224,11 @@ def unit_record(
     books, season = accounts_on(card, papers), card.code(1)
     charged = tuple(
         UnitPaper(
-            p.batch, p.code, p.kind, p.document, p.forwarded, (*_costs(books[one.on(season)]),)
+            p.batch, p.code, p.kind, p.document, p.forwarded, (*_costs(a),), (a.least, a.most)
         )
         for one in papers
         if (p := one.view).state == "UNAPPLIED" and (p.belongs_to or p.season) == season
+        for a in [books[one.on(season)]]
     )
     deducted = {(d.position, c) for p in charged for d in p.deductions for c in d.criteria}
     spoke = dict(disputed)

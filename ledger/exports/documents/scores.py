@@ -179,7 +179,10 @@ def why(step: FigureStep, besides: DocumentRef | None = None) -> str:
     reason = "lý do đã được xóa theo quyết định" if step.erased else step.reason
     parts = [
         reason,
-        f"trừ theo {'; '.join(step.reprimands)}" if step.reprimands else None,
+        f"{'trả lại điểm đã ' if step.before is not None and step.after > step.before else ''}"
+        f"trừ theo {'; '.join(step.reprimands)}"
+        if step.reprimands
+        else None,
         papers([one for one in step.documents if not (besides and same_paper(one, besides))]),
     ]
     return " ".join(sentence(part) for part in parts if part) or "Không ghi lý do."

@@ -36,6 +36,7 @@ from ledger.kernel.values import KEPT_FILE, DayMark, DocumentRef
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, SCORED, Filled, FormField, FormRow, every
 from ledger.office.desk.hints import beyond_label
+from ledger.office.desk.reprimand_fields import with_reprimands
 from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
@@ -114,7 +115,8 @@ def drawn(
         shown = with_file_needed(shown, choices.paper_needed)
     if "claimed" in model.model_fields and filled.value("kind") == "SCORE":
         return _as_objection(shown)
-    return _with_day_placed(sorted(shown, key=_rank))
+    ranked = _with_day_placed(sorted(shown, key=_rank))
+    return with_reprimands(ranked, filled, choices) if choices else ranked
 
 
 def with_file_needed(fields: Sequence[FormField], paper: str) -> tuple[FormField, ...]:

@@ -102,7 +102,7 @@ def _typed(bare: Any, text: str) -> Any:  # noqa: ANN401 — any JSON value
     if bare is int and re.fullmatch(r"\d{1,18}", text):
         return int(text)
     if bare is Decimal:
-        return with_point(text.replace(" ", ""))
+        return with_point(re.sub("^[−–]", "-", text).replace(" ", ""))
     if _is_day(bare) and (found := _DAY.fullmatch(text)):
         day, month, year = found.groups()
         return f"{year}-{int(month):02d}-{int(day):02d}"

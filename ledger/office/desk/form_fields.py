@@ -183,12 +183,14 @@ class Filled:
 
     def is_filled(self, begins: str) -> bool:
         """Tell whether a person typed something in a row; `begins` is how its names begin."""
-        given = set(self.value(f"{begins}{GIVEN}").split())
-        return any(
-            any(value.strip() for value in self.typed[name])
+        given = {
+            name.removesuffix(GIVEN) + part
             for name in self.below(begins)
-            if name[len(begins) :] not in {GIVEN, *given}
-        )
+            if name.endswith(f".{GIVEN}")  # of this row, and of rows within it
+            for part in (GIVEN, *self.value(name).split())
+        }
+        typed = (self.typed[name] for name in self.below(begins) if name not in given)
+        return any(value.strip() for values in typed for value in values)
 
 
 def every(fields: Sequence[FormField]) -> Iterator[FormField]:

@@ -5,6 +5,7 @@ Forms begin with it, so that nobody types what was recorded. The lists to choose
 """
 
 from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import suppress
 from datetime import date
 from decimal import Decimal
 from functools import cached_property
@@ -38,6 +39,7 @@ from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, spellings, standing
+from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.desk.meetings import offered
@@ -100,6 +102,7 @@ class KnownPlace:
         self._place = {name: code for name, code in place.items() if code}
         self._read: dict[str, Sequence[AnyRecorded]] = {}
         self._below: dict[str, Mapping[str, Sequence[AnyRecorded]]] = {}
+        self._papers: dict[str | None, Sequence[ReprimandView]] = {}
 
     def takes(self, unit: str) -> bool:
         """Tell whether the act is possible at the present stage of a unit's scorecard."""
@@ -698,6 +701,27 @@ class KnownPlace:
         """Return the season's reprimands, or a unit's, that have cost no points yet."""
         due = (paper for paper in self.reprimands_of_season if paper.state == "UNAPPLIED")
         return [paper for paper in due if unit in {None, paper.unit}]
+
+    def reprimands_of(self, *units: str) -> list[ReprimandView]:
+        """Return the season's reprimands of some units; if none is named, those of all."""
+        named, season = {*filter(None, units)}, self.season
+        only = self.one_unit if named == {self.one_unit} else None
+        if only not in self._papers:
+            with suppress(Unknown):  # the act says so itself
+                self._papers[only] = reprimands(self._ledger, season, unit=only).papers
+        own = (p for p in self._papers.get(only, ()) if (p.belongs_to or p.season) == season)
+        return [paper for paper in own if not named or paper.unit in named]
+
+    def still_named(self, code: str) -> list[str]:
+        """Return the units against which a paper of the place's batch stands; by default, any."""
+        batch = self._ledger.state(ReprimandBatch, self.season, self._place.get("batch", ""))
+        codes = [code] if code in batch.documents else batch.documents
+        return [*dict.fromkeys(unit for one in codes for unit in batch.still_named(one))]
+
+    @property
+    def act(self) -> str:
+        """Return the name of the act."""
+        return self._action.name
 
     @property
     def role(self) -> Role:

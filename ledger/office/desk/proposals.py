@@ -28,6 +28,7 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.fields import OWN_ADDRESS, SEEN
 from ledger.office.desk.filled import typed_from
 from ledger.office.desk.form_fields import GIVEN, FormField
+from ledger.office.desk.reprimand_fields import returned
 from ledger.office.desk.rows import APART
 from ledger.tables.cells import typed_day
 
@@ -64,6 +65,8 @@ def proposed(action: Action, choices: Choices, asked: Mapping[str, str]) -> Type
         found += [(name, value) for name, value in likely.items() if not asked.get(name)]
     given = {name for name, _ in found}
     found += [(name, value) for name, value in _known(fields, choices) if name not in given]
+    held = returned(choices, asked) if {"withdrawal", "amount"} <= fields.keys() else ()
+    found += [(name, value) for name, value in held if name not in given]
     found += _of_table(fields, choices)
     opens = action.name == "season.open" and "on" not in given
     found += _first_day(asked, choices.today) if opens else ()

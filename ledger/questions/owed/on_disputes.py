@@ -167,7 +167,8 @@ def _revising(fact: AnyRecorded, matter: Matter) -> OwedAct:
         return OwedAct(act, {name: own, "rated_by": rater, "rated_by_body": body})
     papers = fact.facts.documents if ReprimandBatch.owns(fact.stream) else ()
     codes = [paper.code for paper in papers if matter.unit in paper.units]
-    return OwedAct(act, {name: own} | ({"code": codes[0]} if len(codes) == 1 else {}))
+    asked = {name: own} | ({"units": matter.unit} if codes and matter.unit else {})
+    return OwedAct(act, asked | ({"code": codes[0]} if len(codes) == 1 else {}))
 
 
 def _of_head(

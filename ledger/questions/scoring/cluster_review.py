@@ -234,6 +234,7 @@ def _awaited(
         asked = {"batch": paper.batch, "document": paper.code}
         if paper.season != season:
             asked["batch_season"] = paper.season
+        asked = {"withdrawal": str(paper.withdrawal)} if paper.withdrawal else asked
         yield Awaited(
             says=f"{paper.document.printed} {says}", unit=paper.unit, act=act, asked=asked
         )

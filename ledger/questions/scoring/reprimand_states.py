@@ -160,14 +160,25 @@ class ReprimandView(PaperPlace):
     @property
     def cost(self) -> str:
         """Return in Vietnamese what it costs now."""
-        least, most = viet_whole(self.points_least), viet_whole(self.points_most)
-        held = ", ".join(line.criterion for line in self.lines if line.most)
-        if not held:
-            back = viet_whole(self.points_returned)
-            return f"đã trả lại {back} điểm" if self.points_returned else "không trừ điểm"
-        if least == most:
-            return f"trừ {most} điểm ở tiêu chí {held}"
-        return f"trừ từ {least} đến {most} điểm ở tiêu chí {held}, sổ không rõ bao nhiêu"
+        return cost_said(self.lines)
+
+    @property
+    def standing(self) -> str:
+        """Return in Vietnamese its state, and what it costs if it was ever applied."""
+        return STATES[self.state] + (f", {self.cost}" if self.lines else "")
+
+
+def cost_said(lines: Sequence[LineCost]) -> str:
+    """Return in Vietnamese what the lines of an account cost, with both ends of a range."""
+    least = viet_whole(sum((line.least for line in lines), NOTHING))
+    most = viet_whole(sum((line.most for line in lines), NOTHING))
+    held = ", ".join(line.criterion for line in lines if line.most)
+    if not held:
+        back = sum((line.returned for line in lines), NOTHING)
+        return f"đã trả lại {viet_whole(back)} điểm" if back else "không trừ điểm"
+    if least == most:
+        return f"trừ {most} điểm ở tiêu chí {held}"
+    return f"trừ từ {least} đến {most} điểm ở tiêu chí {held}, sổ không rõ bao nhiêu"
 
 
 class Listed(NamedTuple):

@@ -353,7 +353,7 @@ def test_a_deducted_reprimand_that_is_withdrawn(office, start, left):
         reason="nhầm đơn vị",
     )  # fmt: skip
     by, act = (HEAD, "scorecard.reverse-reprimand") if start == "open" else setter(start)
-    kept = {"points" if start == "open" else "lines.0.points": "18"}
+    kept = {"amount": "0"} if start == "open" else {"lines.0.points": "18"}
     office.pay(by, (act,), typed=kept if left == 18 else None, code="WITHDRAWAL_UNANSWERED")
     office.pay_all()
     assert points(office, "II.4") == left

@@ -29,6 +29,7 @@ from ledger.questions.scoring.reprimand_states import (
     ReprimandApplication,
     ReprimandView,
     application_of,
+    cost_said,
 )
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import duties
@@ -58,6 +59,11 @@ class Charge:
     paper: ReprimandView | None = None
     application: ReprimandApplication | None = None
     lines: tuple[LineCost, ...] = ()
+
+    @property
+    def cost(self) -> str:
+        """Return in Vietnamese what the document costs now."""
+        return cost_said(self.lines)
 
 
 @dataclass(frozen=True, kw_only=True)
