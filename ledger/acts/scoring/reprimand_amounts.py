@@ -91,6 +91,11 @@ def application_notices(card: Scorecard, account: Account, receipt: Receipt) -> 
                 f"{printed} không trừ điểm nào: tiêu chí {code} vẫn là {viet(e.after)} điểm. "
                 "Nếu phải trừ, hãy ghi số điểm trừ; nếu đã trừ rồi, hãy đánh dấu «Đã trừ rồi»"
             )
+        elif max(e.before - size, card.leaves[code].span()[0]) != e.after:
+            yield (
+                f"trừ {viet(size)} điểm mà tiêu chí {code} từ {viet(e.before)} thành "
+                f"{viet(e.after)} điểm; muốn tính theo số điểm trừ, hãy xóa số điểm còn lại"
+            )
         elif e.before - e.after < size:
             yield f"tiêu chí {code} đã hết mức, chỉ trừ được {viet(e.before - e.after)} điểm"
         if size and (first := next((d for d in account.deductions if d.unreturned), None)):
