@@ -361,6 +361,13 @@ class Corrects(Value):
         bool, Called("Cả lần ghi", "Thay mọi việc đã ghi cùng lúc với sự kiện đó.")
     ] = False
     reason: Reason = None
+    keep_size: Annotated[
+        bool | None,
+        Called(
+            "Giữ mức tăng, giảm",
+            "Lần điều chỉnh lẻ sau đó giữ mức tăng, giảm đã ghi. Nếu không, nó giữ số điểm đã ghi.",
+        ),
+    ] = None
 
 
 _IN_PLACE = Called("Sửa sai", "Chỉ nêu khi việc này thay cho một lần ghi nhầm.")

@@ -7,7 +7,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.desk.correcting.refilling import act_that_records, main_event
-from api.desk.correcting.wrong_entry import POSITION, REASON, WHOLE, WrongEntry
+from api.desk.correcting.wrong_entry import KEEP_SIZE, POSITION, REASON, WHOLE, WrongEntry
 from api.desk.forms.places import entered_at, place_field
 from api.desk.hats import Hat
 from api.pages.rendering import Page, called, render
@@ -55,7 +55,10 @@ def correcting_slip(
             for field in own
             if field.name in usual or (field.filled and field.name != "by_month")
         ),
-        *(FormField(name, "hidden", "", value=filled.value(name)) for name in (POSITION, WHOLE)),
+        *(
+            FormField(name, "hidden", "", value=filled.value(name))
+            for name in (POSITION, WHOLE, KEEP_SIZE)
+        ),
     )
     fields = [_losing_nothing(field, names) for field in asked]
     reason = FormField(

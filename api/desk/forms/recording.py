@@ -14,7 +14,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
-from api.desk.correcting.wrong_entry import is_correction, left_as_typed
+from api.desk.correcting.wrong_entry import KEEP_SIZE, is_correction, left_as_typed
 from api.desk.disagreements.ending_form import with_motion
 from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
@@ -36,6 +36,7 @@ from api.pages.rendering import Page, called, render, sentence_about
 from api.pages.scrutiny.same_matters import not_among
 from api.pages.starting.preparations import next_preparation
 from api.pages.starting.up_next import up_next
+from ledger.acts.correcting.in_place import adjustments_moved
 from ledger.acts.correcting.remaining_names import still_to_erase
 from ledger.acts.days import out_of_order
 from ledger.acts.guard import is_open
@@ -271,6 +272,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         roll=roll_checked(found.typed, names),
         events=described(ledger, own, names),
         net=net_described(ledger, events, names) if corrects else None,
+        adjusted=described(ledger, adjustments_moved(ledger, events), names),
         left_as_typed=left_as_typed(ledger, form.typed, own),
         totals=totals_moved(ledger, events),
         units=units_concerned(events),
@@ -312,7 +314,7 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
     form = opened_form(ledger, hat, id)
     if form.recorded is not None:
         return _to(hat, form, "/receipt")
-    if sent.own.get("_do") == "settle":
+    if sent.own.get("_do") == "settle" or "_keep_size" in sent.own:
         return _settled(ledger, hat, form, dict(sent.own))
     why = sent.own.get(WHY, "").replace("\r\n", "\n").strip()
     if form.marks is None or sent.own.get("_version") != str(form.version):
@@ -586,7 +588,11 @@ def _as_shown(ledger: Ledger, form: Form, typed: forms.Typed, marks: forms.Marks
 
 
 def _settled(ledger: Ledger, hat: Hat, form: Form, own: dict[str, str]) -> Response:
-    """Store what the author decided about figures that changed meanwhile."""
+    """Store what the author decided about figures that changed meanwhile, or by a correction."""
+    if "_keep_size" in own and is_correction(form.typed):
+        keeps = "1" if own["_keep_size"] == "1" else "0"
+        _retyped(ledger, form, with_values(form.typed, {KEEP_SIZE: keeps}), form.opened)
+        return _to(hat, form)
     moved = tried(ledger, form, uploads.listed(ledger, form)).moved
     left = [one for one in moved if own.get(f"_moved.{one.name}") == "leave"]
     if any(not one.row for one in left):  # the form was about this figure alone

@@ -35,9 +35,11 @@ from ledger.acts.correcting.replaying import (
     is_near,
     renumbered,
     reproduced,
+    stood_before,
     valid_from,
 )
 from ledger.acts.correcting.requests import acts_that_record, leading
+from ledger.acts.correcting.sizes import Move, resized
 from ledger.acts.days import overrules
 from ledger.acts.policy import holds_role, require
 from ledger.acts.rights import RECORDER
@@ -53,6 +55,7 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.role_binding import RoleBinding, RoleGranted
 from ledger.aggregates.scorecard import (
+    CriterionAdjusted,
     LineRecomputed,
     RecomputationFlagged,
     RecomputedFigure,
@@ -70,6 +73,7 @@ from ledger.kernel.values import LAST_POSITION, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.inversions import day_on_paper, inversions
 from ledger.projections.projection import kind_of
+from ledger.projections.versions import carried_from
 from ledger.questions.answer import event_view
 from ledger.questions.inspecting.corrected import copies_from, first_acts
 from ledger.questions.inspecting.entry import positions_named
@@ -110,6 +114,25 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
         if position in {r.position for r in together}:
             return together
     return [named]
+
+
+def is_single_adjustment(ledger: Ledger, step: AnyRecorded) -> bool:
+    """Tell whether a step is an adjustment whose figure no table, minutes or formula gave."""
+    if not isinstance(e := step.facts, CriterionAdjusted) or e.by_meeting or e.computed:
+        return False
+    act = ledger.journal.with_its_act(_first_entry(ledger, step))
+    return sum(r.facts.nature != "DERIVED" and bool(acts_that_record([r])) for r in act) == 1
+
+
+def adjustments_moved(ledger: Ledger, events: Steps) -> Steps:
+    """Return the single adjustments that a correction's events start from other points."""
+    copies = ((ledger.journal.at(at), r) for r in events if (at := carried_from(r)))
+    return [
+        old
+        for old, new in copies
+        if vars(old.facts).get("before") != vars(new.facts).get("before")
+        and is_single_adjustment(ledger, old)
+    ]
 
 
 def _first_entry(ledger: Ledger, step: AnyRecorded) -> AnyRecorded:
@@ -161,7 +184,7 @@ def correct(
 
     mandate = replace(today, regulation=scope.regulation, rules=scope.rules)
     desk = replace(desk, mandate=mandate, scope=replace(scope, act=action.name))
-    rewriting = _Rewriting(desk, present, past)
+    rewriting = _Rewriting(desk, present, past, keep_size=corrects.keep_size)
     rewriting.pair(wrong, right.events, after)
     for _, steps in groupby(later, first_acts(later)):
         for step in steps:
@@ -176,7 +199,7 @@ def correct(
     awards = {r.stream for r in rewriting.void if r.facts.nature == "DECISION"}
     relies_on = in_one_cluster(desk, acts) | relies_on
     receipt = desk.record(acts, relies_on=relies_on, beside=writes, unflagged=awards)
-    return receipt._replace(notices=right.notices)
+    return receipt._replace(notices=(*right.notices, *rewriting.notices))
 
 
 def _must_keep_the_order(ledger: Ledger, past: Past) -> None:
@@ -239,8 +262,11 @@ def _date_back_the_role(past: Past, typed: AnyRecorded) -> None:
 class _Rewriting:
     """The past as it is rewritten step by step. An event keeps its old position until the end."""
 
-    def __init__(self, desk: Desk, present: Past, past: Past) -> None:
+    def __init__(self, desk: Desk, present: Past, past: Past, *, keep_size: bool | None) -> None:
         self._desk, self._present, self._past = desk, present, past
+        self._keep_size = keep_size
+        self.notices: list[str] = []
+        """The later steps that get another size."""
         self._unused = count(LAST_POSITION // 2)
         self._coming: dict[int, list[AnyRecorded]] = defaultdict(list)
         """The right events, by the position of the step at which they are put."""
@@ -416,8 +442,9 @@ class _Rewriting:
         e: Event = step.facts
         if e.nature == "DERIVED":
             return self._derived(step)
+        keep_size = bool(self._keep_size) and is_single_adjustment(self._desk.ledger, step)
         try:
-            facts = decided_again(step, self._present, self._past)
+            facts = decided_again(step, self._present, self._past, keep_size=keep_size)
         except LedgerError as refusal:
             way = TO_THE_COUNCIL if e.nature == "DECISION" else "Hãy sửa hoặc bỏ việc đó trước"
             says = f"sửa như vậy thì việc {_said(step)} không còn ghi được: {refusal.says}. {way}"
@@ -433,6 +460,10 @@ class _Rewriting:
             )
         if moves_points:
             self._meets_the_lock(step)
+        if moves_points and isinstance(e, Move) and isinstance(facts, Move):
+            unit, stood = Scorecard.part(step.stream, "unit"), stood_before(step, self._present)
+            if how := resized(e, facts, stood):
+                self.notices.append(f"{unit}: việc {_said(step)} {how}")
         return facts
 
     def _meets_the_lock(self, changed: AnyRecorded) -> bool:

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from copy import copy
 from dataclasses import replace
 from datetime import datetime
+from decimal import Decimal
 from itertools import product
 from operator import attrgetter
 from typing import Any, TypeVar
@@ -24,9 +25,11 @@ from ledger.acts.correcting.requests import (
     row_model,
     typed_into,
 )
+from ledger.acts.correcting.sizes import Move, applied_from, shifted, to_return
 from ledger.acts.judging import Judging, judged, would_record
 from ledger.acts.policy import require
 from ledger.acts.scope import named_by_stream
+from ledger.acts.scoring.reprimand_papers import account_at, accounts_of
 from ledger.acts.standing_in import rights_of
 from ledger.acts.steps import holders
 from ledger.aggregates.body import Body
@@ -36,7 +39,13 @@ from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.organisation import Dissolved, Divided, Inherited
 from ledger.aggregates.party_rating import PartyRating
-from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    Layer,
+    ReprimandApplied,
+    ReprimandReversed,
+    Scorecard,
+)
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Act, Cut, Journal, Mandate, Receipt
@@ -47,6 +56,8 @@ from ledger.kernel.fields import EVENT, STATED, STREAM, fields_with, values_in
 from ledger.kernel.refusals import LedgerError, NotAllowed, Refused
 from ledger.kernel.values import LAST_POSITION, VIETNAM
 from ledger.ledger import Ledger
+from ledger.projections.versions import carried_from
+from ledger.rulebook.leaf import NOTHING
 
 Histories = dict[str, tuple[AnyRecorded, ...]]
 R = TypeVar("R", bound=BaseModel)
@@ -184,12 +195,19 @@ def is_near(step: AnyRecorded, near: Collection[str]) -> bool:
     return kind == "season" or not named.isdisjoint(near)
 
 
-def decided_again(step: AnyRecorded, present: Past, other: Past) -> Event:
-    """Return what a step says in another past. LedgerError: only there it would be refused."""
+def decided_again(
+    step: AnyRecorded, present: Past, other: Past, *, keep_size: bool = False
+) -> Event:
+    """Return what a step says in another past. LedgerError: only there it would be refused.
+
+    `keep_size`: the step is an adjustment that keeps its size, and not its figure.
+    """
     action, was = reproduced(step, present)
     facts: Event = step.facts
-    # On a rewritten card `total` is always computed again, because verifiers check it.
-    summed = {"total"} & vars(facts).keys() if step.stream in other.rewritten else set()
+    # On a rewritten card these are always computed again, because verifiers check them.
+    checked = {"total", "before" if isinstance(facts, Move) else ""}
+    checked |= {"lines"} if isinstance(facts, CouncilScoreDetermined) else set()
+    summed = checked & vars(facts).keys() if step.stream in other.rewritten else set()
     if action is None and summed:
         action = reproduced(step, other)[0] or acts_that_record([step])[0]
         was = _run(action, step, other)
@@ -209,7 +227,72 @@ def decided_again(step: AnyRecorded, present: Past, other: Past) -> Event:
         raise Refused("việc này sẽ kéo theo những thay đổi khác với khi đã ghi")
     names = differing(before.facts, after.facts)
     names += running(facts) if names else ()
-    return facts.model_copy(update={name: getattr(after.facts, name) for name in (*names, *summed)})
+    facts = facts.model_copy(update={n: getattr(after.facts, n) for n in (*names, *summed)})
+    if not (keep_size or isinstance(facts, ReprimandApplied | ReprimandReversed)):
+        return facts
+    facts = facts.model_copy(update=_figures(step, after.facts.criterion, present, other))
+    card = _card(step, other).after(step.model_copy(update={"facts": facts}))
+    layer = Layer.AGREED if after.facts.criterion in card.settled else Layer.REVIEW
+    is_same = not (summed or differing(step.facts, facts))
+    return facts.model_copy(update={"total": step.facts.total if is_same else card.sum(layer)[0]})
+
+
+def _figures(step: AnyRecorded, criterion: str, present: Past, other: Past) -> dict[str, Any]:
+    """Return the figures of a step that moves a line, in another past.
+
+    Where a correction has cut a step short, the version that was typed tells what was meant.
+    """
+    e: Move = step.facts
+    card, typed = _card(step, other), step
+    before = card.figure(criterion, Layer.AGREED)
+    if step.stream not in other.rewritten and before == stood_before(step, present):
+        before = e.before  # a voided step may have left a remainder
+    stored = {name: value for name, value in e if name in {"before", "after", "amount"}}
+    is_unmoved = (before, criterion) == (e.before, e.criterion)
+    while position := carried_from(typed):
+        typed = present.stored.journal.at(position)
+    if isinstance(e, ReprimandApplied):
+        figure = typed.facts.after
+        if before is not None and _is_chained(step, present):  # the next row has the cell's figure
+            figure = min(figure, before)
+        return stored if is_unmoved else applied_from(e, card, before, figure)
+    size = e.after - e.before
+    if isinstance(e, ReprimandReversed):
+        held = _held(step, other, criterion)
+        if is_unmoved and held == _held(step, present, criterion):
+            return stored
+        then = Past(present.stored, upto=typed.position)
+        size = to_return(typed.facts, _held(typed, then, typed.facts.criterion), held)
+    return shifted(card, criterion, before or NOTHING, size)
+
+
+def stood_before(step: AnyRecorded, past: Past) -> Decimal | None:
+    """Return the points that the valid steps before one had left on its line."""
+    return _card(step, past).figure(step.facts.criterion, Layer.AGREED)
+
+
+def _card(step: AnyRecorded, past: Past) -> Scorecard:
+    past.go_to(step)
+    return Scorecard.folded(step.stream, past.history(step.stream))
+
+
+def _held(step: AnyRecorded, past: Past, criterion: str) -> Decimal:
+    """Return the most that the paper of a reversal holds of a line just before it."""
+    desk = _request(acts_that_record([step])[0], step, past)[0]
+    place = step.facts.reprimand, step.facts.reprimand_code
+    line = account_at(accounts_of(desk, _card(step, past)), [place]).lines.get(criterion)
+    return line.most if line else NOTHING
+
+
+def _is_chained(row: AnyRecorded, past: Past) -> bool:
+    """Tell whether the table of an application has a later one on the same line."""
+    return any(
+        isinstance(r.facts, ReprimandApplied)
+        and (r.facts.criterion, r.first_recorded_at) == (row.facts.criterion, row.first_recorded_at)
+        and r.facts.keeps_figure
+        and r.order > row.order
+        for r in standing(past.read[row.stream])
+    )
 
 
 def reproduced(step: AnyRecorded, past: Past) -> tuple[Action | None, Sequence[AnyRecorded]]:
@@ -273,6 +356,13 @@ def _request(
     for name in fields_with(step.facts.__class__, STATED) if step.erased or step.corrects else ():
         known.setdefault(name, "đã xóa theo luật")
     known["seen"] = _seen(ledger, known)
+    # No figure refuses these two here; `decided_again` works theirs out.
+    if isinstance(e := step.facts, ReprimandReversed):
+        known["seen"] = None
+    elif isinstance(e, ReprimandApplied) and known["seen"] is None:
+        known |= {"points": e.after, "amount": None, "included": None}
+    elif isinstance(e, ReprimandApplied) and "points" in known:
+        known["points"] = min(e.after, known["seen"])
     if action.name == "meeting.detail-attendance":
         known["delegates"] = _delegates(step, known["delegates"], past)
     for name, field in action.body.model_fields.items():

@@ -13,16 +13,23 @@ from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.scope import named_by_stream, scope_of
+from ledger.acts.scoring.cited_numbers import numbered
 from ledger.aggregates.award import AwardBallotRecorded, AwardNominated, StandardsFound
 from ledger.aggregates.cluster import MemberLeft
 from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled, Dispute
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.organisation import Dissolved, Divided
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
-from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied, SelfScoreSubmitted
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    ReprimandApplied,
+    SelfScoreSubmitted,
+)
 from ledger.aggregates.unit import Unit
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.fields import blank_counts, plain
+from ledger.kernel.values import numbers_cited
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.ties import outcome_by_order
 from ledger.questions.organising.directory import directory
@@ -95,6 +102,7 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
     if whole.get("guests") and "guests" not in fields:  # one list has both
         whole["present"] = (*whole.get("present", ()), *whole["guests"])
     whole |= {"on": first.on if first.dated else None} | _of_batches(events)
+    whole |= _of_reprimands(events)
     if any(_has_derived_outcome(ledger, recorded) for recorded in events):
         whole["outcome"] = None
     whole |= _of_tie(events)
@@ -260,6 +268,20 @@ def _of_papers(events: Sequence[AnyRecorded]) -> Known:
         return {"papers": []}
     papers = [_known(r) | {"sent_on": r.on if r.dated else None} for r in sent]
     return {"papers": papers, "document": None, "on": None}
+
+
+def _of_reprimands(events: Sequence[AnyRecorded]) -> Known:
+    """Return what the end of a disagreement said of reprimands; only its cards keep that."""
+    match [r.facts for r in events]:
+        case [CouncilDecisionIssued(), *others]:
+            cards = [e for e in others if isinstance(e, CouncilScoreDetermined)]
+            answered = dict.fromkeys(position for e in cards for position in e.relies_on)
+            return {"withdrawals": (*answered,), "for_other": any(e.for_other for e in cards)}
+        case [CriterionAdjusted() as e, *_, DisagreementSettled() as settled]:
+            own = (paper for paper in e.documents if paper not in settled.documents)
+            numbers = [n for p in own for n in numbers_cited(p.printed) if [p] == numbered(n)]
+            return {"cited_numbers": "; ".join(numbers) or None}
+    return {}
 
 
 def _of_batches(events: Sequence[AnyRecorded]) -> Known:

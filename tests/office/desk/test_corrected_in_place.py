@@ -279,3 +279,27 @@ def test_a_kind_of_findings_that_are_all_cured_says_so(clerk, ruling, monkeypatc
     assert page.all(class_="finding")
     assert "Khắc phục: chưa" not in page.text
     assert "Chưa đúng quy định" not in page.one(class_="tags").text
+
+
+def test_the_check_asks_what_a_later_adjustment_keeps(office, clerk):
+    of, paper = office.of(UNSCORED), {"printed": "Báo cáo số 8/UBND"}
+    sheet = office.put(
+        "scorecard.submit", STANDING, lines=lines(), on_behalf_of=UNSCORED, document=paper, **of
+    ).position
+    office.put("scorecard.open-review", HEAD, **of)
+    office.put(
+        "scorecard.adjust", STANDING, criterion="I.3", points="70", seen="75", reason="thiếu",
+        documents=[paper], on_behalf_of=HEAD.body, source=MINUTES, **of,
+    )  # fmt: skip
+    assert not checked(clerk, sheet, {"lines.0.points": "381"}).main.all(id="keeping")
+    check = checked(clerk, sheet, {"lines.2.points": "72"})
+    assert "Chưa chọn thì sổ giữ số điểm" in check.main.one(id="keeping").text
+    assert "tức giảm 2,00 điểm; trước là giảm 5,00 điểm" in check.main.text
+    kept = clerk.send(check.response.url.path, _keep_size="0")
+    assert "Sổ sẽ giữ số điểm" in kept.main.text
+    assert "trước là giảm" in kept.main.text
+    clerk.send(check.response.url.path, _keep_size="1")
+    check = resent(clerk, clerk.read(f"{check.response.url.path}?edit"))
+    assert "Sổ sẽ giữ mức tăng, giảm" in check.main.text
+    assert "trước là giảm" not in confirm(clerk, check).main.text
+    assert office.card(UNSCORED).past[-1].facts.after == 67

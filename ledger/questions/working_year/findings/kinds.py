@@ -51,6 +51,7 @@ KINDS = (
     FindingKind("SCORES", "Chấm điểm chưa đúng", {
         "IMPOSSIBLE_STREAM": "Hồ sơ không còn khớp sau khi bỏ việc ghi nhầm",
         "REPRIMAND_TWICE": "Một văn bản trừ điểm hai lần",
+        "REPRIMAND_RESIZED": "Mức trừ bị đổi khi sửa việc khác",
         "FLAWED_DECISION": "Hội đồng quyết định sai trình tự",
         "MOVED_AFTER_NOTICE": "Đổi điểm sau thông báo",
         "WITHDRAWAL_UNANSWERED": "Văn bản đã rút, chưa xét lại điểm",

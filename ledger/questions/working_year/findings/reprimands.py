@@ -7,12 +7,14 @@ brought it, or to the batch's season if there is no such season.
 
 from collections.abc import Iterator
 from datetime import date
+from itertools import pairwise
 
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied, Scorecard
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import viet_day
+from ledger.kernel.values import VIETNAM, viet, viet_day
+from ledger.projections.versions import FactVersions, carried_from
 from ledger.questions.scoring.reprimand_states import TURNS, ReprimandView, reprimand_states
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, cured
@@ -50,6 +52,42 @@ def reprimands(of: Dossier) -> Iterator[Finding]:
         for finding in _twice(paper, known):
             twice.setdefault(finding.positions, finding)
     yield from twice.values()
+
+
+def resized(of: Dossier) -> Iterator[Finding]:
+    """Applications that got another size when an earlier step was corrected. Never sealed.
+
+    Only stored ledgers have them. Correcting the application ends the finding; it is cured once
+    the council decides the line, or the document costs nothing any more.
+    """
+    for unit in (member.unit for member in of.members):
+        stream = Scorecard.stream_id(of.code, unit)
+        for r in of.of(ReprimandApplied, stream) if stream in of.with_errors else ():
+            e, versions = r.facts, FactVersions(of.with_errors[stream]).of(r)
+            typed = next((one for one in reversed(versions) if not carried_from(one)), r).facts
+            if e.keeps_figure or typed.size in {None, e.size}:
+                continue
+            *_, copy = (new for old, new in pairwise(versions) if old.facts.size != e.size)
+            ended = {p.ended for p in papers_of(of) if (p.unit, p.document) == (unit, e.document)}
+            mending = (
+                later
+                for later in of.streams[stream]
+                if later.order > r.order
+                if later.position in ended
+                or (
+                    isinstance(later.facts, CouncilScoreDetermined)
+                    and later.first_recorded_at > copy.recorded_at
+                    and any(line.criterion == e.criterion for line in later.facts.lines)
+                )
+            )
+            yield Finding(
+                code="REPRIMAND_RESIZED", clause=clause_about("reprimand.batch"), rule="R-28",
+                says=f"{e.document.printed} được ghi là trừ {viet(typed.size)} điểm của {unit}, "
+                f"nhưng sau khi sửa một việc trước đó thì trừ {viet(e.size)} điểm. Hãy «Sửa sai» "
+                f"lần áp dụng này (sự kiện số {r.position}) và ghi số điểm trừ đúng",
+                unit=unit, positions=(r.position,),
+                arose_on=min(copy.recorded_at.astimezone(VIETNAM).date(), of.on), **cured(mending),
+            )  # fmt: skip
 
 
 def _twice(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:

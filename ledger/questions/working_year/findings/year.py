@@ -78,7 +78,7 @@ from ledger.questions.working_year.findings.meetings import (
     quorum,
     without_session,
 )
-from ledger.questions.working_year.findings.reprimands import reprimands
+from ledger.questions.working_year.findings.reprimands import reprimands, resized
 from ledger.rulebook.binding import viet_days, years_later
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.leadership import VIET_LEADS
@@ -99,7 +99,7 @@ def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding,
     found = (
         *by_their_days(of, findings_to_seal(of, known)),
         *never_sealed,
-        *as_of_its_day(of, [*unflagged(of), *corrected_notices(of)]),
+        *as_of_its_day(of, [*unflagged(of), *corrected_notices(of), *resized(of)]),
     )
     return tuple(
         one
