@@ -291,7 +291,17 @@ class Season:
             "points": max((seen or Decimal("0.00")) - 5, Decimal("-30.00")),
         }
         by = self.reviewer(self.cluster(unit))
-        return self.put("apply-reprimand", unit, by, **body, seen=seen)
+        body = self.by_amount(body | {"seen": seen}, Decimal(5))
+        return self.put("apply-reprimand", unit, by, **body)
+
+    def by_amount(self, line: dict[str, Any], amount: Decimal) -> dict[str, Any]:
+        """Return a line as it is, or with an amount for its points; at times the line had lost it."""
+        way = (len(self.history) + self.papers) % 5
+        if way < 2:
+            return line
+        sized = {name: value for name, value in line.items() if name != "points"}
+        is_included = way == 4 and "criterion" in line
+        return sized | {"amount": amount} | ({"included": True} if is_included else {})
 
     def withdrawals(self, c: Any) -> list[int]:
         """Return where papers were withdrawn, those the card knows of rather than others."""
@@ -308,6 +318,7 @@ class Season:
             "points": self.one(Decimal("0.00"), Decimal("0.00"), Decimal("-6.00")),
             "reason": "văn bản bị thu hồi",
         }  # fmt: skip
+        body = self.by_amount(body, Decimal((5, 2, 5, 6)[self.papers % 4]))
         return self.put("reverse-reprimand", unit, self.reviewer(self.cluster(unit)), **body)
 
     def complete(self, unit: str, _: Any) -> Put:

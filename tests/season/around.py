@@ -80,6 +80,7 @@ def reprimand(s: Any) -> Put:
         papers += [(f["batch"], p["code"]) for f in batches for p in f["papers"]]
         batch, code = s.rng.choice(papers or [(batches[0]["batch"], "VB1")])
         body |= {"code": code, "document": s.paper(), "reason": "thu hồi"}
+        body |= only_some(s, batch, code)
         return in_season("reprimand.withdraw", {"batch": batch}, body, by, s.day)
     code = s.one("2024-11", f"2024-12-{len(s.history)}", f"2025-01-{len(s.history)}")
     body["month"] = code[:7]
@@ -100,6 +101,14 @@ def reprimand(s: Any) -> Put:
             for n in range(s.one(1, 2))
         ]  # fmt: skip
     return in_season("reprimand.forward", {"batch": code}, body, by, s.day)
+
+
+def only_some(s: Any, batch: str, code: str) -> dict[str, Any]:
+    """Return the one unit for which a paper is withdrawn, or nothing; now and then it is a stranger."""
+    papers = (p for f in of(s.known, "batch forwarded", batch=batch) for p in f["papers"])
+    named = [unit for p in papers if p["code"] == code for unit in p["units"]]
+    units = [*named, *named, s.units[-1]]
+    return {"units": [units[s.papers % len(units)]]} if len(s.history) % 2 else {}
 
 
 def rated_by(s: Any) -> dict[str, Any]:

@@ -9,10 +9,12 @@ from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.disagreements.complaint import complaint
 from ledger.questions.organising.lineage import lineage
+from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import calendar, findings_of_cluster
 from tests.season import (
+    oracle_account,
     oracle_answers,
     oracle_calendar,
     oracle_complaints,
@@ -55,6 +57,18 @@ def compare(ledger: Ledger, history: list[Fact], upto: int | None = None) -> Non
             oracle_answers.standings(history, cluster, upto),
         )
     compare_register(ledger, history, upto)
+    compare_reprimands(ledger, history, upto)
+
+
+def compare_reprimands(ledger: Ledger, history: list[Fact], upto: int | None = None) -> None:
+    """Compare each reprimand's state and cost for each unit, now or as of a position."""
+    history = history[:upto]
+    papers = reprimands(ledger, SEASON, as_of=upto).papers
+    ours = {
+        (p.batch, p.code, p.unit, p.state, p.turn, p.points_least, p.points_most) for p in papers
+    }
+    theirs = {*oracle_account.states(history, counting(history))}
+    same(f"reprimands as of {upto}", sorted(ours - theirs), sorted(theirs - ours))
 
 
 def compare_register(ledger: Ledger, history: list[Fact], upto: int | None = None) -> None:

@@ -1,7 +1,8 @@
 """The laws of mending. They are played on the twin, so a seed gives the same walk without them.
 
 Correcting: the twin gets an act with a slip of the hand, then the walk's next acts, then the
-correction in place. If that is accepted, its events are those of the walk's own ledger.
+correction in place. If that is accepted, its events are those of the walk's own ledger. Meanwhile its
+typist takes the amount of each reprimand from the paper, whatever figure the slip has left.
 
 Restoring: the twin voids an act X and gets another, Y. It may then restore X only if the walk's own
 ledger, in which X counted all along, accepts Y.
@@ -23,16 +24,18 @@ from typing import Any
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.judging import NotRehearsed, rehearsing
+from ledger.acts.scoring.reprimand_papers import account_at
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.name_register import NameRegister
-from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard import Layer, ReprimandReversed, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.fields import values_in
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
+from ledger.projections.reprimand_account import accounts
 from ledger.questions.answer import event_view
 from tests.season.clerk import roles_today
 from tests.season.excuses import Excuse
@@ -108,7 +111,8 @@ class Mending:
     def _goes_on(self, act: Put, events: Events) -> bool:
         """Put an act after the slip; tell whether it did the same things there."""
         head, moved = self.twin.journal.head()[0], self._for_twin(act)
-        there = told(self.twin, as_seen(self.twin, moved))[0] if moved else []
+        moved = moved and self._by_its_amount(as_seen(self.twin, moved), events[0])
+        there = told(self.twin, moved)[0] if moved else []
         if _things(there) != _things(events):
             rewind(self.twin, head)
             return False
@@ -116,6 +120,26 @@ class Mending:
         self.slip.waits -= 1
         self.walk.pair(events, there)
         return True
+
+    def _by_its_amount(self, act: Put, made: AnyRecorded) -> Put | None:
+        """Return an act that deducts or returns in the twin what it did in the walk's ledger.
+
+        Who returned all returns all. None: a part would be all in the twin, which means more.
+        """
+        e, body = made.facts, {name: v for name, v in act.body.items() if name != "points"}
+        if act.name == "scorecard.apply-reprimand" and not e.keeps_figure:
+            return replace(act, body=body | {"amount": e.size})
+        if act.name != "scorecard.reverse-reprimand":
+            return act
+        ours, theirs = (
+            Scorecard.folded(made.stream, ledger.journal.history(made.stream, Cut(upto)))
+            for ledger, upto in ((self.walk.ledger, made.position - 1), (self.twin, LAST_POSITION))
+        )
+        size, held, there = e.after - e.before, _held(ours, e), _held(theirs, e)
+        if (seen := theirs.figure(e.criterion, Layer.AGREED)) is None or there <= size < held:
+            return None
+        points = seen + (size if size < held else there + size - held)
+        return replace(act, body=body | {"amount": None, "seen": seen, "points": points})
 
     def correct(self) -> None:
         """Correct the slip that waits. If the twin is not as it should be then, it starts again."""
@@ -281,6 +305,11 @@ def _can_be_corrected(act: Put) -> bool:
     return act.name in ACTIONS and bool(ACTIONS[act.name].records)
 
 
+def _held(card: Scorecard, returned: ReprimandReversed) -> Decimal:
+    account = account_at(accounts(card, ()), [(returned.reprimand, returned.reprimand_code)])
+    return sum((n.most for n in account.held if n.criterion == returned.criterion), Decimal(0))
+
+
 def _is_unwatched(given: tuple[Put, Events]) -> bool:
     """Tell whether an act bears on no outcome, so that the laws on signals say little about it."""
     return not given[1][0].stream.startswith(("scorecard", "award", "conduct", "party-r", "repr"))
@@ -302,7 +331,9 @@ def _places(value: Any) -> Iterator[tuple[Any, Any]]:
 
 def _kind(within: Any, name: Any, units: Sequence[str]) -> str | None:
     value = within[name]
-    if name in {"points", "measured", "claimed"} or (type(value) is int and "vot" in str(name)):
+    if name in {"points", "amount", "measured", "claimed"} or (
+        type(value) is int and "vot" in str(name)
+    ):
         return "figure" if str(value).lstrip("-").replace(".", "").isdecimal() else None
     if isinstance(value, date):
         return "day"

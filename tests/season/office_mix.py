@@ -69,7 +69,8 @@ class OfficeSeason(Season):
         if name == CUT:
             return self.put("adjust", unit, by, **line, reason="thiếu", documents=[self.paper()])
         for batch, code in self.papers_on(unit):
-            if may_move(self.history, self.known, card, unit, (batch, code)):
+            if may_move(self.history, self.known, unit, (batch, code)):
+                line = self.by_amount(line, Decimal(amount))
                 return self.put("apply-reprimand", unit, by, **line, batch=batch, document=code)
         batch, body = _batch(len(self.history), sorted({unit, self.unit()}), self.day)
         return around.in_season(FORWARD, {"batch": batch}, body, actor("VP"), self.day)
@@ -102,6 +103,8 @@ class OfficeClerk(Clerk):
         season, unit = cut.path["season"], cut.path["unit"]
         if papers := self.unapplied.get((season, unit)):
             line = _only(cut, "criterion", "seen", "points", *_ENTERED)
+            if len(papers) % 2:
+                line["amount"] = Decimal(line["seen"]) - line.pop("points")
             return replace(cut, name=APPLY, body=line | papers.pop())
         if not (form := super().next([season], FORWARD)):
             return None

@@ -3,6 +3,7 @@
 from decimal import Decimal
 from typing import Any
 
+from tests.season.oracle_account import Accounts, everywhere, floor, full
 from tests.season.oracle_calendar import self_scores_due
 from tests.season.oracle_computing import others, stream_of
 from tests.season.oracle_facts import (
@@ -15,6 +16,7 @@ from tests.season.oracle_facts import (
     of,
     of_year,
     quorate,
+    spares,
     table_for,
     withdrawals,
 )
@@ -157,6 +159,7 @@ def moved_line(known: list[Fact], c: Any, line: dict[str, Any], act: Any, no: An
     criterion, at_meeting = line["criterion"], bool(act.body.get("meeting"))
     points = Decimal(str(line["points"]))
     leaf, told = c.leaves.get(criterion), {"points": points}
+    standing = None
     if leaf is None:
         no(422, "B.I")
     else:
@@ -179,7 +182,7 @@ def moved_line(known: list[Fact], c: Any, line: dict[str, Any], act: Any, no: An
         no(422, "B.II.2")
     if explained is not None and c.explanations.get(explained) != criterion:
         no(422, "B.II.2")
-    return fact(act, "adjusted", criterion=criterion, meeting=at_meeting, **told)
+    return fact(act, "adjusted", criterion=criterion, meeting=at_meeting, seen=standing, **told)
 
 
 def adjust(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
@@ -212,34 +215,52 @@ def adjust_all(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> lis
 
 
 def apply_reprimand(history: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:
-    unit, criterion = act.path["unit"], act.body["criterion"]
-    c, points = card_of(known, unit), Decimal(str(act.body["points"]))
+    b, unit, criterion = act.body, act.path["unit"], act.body["criterion"]
+    c, place = card_of(known, unit), (b["batch"], b["document"])
     under_review(c, no)
-    batch, code = act.body["batch"], act.body["document"]
-    if not may_move(history, known, c, unit, (batch, code)):
+    if not may_move(history, known, unit, place):
         no(422, "C.3-2")
     leaf = c.leaves.get(criterion)
     if leaf is None:
         no(422, "B.I")
         return []
-    standing = point(c, criterion, "AGREED")
-    as_seen(standing, act.body.get("seen"), no)
+    standing, included = point(c, criterion, "AGREED"), None
+    if "points" in b or b.get("seen") is not None:
+        as_seen(standing, b.get("seen"), no)
+    if "points" in b:
+        points = Decimal(str(b["points"]))
+    elif standing is None:
+        no(422, "B.II.2")  # another body has yet to score it
+        return []
+    elif b.get("included"):
+        points, included = standing, b["amount"]
+        if included > Accounts(history, known, unit).unattributed(criterion, leaf, place):
+            no(422, "C.3-2")
+    else:
+        points = max(standing - b["amount"], floor(leaf))
     if not in_range(leaf, points):
         no(422, "B.I")
     if standing is not None and points > standing:
         no(422, "C.3-2")
-    at_meeting = criterion in c.meeting
+    told = {"points": points, "seen": standing, "meeting": criterion in c.meeting}
     return [
-        fact(
-            act, "reprimand applied",
-            criterion=criterion, points=points, meeting=at_meeting, paper=(batch, code),
-        )
-    ]  # fmt: skip
+        fact(act, "reprimand applied", criterion=criterion, paper=place, included=included, **told)
+    ]
 
 
-def may_move(history: list[Fact], known: list[Fact], c: Any, unit: str, place: Any) -> bool:
+def may_move(
+    history: list[Fact], known: list[Fact], unit: str, place: Any, raised: set[str] | None = None
+) -> bool:
     """Tell whether a paper may move a unit's points: the district's, of this year, naming the unit,
-    not withdrawn, recalled or applied before, whatever batch brought it (R-28)."""
+    not withdrawn for it or recalled, whatever batch brought it (R-28).
+
+    The head applies it once, and again if an adjustment wiped it. The council, whose act has
+    `raised` some lines, cites it if it holds nothing, or to give its points back.
+    """
+    cost = Accounts(history, known, unit).of(place)
+    is_free = not cost.line or cost.is_wiped
+    if raised is not None:
+        is_free = not cost.held or bool(raised & cost.held.keys())
     batch, code = place
     papers = [p for f in of(known, "batch forwarded", batch=batch) for p in f["papers"]]
     paper = next((p for p in papers if p["code"] == code), None)
@@ -250,66 +271,49 @@ def may_move(history: list[Fact], known: list[Fact], c: Any, unit: str, place: A
         and STARTS <= paper["date"] <= ENDS
         and not any(same_paper(f["paper"], paper["document"]) for f in of(known, "paper recalled"))
         and not any(
-            withdrawals(known, batch=b, code=k) for b, k in everywhere(history, known, place)
+            spares(f, unit)
+            for b, k in everywhere(history, known, place)
+            for f in withdrawals(known, batch=b, code=k)
         )
-        and not c.papers.keys() & set(everywhere(history, known, place))
+        and is_free
     )
 
 
-def everywhere(history: list[Fact], known: list[Fact], place: Any) -> list[Any]:
-    """Return every place of a paper: (batch, code), this one first.
-
-    A batch entered in error is remembered.
-    """
-    brought = {
-        f["batch"]: f for f in [*of(history, "batch forwarded"), *of(known, "batch forwarded")]
-    }
-    papers = {(b, p["code"]): p["document"] for b, f in brought.items() for p in f["papers"]}
-    own = papers.pop(place, None)
-    return [place, *(at for at, other in papers.items() if own and same_paper(own, other))]
-
-
-def withdrawn_at(history: list[Fact], known: list[Fact], position: int) -> Any:
-    """Return the places of the paper whose withdrawal stands at a position, and where it was ever
-    withdrawn; None when none stands there."""
-    if not (found := withdrawals(known, at=position)):
+def may_answer(history: list[Fact], known: list[Fact], unit: str, position: int) -> Any:
+    """Return what the paper withdrawn at a position costs; None when there is nothing to answer."""
+    found = withdrawals(known, at=position)
+    if not found or not spares(found[0], unit):
         return None
     places = everywhere(history, known, (found[0]["batch"], found[0]["code"]))
-    ever = [f["at"] for f in of(history, "paper withdrawn") if (f["batch"], f["code"]) in places]
-    return places, ever
-
-
-def may_answer(history: list[Fact], known: list[Fact], c: Any, position: int) -> Any:
-    """Return the criterion that a withdrawn paper moved; None when there is nothing to answer."""
-    withdrawn = withdrawn_at(history, known, position)
-    if withdrawn is None or c.answered & set(withdrawn[1]):
-        return None
-    applied = [c.papers[place] for place in withdrawn[0] if place in c.papers]
-    return min(applied)[1] if applied else None
+    ever = {f["at"] for f in of(history, "paper withdrawn") if (f["batch"], f["code"]) in places}
+    cost = Accounts(history, known, unit).of(places[0])
+    return cost if cost.line and not card_of(known, unit).answered & ever else None
 
 
 def reverse(history: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:
-    c, points = card_of(known, act.path["unit"]), Decimal(str(act.body["points"]))
+    b, c = act.body, card_of(known, act.path["unit"])
     under_review(c, no)
-    criterion = may_answer(history, known, c, act.body["withdrawal"])
-    if not act.body.get("reason"):
+    cost = may_answer(history, known, act.path["unit"], b["withdrawal"])
+    if not b.get("reason"):
         no(422, "C.3-2")
-    if criterion is None:
+    if cost is None:
         no(422, "C.3-2")
         return []
-    standing = point(c, criterion, "AGREED")
-    as_seen(standing, act.body.get("seen"), no)
-    if not in_range(c.leaves[criterion], points):
+    leaf, standing = c.leaves[cost.line], point(c, cost.line, "AGREED")
+    if "points" in b or b.get("seen") is not None:
+        as_seen(standing, b.get("seen"), no)
+    if "points" in b:
+        points = Decimal(str(b["points"]))
+    else:
+        points = min((standing or 0) + b["amount"], full(leaf))
+    if not in_range(leaf, points):
         no(422, "B.I")
-    if standing is None or points < standing:
+    if standing is None or points < standing or b.get("amount", 0) > cost.held.get(cost.line, 0):
         no(422, "C.3-2")
-    told = {"points": points, "seen": standing, "meeting": criterion in c.meeting}
+    told = {"points": points, "seen": standing, "meeting": cost.line in c.meeting}
     return [
-        fact(
-            act, "reprimand reversed",
-            criterion=criterion, withdrawal=act.body["withdrawal"], **told,
-        )
-    ]  # fmt: skip
+        fact(act, "reprimand reversed", criterion=cost.line, withdrawal=b["withdrawal"], **told)
+    ]
 
 
 def complete(_h: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:

@@ -3,7 +3,8 @@
 from decimal import Decimal
 from typing import Any
 
-from tests.season.oracle_cards import as_seen, everywhere, fact, may_answer, may_move
+from tests.season.oracle_account import everywhere
+from tests.season.oracle_cards import as_seen, fact, may_answer, may_move
 from tests.season.oracle_facts import Fact, of
 from tests.season.oracle_figures import LOCKED, card_of, in_range, point
 
@@ -43,16 +44,18 @@ def determine(history: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> li
         no(422, "B.II.3")
     papers = [(p["batch"], p["document"]) for p in act.body.get("reprimands", ())]
     answers = list(act.body.get("withdrawals", ()))
-    if not all(may_move(history, known, c, act.path["unit"], p) for p in papers):
+    seen = {k: point(c, k, "COUNCIL") for k in lines if k in c.leaves}
+    raised = {k for k, was in seen.items() if was is not None and lines[k] > was}
+    if not all(may_move(history, known, act.path["unit"], p, raised) for p in papers):
         no(422, "C.3-2")
     cited = [at for p in papers for at in everywhere(history, known, p)]
     if len(set(cited)) < len(cited):
         no(422, "C.3-2")  # one paper, cited twice
     if len(set(answers)) < len(answers):
         no(422)
-    if not all(may_answer(history, known, c, w) for w in answers):
+    if not all(may_answer(history, known, act.path["unit"], w) for w in answers):
         no(422, "C.3-2")
-    return [fact(act, "determined", lines=lines, papers=papers, answers=answers)]
+    return [fact(act, "determined", lines=lines, seen=seen, papers=papers, answers=answers)]
 
 
 def heirs(known: list[Fact], unit: str) -> set[str]:

@@ -22,6 +22,11 @@ def withdrawals(known: list[Fact], **fields: Any) -> list[Fact]:
     ]
 
 
+def spares(withdrawal: Fact, unit: str) -> bool:
+    """Tell whether a withdrawal is for a unit."""
+    return not withdrawal["only"] or unit in withdrawal["only"]
+
+
 def counting(history: list[Fact], upto: int | None = None) -> list[Fact]:
     """Return the facts that count: known by a position, and not standingly declared entered in
     error.

@@ -5,7 +5,7 @@ from datetime import date
 from typing import Any
 
 from tests.season.oracle_cluster import covered, fact
-from tests.season.oracle_facts import SEASON, Fact, of, withdrawals
+from tests.season.oracle_facts import SEASON, Fact, of, spares, withdrawals
 from tests.season.oracle_rights import stead
 
 
@@ -50,16 +50,26 @@ def withdraw(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[
     stead(known, act, scope, no)
     b, batch = act.body, act.path["batch"]
     batches = of(known, "batch forwarded", batch=batch)
-    issued = {p["code"]: p["date"] for f in batches for p in f["papers"]}
+    paper = next((p for f in batches for p in f["papers"] if p["code"] == b["code"]), None)
+    if paper is None:
+        no(422, "C.3-2")
+        return []
+    earlier, units = withdrawals(known, batch=batch, code=b["code"]), {*b.get("units", ())}
+    left = {unit for unit in paper["units"] if not any(spares(f, unit) for f in earlier)}
     if (
-        b["code"] not in issued
-        or act.on < issued[b["code"]]
-        or withdrawals(known, batch=batch, code=b["code"])
+        not left
+        or units - left
+        or act.on < paper["date"]
         or not b.get("document")
         or not b.get("reason")
     ):
         no(422, "C.3-2")
-    return [fact(f"reprimand/{SEASON}/{batch}", "paper withdrawn", batch=batch, code=b["code"])]
+    told = {
+        "batch": batch,
+        "code": b["code"],
+        "only": None if units == {*paper["units"]} else units,
+    }
+    return [fact(f"reprimand/{SEASON}/{batch}", "paper withdrawn", **told)]
 
 
 RATING = ("level", "status", "covers", "rater", "signed", "as_of")

@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 
 from tests.season import (
+    oracle_account,
     oracle_answers,
     oracle_awards,
     oracle_calendar,
@@ -95,7 +96,7 @@ JUDGED: dict[str, tuple[Any, ...]] = {
     ),
     "R-28": (
         oracle_papers.forward, oracle_papers.key_of, oracle_cards.may_move,
-        oracle_cards.everywhere, oracle_cards.may_answer,
+        oracle_account.everywhere, oracle_cards.may_answer, oracle_account.Accounts.unattributed,
     ),
     "R-29": (oracle_year.provide,),
     "R-30": (oracle_rights.stead, oracle_year.report_results, oracle_year.remind),

@@ -1,18 +1,17 @@
 """Reprimands of a season against the oracle: one paper in many batches, applied, withdrawn, given back
 (R-28)."""
 
+from decimal import Decimal
 from random import Random
 from typing import Any
 
 import pytest
 
-from ledger.questions.scoring.reprimands import reprimands
 from tests.season.acts import Season
-from tests.season.around import in_season, keyed
-from tests.season.comparing import compare, same
+from tests.season.around import in_season, keyed, only_some
+from tests.season.comparing import compare, compare_reprimands
 from tests.season.oracle import Put
-from tests.season.oracle_cards import everywhere
-from tests.season.oracle_facts import SEASON, Fact, counting, of
+from tests.season.oracle_facts import Fact, counting
 from tests.season.oracle_figures import LOCKED, card_of
 from tests.season.playing import set_up, step
 from tests.season.world import actor
@@ -44,7 +43,18 @@ class Papers(Season):
             return (self.complete if c.stage == "REVIEW" else self.agree)(unit, c)
         if c.stage in LOCKED:
             return self.determine(unit, c)
-        return self.one(self.apply, self.apply, self.reverse)(unit, c)
+        return self.one(
+            self.apply, self.apply, self.apply, self.reverse, self.reverse, self.adjust
+        )(unit, c)
+
+    def criterion(self, c: Any) -> str:
+        """Return mostly a line that reprimands are put on."""
+        penalties = [k for k in c.leaves if k.startswith("P")]
+        return self.one(*penalties * 3, super().criterion(c))
+
+    def points(self, leaf: Fact, unit: str) -> Decimal:
+        is_penalty = leaf["type"] == "penalty"
+        return Decimal(self.one(0, 0, -3, -8, -20)) if is_penalty else super().points(leaf, unit)
 
     def forward(self) -> Put:
         documents = [
@@ -62,6 +72,7 @@ class Papers(Season):
     def withdraw(self) -> Put:
         batch, code = self.one(*self.papers_on(self.one(*self.units)), ("2024-12", "VB0"))
         body = {"code": code, "document": self.paper(), "reason": "thu hồi"}
+        body |= only_some(self, batch, code)
         return in_season("reprimand.withdraw", {"batch": batch}, body, actor("VP"), self.day)
 
     def error(self) -> Put:
@@ -69,45 +80,6 @@ class Papers(Season):
         target = self.one(*late)
         told = {"reason": "ghi nhầm"}
         return Put("event.declare-error", {"position": target["at"]}, told, actor("HD"), self.day)
-
-
-def states(history: list[Fact]) -> list[Any]:
-    """Return what the guidance says of each paper for each unit: its state, and whose turn it is."""
-    known, found = counting(history), []
-    batches = sorted(of(known, "batch forwarded"), key=lambda f: f["at"])
-    places = [((f["batch"], p["code"]), p) for f in batches for p in f["papers"]]
-    for place, paper in places:
-        same_paper = everywhere(history, known, place)
-        withdrawn = [
-            w
-            for w in of(known, "paper withdrawn")
-            if (w["batch"], w["code"]) in {at for at, _ in places} & set(same_paper)
-        ]
-        ever = {f["at"] for f in of(history, "paper withdrawn")
-                if (f["batch"], f["code"]) in same_paper}  # fmt: skip
-        for unit in paper["units"]:
-            c = card_of(known, unit)
-            first = next(
-                (
-                    at
-                    for at, p in places
-                    if at in same_paper and p["district"] and unit in p["units"]
-                ),
-                place,
-            )
-            applied = any(at in c.papers for at in same_paper)
-            answered = c.answered & ever
-            state = (
-                "NOT_DISTRICT" if not paper["district"]
-                else "DUPLICATE" if first != place
-                else ("APPLIED" if applied else "UNAPPLIED") if not withdrawn
-                else "WITHDRAWN_UNAPPLIED" if not applied
-                else "WITHDRAWN_ANSWERED" if answered else "WITHDRAWN_UNANSWERED"
-            )  # fmt: skip
-            turn = "COUNCIL" if c.stage in LOCKED else "HEAD"
-            due = state in {"UNAPPLIED", "WITHDRAWN_UNANSWERED"}
-            found.append((*place, unit, state, turn if due else None))
-    return sorted(found)
 
 
 @pytest.mark.slow
@@ -124,9 +96,7 @@ def test_a_paper_counts_once_and_its_withdrawal_is_answered_once(stands, seed):
             accepted = step(stand.ledger, history, act)
             told = act.name in {"scorecard.apply-reprimand", "scorecard.reverse-reprimand"}
             moved += accepted and told
-            papers = reprimands(stand.ledger, SEASON).papers
-            now = sorted((p.batch, p.code, p.unit, p.state, p.turn) for p in papers)
-            same("reprimands", now, states(history))
+            compare_reprimands(stand.ledger, history)
         assert moved >= 5  # else nothing was applied, and nothing was shown
         compare(stand.ledger, history)
         stand.check()
