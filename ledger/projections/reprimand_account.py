@@ -16,6 +16,7 @@ from ledger.aggregates.scorecard import (
     CriterionAdjusted,
     CriterionScored,
     Layer,
+    ReprimandApplied,
     Scorecard,
     SelfScoreSubmitted,
 )
@@ -151,7 +152,9 @@ def accounts(card: Scorecard, grounds: Iterable[ScoreGround]) -> Accounts:
         cuts = sum(p.kind == "CHANGE" and p.amount < 0 for p in postings)
         for posting in postings:
             line = lines[str(posting.criterion)]
-            if posting.kind == "SCORING":
+            if posting.kind == "SCORING" or (
+                posting.is_first and posting.kind == "CHANGE" and type(sent) is ReprimandApplied
+            ):
                 line.begin(event, posting.after, _on(line.code, named))
             else:
                 own = _on(line.code, named) if posting.kind == "CHANGE" else []
@@ -198,10 +201,11 @@ class _Line:
         """Take the line's first figure. Only a penalty line tells what its papers cost."""
         full = _full(self.leaf)
         self.now = self.peak = points
-        if named and points < full:
-            self.peak = full
-            is_exact = self.leaf.type == "penalty"
-            self._share(event, (full, points), named, full - points, is_exact=is_exact)
+        applies = any(one.applies for one in named)
+        if applies or (named and points < full):
+            self.peak = max(full, points)
+            figures, is_exact = (None if applies else full, points), self.leaf.type == "penalty"
+            self._share(event, figures, named, self.peak - points, is_exact=is_exact)
         self._settle(event)
 
     def post(self, posting: Posting, named: Sequence[Citation], *, is_alone: bool) -> None:
