@@ -28,7 +28,7 @@ from ledger.acts.scoring.reprimand_papers import account_at
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.name_register import NameRegister
-from ledger.aggregates.scorecard import Layer, ReprimandReversed, Scorecard
+from ledger.aggregates.scorecard import Layer, ReprimandApplied, ReprimandReversed, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing
@@ -216,6 +216,9 @@ class Mending:
         steps = [r for r in events if r.corrects and r.corrects.replaced and not is_computed(r)]
         pairs = [(journal.at(r.corrects.replaced[-1]), r) for r in steps]
         moved = [(old, r) for old, r in pairs if r.corrects.changes or _points(old) != _points(r)]
+        self.counted["reprimands carried to other points"] += sum(
+            type(r.facts) is ReprimandApplied and not r.corrects.changes for _, r in moved
+        )
         for old, new in moved:
             assert old.by.body == new.corrects.by.body, f"another body's\n{old}\nbecomes\n{new}"
         cards = {r.stream for pair in moved for r in pair if Scorecard.owns(r.stream)}

@@ -33,7 +33,10 @@ MIXED = "mixed"
 class OfficeSeason(Season):
     """The mix beside the oracle."""
 
-    last_line: tuple[str, str] | None = None
+    def __init__(self, *args: Any) -> None:
+        super().__init__(*args)
+        self.last_line: tuple[str, str] | None = None
+        self.typists: dict[tuple[str, date], Any] = {}
 
     def unit(self) -> str:
         is_same = self.last_line and self.rng.random() < SAME_LINE
@@ -66,13 +69,15 @@ class OfficeSeason(Season):
         if self.last_line not in lines:
             self.last_line = self.one(*lines)
         line, by = lines[self.last_line], self.reviewer(self.cluster(unit))
+        # A correction may move only what the same body typed.
+        by = self.typists.setdefault((unit, self.day), by)
         if name == CUT:
             return self.put("adjust", unit, by, **line, reason="thiếu", documents=[self.paper()])
         for batch, code in self.papers_on(unit):
             if may_move(self.history, self.known, unit, (batch, code)):
                 line = self.by_amount(line, Decimal(amount))
                 return self.put("apply-reprimand", unit, by, **line, batch=batch, document=code)
-        batch, body = _batch(len(self.history), sorted({unit, self.unit()}), self.day)
+        batch, body = batch_of(len(self.history), sorted({unit, self.unit()}), self.day)
         return around.in_season(FORWARD, {"batch": batch}, body, actor("VP"), self.day)
 
 
@@ -109,7 +114,7 @@ class OfficeClerk(Clerk):
         if not (form := super().next([season], FORWARD)):
             return None
         day = min(self.ledger.today(), season_listed(self.ledger, season).ends_on)
-        batch, body = _batch(self.ledger.journal.head()[0], [unit], day)
+        batch, body = batch_of(self.ledger.journal.head()[0], [unit], day)
         self.unapplied[season, unit] = [
             {"batch": batch, "document": d["code"]} for d in body["documents"]
         ]
@@ -124,7 +129,7 @@ def _only(act: Put, *fields: str) -> dict[str, Any]:
     return {name: act.body[name] for name in fields if name in act.body}
 
 
-def _batch(number: int, units: list[str], day: date) -> tuple[str, dict[str, Any]]:
+def batch_of(number: int, units: list[str], day: date) -> tuple[str, dict[str, Any]]:
     """Return the code and the body of a batch of three reprimands."""
     papers = [
         {

@@ -149,9 +149,11 @@ class Accounts:
             amount = max(min(f["included"], self.unattributed(k, leaf, f["paper"])), ZERO)
             self._take(k, [self._paper(f["paper"])], amount, is_exact=True)
             line.highest = max(line.highest, min(line.highest + amount, full(leaf)))
+        elif f["seen"] is None:  # the line's first score, of which only a penalty tells the cause
+            line.highest, is_exact = max(full(leaf), f["points"]), leaf["type"] == "penalty"
+            self._take(k, [self._paper(f["paper"])], line.highest - f["points"], is_exact=is_exact)
         else:
-            is_exact = f["seen"] is not None
-            self._take(k, [self._paper(f["paper"])], max(cut, ZERO), is_exact=is_exact)
+            self._take(k, [self._paper(f["paper"])], cut, is_exact=True)
         line.reach(f["points"])
         self._note_ends("wiped" if f["what"] == "adjusted" else "returned")
 
@@ -165,8 +167,8 @@ class Accounts:
             owed = [paper for paper in dict.fromkeys(named) if line.most[paper]]
             taking = [paper for paper in cited if paper not in owed]
             line.give(owed, max(-cuts[k], ZERO))
-            # If no raise shows what the withdrawn papers got back, the cited ones may have taken it.
-            swapped = sum(line.most[paper] for paper in owed) if taking and cuts[k] >= 0 else ZERO
+            # What the line does not show as returned, the cited papers may have taken.
+            swapped = sum(line.most[paper] for paper in owed) if taking else ZERO
             for paper in owed if swapped else ():
                 line.least[paper] = ZERO
             is_exact = not swapped and sum(cut > 0 for cut in cuts.values()) == 1
