@@ -121,7 +121,7 @@ def is_single_adjustment(ledger: Ledger, step: AnyRecorded) -> bool:
     if not isinstance(e := step.facts, CriterionAdjusted) or e.by_meeting or e.computed:
         return False
     act = ledger.journal.with_its_act(_first_entry(ledger, step))
-    return sum(r.facts.nature != "DERIVED" and bool(acts_that_record([r])) for r in act) == 1
+    return len([r for r in act if r.facts.nature != "DERIVED" and acts_that_record([r])]) == 1
 
 
 def adjustments_moved(ledger: Ledger, events: Steps) -> Steps:

@@ -278,7 +278,7 @@ def _of_reprimands(events: Sequence[AnyRecorded]) -> Known:
             answered = dict.fromkeys(position for e in cards for position in e.relies_on)
             return {"withdrawals": (*answered,), "for_other": any(e.for_other for e in cards)}
         case [CriterionAdjusted() as e, *_, DisagreementSettled() as settled]:
-            own = (paper for paper in e.documents if paper not in settled.documents)
+            own = (paper for paper in e.documents if paper not in (settled.documents or ()))
             numbers = [n for p in own for n in numbers_cited(p.printed) if [p] == numbered(n)]
             return {"cited_numbers": "; ".join(numbers) or None}
     return {}
