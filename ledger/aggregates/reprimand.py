@@ -341,7 +341,7 @@ class ReprimandBatch(
             code=code,
             withdrawn=paper.document,
             units=only or named,
-            only=only if only and only != paper.units else None,
+            only=only or None,
             document=recall,
             reason=reason,
         )

@@ -40,13 +40,8 @@ def short_explanation(
     layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
     total = "chưa có tổng điểm" if answer.figure is None else f"tổng {viet(answer.figure)} điểm"
     head, foot = [f"{whose}: {total}{layer}"], [f"{proof_line(answer.proof)}."]
-    papers = reprimands(
-        ledger,
-        answer.season,
-        unit=answer.unit,
-        as_of=answer.as_of.position,
-        valid_on=answer.valid_on,
-    ).papers
+    cut, valid = answer.as_of.position, answer.valid_on
+    papers = reprimands(ledger, answer.season, unit=answer.unit, as_of=cut, valid_on=valid).papers
     if of_criterion:
         code = answer.lines[0].criterion
         papers = tuple(p for p in papers if any(line.criterion == code for line in p.lines))

@@ -17,6 +17,7 @@ from ledger.aggregates.scorecard import (
     CriterionScored,
     Layer,
     ReprimandApplied,
+    ReprimandReversed,
     Scorecard,
     SelfScoreSubmitted,
 )
@@ -66,6 +67,8 @@ class Deduction:
     least: Decimal
     most: Decimal
     unreturned: Decimal
+    is_applied: bool
+    """Whether its event names the paper by its place in a batch."""
     earlier: "Deduction | None" = None
     given_back: int | None = None
 
@@ -88,14 +91,16 @@ class Deduction:
 class Account:
     """A paper's deductions on a card since its last self-score, and what it holds by line.
 
-    `ended_by` is the event since which it holds nothing. `is_wiped`: that is an adjustment which
-    named no paper, so nobody decided that this one costs nothing.
+    `ended_by` is the event since which it holds nothing. `is_wiped`: nobody decided so; either an
+    adjustment that named no paper took its points away, or all of them are `unpaid`. That is the
+    part of its amount which the line's floor stopped, as far as the line has risen since.
     """
 
     deductions: list[Deduction] = field(default_factory=list)
     lines: dict[str, LineCost] = field(default_factory=dict)
     ended_by: AnyRecorded | None = None
     is_wiped: bool = False
+    unpaid: Decimal = NOTHING
 
     @property
     def least(self) -> Decimal:
@@ -106,6 +111,10 @@ class Account:
     def most(self) -> Decimal:
         """The points that it may hold."""
         return sum((line.most for line in self.lines.values()), NOTHING)
+
+    def most_of(self, criterion: str) -> Decimal:
+        """Return the points that it may hold of one line."""
+        return self.lines[criterion].most if criterion in self.lines else NOTHING
 
     @property
     def held(self) -> list[LineCost]:
@@ -159,19 +168,35 @@ def accounts(card: Scorecard, grounds: Iterable[ScoreGround]) -> Accounts:
             else:
                 own = _on(line.code, named) if posting.kind == "CHANGE" else []
                 line.post(posting, own, is_alone=cuts <= 1)
+    for account in (one for one in books.values() if one.unpaid):
+        line = lines[account.deductions[-1].criterion]
+        account.unpaid = min(account.unpaid, line.now - line.leaf.span()[0])
+        account.is_wiped |= bool(account.unpaid) and not account.most
     return books
+
+
+def owed(card: Scorecard, account: Account, withdrawals: Iterable[int]) -> list[LineCost]:
+    """Return the lines that a withdrawn paper holds, and for which nobody has answered.
+
+    A reversal answers for its own line, and the council for all.
+    """
+    answers = {card.answered.get(position) for position in withdrawals} - {None}
+    if any(type(r.facts) is CouncilScoreDetermined for r in card.past if r.position in answers):
+        return []
+    returned = {
+        e.criterion
+        for r in card.past
+        if type(e := r.facts) is ReprimandReversed and card.answered.get(e.withdrawal) in answers
+    }
+    return [line for line in account.held if line.criterion not in returned]
 
 
 def unattributed(card: Scorecard, criterion: str, others: Iterable[Account]) -> Decimal:
     """Return what a line lacks of its full points, less what some papers hold for certain."""
     leaf = card.leaves[criterion]
-    now = {**card.own, **card.figures(Layer.COUNCIL)}.get(criterion, _full(leaf))
+    now = {**card.own, **card.figures(Layer.COUNCIL)}.get(criterion, leaf.full)
     held = (one.lines[criterion].least for one in others if criterion in one.lines)
-    return max(_full(leaf) - now - sum(held), NOTHING)
-
-
-def _full(leaf: Leaf) -> Decimal:
-    return NOTHING if leaf.type == "penalty" else leaf.max
+    return max(leaf.full - now - sum(held), NOTHING)
 
 
 def _on(criterion: str, named: Sequence[Citation]) -> list[Citation]:
@@ -199,7 +224,7 @@ class _Line:
 
     def begin(self, event: AnyRecorded, points: Decimal, named: Sequence[Citation]) -> None:
         """Take the line's first figure. Only a penalty line tells what its papers cost."""
-        full = _full(self.leaf)
+        full = self.leaf.full
         self.now = self.peak = points
         applies = any(one.applies for one in named)
         if applies or (named and points < full):
@@ -210,10 +235,8 @@ class _Line:
 
     def post(self, posting: Posting, named: Sequence[Citation], *, is_alone: bool) -> None:
         """Take a change. `is_alone`: its event cuts no other line."""
-        event, figures = (
-            posting.event,
-            (None if posting.is_first else posting.before, posting.after),
-        )
+        event = posting.event
+        figures = None if posting.is_first else posting.before, posting.after
         facts: Event = event.facts
         costs, self.now = self.costs, posting.after
         holds = {ground for ground, cost in costs.items() if cost.most}
@@ -224,8 +247,8 @@ class _Line:
         unstated = [c for c in taking if c.amount is None]
 
         # One step can return for one paper and take for another, so the raise is worked out gross.
-        cut, owed = -posting.amount, sum((c.amount or NOTHING for c in stated), NOTHING)
-        raised = max(owed - cut if returning else -cut, NOTHING)
+        cut, due = -posting.amount, sum((c.amount or NOTHING for c in stated), NOTHING)
+        raised = max(due - cut if returning else -cut, NOTHING)
         cut += raised
         rest = self._give_back(event, returning, raised)
         if vars(facts).get("for_other"):
@@ -233,14 +256,17 @@ class _Line:
         else:
             self._doubt(event, self.costs, rest)
 
+        is_stopped = cut > 0 and self.now == self.leaf.span()[0]
         for one in stated:
             amount = one.amount or NOTHING
             taken = min(amount, cut)
             cut -= taken
-            if one.includes and taken < amount and not (taken and self.now == self.leaf.span()[0]):
+            if one.includes and taken < amount and not is_stopped:
                 self._include(event, figures, one.ground, amount, taken)
             else:
                 self._share(event, figures, [one], taken, is_exact=not posting.is_first)
+                if type(facts) is ReprimandApplied and self.now == self.leaf.span()[0]:
+                    self.books[one.ground].unpaid = amount - taken
         hidden = {one.ground: costs[one.ground] for one in returning}
         doubtful = sum((cost.most for cost in hidden.values()), NOTHING)
         if unstated and doubtful:  # what one paper gave back, another may have taken
@@ -270,15 +296,23 @@ class _Line:
             cost = account.lines.setdefault(self.code, LineCost(criterion=self.code))
             cost.least += least
             cost.most += points
-            standing = (d for d in account.deductions if d.unreturned and d.event is not event)
+            standing = [d for d in account.deductions if d.unreturned and d.event is not event]
+            # What the floor had stopped, or the council knowingly adds, is no second deduction.
+            adds = points <= account.unpaid or (one.includes and one.amount is not None)
+            account.ended_by, account.is_wiped, account.unpaid = None, False, NOTHING
+            own = (d for d in standing if d.is_applied and d.criterion == self.code)
+            if points and adds and (first := next(own, None)):
+                first.least += least
+                first.most += points
+                first.unreturned += points
+                continue
             account.deductions.append(
                 Deduction(
                     event=event, criterion=self.code, before=figures[0], after=figures[1],
-                    least=least, most=points, unreturned=points,
-                    earlier=next(standing, None) if points else None,
+                    least=least, most=points, unreturned=points, is_applied=one.applies,
+                    earlier=standing[0] if points and standing else None,
                 )
             )  # fmt: skip
-            account.ended_by, account.is_wiped = None, False
 
     def _include(
         self,
@@ -288,8 +322,8 @@ class _Line:
         amount: Decimal,
         taken: Decimal,
     ) -> None:
-        """Take a paper's amount, of which the line's earlier figure had all but `taken`."""
-        full, costs = _full(self.leaf), self.costs
+        """Post a paper's amount: `taken` is cut now, and the rest was deducted earlier."""
+        full, costs = self.leaf.full, self.costs
         own = costs.pop(ground, None)
         others = sum((cost.least for cost in costs.values()), NOTHING)
         amount = max(min(amount, full - self.now - others), taken)
@@ -303,7 +337,7 @@ class _Line:
         )
 
     def _give_back(self, event: AnyRecorded, named: Sequence[Citation], points: Decimal) -> Decimal:
-        """Return points to the papers that a raise names; the result is what none of them held."""
+        """Give a raise back to the papers that it names; return the points left over."""
         costs = self.costs
         unstated = [one for one in named if one.amount is None]
         exact = [one for one in named if one.amount is not None] + unstated * (len(unstated) == 1)
@@ -314,6 +348,7 @@ class _Line:
             cost.most -= back
             cost.lost = max(cost.lost - back, NOTHING)
             cost.returned += back
+            self.books[one.ground].unpaid = NOTHING
             self.pool -= back
             points -= back
         if len(unstated) > 1:
@@ -327,7 +362,7 @@ class _Line:
     def _doubt(
         self, event: AnyRecorded, costs: Mapping[ScoreGround, LineCost], points: Decimal
     ) -> None:
-        """Note that a raise may have been that of any of some papers, its last deduction first."""
+        """Lower each paper's least by a raise that may be its own, latest deduction first."""
         for ground, cost in costs.items() if points else ():
             cost.least, left = max(cost.least - points, NOTHING), points
             for one in reversed(self.books[ground].deductions):
@@ -357,3 +392,4 @@ class _Line:
             cost.returned += max(was - cost.lost, NOTHING) if is_open else NOTHING
             if not (account.most or account.ended_by) and any(d.most for d in account.deductions):
                 account.ended_by, account.is_wiped = event, ground in wiped
+                account.unpaid = NOTHING

@@ -66,6 +66,11 @@ class Leaf(NamedTuple):
         """Return whether no figure means no points: a bonus or a penalty without a rule."""
         return self.rule is None and self.type in {"bonus", "penalty"} and not self.full_marks
 
+    @property
+    def full(self) -> Decimal:
+        """Return the points that it has without any deduction."""
+        return NOTHING if self.type == "penalty" else self.max
+
     def span(self) -> tuple[Decimal, Decimal]:
         """Return the lowest and the highest points: 0…max, or −max…0 for a penalty (B.I).
 

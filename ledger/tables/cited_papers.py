@@ -42,6 +42,7 @@ _SPARED = re.compile(
     r"\b(?:(?:khong|chua|mien|bo|thoi)(?: bi| con)? tru|(?:da|duoc|bi) (?:thu hoi|huy)"
     rf"|(?:thu hoi|huy|huy bo) {_PAPER}|(?:tra lai|cong lai|hoan lai|khoi phuc) (?:diem|\d))"
 )
+_DEDUCTED = re.compile(r"(?<!khong )(?<!chua )(?<!mien )(?<!khong bi )(?<!con )\btru:? \d")
 
 
 @dataclass
@@ -61,9 +62,16 @@ class Mention:
         """Tell it from a report, a plan or minutes."""
         return not _NO_REPRIMAND.search(self.number)
 
+    def may_cost(self, cut: Decimal) -> bool:
+        """Tell whether a cut can be for it; words that spare it may be about something else."""
+        is_stated = (
+            self.amount and self.amount <= cut and _DEDUCTED.search(fold_marks(self.sentence))
+        )
+        return not self.is_spared or bool(is_stated)
+
 
 class CellNote(NamedTuple):
-    """The documents of a note, each once, and the amounts that are none's."""
+    """The documents of a note, each once, and the amounts that belong to none."""
 
     mentions: tuple[Mention, ...]
     loose: tuple[Decimal, ...]
@@ -85,6 +93,7 @@ def read_note(note: str) -> CellNote:
     [('305/UBND-VP', '5'), ('412/UBND-VP', '2.5')]
     """
     written = re.sub(r"[^\S\n]+", " ", unicodedata.normalize("NFC", note))
+    written = re.sub(r"(?<=[A-ZĐ]{2}) ?[-–] ?(?=[A-ZĐ]{2,}\b)", "-", written)  # «UBND - VP»
     text = "".join(fold_marks(letter)[:1] or " " for letter in written)
     tokens = sorted(_tokens(written, text))
     masked = text

@@ -12,6 +12,7 @@ from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.selection import streams_shown
 from ledger.journal.journal import Cut
 from ledger.kernel.refusals import Refused
+from ledger.questions.owed.debts import debts
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.supposing.scenario import Scenario, WithdrawReprimand
 from ledger.questions.supposing.what_if import what_if
@@ -281,3 +282,100 @@ def test_supposing_one_of_two_away_gives_back_what_it_costs(both, code, gain, is
     supposed = what_if(both.stand.ledger, Scenario(season="2024", decisions=(away,)))
     (unit,) = [one for one in supposed.units if one.unit == A]
     assert (unit.after.figure - unit.before.figure, unit.after.layer) == (gain, unit.before.layer)
+
+
+def test_a_withdrawal_for_all_units_of_one_copy_spares_no_other(office):
+    forward(office, "2024-11", paper())
+    forward(office, "2024-12", paper("VB7", units=[B]))
+    spare(office, A)
+    assert [accounts(office, unit)[0][0] for unit in (A, B)] == ["WITHDRAWN_UNAPPLIED", "UNAPPLIED"]
+
+
+def test_a_reprimand_that_the_floor_stopped_is_due_again_once_the_line_rises(both):
+    both.reviewing(A)
+    deduct(both, amount="30")
+    deduct(both, "VB2")
+    give_back(both, withdraw(both), amount="30")
+    assert (accounts(both)[1], len(unapplied(both))) == (("UNAPPLIED", 0, 0), 1)
+    assert deduct(both, "VB2").events[0].facts.after == -5
+
+
+def test_at_the_floor_the_councils_papers_share_only_what_it_cuts(both):
+    both.agreed(A, P_1="-28")
+    determine(both, "-30", "-28", reprimands=[one | {"amount": "5"} for one in (FIRST, SECOND)])
+    assert accounts(both) == [("APPLIED", 2, 2), ("APPLIED", 0, 0)]
+
+
+def test_a_withdrawn_reprimand_is_owed_on_each_line_that_it_holds(both):
+    both.reviewing(A)
+    deduct(both)
+    both.put(
+        "scorecard.adjust", HEAD, criterion="I.3", points="72", seen="75", reason="bị phê bình",
+        documents=[PAPER], cited_numbers="12/UBND-VP", **both.of(A),
+    )  # fmt: skip
+    withdrawal = withdraw(both)
+    give_back(both, withdrawal, amount="5")
+    assert accounts(both)[0] == ("WITHDRAWN_UNANSWERED", 3, 3)
+    assert give_back(both, withdrawal, amount="3").events[0].facts.criterion == "I.3"
+    assert accounts(both)[0] == ("WITHDRAWN_ANSWERED", 0, 0)
+    with pytest.raises(Refused, match="đã được xử lý"):
+        give_back(both, withdrawal, amount="0")
+
+
+def test_the_part_that_the_floor_stopped_is_due_too_and_is_no_second_deduction(both):
+    both.reviewing(A, P_1="-24")
+    deduct(both)
+    deduct(both, "VB2", "2")
+    (notice,) = give_back(both, withdraw(both), amount="5").notices
+    assert "còn 1,00 điểm chưa trừ" in notice
+    assert ["còn 1,00 điểm chưa trừ" in says for says in unapplied(both)] == [True]
+    assert not deduct(both, "VB2", "1").notices
+    assert (accounts(both)[1], unapplied(both)) == (("APPLIED", 2, 2), [])
+    assert told(both, unit=A)[1].repeated == ()
+
+
+def test_the_council_adds_to_a_reprimand_only_by_a_stated_amount(both):
+    both.reviewing(A)
+    deduct(both)
+    agree(both)
+    with pytest.raises(Refused, match="đã được áp dụng"):
+        determine(both, "-8", "-5", reprimands=[FIRST])
+    determine(both, "-8", "-5", reprimands=[FIRST | {"amount": "3"}])
+    assert (accounts(both)[0], told(both, unit=A)[0].repeated) == (("APPLIED", 8, 8), ())
+
+
+def test_applying_a_reprimand_over_its_own_remainder_is_warned_of_and_stays_a_debt(both):
+    both.reviewing(A)
+    first = deduct(both).position
+    deduct(both, "VB2", "2")
+    both.put("event.declare-error", HEAD, position=first, reason="ghi nhầm")
+    assert "vẫn giảm 5,00 điểm của một việc đã bỏ" in deduct(both).notices[0]
+    owed = debts(both.stand.ledger.reckoning(), "2024", date(2024, 12, 31))
+    assert [debt.code for debt in owed] == ["REMAINDER"]
+
+
+def test_points_returned_for_a_withdrawal_that_is_void_keep_a_finding(both):
+    both.reviewing(A)
+    deduct(both)
+    withdrawal = withdraw(both)
+    give_back(both, withdrawal, amount="5")
+    both.put("event.declare-error", OFFICE, position=withdrawal, reason="ghi nhầm")
+    assert any("sau khi một việc bị bỏ" in says for says in unapplied(both))
+
+
+def test_a_reprimand_whose_void_batch_was_entered_again_is_not_found_unapplied(office):
+    batch = forward(office, "2024-11", paper(), on=SENT).position
+    office.reviewing(A)
+    deduct(office)
+    office.put("event.declare-error", OFFICE, position=batch, reason="ghi nhầm")
+    forward(office, "2024-11-2", paper(), on=SENT)
+    assert (accounts(office), unapplied(office)) == ([("APPLIED", 5, 5)], [])
+
+
+def test_leaving_out_the_first_of_two_lets_the_second_keep_its_amount(both):
+    both.reviewing(A)
+    first = deduct(both).position
+    deduct(both, "VB2", "2")
+    supposed = what_if(both.stand.ledger, Scenario(season="2024", without=(first,)))
+    (unit,) = [one for one in supposed.units if one.unit == A]
+    assert unit.after.figure - unit.before.figure == 5

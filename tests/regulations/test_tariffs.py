@@ -5,6 +5,7 @@ from decimal import Decimal
 
 import pytest
 
+from ledger.questions.scoring.charges import charges_of
 from ledger.questions.working_year.calendar import findings_of_unit
 from ledger.rulebook.regulation import from_text
 from ledger.rulebook.tariffs import for_discipline, for_late_report, for_reprimand
@@ -136,3 +137,23 @@ def test_a_tariff_for_chiefs_says_that_it_lacks_the_post(office, at_desk, post, 
         text = head.read(path).main.one("section", **{"aria-labelledby": "charges"}).text
         assert ("hoặc cấp phó thì mức trừ là 20,00 điểm" in text) == said
         assert ("Tổng mức trừ là 20,00 điểm" in text) != said
+
+
+def test_one_cut_for_a_reprimand_and_a_discipline_is_held_against_both_tariffs_together(stand):
+    ward = under(stand, TEXT)
+    papers = [{"printed": "Số 12/UBND-VP", "date": "2026-08-10"}, {"printed": "QĐ 7/QĐ-KL"}]
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=[{"code": "V1", "document": papers[0], "kind": "NHAC_NHO", "units": [A]}],
+    )  # fmt: skip
+    ward.put(
+        "conduct.record-discipline", STANDING, code="KL1", form="DISMISSAL", leader=True,
+        person="p-1", document=papers[1], on_behalf_of="UBQ", **ward.of(A),
+    )  # fmt: skip
+    ward.reviewing(A)
+    ward.put(
+        "scorecard.adjust", HEAD, criterion="P.1", points="-17", seen="0", reason="Theo mức",
+        documents=papers, **ward.of(A),
+    )  # fmt: skip
+    card = charges_of(stand.ledger, SEASON, A)
+    assert (card.deducted, card.differs) == (17, None)

@@ -103,12 +103,15 @@ class Accounts:
     def of(self, place: Any) -> Any:
         """Return what a paper holds by line, the last line that it was put on, and how it ended."""
         paper = self._paper(place)
-        story = self._stories.get(paper) or SimpleNamespace(lines=[], cost=False, end=None)
+        story = self._stories.get(paper) or SimpleNamespace(
+            lines=[], cost=False, end=None, stopped=None
+        )
         held = {k: most for k in story.lines if (most := self.lines[k].most[paper])}
+        has_room = bool(story.stopped) and self.lines[story.lines[-1]].now > story.stopped[0]
         return SimpleNamespace(
             held=held, least=sum(line.least.get(paper, ZERO) for line in self.lines.values()),
             line=next(iter(held or story.lines[-1:]), None), ever_cost=story.cost,
-            is_wiped=story.end == "wiped",
+            unpaid=has_room, is_wiped=story.end == "wiped" or (has_room and not held),
         )  # fmt: skip
 
     def unattributed(self, criterion: str, leaf: Fact, place: Any) -> Decimal:
@@ -135,7 +138,7 @@ class Accounts:
         for paper in papers:
             story = self._stories.setdefault(paper, SimpleNamespace(lines=[], cost=False))
             story.lines.append(k)
-            story.cost, story.end = story.cost or bool(points), None
+            story.cost, story.end, story.stopped = story.cost or bool(points), None, None
 
     def _moved(self, f: Fact, leaf: Fact) -> None:
         k = f["criterion"]
@@ -154,6 +157,8 @@ class Accounts:
             self._take(k, [self._paper(f["paper"])], line.highest - f["points"], is_exact=is_exact)
         else:
             self._take(k, [self._paper(f["paper"])], cut, is_exact=True)
+            if (f.get("amount") or 0) > cut:  # the floor stopped it, until the line rises
+                self._stories[self._paper(f["paper"])].stopped = (floor(leaf),)
         line.reach(f["points"])
         self._note_ends("wiped" if f["what"] == "adjusted" else "returned")
 
@@ -179,6 +184,7 @@ class Accounts:
     def _note_ends(self, how: str = "returned") -> None:
         for paper, story in self._stories.items():
             if story.cost and not any(self.lines[k].most[paper] for k in story.lines):
+                story.stopped = story.stopped if story.end else None
                 story.end = story.end or how
 
 

@@ -243,6 +243,7 @@ def apply_reprimand(history: Any, known: list[Fact], act: Any, _s: Any, no: Any)
     if standing is not None and points > standing:
         no(422, "C.3-2")
     told = {"points": points, "seen": standing, "meeting": criterion in c.meeting}
+    told["amount"] = b.get("amount")
     return [
         fact(act, "reprimand applied", criterion=criterion, paper=place, included=included, **told)
     ]
@@ -254,11 +255,11 @@ def may_move(
     """Tell whether a paper may move a unit's points: the district's, of this year, naming the unit,
     not withdrawn for it or recalled, whatever batch brought it (R-28).
 
-    The head applies it once, and again if an adjustment wiped it. The council, whose act has
+    The head applies it once, and again if it was wiped or the floor stopped it. The council, whose act has
     `raised` some lines, cites it if it holds nothing, or to give its points back.
     """
     cost = Accounts(history, known, unit).of(place)
-    is_free = not cost.line or cost.is_wiped
+    is_free = not cost.line or cost.is_wiped or cost.unpaid
     if raised is not None:
         is_free = not cost.held or bool(raised & cost.held.keys())
     batch, code = place

@@ -1,5 +1,6 @@
 """A note's papers and amounts are read as offices write them, and no amount is guessed."""
 
+from decimal import Decimal
 from unicodedata import normalize
 
 import pytest
@@ -115,3 +116,22 @@ def test_a_paper_that_is_said_to_cost_nothing_is_spared(note, expected):
 )
 def test_a_number_is_spelt_as_the_ledger_spells_it(printed):
     assert [m.number for m in read_note(f"tại {printed}.").mentions] == numbers_cited(printed)
+
+
+@pytest.mark.parametrize(
+    ("note", "may_cost"),
+    [
+        ("Đơn vị tự chấm chưa trừ điểm phê bình tại văn bản 305/VP, trừ 5 điểm", True),
+        ("Phê bình tại 305/VP vì để đất đã thu hồi bị lấn chiếm (trừ 5 điểm)", True),
+        ("Không trừ 5 điểm theo văn bản 305/VP", False),
+        ("Văn bản 305/VP đã thu hồi", False),
+    ],
+)
+def test_words_that_spare_a_paper_yield_to_a_deduction_that_the_cut_bears_out(note, may_cost):
+    (mention,) = read_note(note).mentions
+    assert (mention.may_cost(Decimal(5)), mention.may_cost(Decimal(4))) == (may_cost, False)
+
+
+def test_a_symbol_may_have_spaces_around_its_hyphen():
+    (mention,) = read_note("CV 390/UBND - VP (trừ 2 điểm)").mentions
+    assert (mention.number, mention.amount) == ("390/UBND-VP", 2)

@@ -166,7 +166,7 @@ def _deductions(filled: Filled, choices: Choices) -> Iterator[dict[str, str]]:
         for line in (f"{row}reprimands.{n}." for n in filled.rows(f"{row}reprimands")):
             own = {p: filled.value(line + p) for p in ("criterion", "amount", "included", "points")}
             place = filled.value(f"{line}batch"), filled.value(f"{line}document")
-            papers = (p for p in choices.reprimands_of_season if (p.batch, p.code) == place)
+            papers = (p for p in choices.reprimands_of() if (p.batch, p.code) == place)
             if filled.is_filled(line):
                 printed = next((paper.document.printed for paper in papers), place[1])
                 yield own | {"unit": filled.value(f"{row}unit"), "printed": printed}

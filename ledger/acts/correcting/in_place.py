@@ -125,7 +125,7 @@ def is_single_adjustment(ledger: Ledger, step: AnyRecorded) -> bool:
 
 
 def adjustments_moved(ledger: Ledger, events: Steps) -> Steps:
-    """Return the single adjustments that a correction's events start from other points."""
+    """Return the single adjustments whose starting points a correction changes."""
     copies = ((ledger.journal.at(at), r) for r in events if (at := carried_from(r)))
     return [
         old

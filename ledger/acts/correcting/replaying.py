@@ -240,7 +240,7 @@ def decided_again(
 def _figures(step: AnyRecorded, criterion: str, present: Past, other: Past) -> dict[str, Any]:
     """Return the figures of a step that moves a line, in another past.
 
-    Where a correction has cut a step short, the version that was typed tells what was meant.
+    If an earlier correction reduced the step, its first version gives the intended figures.
     """
     e: Move = step.facts
     card, typed = _card(step, other), step
@@ -280,8 +280,7 @@ def _held(step: AnyRecorded, past: Past, criterion: str) -> Decimal:
     """Return the most that the paper of a reversal holds of a line just before it."""
     desk = _request(acts_that_record([step])[0], step, past)[0]
     place = step.facts.reprimand, step.facts.reprimand_code
-    line = account_at(accounts_of(desk, _card(step, past)), [place]).lines.get(criterion)
-    return line.most if line else NOTHING
+    return account_at(accounts_of(desk, _card(step, past)), [place]).most_of(criterion)
 
 
 def _is_chained(row: AnyRecorded, past: Past) -> bool:
@@ -356,7 +355,7 @@ def _request(
     for name in fields_with(step.facts.__class__, STATED) if step.erased or step.corrects else ():
         known.setdefault(name, "đã xóa theo luật")
     known["seen"] = _seen(ledger, known)
-    # No figure refuses these two here; `decided_again` works theirs out.
+    # Skip the checks of figures for applications and reversals; `decided_again` computes them.
     if isinstance(e := step.facts, ReprimandReversed):
         known["seen"] = None
     elif isinstance(e, ReprimandApplied) and known["seen"] is None:

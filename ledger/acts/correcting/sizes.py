@@ -49,7 +49,7 @@ def applied_from(
 def to_return(typed: ReprimandReversed, held_then: Decimal, held: Decimal) -> Decimal:
     """Return what a reversal gives back now that its paper holds other points.
 
-    If it returned all, it returns all; what its author added was not the paper's, and stays.
+    A full reversal stays full, and keeps any extra points that its author added.
     """
     size = typed.after - typed.before
     return held + size - held_then if size >= held_then else min(size, held)

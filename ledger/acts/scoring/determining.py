@@ -115,9 +115,13 @@ def determining(  # noqa: PLR0913 — each is a fact of the event
         for paper, c in zip(papers, reprimands.values(), strict=False)
     ]
     raised = {line.criterion for line in lines if line.seen is not None and line.points > line.seen}
-    # A paper can be named again to give its points back, or to take them once they are back.
+    cut = {line.criterion for line in lines if line.seen is not None and line.points < line.seen}
+    # A paper can be named again to give its points back, to take them once they are back, or to
+    # take a stated amount more.
     held = [(one, {n.criterion for n in account_at(books, one.places).held}) for one in cited]
-    free = [one.places for one, its in held if not its or its & raised]
+    free = [
+        one.places for one, its in held if not its or its & raised or (one.amount and its & cut)
+    ]
     withdrawn = [one.withdrawal for one in answered]
 
     def decision(card: Scorecard) -> CouncilScoreDetermined:

@@ -14,15 +14,16 @@ from ledger.aggregates.scorecard import (
     Scorecard,
 )
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.journal import Receipt
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.values import viet, viet_day
-from ledger.projections.reprimand_account import Account, Accounts, unattributed
+from ledger.projections.reprimand_account import Account, Accounts, accounts, unattributed
 from ledger.rulebook.leaf import NOTHING
 
 
 def check_application(card: Scorecard, applied: ReprimandApplied, others: list[Account]) -> None:
-    """Refuse an amount that the line's figure cannot have included, or that its points belie."""
+    """Refuse an amount that the line cannot have included, or that its points contradict."""
     amount, code = applied.amount, applied.criterion
     if amount is None:
         return
@@ -39,8 +40,8 @@ def check_application(card: Scorecard, applied: ReprimandApplied, others: list[A
 
 
 def check_reversal(account: Account, returned: ReprimandReversed, amount: Decimal) -> None:
-    """Refuse to give back more than the document can have cost, or points that belie the amount."""
-    if amount > (held := _held(account, returned.criterion)):
+    """Refuse an amount above what the document can have cost, or one that its points contradict."""
+    if amount > (held := account.most_of(returned.criterion)):
         raise Refused(_too_much(returned.withdrawn.printed, held), under=REPRIMANDS, field="amount")
     if returned.after - returned.before > amount:
         says = f"trả lại {viet(amount)} điểm thì tiêu chí có {viet(returned.before + amount)} điểm"
@@ -59,11 +60,12 @@ def check_determination(card: Scorecard, decided: CouncilScoreDetermined, books:
             if one.amount is not None and one.criterion in {None, code}
         ]
         others = [a for a in books.values() if all(a is not own for *_, own in stated)]
-        room = sum((_held(one, code) for one in answered), -gain)
-        room += unattributed(card, code, others) if stated and gain <= 0 else NOTHING
+        room = sum((one.most_of(code) for one in answered), -gain)
+        is_new = not any(own.most_of(code) for *_, own in stated)
+        room += unattributed(card, code, others) if is_new and gain <= 0 else NOTHING
         back = gain
         for n, amount, account in stated:
-            if gain > 0 and (held := _held(account, code)):
+            if gain > 0 and (held := account.most_of(code)):
                 says = (
                     _too_much("văn bản", held)
                     if amount > held
@@ -98,10 +100,17 @@ def application_notices(card: Scorecard, account: Account, receipt: Receipt) -> 
             )
         elif e.before - e.after < size:
             yield f"tiêu chí {code} đã hết mức, chỉ trừ được {viet(e.before - e.after)} điểm"
-        if size and (first := next((d for d in account.deductions if d.unreturned), None)):
+        standing = (d for d in account.deductions if d.unreturned)
+        if size and size > account.unpaid and (first := next(standing, None)):
             yield (
                 f"{printed} đã được trừ điểm ở tiêu chí {first.criterion} "
                 f"ngày {viet_day(first.event.on)}; đây là lần trừ thứ hai"
+            )
+        rows = (p for p in statement(card.past) if (p.kind, p.criterion) == ("REMAINDER", code))
+        if size and (left := -sum((p.amount for p in rows), NOTHING)) > 0:
+            yield (
+                f"tiêu chí {code} vẫn giảm {viet(left)} điểm của một việc đã bỏ; nếu đó là điểm "
+                "trừ theo văn bản này, hãy đánh dấu «Đã trừ rồi»"
             )
         later = [
             r
@@ -122,7 +131,7 @@ def application_notices(card: Scorecard, account: Account, receipt: Receipt) -> 
 def reversal_notices(account: Account, receipt: Receipt) -> Iterator[str]:
     """Yield how a reversal differs from what its document held before it."""
     for e in (r.facts for r in receipt.events if isinstance(r.facts, ReprimandReversed)):
-        back, held = e.after - e.before, _held(account, e.criterion)
+        back, held = e.after - e.before, account.most_of(e.criterion)
         if back > held:
             yield f"{_too_much(e.withdrawn.printed, held)}; ở đây trả lại {viet(back)} điểm"
         elif back < account.least:
@@ -130,8 +139,16 @@ def reversal_notices(account: Account, receipt: Receipt) -> Iterator[str]:
             yield f"{e.withdrawn.printed} đã thu hồi, nhưng vẫn còn trừ {left} điểm"
 
 
-def _held(account: Account, criterion: str) -> Decimal:
-    return next((line.most for line in account.held if line.criterion == criterion), NOTHING)
+def unpaid_notices(card: Scorecard, books: Accounts, receipt: Receipt) -> Iterator[str]:
+    """Yield the papers that the floor had stopped, and for which an act's raise makes room."""
+    events = [r for r in receipt.events if r.stream == card.stream]
+    after = Scorecard.folded(card.stream, [*card.past, *events])
+    for ground, account in accounts(after, books).items():
+        if ground.document and account.unpaid > books[ground].unpaid:
+            yield (
+                f"{ground.document.printed} còn {viet(account.unpaid)} điểm chưa trừ vì khi đó "
+                "tiêu chí hết mức; hãy áp dụng tiếp văn bản đó"
+            )
 
 
 def _too_much(printed: str, held: Decimal) -> str:

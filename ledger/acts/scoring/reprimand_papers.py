@@ -22,7 +22,7 @@ from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
-from ledger.projections.reprimand_account import Account, Accounts
+from ledger.projections.reprimand_account import Account, Accounts, owed
 from ledger.questions.scoring.reprimand_states import Histories, accounts_on, listed
 
 REPRIMANDS = clause_about("reprimand.batch")
@@ -135,20 +135,21 @@ def as_accounted(
 ) -> Scorecard:
     """Return a card that knows what only the accounts do, for a decision on it.
 
-    A `withdrawn` document counts as applied to the lines that it holds, also if a deduction only
+    A `withdrawn` document counts as applied to the lines that are owed, also if a deduction only
     cites it. The documents at `free` count as not applied.
     """
     gone = {place for places in free for place in places}
     applied = {place: one for place, one in card.reprimands.items() if place not in gone}
-    for withdrawal in withdrawn:
-        account = account_at(books, withdrawal.places)
+    answered = dict(card.answered)
+    for positions, places in withdrawn:
+        account = account_at(books, places)
+        if due := owed(card, account, positions):
+            answered = {at: answer for at, answer in answered.items() if at not in positions}
         if made := account.application:
-            lines = tuple(one.criterion for one in account.held or made)
-            own = [place for place in withdrawal.places if place in applied] or withdrawal.places[
-                :1
-            ]
+            lines = tuple(one.criterion for one in due or made)
+            own = [place for place in places if place in applied] or places[:1]
             applied |= dict.fromkeys(own, Applied(made[0].event.position, lines))
-    return card.but(reprimands=applied)
+    return card.but(reprimands=applied, answered=answered)
 
 
 def _withdrawals(desk: Desk, places: Sequence[Paper], unit: str | None) -> list[int]:

@@ -30,6 +30,7 @@ from ledger.acts.scoring.reprimand_amounts import (
     check_application,
     check_reversal,
     reversal_notices,
+    unpaid_notices,
 )
 from ledger.acts.scoring.reprimand_papers import (
     account_at,
@@ -400,7 +401,7 @@ def apply_reprimand(  # noqa: PLR0913 — each is a field of the body
     (stream, code), *elsewhere = paper.places
     books = accounts_of(desk, known)
     account = account_at(books, paper.places)
-    free = [paper.places] if account.is_wiped else []
+    free = [paper.places] if account.is_wiped or account.unpaid else []
 
     def decision(card: Scorecard) -> ReprimandApplied:
         applied = as_accounted(card, books, free=free).apply_reprimand(
@@ -484,7 +485,13 @@ def reverse_reprimand(  # noqa: PLR0913 — each is a field of the body
 
     relies_on = {known.stream: known.version, **paper.relies_on}
     receipt = desk.on(Scorecard, season, unit).decide(decision, relies_on=relies_on)
-    return receipt._replace(notices=(*reversal_notices(account, receipt), *receipt.notices))
+    return receipt._replace(
+        notices=(
+            *reversal_notices(account, receipt),
+            *unpaid_notices(known, books, receipt),
+            *receipt.notices,
+        )
+    )
 
 
 @act(

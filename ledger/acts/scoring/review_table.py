@@ -136,7 +136,7 @@ def record_table(
     if adjust:
         with whole.part() as part:
             adjust(part)
-    for at, row in rows:
+    for at, row in () if faults else rows:  # they go on from the adjusted figures
         for n, line in enumerate(row.reprimands):
             cut = dict(line, unit=row.unit, reason=line.reason or reason, with_deputy=with_deputy)
             with whole.part() as part:

@@ -407,8 +407,8 @@ class ReprimandApplied(
 ):
     """Points were taken from a criterion for a reprimand or reminder document (C.3-2).
 
-    `amount` is given only if the line fell by another: at its floor, if its figure `included` the
-    amount already, or if a table's figure was kept under a correction.
+    `amount` is stored only if it differs from `before - after`: at the floor, if the line had
+    `included` it already, or if a table's figure was kept under a correction.
     """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -487,7 +487,7 @@ class ReprimandReversed(
     """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
-    identity = ("reprimand", "reprimand_code")
+    identity = ("reprimand", "reprimand_code", "criterion")
     sets = (Sets("line", of="criterion", to="after", by_paper=False, adds=True, is_line=True),)
     rests_on = (ON_THE_SELF_SCORE, *steps(*follows))
     asked_as = (("after", "points"),)

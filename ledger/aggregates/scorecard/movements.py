@@ -42,6 +42,13 @@ def lines_set(facts: Event, settled: Container[str] = ()) -> Sequence[LineMoveme
     return read(facts, settled) if read else ()
 
 
+def moves_by_amount(facts: Event) -> bool:
+    """Tell whether an event was given the points that it moves, and not its line's new figure."""
+    if isinstance(facts, ReprimandApplied):
+        return not (facts.keeps_figure or facts.included)
+    return isinstance(facts, ReprimandReversed)
+
+
 def is_set_after(card: Scorecard, criterion: str, event: AnyRecorded) -> bool:
     """Tell whether a line was set anew after an event, even to the points that it had."""
     later = (line for r in card.past if r.order > event.order for line in lines_set(r.facts))

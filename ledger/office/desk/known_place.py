@@ -691,16 +691,9 @@ class KnownPlace:
         rows = disputes(self._ledger, self.season, cluster=self._place["cluster"]).disputes
         return [row for row in rows if row.is_unresolved]
 
-    @cached_property
-    def reprimands_of_season(self) -> list[ReprimandView]:
-        """Return the reprimands that count in the season, once for each unit that they name."""
-        papers = reprimands(self._ledger, self.season).papers
-        return [paper for paper in papers if (paper.belongs_to or paper.season) == self.season]
-
     def unapplied_reprimands(self, unit: str | None = None) -> list[ReprimandView]:
         """Return the season's reprimands, or a unit's, that have cost no points yet."""
-        due = (paper for paper in self.reprimands_of_season if paper.state == "UNAPPLIED")
-        return [paper for paper in due if unit in {None, paper.unit}]
+        return [paper for paper in self.reprimands_of(unit or "") if paper.state == "UNAPPLIED"]
 
     def reprimands_of(self, *units: str) -> list[ReprimandView]:
         """Return the season's reprimands of some units; if none is named, those of all."""

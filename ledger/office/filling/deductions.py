@@ -72,7 +72,7 @@ class NotedCell:
     @property
     def room(self) -> Decimal:
         """What the table's figure lacks of full points, and no applied paper holds."""
-        return (NOTHING if self.leaf.type == "penalty" else self.leaf.max) - self.figure - self.held
+        return self.leaf.full - self.figure - self.held
 
     @property
     def is_at_floor(self) -> bool:
@@ -128,7 +128,7 @@ class Deductions:
 
         `reason` is the note of the unit's row, for a table whose lines have none.
         """
-        self._papers = [p for p in self._choices.reprimands_of_season if p.unit == self._unit]
+        self._papers = self._choices.reprimands_of(self._unit)
         costs = [line for paper in self._papers for line in paper.lines]
         cells = {
             code: NotedCell(
@@ -188,10 +188,12 @@ class Deductions:
 
     def _line_of(self, paper: ReprimandView, cells: Sequence[NotedCell]) -> str:
         """Ask on which line a paper is deducted; the likeliest whose note cites it is preset."""
-        citing = [(c, m) for c in cells if (m := self._mention(paper, c)) and not m.is_spared]
+        citing = [(c, m) for c in cells if (m := self._mention(paper, c)) and m.may_cost(c.cut)]
         fits: dict[str, tuple[bool | Decimal, ...]] = {}
         for cell, mention in citing:
             amount, is_named = mention.amount, cell.code in criteria_named(mention.sentence)
+            if not is_named and criteria_named(mention.sentence) & {*self._choices.leaves}:
+                continue
             total = sum(m.amount or 0 for m in read_note(cell.note).mentions)
             room = cell.room + cell.returned
             bears = room >= (amount or 0) and room > 0 and (self._in_steps or cell.cut >= 0)
@@ -235,7 +237,7 @@ class Deductions:
                 f"các văn bản trừ {viet_whole(total)} điểm, mà {cell.name} chỉ bị trừ "
                 f"{viet_whole(max(room, cut, NOTHING))}; hãy sửa số điểm trừ hoặc điểm trong bảng"
             )
-        # The figure had the fewest points that leave no more to take than the table does.
+        # Mark as already deducted the smallest sum of amounts that lets the rest fit the cut.
         sums: dict[Decimal, tuple[int, ...]] = {NOTHING: ()}
         for n, amount in enumerate(known):
             sums = {had + amount: (*its, n) for had, its in sums.items()} | sums
@@ -307,7 +309,9 @@ class Deductions:
             elif moved <= 0:
                 amount = amount - held if amount and held else amount
                 is_taken = held or (paper and paper.points_most and cell.is_rows)
-                is_likely = bool(kinds_named(cell.note) or paper)
+                is_likely = bool(
+                    kinds_named(cell.note) or paper or (amount and mention.may_reprimand)
+                )
                 is_likely = bool(held) and amount == -moved if is_taken else is_likely
                 is_likely, does = is_likely and not mention.is_spared, "bị trừ"
                 options = {_YES: "Đúng, đó là văn bản phê bình, nhắc nhở", NO: _NOT_FOR_IT}

@@ -13,7 +13,7 @@ from ledger.aggregates.scorecard import (
     RecomputationFlagged,
     Scorecard,
 )
-from ledger.aggregates.scorecard.movements import is_set_after, lines_set
+from ledger.aggregates.scorecard.movements import is_set_after, lines_set, moves_by_amount
 from ledger.aggregates.scorecard.statement import Posting, statement
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -44,12 +44,8 @@ def setting(
         act = "scorecard.reverse-reprimand" if withdrawal else "scorecard.adjust"
         if withdrawal:
             amount = points - card.figures(Layer.AGREED)[criterion]
-            asked = {
-                **unit,
-                "criterion": criterion,
-                "withdrawal": withdrawal,
-                "amount": viet_whole(amount),
-            }
+            del asked["points"]
+            asked |= {"withdrawal": withdrawal, "amount": viet_whole(amount)}
         for e in (r.facts for r in card.past if isinstance(r.facts, CriterionAdjusted)):
             if e.meeting and e.criterion == criterion in card.settled:
                 asked["meeting"] = Meeting.part(e.meeting, "meeting")
@@ -68,8 +64,10 @@ def card_debts(
         return
     card = Scorecard.folded(history[0].stream, history)
     unit, now = card.code(2), card.figures(Layer.COUNCIL)
+    # A reprimand that moves a line by its amount takes the remainder along.
+    figured = card.but(past=tuple(r for r in card.past if not moves_by_amount(r.facts)))
     for code, amount, fact, cause in _remainders(history):
-        if code not in now or is_set_after(card, code, cause):
+        if code not in now or is_set_after(figured, code, cause):
             continue
         if who := setting(leaders, cluster, card, code, now[code] - amount):
             yield Debt(
@@ -122,7 +120,10 @@ def withdrawal_debts(
         is_owed = paper.state == "WITHDRAWN_UNANSWERED" and paper.belongs_to in {None, season}
         if not (is_owed and paper.application and paper.withdrawal):
             continue
-        card, held = read.state(Scorecard, season, paper.unit), [n for n in paper.lines if n.most]
+        card, held = (
+            read.state(Scorecard, season, paper.unit),
+            [n for n in paper.lines if n.criterion in paper.owed],
+        )
         line, cut = held[0], ", ".join(one.criterion for one in held)
         now = card.figures(Layer.COUNCIL).get(line.criterion)
         if now is None:

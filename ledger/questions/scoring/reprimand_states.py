@@ -22,7 +22,9 @@ from ledger.aggregates.reprimand import (
 from ledger.aggregates.scorecard import (
     LOCKED,
     CardStage,
+    Layer,
     Paper,
+    ReprimandReversed,
     ResultNotified,
     Scorecard,
 )
@@ -37,6 +39,7 @@ from ledger.projections.reprimand_account import (
     Deduction,
     LineCost,
     accounts,
+    owed,
 )
 from ledger.projections.reprimand_citations import ScoreGround
 from ledger.projections.versions import as_corrected
@@ -149,6 +152,10 @@ class ReprimandView(PaperPlace):
     points_most: Points = NOTHING
     points_returned: Points = NOTHING
     lines: tuple[LineCost, ...] = ()
+    owed: tuple[str, ...] = ()
+    """Once it is withdrawn: the criteria whose points are still to be given back."""
+    unpaid: Points = NOTHING
+    """The part of its amount that the line's floor stopped, and for which there is room now."""
     ended: int | None = None
     idle: bool = False
 
@@ -182,7 +189,7 @@ def cost_said(lines: Sequence[LineCost]) -> str:
 
 
 class Listed(NamedTuple):
-    """A document for one unit as the batches have it, and what a card's steps know it by."""
+    """A unit's document as the batches list it, with the key of its account."""
 
     view: ReprimandView
     ground: ScoreGround
@@ -265,13 +272,11 @@ def accounts_on(card: Scorecard, papers: Sequence[Listed]) -> Accounts:
 
 def application_of(deductions: Sequence[Deduction]) -> ReprimandApplication | None:
     """Return the deductions of one event as answers have them."""
-    lines = tuple(
-        LineMoved(criterion=d.criterion, before=d.before, after=d.after) for d in deductions
-    )
-    return next(
-        (ReprimandApplication(position=d.event.position, by=d.by, lines=lines) for d in deductions),
-        None,
-    )
+    if not deductions:
+        return None
+    first = deductions[0]
+    lines = (LineMoved(criterion=d.criterion, before=d.before, after=d.after) for d in deductions)
+    return ReprimandApplication(position=first.event.position, by=first.by, lines=(*lines,))
 
 
 def _order(view: ReprimandView) -> tuple[date, str, str, str, str]:
@@ -388,7 +393,9 @@ def _with_account(paper: Listed, card: Scorecard, account: Account) -> Reprimand
     if not account.deductions:
         return view
     answers = [card.answered[p] for p in paper.ground.withdrawals if p in card.answered]
-    answer = min(answers, default=ended.position if ended and view.withdrawal else None)
+    answer = max(answers, default=ended.position if ended and view.withdrawal else None)
+    due = owed(card, account, paper.ground.withdrawals) if view.withdrawal else []
+    answer = None if due else answer
     state = view.state
     if state == "UNAPPLIED" and not account.is_wiped:
         state = "APPLIED"
@@ -397,6 +404,7 @@ def _with_account(paper: Listed, card: Scorecard, account: Account) -> Reprimand
     lines = () if view.duplicate_of else tuple(account.lines.values())
     return replace(
         view, state=state, answer=answer, ended=ended.position if ended else None, lines=lines,
+        owed=tuple(line.criterion for line in due), unpaid=account.unpaid,
         application=None if state == "UNAPPLIED" else application_of(account.application),
         repeated=tuple(_twice(account)), idle=state == "APPLIED" and _is_idle(card, account),
         points_lost=sum((line.lost for line in lines), NOTHING),
@@ -420,7 +428,9 @@ def _is_idle(card: Scorecard, account: Account) -> bool:
     last = account.deductions[-1]
     event, floor = account.ended_by or last.event, card.leaves[last.criterion].span()[0]
     is_reasoned = event.commitment or vars(event.facts).get("reason")
-    return not (account.most or is_reasoned or last.after == floor)
+    if type(event.facts) is ReprimandReversed:  # its reason was a withdrawal that is void now
+        return True
+    return not (account.most or is_reasoned or card.figure(last.criterion, Layer.COUNCIL) == floor)
 
 
 def _turn(card: Scorecard | None) -> Turn | None:

@@ -4,9 +4,9 @@ They are computed from the recorded events without some of them and all that dep
 with supposed decisions added. Nothing is recorded.
 """
 
-from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import UTC, date, datetime
+from decimal import Decimal
 from operator import attrgetter
 from typing import NamedTuple
 
@@ -32,7 +32,6 @@ from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import MemberResult, own_results, result_among
 from ledger.projections.directory import Membership, belongs_to
-from ledger.projections.reprimand_account import LineCost
 from ledger.projections.rosters import MemberPlace, places
 from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.awarding.award_words import AWARDS
@@ -44,10 +43,10 @@ from ledger.questions.awarding.place_views import (
     grade_of_unit,
     places_of_awards,
 )
-from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.scoring.standings import Standing, member_names, ranked
 from ledger.questions.supposing.foreseen import units_concerned
 from ledger.questions.supposing.left_out import Affected, left_out
+from ledger.questions.supposing.reprimanded_lines import reprimanded_lines
 from ledger.questions.supposing.scenario import (
     FindShortcoming,
     RateParty,
@@ -240,8 +239,8 @@ def _dispute(read: Reckoning, season: str, code: str) -> Dispute:
 def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]) -> Reckoning:
     """Return the remaining events, followed by the supposed decisions."""
     coming = [
-        imagined(stream, event, read.cut.position + n)
-        for n, (stream, event) in enumerate(_returned(read, scenario, without), start=1)
+        imagined(card.stream, _setting(card, code, points), read.cut.position + n)
+        for n, (card, code, points) in enumerate(reprimanded_lines(read, scenario, without), 1)
     ]
     for n, decision in enumerate(scenario.decisions, start=len(coming) + 1):
         stream, event = _event(read, scenario.season, decision, read.supposing(coming, without))
@@ -253,44 +252,14 @@ def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded
 SUPPOSED_PAPER = DocumentRef(printed="giả định")
 
 
-def _returned(
-    read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]
-) -> Iterator[tuple[str, Event]]:
-    """Yield the changes that give back what the withdrawn reprimands cost, each with its stream.
-
-    Leaving out a deduction is not enough: a later step on its line keeps the figure that it set.
-    """
-    season = scenario.season
-    named = {
-        (season, d.batch, d.document) for d in scenario.decisions if type(d) is WithdrawReprimand
-    }
-    if not named:
-        return
-    given = read.supposing((), [r for r in without if r.position in scenario.without])
-    papers = reprimands_in(given, season)
-    own = [p for p in papers if (p.season, p.batch, p.code) in named]
-    firsts = {(p.unit, p.duplicate_of or p.place) for p in own}
-    costs = defaultdict[tuple[str, str], list[LineCost]](list)
-    for paper in (p for p in papers if (p.unit, p.place) in firsts and p.belongs_to == season):
-        for line in paper.lines:
-            costs[paper.unit, line.criterion].append(line)
-    for (unit, code), lines in costs.items():
-        card = read.supposing((), without).state(Scorecard, season, unit)
-        left = card.figure(code, Layer.COUNCIL)
-        now = given.state(Scorecard, season, unit).figure(code, Layer.COUNCIL)
-        if left is None or now is None:
-            continue
-        least, most = now + sum(n.least for n in lines), now + sum(n.most for n in lines)
-        points = min(max(left, least), most, card.leaves[code].span()[1])
-        if points != left and code in card.determined:
-            figure = Figure(criterion=code, before=left, after=points)
-            yield card.stream, CouncilScoreDetermined(lines=(figure,), document=SUPPOSED_PAPER)
-        elif points != left:
-            layer: AdjustedLayer = "AGREED" if code in card.settled else "REVIEW"
-            yield (
-                card.stream,
-                CriterionAdjusted(criterion=code, layer=layer, before=left, after=points),
-            )
+def _setting(card: Scorecard, code: str, points: Decimal) -> Event:
+    """Return an event that sets a line in the layer that has it, and leaves the card's stage."""
+    before = card.figures(Layer.COUNCIL)[code]
+    if code in card.determined:
+        figure = Figure(criterion=code, before=before, after=points)
+        return CouncilScoreDetermined(lines=(figure,), document=SUPPOSED_PAPER)
+    layer: AdjustedLayer = "AGREED" if code in card.settled else "REVIEW"
+    return CriterionAdjusted(criterion=code, layer=layer, before=before, after=points)
 
 
 def _event(

@@ -346,6 +346,8 @@ def costs(ward):
         ("-4", -4, "Bị phê bình tại 305/VP", [4, None, 66], "applied"),
         ("0", -10, "305/VP, 412/VP: mỗi văn bản trừ 6 điểm", [6, 4, 60], "applied applied"),
         ("0", -2, "Nộp muộn; không trừ theo 305/VP", [None, None, 68], "adjusted"),
+        ("0", -5, "Tự chấm chưa trừ điểm theo 305/VP, trừ 5 điểm", [5, None, 65], "applied"),
+        ("0", -3, "Trễ hạn, trừ 3 điểm (305/VP đã trừ ở mục 2)", [None, None, 67], "adjusted"),
         (None, -7, BOTH, [5, 2, 63], "scored applied applied"),
     ],
 )
@@ -883,3 +885,14 @@ def test_minutes_of_the_changed_lines_agree_whole_cards(stand, at_desk, rest):
     ]
     [[held]] = stand.ledger.journal.below(f"meeting/{SEASON}/").values()
     assert (held.facts.kind, held.stream) == ("YEAREND", past(ward, C)[-1].facts.meeting)
+
+
+def test_a_note_with_only_a_number_and_an_amount_is_tied_to_its_late_paper(stand, office, at_desk):
+    ward = penalised(stand)
+    record(noted(at_desk, -4, "Trừ 4 điểm theo văn bản 471/VP"), MINUTES)
+    late = {"printed": "Công văn số 471/VP", "date": "2026-09-03"}
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 22), season=SEASON, batch="D2", month="2026-09",
+        documents=[{"code": "V1", "document": late, "kind": "PHE_BINH", "units": [A]}],
+    )  # fmt: skip
+    assert costs(ward) == [None, None, 4, 66]

@@ -181,7 +181,12 @@ def _late_reports(of: Dossier) -> Iterator[tuple[str, Charge]]:
 
 def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge]) -> ChargedCard:
     """Return charges against a card. Too little is a difference only once its review is over."""
-    limit, deducted = of.rules.scale.penalty_highest, _deducted(card, charges)
+    # A reprimand's account knows no discipline, so one cut for both is whole in each of the two.
+    made = [(one.application.position, bool(one.paper), one) for one in charges if one.application]
+    kinds = {(position, is_paper) for position, is_paper, _ in made}
+    mixed = [one for position, is_paper, one in made if (position, not is_paper) in kinds]
+    counted_once = [one for one in charges if one.paper or one not in mixed]
+    limit, deducted = of.rules.scale.penalty_highest, _deducted(card, counted_once)
 
     def in_all(some: Sequence[Charge]) -> Decimal:
         points = sum((one.points for one in some), _NOTHING)
@@ -193,8 +198,8 @@ def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge])
     days = {r.position: r.on for r in card.past}
     differences = []
     # Deductions that name no paper may make up for a charge that is short.
-    spare = max(deducted - sum(line.least for one in charges for line in one.lines), _NOTHING)
-    for one in charges:
+    spare = max(deducted - sum(line.least for one in counted_once for line in one.lines), _NOTHING)
+    for one in (one for one in charges if one not in mixed):
         least = sum((line.least for line in one.lines), _NOTHING)
         is_short = least + spare < one.points and room != _NOTHING
         if one.application and (least > one.points or is_short):

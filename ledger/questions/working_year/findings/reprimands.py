@@ -27,7 +27,8 @@ _WITHDRAWN = frozenset({"WITHDRAWN_UNANSWERED", "WITHDRAWN_ANSWERED"})
 def papers_of(of: Dossier) -> Iterator[ReprimandView]:
     """Yield the documents of the season that name the cluster's units."""
     members = {m.unit for m in of.members}
-    batches = {s: h for s, h in of.streams.items() if ReprimandBatch.owns(s)}
+    # Points may rest on a document whose first batch is void.
+    batches = {s: h for s, h in {**of.streams, **of.with_errors}.items() if ReprimandBatch.owns(s)}
     cards = {s: h for s, h in of.streams.items() if Scorecard.owns(s)}
     for paper in reprimand_states(batches, cards, of.seasons, members):
         if (paper.belongs_to or paper.season) == of.code:
@@ -105,13 +106,18 @@ def _twice(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Find
 
 def _unapplied(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
     applied = known.get(paper.application.position) if paper.application else None
-    if applied is not None and not (paper.notified or paper.idle):
+    if applied is not None and not (paper.notified or paper.idle or paper.unpaid):
         return
     says, since = f"chưa được áp dụng vào điểm{_turn(paper)}", None
     if paper.idle and applied:
-        says, since = (
-            "đã áp dụng mà không trừ điểm nào, không nêu lý do; hãy sửa lần áp dụng đó",
-            applied,
+        since = known.get(paper.ended or 0, applied)
+        says = "đã áp dụng mà không trừ điểm nào, không nêu lý do; hãy sửa lần áp dụng đó"
+        if paper.ended:
+            says = f"hết bị trừ điểm sau khi một việc bị bỏ; hãy xem lại sự kiện số {paper.ended}"
+    elif paper.unpaid and applied:
+        since = applied
+        says = (
+            f"còn {viet(paper.unpaid)} điểm chưa trừ vì khi đó tiêu chí hết mức; hãy áp dụng tiếp"
         )
     elif paper.ended and not applied:
         since = known.get(paper.ended)
