@@ -5,6 +5,7 @@ from typing import Final
 
 from api.pages.scoring.timeline import gist, paper_number
 from ledger.aggregates.award.procedure import FILE_STATES
+from ledger.aggregates.reprimand import ReprimandKind
 from ledger.aggregates.scorecard import (
     SCORERS,
     ExplanationAnswered,
@@ -50,6 +51,7 @@ __all__ = [
 LAYERS: Final = {code: name.capitalize() for code, name in names_of(Layer).items()}
 STAGES: Final = names_of(CardStage)
 PAPER_STATES: Final = STATES
+PAPER_KINDS: Final = names_of(ReprimandKind)
 CONFLICTS: Final = names_of(Conflict)
 
 

@@ -123,7 +123,7 @@ def test_a_scorecard_shows_the_reprimands_that_name_the_unit(visit):
 
     (section,) = sections("PA")
     told = section.one("li").text
-    assert "Đã áp dụng: Văn bản số 88/UBND-TĐKT" in told
+    assert "Đã áp dụng, trừ 20 điểm ở tiêu chí III.2 : Văn bản số 88/UBND-TĐKT" in told
     assert "20 điểm ở tiêu chí III.2" in told
     assert sections("PB") == []
 

@@ -18,7 +18,7 @@ from ledger.kernel.events import Event, standing
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import ChoiceGroup, Choices
-from ledger.office.desk.days import DAY, recorded_papers
+from ledger.office.desk.days import DAY, is_dated_by_paper
 from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form
@@ -40,14 +40,14 @@ def correcting_slip(
     action, names, first = ACTIONS[form.act], names_over_time(ledger, None, None), wrong.events[0]
     hat, place = hat.about(form.place.get("season")), {**entered_at(dict(form.typed)), **form.place}
     choices = Choices(wrong.before, hat.actor, action, place)
-    choices.stages, choices.likely_entry = (), {}
+    choices.stages, choices.likely_entry, choices.has = (), {}, "trước việc này có"
     choices.needless -= {name.partition(".")[0] for name, value in form.typed if value}
     if wrong.is_units_own and "unit" in form.place:
         choices.needless |= {"on_behalf_of"}
     own = drawn(action.body, filled, choices=choices)
     usual = {field.name for field in without_what_stands(own, {}, choices)}
     day = f"Đã ghi là {viet_day(first.on)}."
-    day += " Bỏ trống thì đổi theo ngày của văn bản." if recorded_papers(form.act) else ""
+    day += " Bỏ trống thì đổi theo ngày của văn bản." if is_dated_by_paper(form.act, own) else ""
     asked = (
         *(place_field(n, action, choices, code) for n, code in form.place.items() if n in _MOVABLE),
         *(

@@ -55,6 +55,7 @@ from ledger.questions.organising.persons import seer
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.owed.terms import OwedBy
 from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimands import reprimands
 
 router = page_router()
 
@@ -115,6 +116,7 @@ def hearing_page(
             trail=(("Ý kiến khác nhau", path),),
         ),
         answer=answer,
+        reprimands=_reprimands(ledger, answer),
         names=names,
         members=member_names(ledger, season, to),
         voters=cache(partial(member_names, ledger, season, to, Cut(answer.as_of.position))),
@@ -162,6 +164,16 @@ def hearing_page(
             DECISION, decision if decision.typed else _as_voted(answer), "outcome"
         ),
     )
+
+
+def _reprimands(ledger: Ledger, answer: HearingSheet) -> Sequence[ReprimandView]:
+    """Return the reprimands of the unit whose points are disputed."""
+    unit, season = answer.matter.unit, answer.season
+    if unit is None or answer.matter.criterion is None:
+        return ()
+    at = answer.as_of.position
+    found = reprimands(ledger, season, unit=unit, as_of=at, valid_on=answer.valid_on)
+    return [p for p in found.papers if p.belongs_to == season and not p.duplicate_of]
 
 
 def _voided(ledger: Ledger, stream: str, cut: Cut, contested: Container[int]) -> list[EventView]:

@@ -8,6 +8,7 @@ from ledger.kernel.values import viet_whole
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.questions.scoring.charges import charges_of
+from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.working_year.findings.charges import ChargedCard
 from ledger.rulebook.leaf import NOTHING
@@ -56,10 +57,8 @@ def _proposed(
     yield f"{at}points", str(kept).replace(".", ",")
 
 
-def reprimands_moved(
-    ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
-) -> Iterator[str]:
-    """Yield in Vietnamese the reprimands whose account some new figures would change.
+def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[ReprimandView]:
+    """Return the reprimands whose account some new figures would change, as they would be.
 
     The words of an adjustment or a determination do not tell that.
     """
@@ -67,11 +66,15 @@ def reprimands_moved(
         r.stream for r in events if type(r.facts) in {CriterionAdjusted, CouncilScoreDetermined}
     ]
     if not cards:
-        return
+        return []
     read, season = ledger.reckoning(), Scorecard.part(cards[0], "season")
     units = {Scorecard.part(stream, "unit") for stream in cards}
     before = {(p.unit, p.forwarded, p.code): p.standing for p in reprimands_in(read, season, units)}
-    for paper in reprimands_in(read.supposing(events), season, units) if before else ():
-        if before.get((paper.unit, paper.forwarded, paper.code)) != paper.standing:
-            unit = names.get(paper.unit, paper.unit)
-            yield f"Sau khi ghi, với {unit}, {paper.document.printed}: {paper.standing}"
+    after = reprimands_in(read.supposing(events), season, units) if before else ()
+    return [p for p in after if before.get((p.unit, p.forwarded, p.code)) != p.standing]
+
+
+def doubtful_lines(papers: Sequence[ReprimandView]) -> list[tuple[str, str]]:
+    """Return as unit and criterion the lines on which the cost of some papers is a range."""
+    lines = ((p.unit, n.criterion) for p in papers for n in p.lines if n.least != n.most)
+    return [*dict.fromkeys(lines)]

@@ -19,7 +19,7 @@ from api.desk.disagreements.ending_form import with_motion
 from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
 from api.desk.forms.beside_tables import keep_letters, letter_in
-from api.desk.forms.charges import reprimands_moved
+from api.desk.forms.charges import doubtful_lines, reprimands_moved
 from api.desk.forms.cited_again import with_details
 from api.desk.forms.drafting import to_draft
 from api.desk.forms.forewarning import WHY, fault_of, reasons_given
@@ -240,6 +240,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     own = net_effect(ledger, events).changed if corrects else events
     departing = departures(ledger, found.body, own) if found.body else []
     signed = files_checked(ledger, own)
+    papers = reprimands_moved(ledger, () if corrects else events)
     return render(
         request,
         "desk/check.html",
@@ -258,7 +259,10 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
             *departing,
             *signed.notices,
             *_flaws(own),
-            *reprimands_moved(ledger, () if corrects else events, names),
+            *(
+                f"Sau khi ghi, với {names.get(p.unit, p.unit)}, {p.document.printed}: {p.standing}"
+                for p in papers
+            ),
             *absent_voters(ledger, own),
             *interested_voters(ledger, own),
             *off_the_session(ledger, own),
@@ -266,6 +270,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
             *places_left(ledger, () if corrects else events, names, whole="unit" not in form.place),
         ],
         files=files,
+        doubtful=doubtful_lines(papers),
         verdicts=signed.verdicts,
         lines_read=lines_read(found.typed, files).values(),
         details_read={} if corrects else details_read(found.typed),

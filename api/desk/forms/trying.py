@@ -36,7 +36,7 @@ from ledger.office.desk.filled import body_of, left_empty, name_of, names_of_fau
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import lines_read, with_details_read
-from ledger.office.desk.reprimand_fields import ticked_in_vain
+from ledger.office.desk.reprimand_fields import has_ticks, ticked_in_vain, with_whole_cuts
 from ledger.office.desk.uploads import Upload
 
 
@@ -164,10 +164,13 @@ def whole_body(ledger: Ledger, form: Form, typed: Typed, uploads: Sequence[Uploa
     held = None if Filled(typed).value(DAY).strip() else session_day(ledger, form, body)
     if held and held != (dict(body)[DAY] or ledger.today()) and not (wrong and wrong.has_own_day):
         body = body.model_copy(update={DAY: held})
+    then = wrong.before if wrong else ledger
+    if has_ticks(Filled(typed)):
+        return with_whole_cuts(body, Choices(then, form.by, ACTIONS[form.act], form.place))
     lines = getattr(body, "lines", ())
     if not lines or not isinstance(lines[0], SelfScored):
         return body
-    choices = Choices(wrong.before if wrong else ledger, form.by, ACTIONS[form.act], form.place)
+    choices = Choices(then, form.by, ACTIONS[form.act], form.place)
     blank = []
     for unit in dict.fromkeys(getattr(line, "unit", None) for line in lines):
         given = {line.criterion for line in lines if getattr(line, "unit", None) == unit}

@@ -13,15 +13,17 @@ from pydantic import BaseModel
 
 from ledger.acts.correcting.replaying import differing
 from ledger.aggregates.award.wording import EventOnAwards
+from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, viet_stream
 from ledger.kernel.fields import EVENT, STREAM, fields_with, words_of
-from ledger.kernel.values import DocumentRef, viet, viet_day
+from ledger.kernel.values import DocumentRef, viet, viet_day, viet_whole
 
 _FOLLOWING = frozenset(
     {"before", "figure", "total", "computed", "conflict", "wording", "short_of", "proposed"}
 )
 """Fields that change with what was typed."""
+_OF_AMOUNT = frozenset({"after", "amount", "included"})
 
 
 def changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
@@ -36,13 +38,28 @@ def changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
             f"ghi thay {r.entered_for}" if r.entered_for else "tự ghi" for r in (wrong, right)
         )
         said.append(f"{was} thành {now}")
-    for name in differing(wrong.facts, right.facts):
+    names = differing(wrong.facts, right.facts)
+    old, new = _amount(wrong.facts), _amount(right.facts)
+    if old and new and old != new and _OF_AMOUNT.intersection(names):
+        said.append(f"{old} thành {new}")
+        names = [name for name in names if name not in _OF_AMOUNT]
+    for name in names:
         said += _of_field(wrong.facts, right.facts, name)
     days = f"{viet_day(wrong.on)} thành {viet_day(right.on)}"
     if wrong.on != right.on and not any(says.endswith(days) for says in said):
         said.append(f"ngày {days}")
     said += _of_papers(wrong.source, right.source)
     return tuple(dict.fromkeys(said))
+
+
+def _amount(facts: BaseModel) -> str:
+    """Return the points that a step takes or gives back for a reprimand; empty for other steps."""
+    if isinstance(facts, ReprimandReversed):
+        return f"trả lại {viet_whole(facts.after - facts.before)}"
+    if not isinstance(facts, ReprimandApplied) or facts.size is None or facts.size < 0:
+        return ""
+    size = viet_whole(facts.size)
+    return f"đã trừ {size} từ trước" if facts.included else f"trừ {size}"
 
 
 def _of_field(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[str]:

@@ -101,6 +101,9 @@ WITHIN_UNIT: Mapping[str, tuple[str, ...]] = {
 class Choices(KnownPlace):
     """What one role may choose in the form of one act, at the place that the act concerns."""
 
+    has = "đang có"
+    """What precedes a line's points; a correction shows those before the wrong entry."""
+
     def __init__(self, ledger: Ledger, by: Actor, action: Action, place: Names) -> None:
         """Take the place as far as it is known: season, cluster, unit and so on, by code."""
         super().__init__(ledger, by, action, place)
@@ -581,6 +584,8 @@ class Choices(KnownPlace):
             of = self._first(prefix, lambda r: getattr(r.facts, "kind", ""))
             is_own = any(right.role is self._by.role for right in self.rights)
             return {code: said for code, said in found.items() if (of[code] == "COUNCIL") is is_own}
+        if kind == "batch" and self.one_unit and "amount" in self._action.body.model_fields:
+            return self._batches_of_unit() or found
         if kind == "batch" or self._by.role not in {Role.MEMBER, *LEADS}:
             return found
         of_season, mine, today = {"season": self.season}, self._clusters(), self._ledger.today()
@@ -589,6 +594,14 @@ class Choices(KnownPlace):
             for code, said in found.items()
             if resolve(self._ledger, {**of_season, kind: code}, today, strict=False).cluster in mine
         }
+
+    def _batches_of_unit(self) -> Names:
+        """Return the batches that name the unit of the place, each with those papers."""
+        own: dict[str, list[str]] = {}
+        for paper in self.reprimands_of(self.one_unit):
+            if paper.season == self.season:
+                own.setdefault(paper.batch, []).append(paper.document.printed)
+        return {code: f"{batch_named(code)} ({', '.join(its)})" for code, its in own.items()}
 
     @property
     def _meetings_since(self) -> Iterable[str]:
@@ -633,7 +646,7 @@ class Choices(KnownPlace):
         leaf = (self.leaves_of(unit).get(code) if unit else None) or self.leaves[code]
         figure = self.figures.get(code)
         most = f"{'trừ ' if leaf.type == 'penalty' else ''}tối đa {viet(leaf.max)}"
-        now = "" if figure is None else f", đang có {viet(figure)}"
+        now = "" if figure is None else f", {self.has} {viet(figure)}"
         others = "".join(
             f"; với {', '.join(self.names_of_units.get(u, u) for u in units)} là «{name}»"
             for name, units in ({} if unit else self.other_meanings.get(code, {})).items()

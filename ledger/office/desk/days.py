@@ -159,11 +159,18 @@ def overdue(ledger: Ledger, form: Form) -> date | None:
     return min(passed, default=None)
 
 
+def is_dated_by_paper(act: str, fields: Sequence[FormField]) -> bool:
+    """Tell whether a blank day is that of a paper. A reprimand does not date its points."""
+    if act.endswith("-reprimand"):
+        return any(field.name == "source" for field in fields)
+    return bool(recorded_papers(act))
+
+
 def with_day_explained(
     fields: Sequence[FormField], act: str, due: date | None = None
 ) -> list[FormField]:
     """Return fields in which the day says what a blank means, and asks once `due` has passed."""
-    has_paper = act == "reprimand.forward" or recorded_papers(act)
+    has_paper = act == "reprimand.forward" or is_dated_by_paper(act, fields)
     if due:
         hint = f"Hạn {viet_day(due)} đã qua. Việc này làm ngày nào?"
         hint += " Văn bản có ghi ngày thì bỏ trống được." if has_paper else ""

@@ -5,16 +5,23 @@ The fields offer the papers of the unit concerned, and stay out of sight if it h
 
 from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import Any
 
-from ledger.kernel.values import numbers_cited, viet_whole
+from pydantic import BaseModel
+
+from ledger.aggregates.reprimand import ReprimandKind, batch_named
+from ledger.kernel.code_names import names_of
+from ledger.kernel.values import numbers_cited, viet_day, viet_whole
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
+from ledger.projections.reprimand_account import LineCost
 from ledger.questions.scoring.reprimand_states import ReprimandView
 
 _OF_PAPERS = frozenset({"reprimands", "withdrawals", "for_other", "cited_numbers"})
 _FIRST = frozenset({"criterion", "batch", "document", "withdrawal", "amount", "points"})
 _KNOWN = "batch batch_season unit criterion"
 """What the desk fills into the row of a paper; the row counts once its box is ticked."""
+_WITHDRAWING = {"code": "Văn bản bị thu hồi", "document": "Văn bản thu hồi"}
 _ASKS = "Điểm đổi theo văn bản phê bình, nhắc nhở nào?"
 _MEANS = "Hạ điểm là trừ theo văn bản đó; nâng điểm là trả lại điểm đã trừ."
 
@@ -48,7 +55,7 @@ def returned(choices: Choices, asked: Mapping[str, str]) -> Iterator[tuple[str, 
     at = asked.get("withdrawal") or (next(iter(owed)) if len(owed) == 1 else "")
     if at in owed and "points" not in asked:
         yield "withdrawal", at
-        yield from [("amount", viet_whole(n.lost)) for n in owed[at].lines if n.most][:1]
+        yield from [("amount", viet_whole(n.lost)) for n in _to_return(owed[at])][:1]
 
 
 def whose_points(
@@ -78,12 +85,15 @@ def whose_points(
             "criterion": criterion or (held[0] if len(held) == 1 else ""),
         }  # fmt: skip
         ticked = filled.value(f"{row}document") or (paper.code if paper in likely else "")
-        does = f"Trả lại điểm theo {_said(paper)}" if held else f"Trừ theo {_said(paper)}"
+        does = "Trả lại, hoặc trừ thêm" if held else "Trừ"
         asked = [
-            FormField(f"{row}document", "tick", does, value=ticked, values=(paper.code,)),
             FormField(
-                f"{row}amount", "points", f"{'Trả lại' if held else 'Trừ'} bao nhiêu điểm?",
-                "Bỏ trống nếu bằng cả mức thay đổi.", value=filled.value(f"{row}amount"),
+                f"{row}document", "tick", f"{does} theo {_said(paper)}", value=ticked,
+                values=(paper.code,),
+            ),
+            FormField(
+                f"{row}amount", "points", f"{does} bao nhiêu điểm?",
+                "Bỏ trống nếu điểm chỉ đổi vì văn bản này.", value=filled.value(f"{row}amount"),
                 sometimes=True,
             ),
         ]  # fmt: skip
@@ -125,6 +135,54 @@ def ticked_in_vain(filled: Filled) -> dict[str, list[str]]:
     }
 
 
+def has_ticks(filled: Filled) -> bool:
+    """Tell whether a form offers papers by the boxes of `whose_points`."""
+    return any(_KNOWN in values for values in filled.typed.values())
+
+
+def with_whole_cuts(body: BaseModel, choices: Choices) -> BaseModel:
+    """Return a decision in which the lone applied paper of a cut line takes the whole cut.
+
+    The act takes more points for an applied paper only if their amount is stated.
+    """
+    given = dict(body)
+    lines = given.get("effects") or given.get("lines") or ()
+
+    def unit_of(row: Any) -> str:  # noqa: ANN401 — a line or a paper of any of these acts
+        return str(getattr(row, "unit", choices.one_unit))
+
+    def stated(cited: Any, among: Sequence[Any], lines: Sequence[Any]) -> Any:  # noqa: ANN401
+        if cited.amount is not None or not lines:
+            return cited
+        unit = getattr(cited, "unit", unit_of(lines[0]))
+        place = cited.batch_season or choices.season, cited.batch, cited.document
+        papers = [p for p in choices.reprimands_of(unit) if (p.season, p.batch, p.code) == place]
+        moved = [
+            line
+            for line in lines
+            if unit_of(line) == unit and line.seen not in {None, line.points}
+            if cited.criterion in {None, line.criterion}
+            if any(_holds(paper, line.criterion) for paper in papers)
+        ]
+        if len(moved) != 1 or (cut := moved[0].seen - moved[0].points) < 0:
+            return cited
+        code = moved[0].criterion
+        beside = [
+            c for c in among if getattr(c, "unit", unit) == unit and c.criterion in {None, code}
+        ]
+        whole = cited.model_copy(update={"amount": cut, "criterion": code})
+        return whole if len(beside) == 1 else cited
+
+    def filled_in(row: Any, lines: Sequence[Any]) -> Any:  # noqa: ANN401 — a body, or its line
+        papers = tuple(stated(one, row.reprimands, lines) for one in row.reprimands)
+        return row.model_copy(update={"reprimands": papers}) if papers else row
+
+    if "reprimands" in given:
+        whole: BaseModel = filled_in(body, lines)
+        return whole
+    return body.model_copy(update={"lines": tuple(filled_in(line, [line]) for line in lines)})
+
+
 def _by_amount(
     fields: Sequence[FormField], filled: Filled, choices: Choices
 ) -> Iterator[FormField]:
@@ -142,10 +200,27 @@ def _by_amount(
             groups = (ChoiceGroup("", names),)
             asked = replace(field, kind="radio", label="Văn bản bị thu hồi", groups=groups)
             yield asked if names else field
+        elif field.name == "document" and field.groups:
+            yield replace(field, groups=tuple(_of_unit(field.groups, choices)) or field.groups)
         elif field.name == "points" and field.value:
             yield replace(field, hint="", sometimes=True)
         elif field.name not in {"points", "included"}:
             yield field
+
+
+def _of_unit(batches: Sequence[ChoiceGroup], choices: Choices) -> Iterator[ChoiceGroup]:
+    """Yield of some batches the papers that name the unit, each with its kind, day and state."""
+    papers = [p for p in choices.reprimands_of(choices.one_unit) if p.season == choices.season]
+    for batch in batches if choices.one_unit else ():
+        own = [p for p in papers if batch.heading.partition(" ")[2] == batch_named(p.batch)]
+        if own:
+            yield batch._replace(names={paper.code: _described(paper) for paper in own})
+
+
+def _described(paper: ReprimandView) -> str:
+    printed, day = paper.document.printed, paper.document.date
+    dated = f" ngày {viet_day(day)}" if day and viet_day(day) not in printed else ""
+    return f"{printed} ({names_of(ReprimandKind)[paper.kind]}{dated}; {paper.standing})"
 
 
 def _for_units(fields: Sequence[FormField], choices: Choices) -> Iterator[FormField]:
@@ -153,7 +228,7 @@ def _for_units(fields: Sequence[FormField], choices: Choices) -> Iterator[FormFi
     code = next((field.value for field in fields if field.name == "code"), "")
     for field in sorted(fields, key=lambda one: one.name not in {"code", "units"}):
         if field.name != "units":
-            yield replace(field, label="Văn bản bị thu hồi") if field.name == "code" else field
+            yield replace(field, label=_WITHDRAWING.get(field.name, field.label))
         elif len(units := choices.still_named(code)) > 1 or field.filled:
             names = choices.named_in_season(*dict.fromkeys([*units, *field.values]))
             yield replace(field, groups=(ChoiceGroup("", names),), sometimes=True)
@@ -220,7 +295,8 @@ def _by_number(field: FormField, papers: Sequence[ReprimandView], line: str) -> 
     if field.value:
         names.setdefault(field.value, field.value)
     groups = (ChoiceGroup("", {"": "Không nêu", **names}),)
-    asked = replace(field, kind="radio", label="Văn bản", hint=_MEANS, groups=groups, seldom=False)
+    label = "Văn bản phê bình, nhắc nhở"
+    asked = replace(field, kind="radio", label=label, hint=_MEANS, groups=groups, seldom=False)
     return [asked] if names else []
 
 
@@ -238,10 +314,15 @@ def _unanswered(papers: Sequence[ReprimandView]) -> dict[str, ReprimandView]:
     return {str(p.withdrawal): p for p in papers if p.state == "WITHDRAWN_UNANSWERED"}
 
 
+def _to_return(paper: ReprimandView) -> list[LineCost]:
+    """Return the lines that a withdrawn paper still owes, in the order in which it owes them."""
+    return [line for code in paper.owed for line in paper.lines if line.criterion == code]
+
+
 def _said(paper: ReprimandView, choices: Choices | None = None) -> str:
     """Return a paper with what it costs; with `choices`, also what its line has now."""
     figures = choices.figures if choices else {}
-    now = [figures[n.criterion] for n in paper.lines if n.most and n.criterion in figures][:1]
+    now = [figures[n.criterion] for n in _to_return(paper) if n.criterion in figures][:1]
     cost = f"đang {paper.cost}" if paper.points_most else "chưa áp dụng"
-    has = "".join(f"; tiêu chí đang có {viet_whole(points)} điểm" for points in now)
+    has = f"; tiêu chí {choices.has} {viet_whole(now[0])} điểm" if choices and now else ""
     return f"{paper.document.printed} ({cost}{has})"

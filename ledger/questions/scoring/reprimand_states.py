@@ -172,6 +172,8 @@ class ReprimandView(PaperPlace):
     @property
     def standing(self) -> str:
         """Return in Vietnamese its state, and what it costs if it was ever applied."""
+        if self.state == "WITHDRAWN_ANSWERED" and self.lines:
+            return f"đã thu hồi, {'vẫn ' if self.points_most else ''}{self.cost}"
         return STATES[self.state] + (f", {self.cost}" if self.lines else "")
 
 

@@ -4,6 +4,7 @@ from decimal import Decimal
 
 import pytest
 
+from api.desk.correcting.wrong_entry import REASON
 from ledger.aggregates.scorecard import Layer
 from ledger.questions.scoring.reprimands import reprimands
 from tests.acts.conftest import COUNCIL, HEAD, OFFICE, PAPER, STANDING, UNITS, A, member
@@ -240,3 +241,73 @@ def test_a_reversal_is_prefilled_with_what_its_paper_holds(ward, clerk):
     assert len(head.page.main.all("input", name="withdrawal")) == 1
     head.record(WHY)
     assert line(ward) == Decimal(-5)
+
+
+@pytest.mark.parametrize("act", ["scorecard.determine", "cluster.verify-scores", "dispute.decide"])
+def test_a_cut_for_an_applied_paper_adds_to_its_cost(ward, clerk, act):
+    apply(ward, "VB1", "2")
+    desk, button = clerk(COUNCIL), "Kiểm tra"
+    if act == "dispute.decide":
+        said = desk.open(heard(ward, "Trừ chưa đủ"))
+        listed = desk.page.main.all("section", **{"aria-labelledby": "papers"})[0].text
+        assert "đã áp dụng, trừ 2 điểm" in listed
+        assert "chưa áp dụng" in listed
+        typed = {"effects.0.points": "-5", "reprimands.0.document": "VB1", "reasons": "Xét lại"}
+        button = "Kiểm tra quyết định"
+    else:
+        lock(ward)
+        said = desk.open(form_of(COUNCIL, act, f"cluster=C1&unit={A}"))
+        row, at = ("lines.7.", "") if act == "scorecard.determine" else ("lines.0.", "lines.0.")
+        if at:
+            said = desk.press("Lưu nháp", {f"{row}unit": f"Phường {A}", f"{row}criterion": "P.1"})
+        typed = {f"{row}points": "-5", f"{at}reprimands.0.document": "VB1", f"{at}reason": "Lại"}
+    assert f"Trả lại, hoặc trừ thêm theo {FIRST}" in said
+    checked = desk.press(button, typed | SIGNED)
+    assert checked.startswith("Kiểm tra trước khi ghi"), checked
+    desk.press("Ghi vào sổ", dict.fromkeys(desk.named("_sure") + desk.named("_days"), "1"))
+    assert (line(ward), papers(ward)) == (-5, [("APPLIED", 5, 5), ("UNAPPLIED", 0, 0)])
+
+
+def test_an_application_offers_only_the_papers_that_name_its_unit(ward, clerk):
+    ward.reviewing(B)
+    head = clerk(HEAD)
+    said = head.open(form_of(HEAD, "scorecard.apply-reprimand", f"unit={B}&criterion=P.1"))
+    assert f"{FIRST} (phê bình ngày 12/11/2024; chưa áp dụng)" in said
+    assert SECOND not in said
+    assert "Bỏ trống là hôm nay." in said
+
+
+@pytest.mark.parametrize(
+    ("typed", "told"),
+    [({"amount": "3"}, "trừ 5 thành trừ 3"), ({"included": "1"}, "trừ 5 thành đã trừ 5 từ trước")],
+)
+def test_a_corrected_application_is_told_by_its_amounts(ward, clerk, typed, told):
+    ward.put(
+        "scorecard.adjust", HEAD, criterion="P.1", points="-5", seen="0", documents=[PAPER],
+        **WHY, **ward.of(A),
+    )  # fmt: skip
+    at = apply(ward, "VB1").events[0].position
+    head = clerk(HEAD)
+    said = head.open(f"/desk/{HEAD.body}:HEAD/corrections/{at}")
+    assert "trước việc này có −5,00" in said
+    assert f"{FIRST} (phê bình" in said
+    checked = head.press("Kiểm tra", {REASON: "Gõ nhầm", **typed})
+    assert f"Sửa: {told} " in checked, checked
+
+
+def test_a_raise_in_the_grid_leads_to_the_form_that_names_its_paper(ward, clerk):
+    apply(ward, "VB1")
+    apply(ward, "VB2")
+    head = clerk(HEAD)
+    head.open(f"/desk/{HEAD.body}:HEAD/seasons/2024/clusters/C1/review?criterion=P.1")
+    row = head.named(".points")[0].removesuffix("points")
+    typed = {f"{row}points": "-7", f"{row}reason": "Xét lại"}
+    typed |= {head.named("printed")[0]: "Biên bản 08"}
+    assert "sổ không rõ bao nhiêu" in head.press("Kiểm tra", typed)
+    assert ASKS in head.click("Điều chỉnh điểm: ")
+
+
+def test_a_withdrawal_tells_its_two_papers_apart(ward, clerk):
+    said = clerk(OFFICE).open(form_of(OFFICE, "reprimand.withdraw", "batch=T11&code=VB1"))
+    assert "Văn bản bị thu hồi" in said
+    assert "Văn bản thu hồi" in said
