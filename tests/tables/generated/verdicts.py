@@ -246,7 +246,7 @@ def _verification(draft, table):
         role=Role.COUNCIL,
         entered={},
         takes=lambda _: True,
-        unapplied_reprimands=lambda _: [],
+        reprimands_of=lambda _: [],
         card_of=lambda unit: Scorecard.folded(Scorecard.stream_id(season.season, unit), ()).but(
             stage=CardStage.AGREED, leaves=season.leaves_of(unit), counting=draft.agreed[unit]
         ),
