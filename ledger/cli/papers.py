@@ -71,7 +71,7 @@ def _say_paper(paper: ReprimandView, season: str) -> None:
         back = f", đã trả lại tại số {again.given_back}" if again.given_back else ""
         say(f"             trừ điểm thêm lần nữa tại số {again.position}{back}")
     if paper.withdrawal:
-        answered = f", trả lời tại số {paper.answer}" if paper.answer else ""
+        answered = f", đã xử lý điểm tại số {paper.answer}" if paper.answer else ""
         say(f"             thu hồi tại số {paper.withdrawal}{answered}")
 
 

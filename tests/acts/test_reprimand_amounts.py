@@ -14,6 +14,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.refusals import Refused
 from ledger.questions.owed.debts import debts
 from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.questions.supposing.scenario import Scenario, WithdrawReprimand
 from ledger.questions.supposing.what_if import what_if
 from ledger.questions.working_year.calendar import findings_of_unit
@@ -329,6 +330,8 @@ def test_the_part_that_the_floor_stopped_is_due_too_and_is_no_second_deduction(b
     (notice,) = give_back(both, withdraw(both), amount="5").notices
     assert "còn 1,00 điểm chưa trừ" in notice
     assert ["còn 1,00 điểm chưa trừ" in says for says in unapplied(both)] == [True]
+    waits = cluster_review(both.stand.ledger, "2024", "C1").awaited
+    assert [one.asked["amount"] for one in waits if "chưa trừ đủ" in one.says] == ["1"]
     assert not deduct(both, "VB2", "1").notices
     assert (accounts(both)[1], unapplied(both)) == (("APPLIED", 2, 2), [])
     assert told(both, unit=A)[1].repeated == ()

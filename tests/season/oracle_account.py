@@ -219,9 +219,8 @@ def states(history: list[Fact], known: list[Fact]) -> list[Any]:
         turn = None if c.stage == "CLOSED" else "HEAD"
         turn = "COUNCIL" if LOCKED & {c.stage, c.closed_from} else turn
         due = (
-            state in {"UNAPPLIED", "WITHDRAWN_UNANSWERED"}
-            and STARTS <= places[place]["date"] <= ENDS
-        )
+            state in {"UNAPPLIED", "WITHDRAWN_UNANSWERED"} or (state == "APPLIED" and cost.unpaid)
+        ) and STARTS <= places[place]["date"] <= ENDS
         points = (cost.least, sum(cost.held.values())) if is_first else (0, 0)
         found.append((*place, unit, state, turn if due else None, *points))
     return sorted(found)

@@ -76,6 +76,8 @@ def check_determination(card: Scorecard, decided: CouncilScoreDetermined, books:
             elif line.after > card.leaves[code].span()[0]:
                 room -= amount
                 says = f"điểm của tiêu chí {code} chưa trừ đủ số điểm ghi cho các văn bản"
+                if held := account.most_of(code):
+                    says += f"; văn bản này đã trừ {viet(held)} điểm, chỉ ghi số điểm trừ thêm"
                 faults.check(room >= 0, says, path=("reprimands", n, "amount"))
     faults.refuse()
 

@@ -61,8 +61,10 @@ def _ends(
 ) -> list[LooseEnd]:
     ends = []
     for paper in papers:
-        if paper.state == "UNAPPLIED" and (paper.belongs_to or paper.season) == season:
-            says = f"chưa trừ điểm theo văn bản phê bình, nhắc nhở «{paper.document.printed}»"
+        is_due = paper.state == "UNAPPLIED" or paper.unpaid
+        if is_due and (paper.belongs_to or paper.season) == season:
+            what = "đủ điểm" if paper.points_most else "điểm"
+            says = f"chưa trừ {what} theo văn bản phê bình, nhắc nhở «{paper.document.printed}»"
             ends.append(LooseEnd(paper.unit, "UNAPPLIED_REPRIMAND", says))
     for row in dispute_rows(ledger, read, season):
         if row.is_unresolved:

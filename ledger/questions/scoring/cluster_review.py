@@ -18,7 +18,7 @@ from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, SelfScoreSu
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import DocumentRef, Points, viet
+from ledger.kernel.values import DocumentRef, Points, viet, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.rosters import places
 from ledger.questions.answer import Answer, cut_view, season_at
@@ -227,17 +227,7 @@ def _awaited(
     if sent := [card for card in cards.values() if card.stage is CardStage.SUBMITTED]:
         says = f"{len(sent)} phiếu đã gửi, chưa mở rà soát"
         yield Awaited(says=says, act="cluster.open-reviews")
-    for paper in reprimands(ledger, season, cluster=cluster).papers:
-        if paper.turn != "HEAD" or paper.state not in _REPRIMANDS:
-            continue
-        act, says = _REPRIMANDS[paper.state]
-        asked = {"batch": paper.batch, "document": paper.code}
-        if paper.season != season:
-            asked["batch_season"] = paper.season
-        asked = {"withdrawal": str(paper.withdrawal)} if paper.withdrawal else asked
-        yield Awaited(
-            says=f"{paper.document.printed} {says}", unit=paper.unit, act=act, asked=asked
-        )
+    yield from _reprimands(ledger, season, cluster)
     for unit, card in cards.items() if rules_at_hand(ledger, season).tariffs else ():
         charged = charges_of(ledger, season, unit) if card.stage in _OPEN else None
         if charged and charged.to_apply:
@@ -282,8 +272,26 @@ def _unconfirmed(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
 
 _REPRIMANDS = {
     "UNAPPLIED": ("scorecard.apply-reprimand", "chưa áp dụng"),
+    "APPLIED": ("scorecard.apply-reprimand", "chưa trừ đủ điểm"),
     "WITHDRAWN_UNANSWERED": ("scorecard.reverse-reprimand", "đã thu hồi, chưa trả lại điểm"),
 }
+
+
+def _reprimands(ledger: Ledger, season: str, cluster: str) -> Iterator[Awaited]:
+    """Yield the reprimands whose points the head has yet to take or give back."""
+    for paper in reprimands(ledger, season, cluster=cluster).papers:
+        if paper.turn != "HEAD":
+            continue
+        act, says = _REPRIMANDS[paper.state]
+        asked = {"batch": paper.batch, "document": paper.code}
+        if paper.unpaid:
+            asked |= {"criterion": paper.lines[-1].criterion, "amount": viet_whole(paper.unpaid)}
+        if paper.season != season:
+            asked["batch_season"] = paper.season
+        asked = {"withdrawal": str(paper.withdrawal)} if paper.withdrawal else asked
+        yield Awaited(
+            says=f"{paper.document.printed} {says}", unit=paper.unit, act=act, asked=asked
+        )
 
 
 def _unanswered(card: Scorecard) -> dict[int, str]:

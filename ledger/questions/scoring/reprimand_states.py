@@ -174,7 +174,8 @@ class ReprimandView(PaperPlace):
         """Return in Vietnamese its state, and what it costs if it was ever applied."""
         if self.state == "WITHDRAWN_ANSWERED" and self.lines:
             return f"đã thu hồi, {'vẫn ' if self.points_most else ''}{self.cost}"
-        return STATES[self.state] + (f", {self.cost}" if self.lines else "")
+        unpaid = f", còn {viet_whole(self.unpaid)} điểm chưa trừ" if self.unpaid else ""
+        return STATES[self.state] + (f", {self.cost}{unpaid}" if self.lines else "")
 
 
 def cost_said(lines: Sequence[LineCost]) -> str:
@@ -382,7 +383,7 @@ def _on_cards(
             view = _with_account(one, card, books[card.stream][one.on(card.code(1))])
             applied = view.application.position if view.application else None
             view = replace(view, notified=_notified(histories[card.stream], applied))
-        if view.state in _TO_DO and view.belongs_to is not None:
+        if (view.state in _TO_DO or view.unpaid) and view.belongs_to is not None:
             view = replace(view, turn=_turn(found[-1] if found else None))
         yield view
 
@@ -406,7 +407,8 @@ def _with_account(paper: Listed, card: Scorecard, account: Account) -> Reprimand
     lines = () if view.duplicate_of else tuple(account.lines.values())
     return replace(
         view, state=state, answer=answer, ended=ended.position if ended else None, lines=lines,
-        owed=tuple(line.criterion for line in due), unpaid=account.unpaid,
+        owed=tuple(line.criterion for line in due),
+        unpaid=NOTHING if view.withdrawal or view.duplicate_of else account.unpaid,
         application=None if state == "UNAPPLIED" else application_of(account.application),
         repeated=tuple(_twice(account)), idle=state == "APPLIED" and _is_idle(card, account),
         points_lost=sum((line.lost for line in lines), NOTHING),
