@@ -192,7 +192,11 @@ class Deductions:
         fits: dict[str, tuple[bool | Decimal, ...]] = {}
         for cell, mention in citing:
             amount, is_named = mention.amount, cell.code in criteria_named(mention.sentence)
-            if not is_named and criteria_named(mention.sentence) & {*self._choices.leaves}:
+            if not is_named and (
+                named := criteria_named(mention.sentence) & {*self._choices.leaves}
+            ):
+                others = (c for c in cells if c.code in named and c.leaf.type == "penalty")
+                fits |= {c.code: (True,) for c in others if c.room > 0 and c.code not in fits}
                 continue
             total = sum(m.amount or 0 for m in read_note(cell.note).mentions)
             room = cell.room + cell.returned

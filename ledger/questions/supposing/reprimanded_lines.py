@@ -5,10 +5,11 @@ reprimand would have kept its amount, and a paper that is supposed away would co
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
+from datetime import datetime
 from decimal import Decimal
 
-from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard import Layer, ReprimandApplied, Scorecard
 from ledger.aggregates.scorecard.movements import moves_by_amount
 from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.reckoning import Reckoning
@@ -24,12 +25,13 @@ def reprimanded_lines(
     """Yield each card without those events, with a line that would have other points, and these."""
     given = read.supposing((), [r for r in without if r.position in scenario.without])
     costs = _costs(given, scenario)
+    tables = {r.first_recorded_at for r in without if type(r.facts) is ReprimandApplied}
     for stream in sorted({r.stream for r in without if Scorecard.owns(r.stream)} | costs.keys()):
         of = Scorecard.part(stream, "season"), Scorecard.part(stream, "unit")
         stored, start, card = (
             r.state(Scorecard, *of) for r in (read, given, read.supposing((), without))
         )
-        known, then, now = map(_carried, (stored, start, card))
+        known, then, now = (_carried(one, tables) for one in (stored, start, card))
         for code, figure in card.figures(Layer.COUNCIL).items():
             points, lines = figure - now[code] + known[code], costs.get(stream, {}).get(code, ())
             if lines and (base := start.figure(code, Layer.COUNCIL)) is not None:
@@ -57,13 +59,18 @@ def _costs(read: Reckoning, scenario: Scenario) -> dict[str, dict[str, list[Line
     return costs
 
 
-def _carried(card: Scorecard) -> dict[str | None, Decimal]:
-    """Return by line the remainders that only reprimands have carried into its figure."""
+def _carried(card: Scorecard, tables: Container[datetime]) -> dict[str | None, Decimal]:
+    """Return by line the remainders that only reprimands have carried into its figure.
+
+    A table that loses a row keeps only the amounts of its others. `tables` are times of entry.
+    """
     carried = defaultdict[str | None, Decimal](Decimal)
     for posting in statement(card.past):
+        event = posting.event
+        is_row = type(event.facts) is ReprimandApplied and event.first_recorded_at in tables
         if posting.criterion is None:
             carried.clear()
-        elif not moves_by_amount(posting.event.facts):
+        elif not (is_row or moves_by_amount(event.facts)):
             carried.pop(posting.criterion, None)
         elif posting.kind == "REMAINDER":
             carried[posting.criterion] += posting.amount

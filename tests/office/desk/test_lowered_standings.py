@@ -7,7 +7,10 @@ from tests.acts.conftest import COUNCIL, PAPER, STANDING, A
 
 @pytest.mark.parametrize(
     ("rating", "says"),
-    [("EXCELLENT", "Bị hạ mức, tính từ mức có suất"), ("GOOD", "Hạ một mức, còn Giấy khen")],
+    [
+        ("EXCELLENT", "Bị hạ mức; được mức nào còn tùy số suất"),
+        ("GOOD", "Hạ một mức, còn Giấy khen"),
+    ],
 )
 def test_a_lowered_unit_is_told_its_award_only_if_it_can_fall_from_one_alone(
     office, at_desk, rating, says

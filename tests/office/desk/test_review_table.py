@@ -17,6 +17,8 @@ from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.office.desk.days import with_paper_day
 from ledger.questions.scoring.card_page import card_page
 from ledger.questions.scoring.reprimands import reprimands
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
 from ledger.tables.candidates import NO
 from tests.acts.conftest import (
     COUNCIL,
@@ -896,3 +898,20 @@ def test_a_note_with_only_a_number_and_an_amount_is_tied_to_its_late_paper(stand
         documents=[{"code": "V1", "document": late, "kind": "PHE_BINH", "units": [A]}],
     )  # fmt: skip
     assert costs(ward) == [None, None, 4, 66]
+
+
+def test_a_note_that_places_a_paper_on_the_penalty_line_applies_it_there(stand, office, at_desk):
+    ward = penalised(stand, "-5")
+    why = "Trễ hạn, trừ 3 điểm (văn bản 305/VP đã trừ ở mục 3)"
+    rows = [(f"Phường {A}", *cell) for cell in ((1, 47, why), (2, 20, ""), (3, -5, ""))]
+    head = ("Đơn vị", "Mã tiêu chí", "Điểm khối chấm", "Ghi chú")
+    record(dropped_rows(at_desk, ["Bảng điểm khối chấm"], head, *rows), MINUTES)
+    assert costs(ward) == [5, None, 62]
+
+
+def test_leaving_out_the_first_paper_of_a_cell_gives_back_its_amount(stand, office, at_desk):
+    ward = penalised(stand)
+    record(noted(at_desk, -7, BOTH), MINUTES)
+    first = next(r.position for r in past(ward, A) if "applied" in r.topic)
+    supposed = what_if(ward.stand.ledger, Scenario(season=SEASON, without=(first,)))
+    assert [one.after.figure for one in supposed.units if one.unit == A] == [68]
