@@ -1,7 +1,7 @@
 """The laws of a reprimand's account (ADR 68) on a ledger: by its acts, for all its readers.
 
-Each sequence is played twice: rightly on one unit, and on another after a mistyped self-score or
-first amount, which is corrected at the end.
+A sequence of amounts is also played on a second unit, after a mistyped self-score or amount that is
+corrected at the end.
 """
 
 from datetime import date
@@ -16,7 +16,6 @@ from ledger.questions.working_year.calendar import findings_of_unit
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, OFFICE, PAPER, STANDING, UNITS, A, lines
 from tests.acts.reprimanding import RECALL, agree, forward, paper, told
 from tests.projections.reprimand_model import Model, after, check, costs, sequences
-from tests.seeds import rotating
 
 pytestmark = pytest.mark.clause("C.3-2")
 
@@ -115,10 +114,14 @@ def requests(names):
         yield name, model, request
 
 
-THREES = ["-".join(names) for names in sequences(Model(FIRST, FIRST), 3)]
+SEQUENCES = [
+    pytest.param("-".join(names), marks=marks)
+    for length, marks in ((3, ()), (4, pytest.mark.rotates(only_pinned=True)))
+    for names in sequences(Model(FIRST, FIRST), length)
+]
 
 
-@pytest.mark.parametrize("names", rotating(THREES))
+@pytest.mark.parametrize("names", SEQUENCES)
 def test_the_acts_keep_the_laws_and_all_readers_agree(office, names):
     begin(office)
     past = {}
