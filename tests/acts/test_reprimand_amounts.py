@@ -18,8 +18,18 @@ from ledger.questions.scoring.cluster_review import cluster_review
 from ledger.questions.supposing.scenario import Scenario, WithdrawReprimand
 from ledger.questions.supposing.what_if import what_if
 from ledger.questions.working_year.calendar import findings_of_unit
-from tests.acts.conftest import COUNCIL, HEAD, INSPECTOR, OFFICE, PAPER, UNITS, A, member
-from tests.acts.reprimanding import RECALL, agree, apply, determine, forward, paper, told, withdraw
+from tests.acts.conftest import COUNCIL, HEAD, INSPECTOR, OFFICE, PAPER, UNITS, A, lines, member
+from tests.acts.reprimanding import (
+    RECALL,
+    agree,
+    apply,
+    determine,
+    forward,
+    paper,
+    ref,
+    told,
+    withdraw,
+)
 from tests.acts.test_evidence_bundles import ACT, MAKE, log  # noqa: F401 — a fixture
 
 pytestmark = pytest.mark.clause("C.3-2")
@@ -382,3 +392,12 @@ def test_leaving_out_the_first_of_two_lets_the_second_keep_its_amount(both):
     supposed = what_if(both.stand.ledger, Scenario(season="2024", without=(first,)))
     (unit,) = [one for one in supposed.units if one.unit == A]
     assert unit.after.figure - unit.before.figure == 5
+
+
+def test_supposing_away_a_paper_that_only_the_self_score_cites_gives_it_back(both):
+    own = [n | {"evidence": [ref()]} if n["criterion"] == "P.1" else n for n in lines(P_1="-5")]
+    both.put("scorecard.submit", member(A), lines=own, **both.of(A))
+    away = WithdrawReprimand(kind="WITHDRAW_REPRIMAND", batch="2024-11", document="VB1")
+    supposed = what_if(both.stand.ledger, Scenario(season="2024", decisions=(away,)))
+    (unit,) = [one for one in supposed.units if one.unit == A]
+    assert (unit.after.figure - unit.before.figure, unit.after.layer) == (5, unit.before.layer)

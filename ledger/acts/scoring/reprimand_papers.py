@@ -1,7 +1,7 @@
 """Find reprimand documents, which may be in several batches (R-28).
 
-A document in two batches (`same_paper`) is applied to a card once, and is withdrawn if either batch
-withdraws it.
+A document in two batches (`same_paper`) has one account on a card, and is withdrawn for a unit if
+either batch withdraws it for that unit.
 """
 
 from collections.abc import Sequence

@@ -432,7 +432,7 @@ def _is_idle(card: Scorecard, account: Account) -> bool:
     last = account.deductions[-1]
     event, floor = account.ended_by or last.event, card.leaves[last.criterion].span()[0]
     is_reasoned = event.commitment or vars(event.facts).get("reason")
-    if type(event.facts) is ReprimandReversed:  # its reason was a withdrawal that is void now
+    if type(event.facts) is ReprimandReversed:  # the withdrawal that it answered is void
         return True
     return not (account.most or is_reasoned or card.figure(last.criterion, Layer.COUNCIL) == floor)
 

@@ -2,7 +2,8 @@
 
 Causes come before their effects in the journal, so one pass in order finds them all. An event drops
 out if it needs something that only a dropped event provides (`causes`). A later decision stays,
-even if it was based on figures that change; `resting` lists those.
+even if it was based on figures that change; `resting` lists those. A later reprimand stays with its
+amount (`reprimanded_lines`).
 """
 
 from collections.abc import Collection, Mapping, Sequence

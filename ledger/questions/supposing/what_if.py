@@ -16,11 +16,13 @@ from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import (
+    CardStage,
     CouncilScoreDetermined,
     CriterionAdjusted,
     Figure,
     Layer,
     Scorecard,
+    SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.terms import AdjustedLayer
 from ledger.aggregates.season import Season
@@ -238,10 +240,10 @@ def _dispute(read: Reckoning, season: str, code: str) -> Dispute:
 
 def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]) -> Reckoning:
     """Return the remaining events, followed by the supposed decisions."""
-    coming = [
-        imagined(card.stream, _setting(card, code, points), read.cut.position + n)
-        for n, (card, code, points) in enumerate(reprimanded_lines(read, scenario, without), 1)
-    ]
+    coming: list[AnyRecorded] = []
+    for n, (card, code, points) in enumerate(reprimanded_lines(read, scenario, without), 1):
+        so_far = read.supposing(coming, without).state(Scorecard, card.code(1), card.code(2))
+        coming.append(imagined(card.stream, _setting(so_far, code, points), read.cut.position + n))
     for n, decision in enumerate(scenario.decisions, start=len(coming) + 1):
         stream, event = _event(read, scenario.season, decision, read.supposing(coming, without))
         if event is not None:
@@ -254,6 +256,11 @@ SUPPOSED_PAPER = DocumentRef(printed="giả định")
 
 def _setting(card: Scorecard, code: str, points: Decimal) -> Event:
     """Return an event that sets a line in the layer that has it, and leaves the card's stage."""
+    if card.stage is CardStage.SUBMITTED:  # only the self-score counts yet
+        *_, sent = (e for r in card.past if type(e := r.facts) is SelfScoreSubmitted)
+        own = {"points": points}
+        lines = (n.model_copy(update=own) if n.criterion == code else n for n in sent.lines)
+        return sent.model_copy(update={"lines": tuple(lines)})
     before = card.figures(Layer.COUNCIL)[code]
     if code in card.determined:
         figure = Figure(criterion=code, before=before, after=points)
