@@ -9,7 +9,17 @@ from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import Erasable, Stated
-from ledger.kernel.fields import BASIS, NEW_CODE, STREAM, Called, CodeOf, Link, Topics, example_of
+from ledger.kernel.fields import (
+    BASIS,
+    FOR_PROGRAMS,
+    NEW_CODE,
+    STREAM,
+    Called,
+    CodeOf,
+    Link,
+    Topics,
+    example_of,
+)
 from ledger.kernel.values import (
     Code,
     DocumentRef,
@@ -204,3 +214,9 @@ Conflicted = Annotated[Conflict | None, Called("Xung đột lợi ích")]
 """OWN_UNIT if someone acts on a matter of their own unit; accepted, but always shown (R-12)."""
 FromMinutes = Annotated[Literal[True] | None, Called("Theo biên bản cuộc họp")]
 """A meeting did it that the ledger has no record of, because the regulation has no such meeting."""
+Assumed = Annotated[
+    tuple[str, ...] | None,
+    Called("Văn bản không ghi", "Các mục mà văn bản không ghi, nên sổ tạm lấy.", ["on"]),
+    FOR_PROGRAMS,
+]
+"""The fields whose values no paper states; `on` is the event's day. None, never empty, if all do."""
