@@ -219,4 +219,4 @@ Assumed = Annotated[
     Called("Văn bản không ghi", "Các mục mà văn bản không ghi, nên sổ tạm lấy.", ["on"]),
     FOR_PROGRAMS,
 ]
-"""The fields whose values no paper states; `on` is the event's day. None, never empty, if all do."""
+"""The fields whose values no paper states; `on` is the event's day. Never empty."""
