@@ -24,8 +24,14 @@ _OFFICE = re.compile(
     + "|(?:(?:văn )?phòng|sở|thanh tra|trường|trạm|trung tâm|khối|cụm|thôn|tổ dân phố"
     "|chi (?:bộ|đoàn|hội)|công (?:an|đoàn)|đoàn|hội(?! nghị)) .*"
 )
-_BELOW_LETTERHEAD = re.compile(r"(?i)số ?:|quyết định|biên bản|v/v|kính gửi|.*\bnăm 20\d\d$")
-_NUMBER = re.compile(r"(?:[^a-z]* )?S[ốỐ] ?: ?(\d+\w? ?[/-] ?\w[\w/&-]*).*")
+_BELOW_LETTERHEAD = re.compile(
+    r"(?i)số(?: ?:| \d)|quyết định|biên bản|v/v|kính gửi|.*\bnăm 20\d\d$"
+)
+_NUMBER = re.compile(
+    r"(?:(?:[^a-z]* )?S[ốỐ] ?: ?|(?:(?:[^a-z]* )?Số|SỐ) (?=\d+\w? ?[/-] ?(?:\d{4}/)?[A-ZĐ]{2}))"
+    r"(\d+\w? ?[/-] ?\w[\w/&-]*).*"
+)
+"""Without a colon it needs a symbol, which «Số 12/3 đường Mẫu» lacks."""
 _PAPERS = {
     "QĐ": "Quyết định", "BB": "Biên bản", "BC": "Báo cáo", "HD": "Hướng dẫn", "KH": "Kế hoạch",
     "TB": "Thông báo", "TTR": "Tờ trình", "NQ": "Nghị quyết", "BTH": "Bảng tổng hợp",
@@ -35,7 +41,13 @@ _PAPERS = {
 _DATELINE = re.compile(
     r"(?i)(?:(?!.*\b(?:theo|căn cứ) )[^/:]{1,40}, ?)?ngày(?: \w+:|:)? (\d.*\d)\.?"
 )
-_ATTACHED = re.compile(r"(?i).*\bkèm theo (\D+\d[^()]*)\)?\.?")
+_ATTACHED = re.compile(
+    r"(?i).*\bkèm theo (?!(?:\w+ ){0,2}(?:tiền|này)\b|(?:\w+ )?thưởng)(\D+\d[^()]*)\)?\.?"
+)
+"""A prize (kèm theo tiền thưởng) is no paper, and «Quyết định này» is no other one."""
+_NAMES_BELOW = re.compile(
+    r"(?:ten )?(?:don vi|tap the|to chuc|chi bo|dang bo)(?: co so| dang| ca nhan| chi bo| dang bo)*"
+)
 _OWNER = re.compile(r"(?i)(?:tên )?(?:đơn vị(?! tính)|tập thể)[^:]{0,20}: ?(\w.*)")
 _SIGNER = re.compile(
     r"(?i)\(ký|nơi nhận|(?:người lập|\w+ trưởng|chủ tịch)(?: biểu| đơn vị)?(?:$|\s+\()"
@@ -60,7 +72,7 @@ class TableHead(NamedTuple):
 
     @property
     def paper(self) -> str:
-        """Return its own kind, number and day as one cites them; empty without «Số: …»."""
+        """Return its own kind, number and day as one cites them; empty without «Số …»."""
         if not (number := _first(_NUMBER, self.lines).replace(" ", "")):
             return ""
         kinds = (_PAPERS[part] for part in re.split("[/-]", number.upper()) if part in _PAPERS)
@@ -111,14 +123,23 @@ def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
     if _first(_NUMBER, lines[:signed]) and not _first(_NUMBER, lines[signed:]):
         around += lines  # the table is the annex of the paper that is signed above it
     title = _first(_TITLE, lines)
+    # A table of two columns without figures looks like prose, but its rows name no issuer.
+    above = sum(len(_texts([row])) for row in takewhile(lambda row: not _heads_names(row), top))
     return TableHead(
         lines,
         title,
         next((span for line in (title, *lines) for span in years_in(line)), ()),
         typed_day(_first(_DATELINE, (" ".join(line.split()) for line in around))),
         _first(_ATTACHED, lines),
-        _issuer(cells) or _first(_ISSUER, lines),
+        _issuer(cells[:above]) or _first(_ISSUER, lines[:above]),
     )
+
+
+def _heads_names(row: SheetRow) -> bool:
+    """Tell whether a row is the header of a list of bodies."""
+    texts = _texts([row])
+    is_label = ":" in "".join(texts) or any(map(_ISSUER.match, texts[1:]))
+    return not is_label and any(_NAMES_BELOW.fullmatch(plain(text)) for text in texts)
 
 
 def _issuer(cells: Iterable[str]) -> str:

@@ -44,3 +44,34 @@ def test_a_letterhead_gives_the_lower_body_and_the_papers_line(bodies):
 )
 def test_only_a_dateline_gives_the_day(above, below, day):
     assert head_of(above, below).day == day
+
+
+@pytest.mark.parametrize(
+    ("line", "paper"),
+    [
+        ("Số 120/QĐ-UBND", "Quyết định số 120/QĐ-UBND"),
+        ("SỐ 48-QĐ/ĐU", "Quyết định số 48-QĐ/ĐU"),
+        ("UBND XÃ MẪU Số 05/2026/QĐ-UBND", "Quyết định số 05/2026/QĐ-UBND"),
+        ("Số 12/3 đường Mẫu", ""),
+        ("CỤM THI ĐUA SỐ 1 - KHỐI XÃ", ""),
+        ("KÈM THEO QUYẾT ĐỊNH SỐ 15/QĐ-UBND", ""),
+    ],
+)
+def test_a_papers_own_number_needs_no_colon(line, paper):
+    assert head_of(line).paper == paper
+
+
+@pytest.mark.parametrize(
+    "words",
+    ["tiền thưởng 500.000 đồng", "mức thưởng theo Nghị định số 98", "Quyết định này, gồm 2 xã"],
+)
+def test_a_prize_is_no_paper_to_which_a_list_is_attached(words):
+    cited = "Quyết định khen thưởng số 15/QĐ-UBND"
+    assert head_of(f"Điều 1. Tặng Giấy khen, kèm theo {words}.").document == ""
+    assert head_of(f"Kèm theo {cited}\nTặng Giấy khen, kèm theo {words}.").document == cited
+
+
+@pytest.mark.parametrize("letterhead", ["", "QUẬN ỦY MẪU"])
+def test_the_rows_of_a_table_without_figures_name_no_issuer(letterhead):
+    text = f"sep=;\n{letterhead}\nTổ chức đảng;Xếp loại\nĐảng bộ phường Mẫu;Hoàn thành nhiệm vụ\n"
+    assert paper_head(open_sheets("a.csv", text.encode()).sheets[0]).issuer == letterhead
