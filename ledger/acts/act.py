@@ -368,6 +368,10 @@ class Corrects(Value):
             "Lần điều chỉnh lẻ sau đó giữ mức tăng, giảm đã ghi. Nếu không, nó giữ số điểm đã ghi.",
         ),
     ] = None
+    keep_files: Annotated[
+        bool | None,
+        Called("Giữ tệp cũ", "Việc nào chỉ khác ở tệp kèm văn bản thì giữ nguyên như đã ghi."),
+    ] = None
 
 
 _IN_PLACE = Called("Sửa sai", "Chỉ nêu khi việc này thay cho một lần ghi nhầm.")

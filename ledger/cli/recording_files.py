@@ -13,6 +13,7 @@ from ledger.cli.opening import As, actor, opened, recording
 from ledger.cli.writing import name_and_value, paper_file, say_receipt
 from ledger.kernel.refusals import LedgerError
 from ledger.office.desk.form_fields import FormField
+from ledger.office.filling.plan import REASON
 from ledger.office.filling.recognising import HOLDS
 from ledger.office.filling.whole_file import WholeFile
 from ledger.tables.limits import READ_BYTES
@@ -33,6 +34,10 @@ def record_command(
     attach: Annotated[
         Path | None, typer.Option(metavar="TỆP", help="Bản đã ký, khi chỉ ghi một tệp.")
     ] = None,
+    correct: Annotated[
+        str | None,
+        typer.Option(metavar="LÝ_DO", help="Sửa sai theo tệp, nếu tệp khác với lần đã ghi."),
+    ] = None,
     dry: Annotated[bool, typer.Option("--dry-run", help="Chỉ xem trước, không lưu gì.")] = False,
 ) -> None:
     """Ghi từ tệp: điểm rà soát, văn bản phê bình, xếp loại tổ chức đảng, quyết định khen thưởng.
@@ -43,7 +48,10 @@ def record_command(
         raise typer.BadParameter("--attach chỉ dùng khi ghi một tệp")
     signed = paper_file(attach) if attach else None
     files = [
-        (path, WholeFile(path.name, content_of(path, READ_BYTES), answers))
+        (
+            path,
+            WholeFile(path.name, content_of(path, READ_BYTES), {REASON: correct or ""} | answers),
+        )
         for path, answers in _answers(paths, choose or ()).items()
     ]
     with opened() if dry else recording() as ledger:
@@ -60,7 +68,7 @@ def record_command(
                 raise
             _say_reading(file, prefix, options=dry)
             if receipt is None:
-                say("sổ đã có cả, không ghi lại")
+                say("không ghi gì thêm" if file.differences else "sổ đã có cả, không ghi lại")
             else:
                 say_receipt(receipt)
     if dry:
@@ -85,6 +93,8 @@ def _say_reading(file: WholeFile, prefix: str, *, options: bool) -> None:
     """Print how a file was understood; with `options`, also how to choose otherwise."""
     for remark in file.remarks:
         say(f"· {remark}")
+    for says in file.differences:
+        say(f"Khác với sổ: {says}")
     for field in file.assumed:
         names = {"1": "có", "0": "không"} if field.kind == "offer" else field.choices
         other = f" [{_option(field, prefix)}]" if options else ""

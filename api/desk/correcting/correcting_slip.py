@@ -7,7 +7,6 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.desk.correcting.refilling import act_that_records, main_event
-from api.desk.correcting.wrong_entry import KEEP_SIZE, POSITION, REASON, WHOLE, WrongEntry
 from api.desk.forms.places import entered_at, place_field
 from api.desk.hats import Hat
 from api.pages.rendering import Page, called, render
@@ -23,6 +22,14 @@ from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form
 from ledger.office.desk.proposals import without_what_stands
+from ledger.office.desk.wrong_entry import (
+    KEEP_FILES,
+    KEEP_SIZE,
+    POSITION,
+    REASON,
+    WHOLE,
+    WrongEntry,
+)
 from ledger.questions.answer import event_view
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.supposing.foreseen import unit_of
@@ -57,7 +64,7 @@ def correcting_slip(
         ),
         *(
             FormField(name, "hidden", "", value=filled.value(name))
-            for name in (POSITION, WHOLE, KEEP_SIZE)
+            for name in (POSITION, WHOLE, KEEP_SIZE, KEEP_FILES)
         ),
     )
     fields = [_losing_nothing(field, names) for field in asked]

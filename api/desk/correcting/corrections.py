@@ -12,7 +12,6 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, By, page_router
 from api.desk.correcting.refilling import act_that_records, main_event, refilled
-from api.desk.correcting.wrong_entry import POSITION, REASON, WHOLE
 from api.desk.forms.recording import described, net_described
 from api.desk.forms.sent import SentForm, read_as
 from api.desk.forms.slips import slip
@@ -51,6 +50,7 @@ from ledger.office.desk.corrected import replacement
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed, new_id
 from ledger.office.desk.office_files import file_at_hand
+from ledger.office.desk.wrong_entry import POSITION, REASON, WHOLE
 from ledger.questions.answer import event_view, voiders
 from ledger.questions.organising.directory import NamesView, names_now, names_over_time
 from ledger.questions.plain_words import for_officials

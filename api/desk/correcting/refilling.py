@@ -1,21 +1,16 @@
 """Refilling (điền lại): the form of an act as it was filled in, read back from its events."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
-
-from pydantic import BaseModel
 
 from api.desk.hats import Hat
 from ledger.acts.act import Action
 from ledger.acts.correcting.falling import DERIVED
 from ledger.acts.correcting.requests import (
-    Known,
     acts_that_record,
     leading,
     request_of,
-    row_model,
-    typed_into,
 )
 from ledger.acts.policy import TABLE
 from ledger.acts.rights import LEADS
@@ -24,14 +19,12 @@ from ledger.acts.standing_in import OWN_PAPERS, entered_rights, rights_of
 from ledger.acts.steps import rights_in
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
-from ledger.aggregates.scorecard import SelfScored
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.days import without_days_derived
-from ledger.office.desk.fields import SEEN, variants
-from ledger.office.desk.filled import typed_from
-from ledger.office.desk.form_fields import GIVEN
+from ledger.office.desk.fields import SEEN
+from ledger.office.desk.filled import typed_fields
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.represented import represented
 
@@ -95,18 +88,5 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
             rated["covers"] = ()
     if (seen := action.body.model_fields.get(SEEN)) and seen.is_required():
         whole[SEEN] = Choices(ledger, hat.actor, action, place).present_rating
-    typed = [*_fields(action.body, whole, "")]
+    typed = [*typed_fields(action.body, whole)]
     return Refilled(action.name, place, without_days_derived(action.name, typed))
-
-
-def _fields(model: type[BaseModel], known: Known, begins: str) -> Iterator[tuple[str, str]]:
-    """Yield the fields of a model that were typed; a line of a sheet is titled by its criterion."""
-    if issubclass(model, SelfScored):
-        yield begins + GIVEN, "unit criterion"
-    for name, value in typed_into(model, known).items():
-        field = model.model_fields[name]
-        if (item := row_model(field.annotation)) and not variants(field.annotation):
-            for n, row in enumerate(value):
-                yield from _fields(item, dict(row), f"{begins}{name}.{n}.")
-        else:
-            yield from typed_from(value, begins + name)

@@ -14,7 +14,6 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
-from api.desk.correcting.wrong_entry import KEEP_SIZE, is_correction, left_as_typed
 from api.desk.disagreements.ending_form import with_motion
 from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
@@ -66,6 +65,7 @@ from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.paper_lines import details_read, lines_read
 from ledger.office.desk.papers import departures, outdated_among
 from ledger.office.desk.rows import DROP, list_of, with_rows
+from ledger.office.desk.wrong_entry import KEEP_SIZE, is_correction, left_as_typed
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.awarding.empty_places import places_left

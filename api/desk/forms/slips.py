@@ -13,7 +13,6 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, page_router
 from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
 from api.desk.correcting.correcting_slip import correcting_slip
-from api.desk.correcting.wrong_entry import wrong_entry
 from api.desk.disagreements.onward import DECISION, before_decision
 from api.desk.forms.beside_tables import LETTER, letter_in
 from api.desk.forms.charges import charged, with_tariff
@@ -39,6 +38,7 @@ from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
 from ledger.office.desk.proposals import proposed, without_what_stands
 from ledger.office.desk.uploads import Upload, listed
+from ledger.office.desk.wrong_entry import wrong_entry
 from ledger.questions.inspecting.inquiries import InquiryView, inquiries
 from ledger.questions.organising.coming_season import opened_after
 from ledger.questions.organising.directory import names_now, names_over_time

@@ -8,7 +8,6 @@ from fastapi.exceptions import RequestValidationError
 from pydantic import BaseModel
 
 from api.bodies import PartlyReadError, strict_json
-from api.desk.correcting.wrong_entry import WrongEntry, is_correction, wrong_entry
 from api.desk.disagreements.ending_form import two_motions
 from api.desk.forms.made_codes import with_code
 from api.desk.forms.sheets import SHEETS
@@ -38,6 +37,7 @@ from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import lines_read, with_details_read
 from ledger.office.desk.reprimand_fields import has_ticks, ticked_in_vain, with_whole_cuts
 from ledger.office.desk.uploads import Upload
+from ledger.office.desk.wrong_entry import WrongEntry, is_correction, wrong_entry
 
 
 class MovedFigure(NamedTuple):

@@ -7,18 +7,20 @@ from collections.abc import Iterator
 from datetime import date
 from decimal import Decimal
 from itertools import zip_longest
-from typing import Any
+from typing import Any, TypeVar, cast
 
 from pydantic import BaseModel
 
 from ledger.acts.correcting.replaying import differing
 from ledger.aggregates.award.wording import EventOnAwards
+from ledger.aggregates.reprimand import ReprimandDocument
 from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, viet_stream
 from ledger.kernel.fields import EVENT, STREAM, fields_with, words_of
 from ledger.kernel.values import DocumentRef, viet, viet_day, viet_whole
 
+T = TypeVar("T")
 _FOLLOWING = frozenset(
     {"before", "figure", "total", "computed", "conflict", "wording", "short_of", "proposed"}
 )
@@ -52,6 +54,17 @@ def changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
     return tuple(dict.fromkeys(said))
 
 
+def without_files(value: T) -> T:
+    """Return an event, or a part of one, in which no document has a stored copy."""
+    if isinstance(value, DocumentRef):
+        return value.model_copy(update={"file": None})
+    if isinstance(value, BaseModel):
+        return value.model_copy(update={name: without_files(part) for name, part in value})
+    if isinstance(value, tuple) and type(value) is tuple:
+        return cast("T", tuple(without_files(part) for part in value))
+    return value
+
+
 def _amount(facts: BaseModel) -> str:
     """Return the points that a step takes or gives back for a reprimand; empty for other steps."""
     if isinstance(facts, ReprimandReversed):
@@ -72,7 +85,7 @@ def _of_field(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[str]:
     if name in (*getattr(right, "erasable", ()), *fields_with(model, EVENT)):
         yield label
     elif any(isinstance(one, BaseModel) for one in rows[0]):
-        for old, new in rows:
+        for old, new in _by_code(was, now) or rows:
             yield from _of_rows(old, new, label)
     elif name == "level" and isinstance(right, EventOnAwards) and was and now:
         yield f"{right.said.award(was)} thành {right.said.award(now)}"
@@ -81,6 +94,14 @@ def _of_field(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[str]:
     else:
         both = " thành ".join(_said(one, model, name) for one in (was, now))
         yield both if name in {"after", "points"} else f"{label} {both}"
+
+
+def _by_code(was: Any, now: Any) -> list[tuple[Any, Any]]:  # noqa: ANN401 — any field
+    """Return the reprimands of two batches in pairs; nothing for other records."""
+    if not (type(was) is type(now) is tuple and isinstance((*was, *now)[0], ReprimandDocument)):
+        return []
+    old, new = ({one.code: one for one in rows} for rows in (was, now))
+    return [(old.get(code), new.get(code)) for code in old | new]
 
 
 def _of_rows(old: Any, new: Any, label: str) -> Iterator[str]:  # noqa: ANN401 — a record or None

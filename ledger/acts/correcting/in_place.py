@@ -18,7 +18,7 @@ from typing import Any
 from ledger.acts.act import ACTIONS, Action, Corrects, Desk
 from ledger.acts.administering.administrators import keep_administrator
 from ledger.acts.awarding.award_flags import CAUSES, verdict_now
-from ledger.acts.correcting.changes import changes
+from ledger.acts.correcting.changes import changes, without_files
 from ledger.acts.correcting.errors import (
     ABOVE_THE_LOCK,
     LOCKED,
@@ -185,7 +185,7 @@ def correct(
     mandate = replace(today, regulation=scope.regulation, rules=scope.rules)
     desk = replace(desk, mandate=mandate, scope=replace(scope, act=action.name))
     rewriting = _Rewriting(desk, present, past, keep_size=corrects.keep_size)
-    rewriting.pair(wrong, right.events, after)
+    rewriting.pair(wrong, right.events, after, keep_files=bool(corrects.keep_files))
     for _, steps in groupby(later, first_acts(later)):
         for step in steps:
             rewriting.take(step, is_wrong=step.position in gone)
@@ -283,7 +283,9 @@ class _Rewriting:
         self.void: list[AnyRecorded] = []
         self.new: list[AnyRecorded] = []
 
-    def pair(self, wrong: Steps, right: Steps, after: AnyRecorded | None) -> None:
+    def pair(
+        self, wrong: Steps, right: Steps, after: AnyRecorded | None, *, keep_files: bool = False
+    ) -> None:
         """Give each right event the place of the wrong one on the same thing, or of its kind."""
         streams = {r.stream for r in wrong}
         if any(isinstance(r.facts, HearingFileFrozen) and r.stream not in streams for r in right):
@@ -308,7 +310,12 @@ class _Rewriting:
             new = made.model_copy(update=own | {"facts": facts})
             behind = (after, old, wrong[0], places.get(new.stream))
             place = places[new.stream] = max(filter(None, behind), key=attrgetter("order"))
-            if not (said := changes(old, new)) and old and old is place:
+            said = (
+                changes(*map(without_files, (old, new)))
+                if keep_files and old
+                else changes(old, new)
+            )
+            if not said and old and old is place:
                 self._unchanged.add(old.position)
                 continue
             self._mended += [(old or wrong[0], new)] if said else []

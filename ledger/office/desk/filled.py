@@ -9,13 +9,14 @@ from typing import Any, get_args, get_origin
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
-from ledger.acts.correcting.requests import row_model
+from ledger.acts.correcting.requests import Known, row_model, typed_into
+from ledger.aggregates.scorecard import SelfScored
 from ledger.kernel.code_names import names_of
 from ledger.kernel.fields import NUMBER, blank_counts, marks_of, plain, words_of
 from ledger.kernel.refusals import Path
 from ledger.kernel.values import DayMark, viet_day, with_point
 from ledger.office.desk.fields import variants
-from ledger.office.desk.form_fields import Filled
+from ledger.office.desk.form_fields import GIVEN, Filled
 
 _DAY = re.compile(r"(\d{1,2})\s*[/.-]\s*(\d{1,2})\s*[/.-]\s*(\d{4})")
 _MONTH = re.compile(r"(\d{1,2})\s*[/.-]\s*(\d{4})")
@@ -136,6 +137,21 @@ def typed_from(value: object, name: str) -> Iterator[tuple[str, str]]:
             yield from typed_from(one, f"{name}.{n}" if isinstance(one, BaseModel) else name)
     elif value is not None:
         yield name, _as_typed(value)
+
+
+def typed_fields(
+    model: type[BaseModel], known: Known, begins: str = ""
+) -> Iterator[tuple[str, str]]:
+    """Yield the fields of a request as read back; a sheet's line is titled by its criterion."""
+    if issubclass(model, SelfScored):
+        yield begins + GIVEN, "unit criterion"
+    for name, value in typed_into(model, known).items():
+        field = model.model_fields[name]
+        if (item := row_model(field.annotation)) and not variants(field.annotation):
+            for n, row in enumerate(value):
+                yield from typed_fields(item, dict(row), f"{begins}{name}.{n}.")
+        else:
+            yield from typed_from(value, begins + name)
 
 
 def _as_typed(value: object) -> str:

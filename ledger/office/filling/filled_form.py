@@ -121,7 +121,8 @@ class FileKind(NamedTuple):
     holds: str
     """What a file of this kind has, such as «điểm tự chấm»."""
     columns: tuple[Column, ...]
-    fill: Callable[[TableReading, Choices, Typed], FilledForm]
+    fill: Callable[..., FilledForm]
+    """Takes the table, the choices and the form as it is; if it `is_planned`, also a `plan`."""
     headings: Sequence[str] = ()
     """Those of its template; by default one for each column."""
     known: Callable[[Choices], Iterable[Sequence[Cell]]] = lambda _: ()
@@ -132,6 +133,8 @@ class FileKind(NamedTuple):
     """Whether nothing of a shared draft's rows is left once it has filled that."""
     has_layouts: bool = False
     """Whether `fill` knows further layouts, and asks for missing columns itself."""
+    is_planned: bool = False
+    """Whether its rows are compared with those that the same paper has entered."""
 
     def to_fill(self, choices: Choices) -> Tab:
         """Return the template, for an office that has no such table yet."""

@@ -6,6 +6,8 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling.plan import Plan
+from ledger.office.filling.resent import decisions
 from ledger.tables.cells import words
 from ledger.tables.headings import plain
 from ledger.tables.paper_head import paper_head
@@ -113,10 +115,22 @@ def fill_ballot(table: TableReading, choices: Choices, typed: Typed) -> FilledFo
     return _told(form, read, listed, new, "số phiếu")
 
 
-def fill_decision(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+def fill_decision(
+    table: TableReading, choices: Choices, typed: Typed, plan: Plan | None = None
+) -> FilledForm:
     """Return the form of many decisions, in which the awards in a file are granted."""
     read, listed = _read(table, choices)
+    units = {one.unit for one in listed}
+    if plan:
+        keys = [(one.unit, one.level) for one in listed]
+        taken = decisions.compare(plan, choices, keys, is_whole=not table.faults)
+        listed = [
+            one
+            for one in listed
+            if (one.unit, one.level) in taken or (one.unit, one.level) in plan.same
+        ]
     new = [one for one in listed if not choices.is_granted(one.unit, one.level)]
+    new = [one for one in new if not (plan and (one.unit, one.level) in plan.same)]
     present, fields = Filled(typed), dict[str, str]()
     rows = {
         (present.value(f"lines.{n}.unit"), present.value(f"lines.{n}.level")): n
@@ -128,10 +142,14 @@ def fill_decision(table: TableReading, choices: Choices, typed: Typed) -> Filled
         at = rows.get((one.unit, one.level), n)
         fields |= {f"lines.{at}.{part}": value for part, value in row.items()}
     form = FilledForm(with_values(typed, fields))
-    form.read.append(f"{len({one.unit for one in listed})} đơn vị được tặng")
-    return _told(form, read, listed, new, "quyết định")
+    form.read.append(f"{len(units)} đơn vị được tặng")
+    _told(form, read, listed, new, "quyết định")
+    form.is_known = bool(units) and not new and not read.faults
+    return form
 
 
 KINDS[BALLOT] = FileKind(BALLOT, "kết quả bỏ phiếu", COLUMNS, fill_ballot)
 KINDS[ACT] = FileKind(ACT, "đề nghị khen thưởng", COLUMNS, fill)
-KINDS[DECISION] = FileKind(DECISION, "quyết định khen thưởng", COLUMNS, fill_decision)
+KINDS[DECISION] = FileKind(
+    DECISION, "quyết định khen thưởng", COLUMNS, fill_decision, is_planned=True
+)

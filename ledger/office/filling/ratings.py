@@ -15,6 +15,8 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling.plan import Plan
+from ledger.office.filling.resent import ratings as resent
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
 from ledger.tables import Column
 from ledger.tables.candidates import NO, at_header, choose, column_of, confirmed_unit
@@ -75,50 +77,60 @@ _NAMED = 10
 
 
 def fill(
-    table: TableReading, choices: Choices, typed: Typed, *, by: str = "organisation"
+    table: TableReading,
+    choices: Choices,
+    typed: Typed,
+    *,
+    by: str = "organisation",
+    plan: Plan | None = None,
 ) -> FilledForm:
     """Return the form of many ratings with the levels in a file; its rows are `by` unit or not."""
     table.parts = tuple(filter(None, [_with_one_block(table, part) for part in table.parts]))
     table.name_ignored()
     known = choices.names(by)
     levels, new_names = _read(table, choices, by)
-    filled = Filled(typed)
+    listed, filled = {*levels}, Filled(typed)
+    of = {
+        code: choices.organisation_of.get(code, f"/{code}") if by == "unit" else code
+        for code in levels
+    }
+    same = 0
+    if plan:
+        rated = {of[code]: level for code, level in levels.items()}
+        named = {of[code]: known[code] for code in levels} | choices.names("organisation")
+        taken = resent.compare(plan, rated, named, is_whole=not table.faults)
+        same = sum((of[code],) in plan.same for code in levels if of[code] not in taken)
+        levels = {code: level for code, level in levels.items() if of[code] in taken}
     rows = {filled.value(f"ratings.{n}.{by}"): n for n in filled.rows("ratings")}
     new = {f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows}
-    named = {
+    founded = {
         f"ratings.{rows[u]}.organisation_name": n
         for u in levels
         if (n := new_names.get(u)) and u in rows
     }
-    form = FilledForm(with_values(typed, new | named))
-    form.read.append(f"{len(levels)} tổ chức đảng, {len(new)} chưa có xếp loại chính thức trong sổ")
+    form = FilledForm(with_values(typed, new | founded))
+    form.read.append(f"{len(listed)} tổ chức đảng, {len(new)} chưa có xếp loại chính thức trong sổ")
     if by == "unit" and levels.keys() - choices.organisation_of.keys():
         form.asks = ["covered_from"]
-    same = 0
     for code, level in levels.items():
         if code in rows:
             continue
-        organisation = choices.organisation_of[code] if by == "unit" else code
-        now = choices.ratings[organisation].level
+        now = choices.ratings[of[code]].level
         same += now == level
         if now != level:
-            given = {"organisation": organisation, "level": level}
-            form.sent.append(
-                FileDifference(
-                    known[code],
-                    PARTY_LEVELS[now],
-                    PARTY_LEVELS[level],
-                    "party-rating.revise",
-                    given,
-                )
-            )
+            differs = FileDifference(known[code], PARTY_LEVELS[now], PARTY_LEVELS[level])
+            if not (
+                plan and resent.revises(plan, partial(form.ask, table), of[code], level, differs)
+            ):
+                given = {"organisation": of[code], "level": level}
+                form.sent.append(differs._replace(act=resent.REVISE, given=given))
     if same:
         form.read.append(f"{same} tổ chức đảng sổ đã có đúng mức này, không ghi lại")
-    if left := [known[code] for code in rows if code and code not in {*levels, *new_names}]:
+    if left := [known[code] for code in rows if code and code not in {*listed, *new_names}]:
         more = f" và {len(left) - _NAMED} tổ chức đảng khác" if len(left) > _NAMED else ""
         form.read.append(f"tệp không có {', '.join(left[:_NAMED])}{more}")
     form.is_empty = not new
-    form.is_known = bool(levels) and not new and not table.faults
+    form.is_known = bool(listed) and not new and not table.faults
     return form
 
 
@@ -328,7 +340,13 @@ def _listed(kind: str, choices: Choices) -> list[tuple[str]]:
 
 _HOLDS, _LEVELS = "xếp loại tổ chức đảng", tuple(PARTY_LEVELS.values())
 KINDS[ACT] = FileKind(
-    ACT, _HOLDS, COLUMNS, fill, ("Tổ chức đảng", *_LEVELS), partial(_listed, "organisation")
+    ACT,
+    _HOLDS,
+    COLUMNS,
+    fill,
+    ("Tổ chức đảng", *_LEVELS),
+    partial(_listed, "organisation"),
+    is_planned=True,
 )
 KINDS[OF_UNITS] = FileKind(
     OF_UNITS,
@@ -337,4 +355,5 @@ KINDS[OF_UNITS] = FileKind(
     partial(fill, by="unit"),
     ("Đơn vị", *_LEVELS),
     partial(_listed, "unit"),
+    is_planned=True,
 )

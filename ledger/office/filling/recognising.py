@@ -107,13 +107,17 @@ class FileGlance(NamedTuple):
     def turn(self) -> tuple[int, date, bool]:
         """Return its place in the order of recording; a letter has that of its act.
 
-        Letters go by their days. A disagreement follows the reviews of its day and before.
+        Papers of a kind go by their days. A disagreement follows the reviews of its day and before.
         """
         act = self.kind or self.by_hand
         step = (REGULATION, *ORDER, "").index(reviews.ACT if act == DISAGREEMENT else act)
         if self.by_hand:
             return step, self.day or date.max, True
-        return step, (self.day if act == reviews.ACT else None) or date.min, False
+        return (
+            step,
+            (self.day if act in KINDS and KINDS[act].is_planned else None) or date.min,
+            False,
+        )
 
     @property
     def written(self) -> str:

@@ -12,6 +12,8 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, STOPPED, FileKind, FilledForm
+from ledger.office.filling.plan import Plan
+from ledger.office.filling.resent import reprimands as resent
 from ledger.tables import Column
 from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import a_day, a_text
@@ -73,8 +75,26 @@ class _Paper:
         except ValueError:
             return None
 
+    @property
+    def kind(self) -> str | None:
+        """Return whether it is a criticism or a reminder, if its row says one of the two."""
+        row = self.row
+        kinds = kinds_named(row.text("kind"))
+        kinds = kinds or kinds_named(f"{row.text('subject')} {row.said('printed')}")
+        return kinds[0] if len(kinds) == 1 else None
 
-def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+    @property
+    def listed(self) -> resent.ListedReprimand | None:
+        """Return what is compared with the ledger."""
+        if self.document is None:
+            return None
+        document = self.document.model_copy(update={"subject": self.row.said("subject") or None})
+        return resent.ListedReprimand(document, self.kind, (*self.units,))
+
+
+def fill(
+    table: TableReading, choices: Choices, typed: Typed, plan: Plan | None = None
+) -> FilledForm:
     """Return the form of a month's documents with those of a file, without those known already."""
     table.name_ignored()
     names = choices.named_in_season(*choices.names("unit"))
@@ -82,22 +102,15 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     for printed, paper in _papers(table, names).items():
         if paper.is_stopped:
             form.doubts.append(f"chưa ghi văn bản {shown(printed)}: {STOPPED}")
-            continue
-        own = paper.document
-        known = [
-            units
-            for one, units in choices.units_reprimanded.items()
-            if own
-            and (same_paper(one, own) or (not own.key() and plain(one.printed) == plain(printed)))
-        ]
-        if not known:
+        else:
             papers[printed] = paper
-            continue
-        again.append(printed)
-        if more := [names[unit] for unit in paper.units if not any(unit in of for of in known)]:
-            form.doubts.append(
-                f"văn bản {printed} đã có trong sổ, nhưng không nêu {', '.join(more)}"
-            )
+    if plan:
+        listed = {title: one for title, paper in papers.items() if (one := paper.listed)}
+        taken = resent.compare(plan, listed, names)
+        again = [title for title in listed if (title,) in plan.same and title not in taken]
+        papers = {t: paper for t, paper in papers.items() if t in taken or t not in listed}
+        for title, units in taken.items():
+            papers[title].units = dict.fromkeys(units)
     filled = [(name, value) for name, value in typed if not name.startswith("documents.")]
     for n, (printed, paper) in enumerate(papers.items()):
         code = choices.new_code("documents", nth=n)
@@ -109,7 +122,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     if again:
         form.read.append(f"{len(again)} văn bản đã có trong sổ, không ghi lại: {', '.join(again)}")
     form.is_empty = not papers
-    form.is_known = bool(again) and not (papers or table.faults or form.doubts)
+    form.is_known = bool(plan and plan.has_rows) and not (papers or table.faults or form.doubts)
     return form
 
 
@@ -250,9 +263,8 @@ def _fields(begins: str, printed: str, paper: _Paper, code: str) -> Iterator[tup
     for part in ("subject", "issuer"):
         if text := row.said(part):
             yield f"{begins}document.{part}", text
-    kinds = kinds_named(row.text("kind")) or kinds_named(f"{row.text('subject')} {printed}")
-    if len(kinds) == 1:
-        yield f"{begins}kind", kinds[0]
+    if paper.kind:
+        yield f"{begins}kind", paper.kind
     for unit in paper.units:
         yield f"{begins}units", unit
 
@@ -263,4 +275,6 @@ def kinds_named(text: str) -> list[str]:
     return [kind for kind, word in named if word in plain(text)]
 
 
-KINDS[ACT] = FileKind(ACT, "văn bản phê bình, nhắc nhở", COLUMNS, fill, replaces_draft=True)
+KINDS[ACT] = FileKind(
+    ACT, "văn bản phê bình, nhắc nhở", COLUMNS, fill, replaces_draft=True, is_planned=True
+)

@@ -8,12 +8,16 @@ from functools import partial
 from itertools import count
 from urllib.parse import urlencode
 
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.requests import Known
 from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import TAKES, Layer
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.kernel.actors import Role
 from ledger.kernel.values import viet
+from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.filled import body_of
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
@@ -34,6 +38,9 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
+from ledger.office.filling.plan import Key, Plan, Row
+from ledger.office.filling.resent.review_lines import MendedTable
+from ledger.office.filling.resent.reviews import ResentReview, row_of
 from ledger.office.filling.totals import TotalsTable
 from ledger.office.filling.typed_table import PAPER, typed_cards
 from ledger.rulebook.steps import agrees_at_conference, has_meeting
@@ -62,12 +69,17 @@ _OUTDATED = "sổ đã đổi sau khi gõ; hãy bấm «Sửa điểm đã gõ»
 _LINES = {TOTAL_LINE: "", TARIFF_LINE: ", điểm trừ"}
 _ABSENT = re.compile(r"(?i)\bvắng(?: mặt)? ?: ?([^.;\n]+)")
 _OF_UNIT = re.compile(r"table\.\d+\.unit")
+_ATTENDED = re.compile(rf"table\.\d+\.(?:at_|unit$|{GIVEN}$)")
 _OF_MINUTES = re.compile(r"table\.\d+\.(?:at_|agreed|unsettled|dissents|nominated|points_before)")
 """What another file has left of these in the draft, this paper does not bear out."""
 
 
 def fill(
-    table: TableReading, choices: Choices, typed: Typed, cells: Mapping[str, str] | None = None
+    table: TableReading,
+    choices: Choices,
+    typed: Typed,
+    cells: Mapping[str, str] | None = None,
+    plan: Plan | None = None,
 ) -> FilledForm:
     """Return the shared sheet with the file's figures; a blank cell leaves its line as it is.
 
@@ -80,11 +92,14 @@ def fill(
     totals = {} if cards or cells else review.totals()
     units = {*cards, *totals}
     form, paper = review.form, review.kind_of_paper() if units else _RESULT
+    entered = review.entered(plan, cards, repeated, totals, paper) if plan and units else set()
     cards = cards if cells else review.with_unchanged(cards, paper)
     units |= cards.keys()
     for unit, name in choices.names_of_units.items():
         if unit in cards and any(of[unit].is_stopped for of in (cards, repeated) if unit in of):
             review.stop(unit, cards[unit], _OUTDATED if cells else STOPPED)
+        elif unit in entered:
+            review.take_again(unit, cards.get(unit), repeated.get(unit))
         elif unit in cards and choices.card_of(unit).is_total_only and not cells:
             review.take_sum(unit, cards[unit], paper)
         elif unit in cards:
@@ -96,7 +111,8 @@ def fill(
         absent = [name for unit, name in choices.names_of_units.items() if unit not in units]
         form.read += [f"bảng không có điểm của {', '.join(absent)}"] if absent else []
         review.minutes(paper)
-    fields = review.fields
+    is_idle = plan and plan.has_rows and all(map(_ATTENDED.match, review.fields))
+    fields = {} if is_idle else review.fields
     is_own = fields and not choices.only_enters  # an entry has its paper in `source`
     asked = "van-ban", "Văn bản: loại, số và ngày"
     if is_own and (line := review.ask(*asked, kind="line", first=review.printed)):
@@ -111,7 +127,8 @@ def fill(
         form.doubts.append("còn đơn vị chưa ghi, nên tệp vẫn chờ để đọc lại")
     form.reason_in = () if review.draft.value("reason") else form.reason_in
     form.is_empty = not (fields or form.drafted)
-    form.is_known = bool(units) and form.is_empty and not (table.faults or form.doubts)
+    form.is_known = bool(units) and form.is_empty and not table.faults
+    form.is_known &= not (form.waits or form.links) if entered else not form.doubts
     return form
 
 
@@ -131,6 +148,14 @@ def _compared(card: Scorecard) -> Layer:
 
 def _points_of(card: Scorecard) -> Mapping[str, Decimal]:
     return card.figures(_compared(card)) if card.leaves else {}
+
+
+def _is_whole(card: ReadCard) -> bool:
+    return all(code in card.lines or leaf.may_be_blank for code, leaf in card.leaves.items())
+
+
+def _reviewed(totals: Mapping[str | None, Decimal]) -> Decimal | None:
+    return next((totals[key] for key in ("agreed", "review", None) if key in totals), None)
 
 
 class _Review:
@@ -176,16 +201,83 @@ class _Review:
         at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
         return paper == _AGREEMENT or (paper == _CONFERENCE and at_conference)
 
+    def entered(
+        self,
+        plan: Plan,
+        cards: Mapping[str, ReadCard],
+        repeated: Mapping[str, ReadCard],
+        totals: Mapping[str, Mapping[str | None, Decimal]],
+        paper: str,
+    ) -> set[str]:
+        """Compare the table with its paper's entries; return the units that are done with.
+
+        An open card that still has the table's figures is not: the paper may now agree it.
+        """
+        choices, read = self._choices, {**cards}
+        for unit, of in totals.items():
+            if (total := _reviewed(of)) is not None:
+                line = line_of(total, self._totals.reasons.get(unit, ""))
+                leaves = choices.card_of(unit).leaves
+                read[unit] = ReadCard(leaves, {TOTAL_LINE: line})
+        rows: dict[Key, Row] = {
+            (unit, code): row_of(line, repeated[unit].lines.get(code) if unit in repeated else None)
+            for unit, card in read.items()
+            if not (card.is_stopped or (unit in cards and choices.card_of(unit).is_total_only))
+            for code, line in card.lines.items()
+        }
+        is_whole = not self._table.faults and (bool(totals) or any(map(_is_whole, cards.values())))
+        again, kind = (
+            ResentReview(plan, choices),
+            paper if paper in {_AGREEMENT, _CONFERENCE} else "",
+        )
+        units = again.compare(rows, kind, is_whole=is_whole, listed={*cards, *totals})
+        again.correct(MendedTable(read, repeated, partial(self._before, plan)))
+        differing = {key[0] for key in rows.keys() - plan.same}
+        return {
+            unit
+            for unit in units
+            for card in [choices.card_of(unit)]
+            for now in [{TOTAL_LINE: card.sum(_compared(card))[0], **_points_of(card)}]
+            if unit in differing or unit not in read or card.stage not in TAKES
+            or any(line.figure != now.get(code) for code, line in read[unit].lines.items())
+        }  # fmt: skip
+
+    def _before(self, plan: Plan, ledger: Ledger) -> "_Review":
+        """Return the reader of the same table in an earlier ledger; it asks in this one's form."""
+        earlier = _Review(self._table, Choices(ledger, plan.by, ACTIONS[ACT], plan.place), (), "")
+        for shared in ("defaults", "doubts", "unanswered"):
+            setattr(earlier.form, shared, getattr(self.form, shared))
+        earlier._totals.reasons = self._totals.reasons
+        return earlier
+
+    def changed_line(self, unit: str, now: Decimal, total: Decimal) -> dict[str, ReadLine]:
+        """Ask which criterion takes a card from `now` to `total`; empty until one is chosen."""
+        return self._totals.changed_line(unit, now, total)
+
+    def request(
+        self, unit: str, lines: Mapping[str, ReadLine], now: Mapping[str, Decimal]
+    ) -> Known:
+        """Return the part of a request that takes some lines from `now` to their figures."""
+        card, self.fields = ReadCard(self._choices.leaves_of(unit), {**lines}), {}
+        deductions = Deductions(self._table, self._choices, self.form, unit, in_steps=True)
+        self._figures(unit, card, now, deductions.cells(lines, card.leaves, now) or {})
+        return body_of(ACTIONS[ACT].body, Filled([*self.fields.items()]))
+
+    def take_again(self, unit: str, card: ReadCard | None, own: ReadCard | None) -> None:
+        """Leave a unit that the paper has entered, but for a disagreement that the ledger lacks."""
+        self.replaced += (self._rows[unit],)
+        if own and (both := self._own_differences(unit, own)[1]):
+            self.form.read.append(f"điểm tự chấm của {self._names[unit]} khác với sổ: {both}")
+        if card:
+            self._disputed(unit, card, is_locked=self._choices.card_of(unit).stage not in TAKES)
+
     def with_unchanged(self, cards: dict[str, ReadCard], paper: str) -> dict[str, ReadCard]:
         """Return whole cards for minutes that list only the changed lines; others as they are.
 
         A table with one whole card is no such list. One with most of all lines has more likely
         lost a row, and one with an unread cell a change, so there the clerk has to choose this.
         """
-        if not (cards and self._agrees(paper)) or any(
-            all(code in card.lines or leaf.may_be_blank for code, leaf in card.leaves.items())
-            for card in cards.values()
-        ):
+        if not (cards and self._agrees(paper)) or any(map(_is_whole, cards.values())):
             return cards
         stored = {unit: self._choices.card_of(unit) for unit in self._names}
         listed = sum(len(card.lines) for card in cards.values())
@@ -213,7 +305,7 @@ class _Review:
         choices, form = self._choices, self.form
         name, card = choices.names_of_units[unit], choices.card_of(unit)
         self.replaced += (self._rows[unit],)
-        total = next((totals[key] for key in ("agreed", "review", None) if key in totals), None)
+        total = _reviewed(totals)
         if card.stage in OPEN_FOR_UNIT - TAKES:
             self._first_total(unit, None if "own" in totals else total, paper)
             return
@@ -429,9 +521,9 @@ class _Review:
         )
         return f"/events/{sent.position}/correction?{query}"
 
-    def _is_as_sent(self, unit: str, own: ReadCard) -> bool:
-        """Compare the self-score that the table repeats; tell whether the ledger's is to stand."""
-        card, name = self._choices.card_of(unit), self._names[unit]
+    def _own_differences(self, unit: str, own: ReadCard) -> tuple[dict[str, ReadLine], str]:
+        """Return the lines of a repeated self-score that differ, and all that differs in words."""
+        card = self._choices.card_of(unit)
         other = {
             c: n
             for c, n in own.lines.items()
@@ -443,9 +535,14 @@ class _Review:
             both.append(f"tổng điểm sổ ghi {viet(total)}, bảng ghi {viet(own.own_total)}")
         if card.leaves and not card.own and (own.lines or own.own_total is not None):
             both.append("sổ ghi đơn vị không gửi, bảng có điểm tự chấm")
+        return other, "; ".join(both)
+
+    def _is_as_sent(self, unit: str, own: ReadCard) -> bool:
+        """Compare the self-score that the table repeats; tell whether the ledger's is to stand."""
+        name, (other, both) = self._names[unit], self._own_differences(unit, own)
         if not both:
             return True
-        self.form.doubts.append(f"điểm tự chấm của {name} khác với sổ: {'; '.join(both)}")
+        self.form.doubts.append(f"điểm tự chấm của {name} khác với sổ: {both}")
         options = {
             _NO: "Chưa ghi đơn vị này, chờ sửa điểm tự chấm",
             _YES: "Sổ đúng; ghi điểm cụm, khối chấm theo bảng",
@@ -526,4 +623,6 @@ def _to_review(choices: Choices) -> Tab:
     return Tab("Rà soát", columns, rows)
 
 
-KINDS[ACT] = FileKind(ACT, "điểm rà soát", COLUMNS, fill, has_layouts=True, template=_to_review)
+KINDS[ACT] = FileKind(
+    ACT, "điểm rà soát", COLUMNS, fill, has_layouts=True, template=_to_review, is_planned=True
+)

@@ -27,6 +27,7 @@ from ledger.office.filling import (
     reviews,
 )
 from ledger.office.filling.inbox import GLANCE, as_one_file
+from ledger.office.filling.plan import Plan
 from ledger.office.filling.recognising import FileGlance
 from ledger.office.filling.row_limits import check_row_limits
 from ledger.office.filling.table_papers import as_paper, from_heads, is_dated, keeping_offer
@@ -103,13 +104,20 @@ class UnderstoodTable:
         )
         self._lacking = self.table.missing
         self.form: FilledForm | None = None
+        self.stated = from_heads(self.heads, file.act, self.choices, names_now(ledger))
+        self.plan = plan = Plan(
+            ledger, file, {**self.stated, **{n: v for n, v in file.answers.items() if v}}
+        )
         if not self.kind.has_layouts:
             ask_for_missing(self.table)
         if self.is_typed:
             cells = json.loads(file.answers[CELLS]) | {PAPER: file.answers[PAPER]}
             self.form = reviews.fill(self.table, self.choices, self.before.typed, cells)
         elif self.table.parts and (self.kind.has_layouts or not self.table.missing):
-            self.form = self.kind.fill(self.table, self.choices, self.before.typed)
+            planned = {"plan": plan} if self.kind.is_planned else {}
+            self.form = self.kind.fill(self.table, self.choices, self.before.typed, **planned)
+            self.form.read += plan.notes
+            self.form.is_known &= not (plan.acts or plan.unanswered)
             check_row_limits(self.table, self.form, self.action)
             self.table.name_left_out()
             self._ask_without_heads()
@@ -125,7 +133,7 @@ class UnderstoodTable:
         """Return the fields for what no table has: its paper, its day, and what else is needed."""
         ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
         files = uploads.listed(ledger, self.holder)
-        read = from_heads(self.heads, act, self.choices, names_now(ledger))
+        read = self.stated
         typed = dict([*self.before.typed, *read.items(), *self.file.answers.items()])
         reason = FormField("reason", "area", "Lý do thay đổi", required=True)
         found = (

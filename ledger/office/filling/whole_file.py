@@ -1,4 +1,4 @@
-"""Record an office's file without pages (ghi từ tệp): as one act, whole or not at all.
+"""Record an office's file without pages (ghi từ tệp): whole or not at all.
 
 The file is read as its preview reads it. Where the page would record a part, it is refused.
 """
@@ -6,19 +6,22 @@ The file is read as its preview reads it. Where the page would record a part, it
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from hashlib import sha256
+from typing import NamedTuple
 
 from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.days import out_of_order
 from ledger.acts.overrulings import noting_rulings
-from ledger.acts.rehearsal import record_as_seen, rehearse
+from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.json_input import faults_of_form, in_vietnamese
 from ledger.kernel.refusals import Invalid, LedgerError, Unknown
+from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.days import batches_of, with_paper_day
@@ -28,12 +31,16 @@ from ledger.office.desk.forms import Typed, with_values
 from ledger.office.desk.office_files import OfficeFile, known_meanings
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.desk.paper_lines import with_details_read
+from ledger.office.desk.wrong_entry import wrong_entry
 from ledger.office.filling import proposals, ratings, reprimands, reviews
 from ledger.office.filling.filled_form import DEFAULT, FilledForm
 from ledger.office.filling.inbox import DroppedFile, placed_files, sheets_or_fault
+from ledger.office.filling.plan import ANSWER, ANSWERS, REASON
 from ledger.office.filling.recognising import HOLDS, glance_at
-from ledger.office.filling.table_papers import KEEPS
+from ledger.office.filling.table_papers import KEEPS, as_paper
 from ledger.office.filling.understanding import UnderstoodTable, with_reason
+from ledger.questions.organising.directory import names_now
+from ledger.questions.supposing.foreseen import totals_moved
 from ledger.tables.answers import Preview, answered
 from ledger.tables.candidates import YES
 from ledger.tables.overruling import rulings_said
@@ -42,6 +49,19 @@ from ledger.tables.questions import CHOICE, QUESTIONS
 _ACTS = (reprimands.ACT, reviews.ACT, ratings.OF_UNITS, ratings.ACT, proposals.DECISION)
 _PLACE = {"season": "Năm thi đua", "cluster": "Cụm, khối"}
 _KIND, _ANYWAY = "kind", "anyway"
+
+
+class _Step(NamedTuple):
+    """An act to record, with the files to store. `unsigned` is its body without them."""
+
+    act: str
+    place: Mapping[str, str]
+    body: BaseModel
+    papers: Sequence[SentFile]
+    unsigned: BaseModel | None = None
+
+    def ledger(self, ledger: Ledger) -> Ledger:
+        return ledger.expecting(paper.sha256 for paper in self.papers)
 
 
 class WholeFile(UnderstoodTable):
@@ -58,6 +78,8 @@ class WholeFile(UnderstoodTable):
         self.glance = glance._replace(kind=kind if kind in _ACTS else "", chosen=chosen)
         self.remarks: list[str] = []
         """What was read, and what was left out."""
+        self.differences: list[str] = []
+        """How it differs from what its paper has entered."""
         self.assumed: list[FormField] = []
         """The questions that have an answer."""
         self.unanswered: list[FormField] = []
@@ -73,9 +95,6 @@ class WholeFile(UnderstoodTable):
         act, place = self.glance.kind, self._place(ledger, by)
         digest = sha256(json.dumps([act, place]).encode() + self._content).hexdigest()
         command, events = _entered(ledger, by, digest)
-        if events:
-            self._expect_stored(ledger, signed)
-            return Receipt(events, again=True)
         self.file = OfficeFile(
             id="", by=by, act=act, place=place, name=self.name, content=self._content,
             answers=self._answers, meanings=known_meanings(ledger, by, act),
@@ -83,35 +102,84 @@ class WholeFile(UnderstoodTable):
         )  # fmt: skip
         self.ledger, self.files, self.holder = ledger, [self.file], self.file.holder(act)
         self.read(answered(self._answers, preview := Preview()))
+        plan, self.differences = self.plan, self.plan.lines
+        if events and not (plan.answer or plan.reason):  # it may have had other answers then
+            self._expect_stored(ledger, signed)
+            self.remarks += plan.notes
+            return Receipt(events, again=True)
         if (form := self._whole_form()).is_known:
             self._expect_stored(ledger, signed)
             return None
-        if command == digest and _is_stored(ledger, self._content):
-            form.doubts.append("tệp này đã được lưu kèm một lần ghi khác")
-        asked = self.asked()
-        typed = self._answered(form, asked)
-        papers = self._copies(dict(typed), asked, signed)
-        ledger, body = ledger.expecting(p.sha256 for p in papers), self._body(typed, papers)
-        if act == reprimands.ACT:
-            place = {**place, "batch": self.choices.free_batch(dict(body)["month"])}
-        try:
-            if papers and not signed:  # where a signed copy is demanded, a table is none
-                rehearse(ledger, act, place, self._body(typed, []), by=by)
-            seen = rehearse(ledger, act, place, body, by=by)
-        except LedgerError as refusal:
-            wrong = {fault.path[0] for fault in refusal.errors if fault.path}
-            self.unanswered = [f for f in asked if f.name.removesuffix(".printed") in wrong]
-            raise
-        later = out_of_order(ledger, seen.events)
+        steps = self._steps(form, signed)
+        self._refuse(self._stray_answers())
+        seen = [*map(self._rehearsed, steps)]  # all of them, before the first is recorded
+        later = (e for one in seen for e in out_of_order(ledger, one.events))
         doubts = [*form.doubts, *(f"đề ngày trước sự kiện số {e.position}" for e in later)]
         if doubts and self._answers.get(_ANYWAY) != YES:
             self._refuse((), [_question(_ANYWAY, "; ".join(doubts), {YES: "vẫn ghi"})])
         if dry:
-            return Receipt(tuple(seen.events), notices=tuple(seen.notices))
-        return record_as_seen(
-            ledger, act, place, body, by=by, command=command, marks=seen.marks,
-            beside=[p.storing for p in papers], along=noting_rulings(by, rulings_said(preview)),
-        )  # fmt: skip
+            return self._receipt(seen)
+        receipts, noted = list[Receipt](), noting_rulings(by, rulings_said(preview))
+        while steps:  # each has its transaction; after a crash, the next run plans what is left
+            step, *steps = steps
+            marks = (self._rehearsed(step) if receipts else seen[0]).marks
+            receipts.append(
+                record_as_seen(
+                    step.ledger(ledger), step.act, step.place, step.body, by=by, marks=marks,
+                    command=None if events or plan.acts else command,
+                    beside=[p.storing for p in step.papers], along=() if receipts else noted,
+                )
+            )  # fmt: skip
+            if steps and vars(step.body).get("corrects"):  # the entries have other positions now
+                self.read(answered(self._answers, Preview()))
+                steps = self._steps(self.form or form, signed)[: len(steps)]
+        return self._receipt(receipts)
+
+    def _steps(self, form: FilledForm, signed: SentFile | None) -> list[_Step]:
+        """Return the acts that the plan has, then the one that the file's own form makes."""
+        steps = []
+        for act, place, typed, paper in self.plan.acts:
+            copy = signed or (as_paper(self.file) if self._answers.get(KEEPS, "1") == "1" else None)
+            papers = [copy._replace(field=f"{paper}.upload")] if copy and paper else []
+            steps.append(_Step(act, place, self._body(act, typed, papers), papers))
+        if form.is_empty:
+            return steps
+        act, place, asked = self.file.act, self.file.place, self.asked()
+        typed = self._answered(form, asked)
+        papers = self._copies(dict(typed), asked, signed)
+        body = self._body(act, typed, papers)
+        if act == reprimands.ACT:
+            place = {**place, "batch": self.choices.free_batch(dict(body)["month"])}
+        unsigned = self._body(act, typed, []) if papers and not signed else None
+        return [*steps, _Step(act, place, body, papers, unsigned)]
+
+    def _rehearsed(self, step: _Step) -> Rehearsal:
+        """Return what a step would record. LedgerError: it is refused."""
+        rehearsing = partial(
+            rehearse, step.ledger(self.ledger), step.act, step.place, by=self.file.by
+        )
+        try:
+            if step.unsigned:  # where a signed copy is demanded, a table is none
+                rehearsing(step.unsigned)
+            return rehearsing(step.body)
+        except LedgerError as refusal:
+            wrong = {fault.path[0] for fault in refusal.errors if fault.path}
+            self.unanswered = [f for f in self.asked() if f.name.removesuffix(".printed") in wrong]
+            if vars(step.body).get("corrects"):
+                self.unanswered = self.plan.questions[:1]
+            raise
+
+    def _receipt(self, parts: Sequence[Receipt | Rehearsal]) -> Receipt:
+        """Return one receipt for all steps, which names the totals that corrections move."""
+        names, notices = names_now(self.ledger), [says for one in parts for says in one.notices]
+        notices += (
+            f"tổng điểm của {names[unit]}: {viet(before)} thành {viet(after)}"
+            for one in parts
+            if any(r.corrects for r in one.events)
+            for _, unit, before, after in totals_moved(self.ledger, one.events)
+            if before != after
+        )
+        return Receipt(tuple(r for one in parts for r in one.events), notices=tuple(notices))
 
     def _expect_stored(self, ledger: Ledger, signed: SentFile | None) -> None:
         if signed and not _is_stored(ledger, signed.body):
@@ -154,10 +222,10 @@ class WholeFile(UnderstoodTable):
             for d in form.sent
             if d.act
         )
-        self._refuse((), form.unanswered)
+        self._refuse((), [*form.unanswered, *self.plan.unanswered])
         if form.waits or form.links:
             raise Invalid("có phần chưa ghi được, như nêu ở trên")
-        if form.is_empty and not form.is_known:
+        if form.is_empty and not (form.is_known or self.plan.acts):
             self._refuse(
                 f"thiếu cột «{c.called}»" for c in table.columns if c.name in table.missing
             )
@@ -167,22 +235,27 @@ class WholeFile(UnderstoodTable):
     def _answered(self, form: FilledForm, asked: Sequence[FormField]) -> Typed:
         """Return the form's fields with the answers. Invalid: one is missing, or fits nothing."""
         fields = [one for one in asked if one.kind != "upload"]
-        self.assumed += [one for one in fields if one.value]
-        model = self.action.body
-        of_act = {n: v for n, v in self._answers.items() if body_of(model, Filled([(n, v)]))}
-        said = {one.name: one.value for one in fields if one.value} | of_act
+        self.assumed += [one for one in fields if one.value and one not in self.assumed]
+        said = {one.name: one.value for one in fields if one.value} | self._of_act
         lacking = [one for one in fields if one.required and not said.get(one.name)]
-        self._refuse(self._stray_answers(of_act), lacking)
+        self._refuse(self._stray_answers() if lacking else (), lacking)
         reason = said.pop("reason") if form.reason_in else ""
         form.typed = with_values(form.typed, said)
         return with_reason(form, reason)
 
-    def _stray_answers(self, of_act: Mapping[str, str]) -> Iterator[str]:
+    @property
+    def _of_act(self) -> dict[str, str]:
+        """Return the answers that are fields of the act."""
+        model = self.action.body
+        return {n: v for n, v in self._answers.items() if body_of(model, Filled([(n, v)]))}
+
+    def _stray_answers(self) -> Iterator[str]:
         """Yield an error for each mistyped answer that would let a default stand unnoticed."""
-        taken = {one.name: one.value for one in self.assumed} | dict(of_act)
+        taken = {one.name: one.value for one in self.assumed} | self._of_act
         for name, value in self._answers.items():
             is_of_table = name.startswith(CHOICE) and not name.startswith(DEFAULT)
-            is_general = name in {_KIND, _ANYWAY, KEEPS, *_PLACE, *QUESTIONS}
+            is_general = name in {_KIND, _ANYWAY, KEEPS, REASON, *_PLACE, *QUESTIONS}
+            is_general |= name == ANSWER and value in ANSWERS
             if name == KEEPS and value not in {"1", "0", ""}:
                 yield f"{KEEPS} chỉ nhận 1 (lưu tệp) hoặc 0 (không lưu), không nhận «{value}»"
             elif not (is_of_table or is_general or taken.get(name) == value):
@@ -199,16 +272,17 @@ class WholeFile(UnderstoodTable):
                 return [signed._replace(field=one.name)]
         raise Invalid("chưa nêu văn bản nào để kèm bản đã ký")
 
-    def _body(self, typed: Typed, papers: Sequence[SentFile]) -> BaseModel:
-        """Return the act's body. Invalid: a field is missing or cannot be read."""
-        act, model = self.action.name, self.action.body
-        files = [(paper.field.replace(".upload", ".file"), paper.sha256) for paper in papers]
-        filled = Filled(with_details_read([*typed, *files]))
+    def _body(self, act: str, typed: Typed, papers: Sequence[SentFile]) -> BaseModel:
+        """Return an act's body. Invalid: a field is missing or cannot be read."""
+        model, wrong = ACTIONS[act].body, wrong_entry(self.ledger, typed)
+        files = {paper.field.replace(".upload", ".file"): paper.sha256 for paper in papers}
+        typed = with_values(typed, files)
+        filled = Filled(wrong.completed(typed, {}) if wrong else with_details_read(typed))
         given = body_of(model, filled)
         given |= batches_of(act, given)
         faults = faults_of_form(model, given, json.dumps(given))
         self._refuse((), (_question(name_of(f["loc"], filled), in_vietnamese(f)) for f in faults))
-        return with_paper_day(act, model.model_validate(given))
+        return (wrong.dated if wrong else with_paper_day)(act, model.model_validate(given))
 
 
 def _entered(ledger: Ledger, by: Actor, digest: str) -> tuple[str, tuple[AnyRecorded, ...]]:

@@ -4,8 +4,8 @@ from decimal import Decimal
 
 import pytest
 
-from api.desk.correcting.wrong_entry import REASON
 from ledger.aggregates.scorecard import Layer
+from ledger.office.desk.wrong_entry import REASON
 from ledger.questions.scoring.reprimands import reprimands
 from tests.acts.conftest import COUNCIL, HEAD, OFFICE, PAPER, STANDING, UNITS, A, member
 from tests.pages.axe import violations

@@ -19,7 +19,7 @@ from ledger.office.desk.forms import Typed
 from ledger.office.desk.paper_lines import with_details_read
 
 POSITION, WHOLE, REASON = "corrects.position", "corrects.whole", "corrects.reason"
-KEEP_SIZE = "corrects.keep_size"
+KEEP_SIZE, KEEP_FILES = "corrects.keep_size", "corrects.keep_files"
 
 
 def is_correction(typed: Typed) -> bool:

@@ -1,0 +1,268 @@
+"""The plan of a file (so với lần đã ghi): its rows beside those that its paper has entered.
+
+A row is the same, added, changed or gone; or it says what a correction has since replaced. Only
+added rows go into the act's form unasked. The page and the command show the plan, and take its
+steps (ADR 69). What a row is in each kind of file stands in `resent`.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
+from datetime import date
+from decimal import Decimal
+from typing import NamedTuple
+from unicodedata import normalize
+
+from pydantic import ValidationError
+
+from ledger.aggregates.paper import number_of, same_numbered, same_paper
+from ledger.kernel.values import PRINTED_DAY, DocumentRef, printed_day, viet, viet_day
+from ledger.ledger import Ledger
+from ledger.office.desk.choices import ChoiceGroup
+from ledger.office.desk.days import DAY
+from ledger.office.desk.filled import body_of
+from ledger.office.desk.form_fields import Filled, FormField
+from ledger.office.desk.forms import Typed
+from ledger.office.desk.office_files import OfficeFile
+from ledger.office.desk.paper_lines import with_details_read
+from ledger.office.filling.filled_form import DEFAULT, FileDifference
+from ledger.tables.cells import typed_day
+
+Key = tuple[str, ...]
+Row = Mapping[str, object]
+"""Values by their Vietnamese labels. One that either side lacks is not compared."""
+
+ANSWER, REASON = "paper", "correct"
+"""The names of the plan's two questions."""
+CORRECT, AGAIN, NEW, PART, KEEP = "correct", "again", "new", "part", "keep"
+ANSWERS = {
+    CORRECT: "Lần trước ghi nhầm: sửa sai theo tệp này",
+    AGAIN: "Sửa sai theo tệp này, cả những chỗ đã sửa hoặc đã bỏ trước đó",
+    NEW: "Đây là văn bản khác",
+    PART: "Tệp chỉ là một phần của văn bản: không bỏ gì",
+    KEEP: "Sổ đúng: giữ như sổ, chỉ ghi dòng mới",
+}
+PAPER, DAY_LABEL = "văn bản", "ngày"
+"""The labels of a row's document and day."""
+HEAD = ""
+"""Begins the key of the row that stands for an entry's heading."""
+_THERE, _ABSENT, _NAMED = "có", "không có", 10
+
+
+class PlannedAct(NamedTuple):
+    """An act that a file needs before its own form: a correction, or a revision."""
+
+    act: str
+    place: Mapping[str, str]
+    typed: Typed
+    paper: str
+    """The field of the document that takes the file as its copy; empty if none does."""
+
+
+class Plan:
+    """How a file differs from its paper's entries, and what its author has said about that."""
+
+    def __init__(self, ledger: Ledger, file: OfficeFile, stated: Mapping[str, str]) -> None:
+        """Take the fields that the file's heading and its author's answers fill."""
+        self.ledger, self.by, self.place, self.stated = ledger, file.by, file.place, stated
+        self.paper = _paper_in(stated)
+        self.day = typed_day(stated.get(DAY, "")) or (self.paper.date if self.paper else None)
+        self.reason = stated.get(REASON, "").strip()
+        self.same, self.added, self.changed = set[Key](), set[Key](), set[Key]()
+        self.gone, self.replaced = set[Key](), set[Key]()
+        self.options: list[str] = []
+        self.answer = ""
+        self.differences: list[FileDifference] = []
+        self.notes: list[str] = []
+        self.acts: list[PlannedAct] = []
+
+    def compare(
+        self,
+        rows: Mapping[Key, Row],
+        entered: Mapping[Key, Row],
+        former: Iterable[tuple[Key, Row]],
+        name: Callable[[Key], str],
+        *,
+        omitted: Collection[Key] = (),
+        may_go: Collection[Key] = (),
+        may_be_part: bool = False,
+    ) -> None:
+        """Sort a file's rows by those that stand, and by the `former` ones, which are void.
+
+        The entered rows that it lacks are gone if they `may_go`; `omitted` ones are only named.
+        """
+        versions, found = defaultdict[Key, list[Row]](list), dict[Key, list[FileDifference]]()
+        for key, row in former if entered else ():  # a file of which nothing stands is new
+            versions[key].append(row)
+        for key, row in rows.items():
+            found[key] = [*_differences(name(key), entered.get(key), row)]
+            if not found[key]:
+                self.same.add(key)
+            elif any(not any(_differences("", old, row)) for old in versions[key]):
+                self.replaced.add(key)
+            else:
+                (self.changed if key in entered else self.added).add(key)
+        self.gone = {*may_go} - rows.keys()
+        papers = (k for k in rows.keys() & entered if k[0] == HEAD or k in self.changed)
+        is_one = any(_is_surely(entered[k].get(PAPER), rows[k].get(PAPER)) for k in papers)
+        offered = {
+            CORRECT: self.changed or self.gone,
+            AGAIN: self.replaced,
+            NEW: (self.changed or self.gone) and not is_one,
+            PART: self.gone or may_be_part,
+            KEEP: self.changed or self.replaced,
+        }
+        self.options = [answer for answer, is_offered in offered.items() if is_offered]
+        self._take_answer(entered)
+        if self.answer == NEW:
+            return
+        shown = (key for key in rows if self.options or key not in self.added)
+        self.differences = [*dict.fromkeys(one for key in shown for one in found[key])]
+        self.differences += (FileDifference(name(k), _THERE, _ABSENT) for k in sorted(self.gone))
+        self._note("tệp còn ghi như trước lần sửa sai, nên giữ như sổ", self.replaced, name)
+        left = {*omitted} - rows.keys() - self.gone
+        self._note("tệp không nêu, sổ vẫn giữ như đã ghi", left, name)
+
+    def _take_answer(self, entered: Collection[Key]) -> None:
+        """Take the answer, if it is among the options. A reason alone asks for a correction."""
+        if (said := self.stated.get(ANSWER, "")) in self.options:
+            self.answer = said
+        elif self.reason and CORRECT in self.options and not self._would_undo:
+            self.answer = CORRECT
+        if self.answer == AGAIN:
+            self.changed |= {key for key in self.replaced if key in entered}
+            self.added |= self.replaced - self.changed
+            self.replaced = set()
+
+    def _note(self, says: str, keys: Collection[Key], name: Callable[[Key], str]) -> None:
+        if names := [*dict.fromkeys(map(name, sorted(keys)))]:
+            more = f" và {len(names) - _NAMED} dòng khác" if names[_NAMED:] else ""
+            self.notes.append(f"{says}: {'; '.join(names[:_NAMED])}{more}")
+
+    @property
+    def _would_undo(self) -> bool:
+        """Tell whether the file has nothing new, but what earlier corrections have replaced."""
+        return bool(self.replaced) and not (self.changed or self.added)
+
+    @property
+    def dropped(self) -> set[Key]:
+        """Return the gone rows that a correction takes back."""
+        return self.gone if self.answer in {CORRECT, AGAIN} else set()
+
+    @property
+    def _needs_reason(self) -> bool:
+        return self.answer in {CORRECT, AGAIN, PART} and bool(self.changed or self.dropped)
+
+    @property
+    def corrects(self) -> bool:
+        """Tell whether the changed and the dropped rows are to be corrected."""
+        return self._needs_reason and bool(self.reason)
+
+    @property
+    def unanswered(self) -> list[FormField]:
+        """Return the question without whose answer nothing of the file is recorded."""
+        if self.answer:
+            return self.questions[1:] if self._needs_reason and not self.reason else []
+        is_open = self.changed or (self.gone and self.added) or (self.reason and self._would_undo)
+        return self.questions[:1] if is_open else []
+
+    @property
+    def questions(self) -> list[FormField]:
+        """Return the fields in which its author says what the differences are."""
+        if not self.options:
+            return []
+        options = (ChoiceGroup("", {answer: ANSWERS[answer] for answer in self.options}),)
+        asks, hint = "Tệp khác với lần đã ghi. Vì sao?", "Cần ghi khi sửa sai."
+        return [
+            FormField(ANSWER, "radio", asks, sometimes=True, value=self.answer, groups=options),
+            FormField(REASON, "line", "Nhầm ở chỗ nào?", hint, sometimes=True, value=self.reason),
+        ]
+
+    @property
+    def lines(self) -> list[str]:
+        """Return the differences in Vietnamese."""
+        return [
+            f"{what}: sổ {before}, tệp {after}"
+            if _ABSENT in {before, after}
+            else f"{what}: sổ ghi {before}, tệp ghi {after}"
+            for what, before, after, *_ in self.differences
+        ]
+
+    @property
+    def has_rows(self) -> bool:
+        """Tell whether the ledger has or had a row of the file, from the same paper."""
+        return self.answer != NEW and bool(self.same or self.changed or self.replaced)
+
+    def takes(self, key: Key) -> bool:
+        """Tell whether a row goes into the act's own form."""
+        return self.answer == NEW or key in self.added
+
+
+def is_one_paper(one: DocumentRef | None, other: DocumentRef | None) -> bool:
+    """Tell whether two references have the same issuer, number, symbol and year."""
+    if not (one and other):
+        return False
+    years = {day.year for day in (day_of(one), day_of(other)) if day}
+    return len(years) <= 1 and same_numbered(_undated(one), _undated(other))
+
+
+def day_of(paper: DocumentRef) -> date | None:
+    """Return a paper's day, from its field or else from its title."""
+    return paper.date or printed_day(paper.printed)
+
+
+def _undated(paper: DocumentRef) -> DocumentRef:
+    return paper.model_copy(update={"date": None, "printed": PRINTED_DAY.sub("", paper.printed)})
+
+
+def _is_surely(one: object, other: object) -> bool:
+    """Tell whether a number and a day leave no doubt that two references mean one paper."""
+    if not (isinstance(one, DocumentRef) and isinstance(other, DocumentRef)):
+        return False
+    return is_one_paper(one, other) and len({day_of(one), day_of(other)} - {None}) <= 1
+
+
+def _paper_in(stated: Mapping[str, str]) -> DocumentRef | None:
+    """Return the paper that some fields name, unless the form will refuse it."""
+    own = {"document.printed": line} if (line := stated.get(f"{DEFAULT}van-ban")) else {}
+    filled = Filled(with_details_read([*{**stated, **own}.items()]))
+    for field in ("source.", "document."):
+        with suppress(ValidationError):
+            return DocumentRef.model_validate(body_of(DocumentRef, filled, field))
+    return None
+
+
+def _differences(what: str, old: Row | None, new: Row) -> Iterator[FileDifference]:
+    if old is None:
+        yield FileDifference(what, _ABSENT, _THERE)
+        return
+    for label in (label for label in new if new[label] is not None):
+        for part, was, now in _parts(label, old.get(label), new[label]):
+            if was is not None and _said(was).casefold() != _said(now).casefold():
+                yield FileDifference(", ".join(filter(None, (what, part))), _said(was), _said(now))
+
+
+def _parts(label: str, was: object, now: object) -> Iterator[tuple[str, object, object]]:
+    """Yield the values to compare. Those of a document are its number, day, issuer and subject."""
+    if not (isinstance(was, DocumentRef) and isinstance(now, DocumentRef)):
+        yield label, was, now
+        return
+    if number_of(now) not in {"", number_of(was)}:
+        old, new = (f"{p.number}/{p.symbol}" if p.number else p.printed for p in (was, now))
+        yield "số", old, new
+    if day := day_of(now):
+        yield DAY_LABEL, day_of(was) or "không ghi", day
+    if now.issuer and not same_paper(
+        *(DocumentRef(printed="?", issuer=p.issuer) for p in (was, now))
+    ):
+        yield "nơi ban hành", was.issuer, now.issuer
+    if now.subject:
+        yield "trích yếu", was.subject, now.subject
+
+
+def _said(value: object) -> str:
+    if isinstance(value, Decimal):
+        return viet(value)
+    if isinstance(value, date):
+        return viet_day(value)
+    return " ".join(normalize("NFC", str(value)).split()).rstrip(".")

@@ -1,0 +1,78 @@
+"""A decision on awards that is sent again. A row is one award of one unit."""
+
+from collections.abc import Iterable, Sequence
+from functools import partial
+
+from ledger.acts.correcting.requests import Known
+from ledger.aggregates.award import Award, AwardDecided
+from ledger.kernel.code_names import names_of
+from ledger.kernel.events import AnyRecorded
+from ledger.office.desk.choices import Choices
+from ledger.office.filling.plan import HEAD, NEW, Key, Plan, Row
+from ledger.office.filling.resent.entries import (
+    PaperEntry,
+    correction,
+    entries_in,
+    headings,
+    of_paper,
+    with_heading,
+)
+
+_GRANTED = "GRANTED"
+_OUTCOMES = names_of(AwardDecided.model_fields["outcome"].annotation)
+
+
+def compare(plan: Plan, choices: Choices, listed: Sequence[Key], *, is_whole: bool) -> set[Key]:
+    """Plan a file's awards, each a unit and a level; return those for the act's own form."""
+    names, awards = choices.named_in_season(*choices.names("unit")), choices.names("award")
+    rows = dict.fromkeys(listed, _row(_GRANTED))
+    histories = plan.ledger.journal.below(Award.stream_prefix(choices.season)).values()
+    own = of_paper(
+        plan,
+        entries_in(histories, (AwardDecided,)),
+        shares_a_row=lambda entry: any(key in rows for key in _rows(entry.void)),
+        is_probable=lambda entry: any(
+            rows.get(key) == row and choices.is_granted(*key)
+            for key, row in _rows(entry.events).items()
+        ),
+    )
+    entered = {entry: _rows(entry.events) for entry in own}
+    stated, standing, former = headings(plan, own)
+    sharing = [entry for entry in own if not rows.keys().isdisjoint(entered[entry])]
+    granted = [key for one in sharing for key, row in entered[one].items() if row == _row(_GRANTED)]
+    plan.compare(
+        stated | rows,
+        standing | {key: row for of in entered.values() for key, row in of.items()},
+        [*former, *(row for entry in own for r in entry.void for row in _rows([r]).items())],
+        lambda k: "Quyết định" if k[0] == HEAD else f"{names.get(k[0], k[0])}, {awards.get(k[1])}",
+        omitted=[key for of in entered.values() for key in of],
+        may_go=granted if is_whole else (),
+    )
+    if plan.answer == NEW:
+        says = "muốn thay quyết định trước thì ghi «Hủy quyết định khen thưởng», rồi ghi tệp này"
+        plan.notes += [says] if any(choices.is_granted(*key) for key in listed) else []
+    taken = {key for key in listed if plan.takes(key)}
+    added = [key for key in listed if key in taken and not choices.is_granted(*key)]
+    for entry in own if plan.corrects else ():
+        if entry.events and {entry.head, *entered[entry]} & (plan.changed | plan.dropped):
+            patch = partial(_patch, plan, entry, added)
+            plan.acts.append(correction(plan, entry, "award.decide-all", patch))
+            taken, added = taken - {*added}, []
+    return taken
+
+
+def _row(outcome: str) -> Row:
+    return {"": _OUTCOMES[outcome]}
+
+
+def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Row]:
+    return {(Award.part(r.stream, "unit"), r.facts.level): _row(r.facts.outcome) for r in events}
+
+
+def _patch(plan: Plan, entry: PaperEntry, added: Sequence[Key], known: Known) -> None:
+    """Put the file's awards into a decision; an added one takes the place of a dropped one."""
+    with_heading(plan, entry, known)
+    lines = {(line["unit"], line["level"]): line for line in known["lines"]}
+    granted = (*(key for key in lines if key in plan.changed), *added)
+    lines |= {key: {"unit": key[0], "level": key[1], "outcome": _GRANTED} for key in granted}
+    known["lines"] = [line for key, line in lines.items() if key not in plan.dropped]

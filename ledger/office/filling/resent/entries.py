@@ -1,0 +1,187 @@
+"""The entries (lần ghi) that a paper has in the ledger, and the requests that correct them.
+
+A correction patches the request as it is read back from the events. One that was built from the
+file anew would lose the answers of the first time.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from operator import attrgetter
+from typing import Any
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.in_place import entry_at
+from ledger.acts.correcting.requests import Known, leading, request_of
+from ledger.acts.standing_in import OWN_PAPERS
+from ledger.aggregates.paper import number_of, same_paper
+from ledger.kernel.events import AnyRecorded, voided
+from ledger.kernel.values import DocumentRef
+from ledger.office.desk.filled import typed_fields
+from ledger.office.filling.plan import (
+    DAY_LABEL,
+    HEAD,
+    PAPER,
+    Key,
+    Plan,
+    PlannedAct,
+    Row,
+    day_of,
+    is_one_paper,
+)
+from ledger.questions.inspecting.corrected import first_acts
+from ledger.questions.organising.directory import names_now
+
+_AUTHOR = "ghi thay"
+
+
+@dataclass(eq=False)
+class PaperEntry:
+    """What one act has entered: the events that stand, in their order, and the void ones."""
+
+    events: list[AnyRecorded] = field(default_factory=list)
+    void: list[AnyRecorded] = field(default_factory=list)
+
+    @property
+    def head(self) -> Key:
+        """Return the key of its heading's row."""
+        return HEAD, str(self.events[0].position)
+
+    @property
+    def lead(self) -> AnyRecorded:
+        """Return an event that has its author, day and paper."""
+        return leading([r for r in self.events if paper_of(r)] or self.events)
+
+
+def entries_in(
+    histories: Iterable[Sequence[AnyRecorded]], kinds: tuple[type, ...]
+) -> list[PaperEntry]:
+    """Return the entries that have events of some kinds, with only these; the oldest first."""
+    events, void = list[AnyRecorded](), set[int]()
+    for history in histories:
+        events += history
+        void |= voided(history)
+    act_of, found = first_acts(events), dict[object, PaperEntry]()
+    for r in sorted((r for r in events if isinstance(r.facts, kinds)), key=attrgetter("order")):
+        entry = found.setdefault(act_of(r), PaperEntry())
+        (entry.void if r.position in void else entry.events).append(r)
+    return [*found.values()]
+
+
+def paper_of(recorded: AnyRecorded) -> DocumentRef | None:
+    """Return the paper from which an event was entered, or else the first that it cites."""
+    facts = vars(recorded.facts)
+    cited = (
+        recorded.source,
+        facts.get("minutes"),
+        facts.get("document"),
+        *facts.get("documents", ()),
+    )
+    return next((one for one in cited if isinstance(one, DocumentRef)), None)
+
+
+def of_paper(
+    plan: Plan,
+    entries: Sequence[PaperEntry],
+    *,
+    shares_a_row: Callable[[PaperEntry], bool],
+    is_probable: Callable[[PaperEntry], bool],
+) -> list[PaperEntry]:
+    """Return the entries that have or had the file's number; else those that are probably its."""
+
+    def cites(events: Iterable[AnyRecorded]) -> bool:
+        return any(is_one_paper(plan.paper, one) for one in {*map(paper_of, events)})
+
+    own = [
+        entry
+        for entry in entries
+        if cites([entry.lead] if entry.events else ())
+        or (cites(entry.void) and shares_a_row(entry))
+    ]
+    is_known = any(entry.events for entry in own)
+    return own if is_known else [entry for entry in entries if entry.events and is_probable(entry)]
+
+
+def headings(
+    plan: Plan,
+    entries: Sequence[PaperEntry],
+    stated: Mapping[str, object] = {},
+    entered: Callable[[AnyRecorded], Row] = lambda _: {},
+) -> tuple[dict[Key, Row], dict[Key, Row], list[tuple[Key, Row]]]:
+    """Return the heading as a row for each entry: the file's, the entry's, and its former ones."""
+    names = names_now(plan.ledger) if entries else {}
+
+    def row(paper: DocumentRef | None, day: date | None, author: str | None) -> dict[str, object]:
+        return {PAPER: paper, DAY_LABEL: day, _AUTHOR: names.get(author or "", author) or None}
+
+    def of(r: AnyRecorded) -> Row:
+        return row(paper_of(r), r.on if r.dated else None, r.on_behalf_of) | {**entered(r)}
+
+    ours = row(plan.paper, plan.day, plan.stated.get("on_behalf_of", "").partition(":")[0])
+    standing = [entry for entry in entries if entry.events]
+    return (
+        {entry.head: {**ours, **stated} for entry in standing},
+        {entry.head: of(entry.lead) for entry in standing},
+        [(entry.head, of(r)) for entry in standing for r in entry.void if paper_of(r)],
+    )
+
+
+def correction(
+    plan: Plan, entry: PaperEntry, act: str, patch: Callable[[Known], object], *, whole: bool = True
+) -> PlannedAct:
+    """Return an entry's own request, with what `patch` changes in it, to stand in its place."""
+    action, position = ACTIONS[act], entry.events[0].position
+    events = entry_at(plan.ledger, position, whole=whole)
+    known, lead, fields = request_of(plan.ledger, action, events), leading(events), action.body
+    own = next((name for name in OWN_PAPERS if name in fields.model_fields), "")
+    is_own = isinstance(known.get(own), DocumentRef) and lead.source in {None, known[own]}
+    known |= {"on_behalf_of": lead.on_behalf_of, "source": None if is_own else lead.source}
+    known["represented"] = lead.represented if lead.source else None
+    patch(known)
+    corrects = {"position": str(position), "whole": "1" * whole, "reason": plan.reason}
+    typed = [*typed_fields(fields, known), ("corrects.keep_files", "1")]
+    typed += ((f"corrects.{name}", value) for name, value in corrects.items())
+    place = {name: str(known[name]) for name in action.parameters}
+    return PlannedAct(act, place, typed, next(_copied(plan, known), ""))
+
+
+def _copied(plan: Plan, known: Known) -> Iterator[str]:
+    """Yield the fields of a request's own paper, unless that has a signed copy."""
+    papers = {name: known.get(name) for name in ("listing", "source", "document")}
+    papers["documents.0"] = next(iter(known.get("documents", ())), None)
+    for name, paper in papers.items():
+        if isinstance(paper, DocumentRef):
+            kind = plan.ledger.file(paper.file)[0] if paper.file else ""
+            yield "" if kind.startswith(("application/pdf", "image/")) else name
+
+
+def with_heading(plan: Plan, entry: PaperEntry, known: Known) -> None:
+    """Give a request the file's paper, day and author, if its heading has changed."""
+    if entry.head not in plan.changed:
+        return
+    old, new = paper_of(entry.lead), plan.paper
+    if old and new:
+        new = mended(old, new)
+        known |= _with_paper(known, old, new)
+    if plan.day:
+        known["on"] = plan.day
+    author, _, role = plan.stated.get("on_behalf_of", "").partition(":")
+    if author and known["on_behalf_of"] not in {None, author}:
+        known |= {"on_behalf_of": author, "represented": role or None}
+
+
+def mended(old: DocumentRef, new: DocumentRef) -> DocumentRef:
+    """Return a document as a file states it, with the details that only the ledger has."""
+    stated = {name: value for name, value in new if value is not None}
+    if number_of(old) and not number_of(new):  # a table's title is not the name of its paper
+        del stated["printed"]
+    return old.model_copy(update=stated | {"date": day_of(new) or old.date})
+
+
+def _with_paper(value: Any, old: DocumentRef, new: DocumentRef) -> Any:  # noqa: ANN401 — any part of a request
+    if isinstance(value, DocumentRef):
+        return new.model_copy(update={"file": value.file}) if same_paper(value, old) else value
+    if isinstance(value, Mapping):
+        return {name: _with_paper(part, old, new) for name, part in value.items()}
+    is_list = type(value) in {tuple, list}
+    return type(value)(_with_paper(one, old, new) for one in value) if is_list else value

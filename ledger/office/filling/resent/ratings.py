@@ -1,0 +1,127 @@
+"""A list of party ratings that is sent again, or revised. A row is one organisation."""
+
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.requests import Known
+from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded, PartyRatingRevised
+from ledger.kernel.code_names import names_of
+from ledger.kernel.events import AnyRecorded
+from ledger.office.filling.filled_form import FileDifference
+from ledger.office.filling.plan import HEAD, NEW, Key, Plan, PlannedAct, Row
+from ledger.office.filling.resent.entries import (
+    PaperEntry,
+    correction,
+    entries_in,
+    headings,
+    of_paper,
+    with_heading,
+)
+from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
+from ledger.tables.cells import typed_day
+from ledger.tables.headings import plain
+
+_RECORD, REVISE = "party-rating.record-all", "party-rating.revise"
+_STATUSES = names_of(PartyRatingRecorded.model_fields["status"].annotation)
+_STATUS, _RATER, _AS_OF = "tình trạng", "nơi xếp loại", "tính đến"
+
+
+def compare(
+    plan: Plan, levels: Mapping[str, PartyLevel], names: Mapping[str, str], *, is_whole: bool
+) -> set[str]:
+    """Plan the levels of some organisations; return those for the act's own form."""
+    stated = plan.stated
+    rows: dict[Key, Row] = {(code,): {"": PARTY_LEVELS[level]} for code, level in levels.items()}
+    histories = plan.ledger.journal.below(PartyRating.stream_prefix(plan.place["season"])).values()
+
+    def is_probable(entry: PaperEntry) -> bool:
+        e = entry.lead.facts
+        is_alike = plain(stated.get("rated_by") or e.rated_by) == plain(e.rated_by)
+        is_alike &= stated.get("status", e.status) == e.status and plan.day == entry.lead.on
+        return is_alike and any(key in rows for key in _rows(entry.events))
+
+    own = of_paper(
+        plan,
+        entries_in(histories, (PartyRatingRecorded, PartyRatingRevised)),
+        shares_a_row=lambda entry: any(key in rows for key in _rows(entry.void)),
+        is_probable=is_probable,
+    )
+    entered, as_of = (
+        {entry: _rows(entry.events) for entry in own},
+        typed_day(stated.get("as_of", "")),
+    )
+    status = _STATUSES.get(stated.get("status", ""))
+    head = {_STATUS: status, _RATER: stated.get("rated_by"), _AS_OF: as_of}
+    heads, standing, former = headings(plan, own, head, _heading)
+    sharing = [entry for entry in own if not rows.keys().isdisjoint(entered[entry])]
+    plan.compare(
+        heads | rows,
+        standing | {key: row for of in entered.values() for key, row in of.items()},
+        [*former, *(row for entry in own for r in entry.void for row in _rows([r]).items())],
+        lambda key: "Văn bản" if key[0] == HEAD else names.get(key[0], key[0]),
+        omitted=[key for of in entered.values() for key in of],
+        may_go=[key for entry in sharing for key in entered[entry]] if is_whole else (),
+    )
+    for entry in own if plan.corrects else ():
+        if entry.events and {entry.head, *entered[entry]} & (plan.changed | plan.dropped):
+            act = REVISE if isinstance(entry.lead.facts, PartyRatingRevised) else _RECORD
+            plan.acts.append(correction(plan, entry, act, partial(_patch, plan, entry, levels)))
+    return {code for code in levels if plan.takes((code,))}
+
+
+def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Row]:
+    return {
+        (PartyRating.part(r.stream, "organisation"),): {"": PARTY_LEVELS[r.facts.asked()["level"]]}
+        for r in events
+    }
+
+
+def _heading(recorded: AnyRecorded) -> Row:
+    """Return what a rating's paper said of all its rows; a revision says only who made it."""
+    e = recorded.facts
+    own = {_STATUS: _STATUSES[e.status], _AS_OF: e.as_of}
+    return {_RATER: e.rated_by} | (own if isinstance(e, PartyRatingRecorded) else {})
+
+
+def _patch(plan: Plan, entry: PaperEntry, levels: Mapping[str, PartyLevel], known: Known) -> None:
+    if entry.head in plan.changed:
+        stated, as_of = plan.stated, typed_day(plan.stated.get("as_of", ""))
+        known["as_of"] = as_of or known["as_of"]
+        if plain(stated.get("rated_by") or known["rated_by"]) != plain(known["rated_by"]):
+            known |= {name: stated.get(name) for name in ("rated_by", "rated_by_body", "evaluator")}
+        known["status"] = stated.get("status") or known["status"]
+    with_heading(plan, entry, known)
+    rows = known.get("ratings", [known])  # a revision is its own row
+    known["ratings"] = rows = [one for one in rows if (one["organisation"],) not in plan.dropped]
+    for row in rows:
+        code = row["organisation"]
+        row.update(seen=row["before"], level=levels[code] if (code,) in plan.changed else row["level"])
+        if {*row["covers"]} == {*plan.ledger.state(PartyOrganisation, code).units(known["as_of"])}:
+            row["covers"] = ()
+
+
+def revises(
+    plan: Plan, ask: Callable[..., str], code: str, level: PartyLevel, differs: FileDifference
+) -> bool:
+    """Plan a revision if the file is a later paper than that of an organisation's rating."""
+    place = {"season": plan.place["season"], "organisation": code}
+    state, stated = plan.ledger.state(PartyRating, *place.values()), plan.stated
+    rated = next(r for r in reversed(state.past) if "rated_by" in vars(r.facts))
+    if not (plan.paper and plan.day and state.rating):
+        return False
+    is_later = plan.day > rated.on or (plan.day == rated.on and plan.answer == NEW)
+    if not is_later or stated.get("status", rated.facts.status) != rated.facts.status:
+        return False
+    planned = {act.place["organisation"]: dict(act.typed) for act in plan.acts if act.act == REVISE}
+    reason = next((typed["reason"] for typed in planned.values()), "") or ask(
+        "ly-do", "Lý do điều chỉnh", kind="line", first=f"Xếp loại lại theo {plan.paper.printed}"
+    )
+    if code not in planned:  # several units may have one organisation
+        fields = ACTIONS[REVISE].body.model_fields
+        typed = {name: value for name, value in stated.items() if name.partition(".")[0] in fields}
+        typed |= {"level": level, "seen": state.rating.level, "reason": reason}
+        plan.acts.append(PlannedAct(REVISE, place, [*typed.items()], "document"))
+        plan.differences.append(differs._replace(what=f"{differs.what}, được xếp loại lại"))
+    return True

@@ -1,0 +1,111 @@
+"""Put the changed lines of a review into its request, read as in the ledger before its entry."""
+
+from collections.abc import Callable, Mapping, Sequence
+from decimal import Decimal
+from itertools import groupby
+from operator import itemgetter
+from typing import NamedTuple, Protocol
+
+from ledger.acts.correcting.replaying import Past
+from ledger.acts.correcting.requests import Known
+from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.stages import TAKES
+from ledger.kernel.events import AnyRecorded
+from ledger.ledger import Ledger
+from ledger.office.filling.cards import ReadCard, ReadLine, line_of, line_values
+from ledger.office.filling.plan import Key, Plan
+from ledger.office.filling.resent.entries import PaperEntry
+from ledger.rulebook.total_line import TOTAL_LINE
+
+_STEPS_ON_LINES = ("scores", "reprimands")
+
+
+class LineReader(Protocol):
+    """The reader of a table, in an earlier ledger."""
+
+    def changed_line(self, unit: str, now: Decimal, total: Decimal) -> dict[str, ReadLine]:
+        """Return the line that takes a card to a total; nothing while that is asked."""
+        ...
+
+    def request(
+        self, unit: str, lines: Mapping[str, ReadLine], now: Mapping[str, Decimal]
+    ) -> Known:
+        """Return the part of a request that takes some lines from `now` to their figures."""
+        ...
+
+
+class MendedTable(NamedTuple):
+    """A file's cards and the self-scores that it repeats, by unit, and how to read them."""
+
+    cards: Mapping[str, ReadCard]
+    repeated: Mapping[str, ReadCard]
+    reader: Callable[[Ledger], LineReader]
+
+
+def is_self_score(recorded: AnyRecorded) -> bool:
+    """Tell whether an event is a unit's own points, and not the first ones that others gave it."""
+    return isinstance(recorded.facts, SelfScoreSubmitted) and not recorded.facts.entered_by
+
+
+def with_lines(
+    plan: Plan, entry: PaperEntry, table: MendedTable, keys: Sequence[Key], known: Known
+) -> None:
+    """Mend the lines with these keys; a key without a criterion drops its unit."""
+    past, season = Past(plan.ledger), plan.place["season"]
+    past.before = entry.events[0].order
+    reader, rows = table.reader(past.ledger), {row["unit"]: row for row in known["table"]}
+    lines = {(line["unit"], line["criterion"]): line for line in known["lines"]}
+    for unit, of_unit in groupby(keys, itemgetter(0)):
+        row, codes = rows.setdefault(unit, {"unit": unit}), [c for key in of_unit for c in key[1:]]
+        if not codes:
+            rows[unit] = {name: row[name] for name in row if name.startswith(("unit", "at_"))}
+            lines = {key: line for key, line in lines.items() if key[0] != unit}
+            continue
+        card, read = past.ledger.state(Scorecard, season, unit), table.cards[unit]
+        before = {**card.figures(Layer.AGREED)} if card.leaves else {}
+        wanted = {code: read.lines[code] for code in codes}
+        if row.get("first"):
+            is_own = any(is_self_score(r) and r.stream == card.stream for r in entry.events)
+            before = _with_first(row, table.repeated.get(unit) if is_own else read, codes)
+        if TOTAL_LINE in wanted and TOTAL_LINE not in before:
+            moved = [code for of, code in lines if of == unit]
+            moved += (one["criterion"] for one in row.get("reprimands", ()))
+            now, total = card.sum(Layer.AGREED)[0] or Decimal(0), wanted[TOTAL_LINE].figure
+            other = {} if total in {None, now} else reader.changed_line(unit, now, total or now)
+            wanted = (
+                {code: line_of(before[code]) for code in moved} | other
+                if other or total == now
+                else {}
+            )
+        new = reader.request(unit, wanted, before)
+        is_locked = plan.ledger.state(Scorecard, season, unit).stage not in TAKES
+        adjusted = {line["criterion"]: line for line in new.get("lines", ())}
+        for code in wanted:
+            old = lines.get((unit, code), {})
+            if code in adjusted:
+                lines[unit, code] = {"reason": old.get("reason") or plan.reason} | adjusted[code]
+            elif old and is_locked:  # a locked cut cannot go, so it comes to nothing
+                old |= {"points": before[code], "seen": before[code], "reason": plan.reason}
+            else:
+                lines.pop((unit, code), None)
+        for step in _STEPS_ON_LINES:
+            kept = (one for one in row.get(step, ()) if one["criterion"] not in wanted)
+            made = (
+                {"reason": plan.reason} | one
+                for of in new.get("table", ())
+                for one in of.get(step, ())
+            )
+            row |= {step: steps} if (steps := [*kept, *made]) or step in row else {}
+    known["lines"], known["table"] = [*lines.values()], [r for r in rows.values() if len(r) > 1]
+
+
+def _with_first(row: Known, read: ReadCard | None, codes: Sequence[str]) -> dict[str, Decimal]:
+    """Mend the first points that a table gave a unit; return them."""
+    first = {line["criterion"]: line for line in row["first"]}
+    figures = {code: line["points"] for code, line in first.items()}
+    for code in codes:
+        if not (read and code in first and (line := read.lines.get(code))):
+            continue
+        first[code] |= {"computed": None, "points": None, **line_values(line, read.leaves[code])}
+        figures[code] = figures[code] if line.figure is None else line.figure
+    return figures

@@ -1,0 +1,194 @@
+"""A cluster's review that is sent again. A row is one criterion of one unit, or its total.
+
+Figures that a review left as they were have no events, so its rows are the cards just after it.
+"""
+
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from functools import partial
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.requests import Known, acts_that_record
+from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
+from ledger.aggregates.paper import same_paper
+from ledger.aggregates.scorecard import (
+    CardStage,
+    CriterionAdjusted,
+    CriterionScored,
+    Layer,
+    LineRecomputed,
+    ReprimandApplied,
+    ReviewCompleted,
+    ReviewOpened,
+    Scorecard,
+    ScoresAgreed,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.office.desk.choices import Choices
+from ledger.office.filling.cards import ReadLine
+from ledger.office.filling.plan import HEAD, NEW, Key, Plan, Row
+from ledger.office.filling.resent.entries import (
+    PaperEntry,
+    correction,
+    entries_in,
+    headings,
+    of_paper,
+    paper_of,
+    with_heading,
+)
+from ledger.office.filling.resent.review_lines import MendedTable, is_self_score, with_lines
+from ledger.rulebook.total_line import TOTAL_LINE
+
+ACT = "cluster.adjust"
+_MOVES = (CriterionAdjusted, CriterionScored, ReprimandApplied)
+_STEPS = (*_MOVES, SelfScoreSubmitted, ReviewOpened, ReviewCompleted, ScoresAgreed, MeetingHeld)
+_POINTS, _REASON, _OWN = "", "lý do", "điểm tự chấm"
+_UNFINISHED = frozenset({CardStage.SUBMITTED, CardStage.REVIEW})
+
+
+class ResentReview:
+    """The entries of a cluster's table, beside the cards that a file has."""
+
+    def __init__(self, plan: Plan, choices: Choices) -> None:
+        """Read the cluster's cards and meetings."""
+        self._plan, self._names, season = plan, choices.names_of_units, choices.season
+        journal, cluster = plan.ledger.journal, plan.place["cluster"]
+        self._streams = {unit: Scorecard.stream_id(season, unit) for unit in self._names}
+        self._histories = journal.histories([*self._streams.values()], whole=True)
+        meetings = journal.below(Meeting.stream_prefix(season)).values()
+        ours = (h for h in meetings if any(vars(r.facts).get("cluster") == cluster for r in h))
+        self._entries = [
+            entry
+            for entry in entries_in((*self._histories.values(), *ours), (*_STEPS, LineRecomputed))
+            for steps in [[r for r in entry.events or entry.void if isinstance(r.facts, _STEPS)]]
+            if steps and ACTIONS[ACT] in acts_that_record(steps)
+        ]
+        self.own: list[PaperEntry] = []
+        self._of_unit: dict[str, PaperEntry] = {}
+
+    def compare(
+        self, rows: Mapping[Key, Row], kind: str, *, is_whole: bool, listed: Collection[str]
+    ) -> set[str]:
+        """Plan a file's rows; return the units that its paper has entered already.
+
+        `kind` is as `kind_of` gives it. A file that `is_whole` does not list only changed lines.
+        """
+        plan = self._plan
+
+        def is_probable(entry: PaperEntry) -> bool:
+            if kind_of(entry) != kind or not (entered := self._rows(entry)):
+                return False
+            is_alike = all(entered.get(k, {}).get(_POINTS) == r[_POINTS] for k, r in rows.items())
+            is_its_day = entry.lead.on == (plan.day or plan.ledger.today())
+            return (is_its_day and any(unit in listed for unit, _ in entered)) or (
+                bool(kind) and is_alike
+            )
+
+        self.own = own = of_paper(
+            plan, self._entries, shares_a_row=lambda _: True, is_probable=is_probable
+        )
+        entered = dict[Key, Row]()
+        for entry in own:
+            entered |= (its := self._rows(entry))
+            self._of_unit |= {unit: entry for unit, _ in its}
+        stated, standing_, former = headings(plan, own)
+        moved = [key for entry in own for key, _ in self._moves(entry.events)]
+        plan.compare(
+            {**stated, **{key: row for key, row in rows.items() if key[0] in self._of_unit}},
+            standing_ | entered,
+            [*former, *(row for entry in own for row in self._former(entry))],
+            self._name,
+            omitted=[
+                key
+                for key in moved
+                if (key[0], TOTAL_LINE) not in rows and (key[0] in listed or not is_whole)
+            ],
+            may_go=[(unit,) for unit in self._of_unit if is_whole and unit not in listed],
+        )
+        if plan.answer == NEW:
+            self.own, self._of_unit = [], {}
+        return {*self._of_unit}
+
+    def correct(self, table: MendedTable) -> None:
+        """Plan the corrections. On a locked card, number and figures cannot change in one."""
+        plan = self._plan
+        for entry in (entry for entry in self.own if entry.events and plan.corrects):
+            if entry.head in plan.changed:
+                patch = partial(with_heading, plan, entry)
+                plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
+            keys = [k for k in plan.changed | plan.dropped if self._of_unit.get(k[0]) is entry]
+            if keys:
+                patch = partial(with_lines, plan, entry, table, sorted(keys))
+                plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
+
+    def _name(self, key: Key) -> str:
+        if key[0] == HEAD:
+            return "Văn bản"
+        line = (f", {'tổng điểm' if code == TOTAL_LINE else code}" for code in key[1:])
+        return self._names[key[0]] + "".join(line)
+
+    def _rows(self, entry: PaperEntry) -> dict[Key, Row]:
+        """Return the lines and totals of the cards whose review an entry left complete."""
+        rows, last = dict[Key, Row](), {r.stream: r for r in entry.events}
+        reasons = {key: row.get(_REASON) for key, row in self._moves(entry.events)}
+        sent = {r.stream for r in entry.events if is_self_score(r)}
+        for unit, stream in ((u, s) for u, s in self._streams.items() if s in last):
+            past = [r for r in standing(self._histories[stream]) if r.order <= last[stream].order]
+            card = Scorecard.folded(stream, past)
+            if card.stage in _UNFINISHED or not card.leaves:
+                continue
+            rows[unit, TOTAL_LINE] = {_POINTS: card.sum(Layer.AGREED)[0]}
+            for code, figure in card.figures(Layer.AGREED).items():
+                own = card.own.get(code) if stream in sent else None
+                rows[unit, code] = {_POINTS: figure, _REASON: reasons.get((unit, code)), _OWN: own}
+        return rows
+
+    def _moves(self, events: Sequence[AnyRecorded]) -> Iterator[tuple[Key, Row]]:
+        for r in (r for r in events if isinstance(r.facts, _MOVES)):
+            key = Scorecard.part(r.stream, "unit"), r.facts.criterion
+            yield key, {_POINTS: r.facts.after, _REASON: vars(r.facts).get("reason")}
+
+    def _former(self, entry: PaperEntry) -> Iterator[tuple[Key, Row]]:
+        """Yield the lines and totals that corrections have replaced, or have first cut."""
+        versions = dict[tuple[object, Key], Row]()
+        for r in (r for r in entry.void if Scorecard.owns(r.stream)):
+            unit = Scorecard.part(r.stream, "unit")
+            if isinstance(r.facts, SelfScoreSubmitted) and r.facts.entered_by:
+                lines = lines_set(r.facts)
+                versions |= {(r.act, (unit, n.criterion)): {_POINTS: n.after} for n in lines}
+            versions |= {(r.act, key): row for key, row in self._moves([r])}
+            if r.facts.settles or isinstance(r.facts, ReviewCompleted):
+                versions[r.act, (unit, TOTAL_LINE)] = {_POINTS: r.facts.total}
+        yield from ((key, row) for (_, key), row in versions.items())
+        for r in (r for r in entry.events if r.corrects and not r.corrects.replaced):
+            before = vars(r.facts).get("before")
+            yield from (
+                (key, {_POINTS: before}) for key, _ in self._moves([r]) if before is not None
+            )
+
+
+def row_of(line: ReadLine, own: ReadLine | None = None) -> Row:
+    """Return a line of a file as a row; `own` is the self-score that the file repeats."""
+    return {_POINTS: line.figure, _REASON: line.note or None, _OWN: own.figure if own else None}
+
+
+def kind_of(entry: PaperEntry) -> str:
+    """Return the meeting whose minutes an entry is; empty for a mere review."""
+    held = {r.facts.kind for r in entry.events if isinstance(r.facts, MeetingHeld)}
+    if MeetingKind.YEAREND in held:
+        return "tong-ket"
+    return "thong-nhat" if held or any(type(r.facts) is ScoresAgreed for r in entry.events) else ""
+
+
+def _patched(entry: PaperEntry, patch: Callable[[Known], None], known: Known) -> None:
+    """Patch a table's request, after giving each line its own papers and the figure that it saw."""
+    paper = paper_of(entry.lead)
+    for line in known["lines"]:
+        cited = line["documents"] or known["documents"]
+        is_plain = paper and all(same_paper(one, paper) for one in cited)
+        line |= {"documents": () if is_plain else cited, "seen": line["before"]}
+    known["documents"] = () if known["source"] or not paper else (paper,)
+    for row in (row for steps in known["table"] for row in steps.get("reprimands", ())):
+        row["seen"] = None if row["points"] is None else row["before"]
+    patch(known)
