@@ -17,7 +17,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from itertools import takewhile
-from typing import Annotated, Literal, Self
+from typing import Annotated, Any, Literal, Self
 
 from pydantic import Field
 
@@ -27,7 +27,7 @@ from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Conflict, Faults, Refused, WrongStage, resting_on
 from ledger.kernel.setting import Sets
-from ledger.kernel.terms import AsOfDay, Document
+from ledger.kernel.terms import AsOfDay, Assumed, Document
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, OneLine, viet_day
 from ledger.rulebook.raters import Evaluator, Rater
@@ -85,6 +85,11 @@ class PartyRatingRecorded(
     covers: Covers
     document: Document
     evaluator: Evaluator | None = None
+    assumed: Assumed = None
+
+    def asked(self) -> dict[str, Any]:
+        """Return what its act was given: no day, if the paper's stands in for it."""
+        return super().asked() | dict.fromkeys(self.stand_ins)
 
     def prevails_over(self, other: Event, replaced: Event | None) -> bool:
         """Tell whether it is official, and the other event gave or cancelled a provisional one."""
@@ -96,9 +101,10 @@ class PartyRatingRecorded(
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         instead = f", thay mức dự kiến «{PARTY_LEVELS[self.before]}»" if self.before else ""
+        as_of = "" if self.assumed else f", tính đến {viet_day(self.as_of)}"
         return (
             f"Ghi nhận xếp loại {_STATUSES[self.status]} của tổ chức đảng: "
-            f"«{PARTY_LEVELS[self.level]}»{instead}, tính đến {viet_day(self.as_of)}, "
+            f"«{PARTY_LEVELS[self.level]}»{instead}{as_of}, "
             f"do {self.rated_by} đánh giá, theo {self.document.printed}; "
             f"áp dụng cho {', '.join(self.covers)}"
         )
@@ -129,6 +135,7 @@ class PartyRatingRevised(
     document: Document
     reason: StatedText = None
     evaluator: Evaluator | None = None
+    assumed: Assumed = None
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
@@ -218,6 +225,7 @@ class Rating:
     positions: tuple[int, ...]
     evaluator: Rater | None = None
     order: tuple[int, int] = (0, 0)
+    assumed: tuple[str, ...] | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -258,6 +266,7 @@ class PartyRating(
         rated_by_body: str | None = None,
         seen: PartyLevel | None = None,
         evaluator: Rater | None = None,
+        as_of_assumed: bool = False,
     ) -> PartyRatingRecorded:
         """Record a rating; an official one replaces the provisional one its author saw (`seen`)."""
         if self.rating and self.rating.status == "OFFICIAL":
@@ -286,6 +295,7 @@ class PartyRating(
             covers=tuple(covers),
             document=paper,
             evaluator=evaluator,
+            assumed=("as_of",) if as_of_assumed else None,
         )
 
     def revise(
@@ -322,6 +332,7 @@ class PartyRating(
             document=paper,
             reason=why,
             evaluator=evaluator,
+            assumed=standing.assumed,
         )
 
     def certify_coverage(
@@ -414,6 +425,7 @@ def _rating(
         covers=event.covers,
         positions=positions,
         evaluator=event.evaluator,
+        assumed=event.assumed,
     )
 
 

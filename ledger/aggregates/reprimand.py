@@ -29,7 +29,7 @@ from ledger.kernel.dependence import needs
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import NEW_CODE, Called
 from ledger.kernel.refusals import Faults, Refused, WrongStage
-from ledger.kernel.terms import Document, Listing, SentOn, UnitCode
+from ledger.kernel.terms import Assumed, Document, Listing, SentOn, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DayMark, DocumentRef, Value, viet_day
 
@@ -48,6 +48,8 @@ name_codes(ReprimandKind, _KINDS)
 PaperCode = Annotated[
     Code, Called("Mã", "Mã của văn bản trong đợt; viết liền, không dấu.", "VB-01"), NEW_CODE
 ]
+NotInList = Literal["month", "sent_on"]
+name_codes(NotInList, {"month": "tháng của đợt", "sent_on": "ngày gửi"})
 NoPapers = Annotated[
     bool, Called("Không có văn bản nào", "Đánh dấu khi trong tháng không có văn bản nào.")
 ]
@@ -125,6 +127,7 @@ class ReprimandBatchForwarded(
     direct: Annotated[Literal[True] | None, Called("Ghi theo chính văn bản")] = None
     """Nobody forwarded the documents; `sent_on` is then only the day from which they count."""
     listing: Listing | None = None
+    assumed: Assumed = None
 
     @property
     def called_in_short(self) -> str:
@@ -133,18 +136,26 @@ class ReprimandBatchForwarded(
 
     @property
     def stand_ins(self) -> frozenset[str]:
-        """Return the day of sending, if nothing was sent."""
-        return frozenset({"sent_on"} if self.direct else ())
+        """Return what is assumed, and the day of sending if nothing was sent."""
+        return super().stand_ins.union({"sent_on"} if self.direct else ())
+
+    @property
+    def is_day_assumed(self) -> bool:
+        """Tell whether its day is not stated, or is measured against a month that is not."""
+        is_guess = "month" in self.stand_ins and f"{self.sent_on:%Y-%m}" != self.month
+        return super().is_day_assumed or is_guess
 
     def asked(self) -> dict[str, Any]:
         """Return what its act was given."""
-        return super().asked() | dict.fromkeys(self.stand_ins)
+        return super().asked() | dict.fromkeys(self.stand_ins & {"sent_on"})
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         if self.direct:
             return "; ".join(d.words(with_issuer=True) for d in self.documents)
-        when = f"tháng {self.month[5:]}/{self.month[:4]} (gửi ngày {viet_day(self.sent_on)})"
+        marks, month = self.stand_ins, f"tháng {self.month[5:]}/{self.month[:4]}"
+        sent = "không ghi ngày gửi" if "sent_on" in marks else f"gửi ngày {viet_day(self.sent_on)}"
+        when = f"(sổ tạm xếp vào {month}; {sent})" if "month" in marks else f"{month} ({sent})"
         if self.nil:
             return f"Chuyển báo cáo {when}: không có văn bản phê bình, nhắc nhở nào"
         papers = "; ".join(d.words() for d in self.documents)
@@ -263,6 +274,7 @@ class ReprimandBatch(
         nil: bool = False,
         direct: bool = False,
         listing: DocumentRef | None = None,
+        assumed: Iterable[NotInList] = (),
     ) -> ReprimandBatchForwarded:
         """Forward a month's documents, or state with `nil` that there are none."""
         if self.position:
@@ -297,6 +309,7 @@ class ReprimandBatch(
             documents=tuple(documents),
             direct=direct or None,
             listing=listing,
+            assumed=None if direct else tuple(sorted({*assumed})) or None,
         )
 
     def withdraw(
@@ -372,7 +385,7 @@ class ReprimandBatch(
                     self,
                     position=recorded.position,
                     month=e.month,
-                    sent_on=None if e.direct else e.sent_on,
+                    sent_on=None if "sent_on" in e.stand_ins else e.sent_on,
                     nil=e.nil,
                     documents={d.code: d for d in e.documents},
                     withdrawn={},

@@ -5,6 +5,7 @@ from typing import Annotated
 import typer
 
 from ledger.aggregates.dispute import ProcedureHeard, figures_in_words
+from ledger.aggregates.meeting.terms import NO_ATTENDANCE
 from ledger.cli.console import end_with_json, say
 from ledger.cli.event_lines import say_event
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
@@ -76,7 +77,8 @@ def hearing_file_command(
     for session in file.sessions:
         came = f"{len(session.present)} trên {len(session.members)} thành viên"
         enough = "đủ số dự họp" if session.quorate else "không đủ số dự họp"
-        say(f"Phiên họp {session.stream} ngày {viet_day(session.held_on)}: {came}, {enough}")
+        came = NO_ATTENDANCE if session.is_attendance_assumed else f"{came}, {enough}"
+        say(f"Phiên họp {session.stream} ngày {viet_day(session.held_on)}: {came}")
     _say_procedure(file.procedure, rules)
     for event in answer.referred:
         say_event(event, clauses)

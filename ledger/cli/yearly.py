@@ -85,7 +85,7 @@ def calendar_command(
 def _duty(duty: DutyView, rules: Regulation) -> str:
     due = viet_day(duty.due) if duty.due else "—"
     whose = f"{duty.owed_by.role_name} {duty.owed_by.code or ''}".rstrip()
-    done = f", ngày {viet_day(duty.done_on)}" if duty.done_on else ""
+    done = f", ngày {viet_day(duty.done_on)}" if duty.done_on and not duty.day_assumed else ""
     by = f" (sự kiện {', '.join(map(str, duty.done_by))})" if duty.done_by else ""
     note = f" ({duty.note})" if duty.note else ""
     unit = f" của {duty.unit}" if duty.unit else ""

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from datetime import date
 from typing import NamedTuple
 
 from pydantic import BaseModel
@@ -89,8 +90,11 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
         # On the entry's day a unit may have had more roles than today.
         if in_role in represented(ledger, hat.actor, action.name, at) or len(then) > 1:
             whole["on_behalf_of"] = in_role
-    for rated in (whole, *whole.get("ratings", ())) if "as_of" in whole else ():
-        covered = ledger.state(PartyOrganisation, rated.get("organisation")).units(whole["as_of"])
+    as_of: date | None = vars(first.facts).get("as_of")
+    for rated in (whole, *whole.get("ratings", ())) if as_of else ():
+        covered = ledger.state(PartyOrganisation, rated.get("organisation")).units(
+            as_of or first.on
+        )
         if {*rated.get("covers", ())} == {*covered}:  # they then follow another organisation
             rated["covers"] = ()
     if (seen := action.body.model_fields.get(SEEN)) and seen.is_required():

@@ -135,10 +135,10 @@ def _text(field: FieldInfo, text: str, open_names: Mapping[str, str]) -> DrawnVa
 
 
 def _said(facts: Value) -> Iterator[tuple[str, Any]]:
-    for_programs = fields_with(type(facts), FOR_PROGRAMS)
+    hidden = {*fields_with(type(facts), FOR_PROGRAMS), *(vars(facts).get("assumed") or ())}
     for name in type(facts).model_fields:
         value = getattr(facts, name)
-        if value is not None and value != () and name not in for_programs:
+        if value is not None and value != () and name not in hidden:
             yield name, value
 
 

@@ -35,7 +35,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Refused
-from ledger.kernel.terms import AsOfDay, Name, SeasonCode, UnitCode
+from ledger.kernel.terms import Name, SeasonCode, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, PastDay, Value, viet_day
 from ledger.rulebook.raters import ANY_RATERS, Evaluator, Rater, rater
@@ -44,6 +44,14 @@ from ledger.rulebook.regulation import PARTY_LEVELS, LevelOfParty, PartyLevel
 RATING = PartyRating.stream_template
 OF_ORGANISATION = "seasons/{season}/party-organisations/{organisation}"
 PROVIDERS = (PARTY_ORG_COMMITTEE, PARTY_INSPECTION, PARTY_COMMITTEE, FOR_PARTY)
+RatedAsOf = Annotated[
+    PastDay | None,
+    Called(
+        "Tính đến ngày",
+        "Văn bản không ghi thì bỏ trống: sổ tạm lấy ngày của văn bản.",
+        "2024-11-30",
+    ),
+]
 LevelSeen = Annotated[PartyLevel, Called("Mức đã xem", "Mức đang ghi trong sổ, trước khi thay.")]
 
 
@@ -64,7 +72,7 @@ def record(  # noqa: PLR0913 — each is a field of the body
     level: LevelOfParty,
     status: StatusOfRating,
     rated_by: RatedBy,
-    as_of: AsOfDay,
+    as_of: RatedAsOf = None,
     covers: UnitsCovered = (),
     rated_by_body: RatingBody | None = None,
     seen: Annotated[
@@ -80,7 +88,8 @@ def record(  # noqa: PLR0913 — each is a field of the body
     If the rating body is registered, the registers say what it is to the organisation.
     """
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
-    paper = RatingPaper(status, rated_by, as_of, rated_by_body, evaluator, document)
+    day = _as_of(desk, as_of, document)
+    paper = RatingPaper(status, rated_by, day, rated_by_body, evaluator, document, not as_of)
     rated, read = _rated(
         desk, season, RatedOrganisation.of(organisation, level, covers, seen), paper
     )
@@ -118,6 +127,12 @@ class RatingPaper(NamedTuple):
     rated_by_body: str | None
     evaluator: Rater | None
     document: DocumentRef | None
+    as_of_assumed: bool = False
+
+
+def _as_of(desk: Desk, stated: date | None, document: DocumentRef | None) -> date:
+    """Return the day that a rating describes: as stated, else its paper's, else the act's."""
+    return stated or (document.date if document else None) or desk.mandate.on
 
 
 @act(
@@ -142,7 +157,7 @@ def record_all(  # noqa: PLR0913 — each is a field of the body
     ],
     status: StatusOfRating,
     rated_by: RatedBy,
-    as_of: AsOfDay,
+    as_of: RatedAsOf = None,
     rated_by_body: RatingBody | None = None,
     evaluator: Evaluator | None = None,
     document: Paper = None,
@@ -150,7 +165,8 @@ def record_all(  # noqa: PLR0913 — each is a field of the body
     """Record the ratings of several organisations, all of them or none."""
     desk.faults.once((r.organisation for r in ratings), field="ratings")
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
-    paper = RatingPaper(status, rated_by, as_of, rated_by_body, evaluator, document)
+    day = _as_of(desk, as_of, document)
+    paper = RatingPaper(status, rated_by, day, rated_by_body, evaluator, document, not as_of)
     return _all(desk, season, dict(enumerate({r.organisation: r for r in ratings}.values())), paper)
 
 
@@ -195,7 +211,7 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     ],
     status: StatusOfRating,
     rated_by: RatedBy,
-    as_of: AsOfDay,
+    as_of: RatedAsOf = None,
     rated_by_body: RatingBody | None = None,
     evaluator: Evaluator | None = None,
     document: Paper = None,
@@ -216,14 +232,15 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     """
     desk.faults.once((r.unit for r in ratings), field="ratings")
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
-    paper = RatingPaper(status, rated_by, as_of, rated_by_body, evaluator, document)
+    day = _as_of(desk, as_of, document)
+    paper = RatingPaper(status, rated_by, day, rated_by_body, evaluator, document, not as_of)
     organisations = desk.states_below(PartyOrganisation, PartyOrganisation.stream_prefix())
-    covering = {unit: one.code(1) for one in organisations for unit in one.units(as_of)}
+    covering = {unit: one.code(1) for one in organisations for unit in one.units(day)}
     ever_covered = {b.what for one in organisations for b in one.coverages}
-    begins = min(desk.ledger.state(Season, season).starts_on or as_of, as_of)
-    if covered_from and covered_from > as_of:
+    begins = min(desk.ledger.state(Season, season).starts_on or day, day)
+    if covered_from and covered_from > day:
         desk.faults.add(
-            Refused(f"không được sau ngày xếp loại, {viet_day(as_of)}", field="covered_from")
+            Refused(f"không được sau ngày xếp loại, {viet_day(day)}", field="covered_from")
         )
         covered_from = None  # so that the rows are checked too
     whole, codes, days = Combined(desk), NewCodes(desk.ledger), list[date]()
@@ -233,7 +250,7 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     for n, row in enumerate(ratings):
         if row.unit not in covering:
             with whole.clerks_part("ratings", n) as part:
-                days.append(covered_from or (as_of if row.unit in ever_covered else begins))
+                days.append(covered_from or (day if row.unit in ever_covered else begins))
                 covering[row.unit] = _own_organisation(part, row, days[-1], manager, codes)
         if not (organisation := covering.get(row.unit)):
             continue
@@ -250,9 +267,9 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
         _all(part, season, rated, paper)
     receipt = whole.record()
     notices = (
-        f"{many} tổ chức đảng mới được tính cho đơn vị từ ngày {viet_day(day)}: "
+        f"{many} tổ chức đảng mới được tính cho đơn vị từ ngày {viet_day(first_day)}: "
         "văn bản xếp loại không nêu ngày này"
-        for day, many in Counter(days).items()
+        for first_day, many in Counter(days).items()
     )
     return receipt._replace(notices=(*receipt.notices, *notices))
 
@@ -323,6 +340,7 @@ def _rated(
             rated_by_body=paper.rated_by_body,
             seen=rated.seen,
             evaluator=who,
+            as_of_assumed=paper.as_of_assumed,
         )
 
     deciding = Act(PartyRating, stream, of_part(decision, *way) if way else decision)

@@ -205,8 +205,10 @@ def _of_table(events: Sequence[AnyRecorded]) -> Known:
         papers += [said.get("minutes"), None if step == "reprimands" else said.get("document")]
         if step == "present":
             attended = "at_conference" if said["kind"] == "YEAREND" else "at_preparatory"
+            marks = recorded.facts.stand_ins
             for unit in said[step]:
-                rows[unit][attended] = True
+                rows[unit] |= {attended: True, "attendance_assumed": step in marks or None}
+                rows[unit]["chaired"] = (unit == said["chair"] and "chair" not in marks) or None
         elif step == "first":
             day = None if recorded.on == lead.on else recorded.on
             rows[unit] |= {step: said["lines"], "sent_on": day, "unsent": said.get("unsent")}

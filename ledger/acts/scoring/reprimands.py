@@ -15,6 +15,7 @@ from ledger.aggregates.paper import same_paper
 from ledger.aggregates.reprimand import (
     Month,
     NoPapers,
+    NotInList,
     PaperCode,
     PapersForwarded,
     ReprimandBatch,
@@ -56,6 +57,10 @@ def forward(  # noqa: PLR0913 — each is a field of the body
         Called("Chia theo tháng", "Mỗi văn bản vào một đợt mới của tháng ban hành văn bản đó."),
     ] = False,
     listing: Listing | None = None,
+    assumed: Annotated[
+        tuple[NotInList, ...],
+        Called("Danh sách không ghi", "Sổ chỉ tạm lấy các mục này.", ["month"]),
+    ] = (),
 ) -> Receipt:
     """Forward a month's documents, or state that there are none.
 
@@ -63,6 +68,7 @@ def forward(  # noqa: PLR0913 — each is a field of the body
     of its own month instead, dated `sent_on` or else like its last document.
 
     What the standing body enters in its own name, without `sent_on`, was not forwarded.
+    An `assumed` day is neither in time nor late; a given `sent_on` is never assumed.
     """
     is_own = desk.mandate.by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of
     # With `by_month`, a form passes the act's own day as `sent_on`.
@@ -71,6 +77,7 @@ def forward(  # noqa: PLR0913 — each is a field of the body
     decision = partial(
         ReprimandBatch.forward, month=month, documents=documents,
         sent_on=sent_on or desk.mandate.on, nil=nil, direct=direct, listing=listing,
+        assumed=[name for name in assumed if name != "sent_on" or not sent_on],
     )  # fmt: skip
     named = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
     registered_units(desk, [unit for _, unit in named], "documents", [n for n, _ in named])

@@ -94,6 +94,10 @@ class UnitSteps(Value):
     ] = ()
     at_conference: Annotated[bool, Called("Dự hội nghị tổng kết", "Theo biên bản.")] = False
     nominated: Annotated[tuple[NominatedLevel, ...], Called("Suy tôn", "Theo biên bản.")] = ()
+    chaired: Annotated[bool, Called("Chủ trì cuộc họp", "Theo biên bản.")] = False
+    attendance_assumed: Annotated[
+        bool, Called("Biên bản không ghi ai dự", "Sổ chỉ tạm coi là đơn vị có dự.")
+    ] = False
 
 
 TableSteps = Annotated[
@@ -249,8 +253,8 @@ def _meeting(
         letters = "TK" if is_last else "TB"
         free = (code for n in count(1) if (code := f"{letters}{n}-{cluster}"[:64]) not in taken)
         ours[on] = ours.get(None) or next(free)
-        held: dict[str, Any] = {"kind": kind, "chair": desk.mandate.by.body, "present": came}
-        whole.put("meeting.hold", ("table",), meeting=ours[on], minutes=paper, **held)
+        held = _attendance(desk, table, came)
+        whole.put("meeting.hold", ("table",), meeting=ours[on], kind=kind, minutes=paper, **held)
     agrees = kind == scoring_meeting(desk.scope.rules)
     decides = any((is_last and row.nominated) or (agrees and row.agreed) for row in table)
     if decides and has_meeting(desk.scope.rules, "YEAREND" if is_last else "PREPARATORY"):
@@ -258,3 +262,16 @@ def _meeting(
         desk.faults.check(on in ours, says, under=kind.clause, field="table")
     desk.faults.refuse()
     return {"meeting": ours.get(on), "document": paper}
+
+
+def _attendance(desk: Desk, table: Sequence[UnitSteps], came: Sequence[str]) -> dict[str, Any]:
+    """Return who came to a meeting and who chaired it, and which of the two no paper states."""
+    chairs, head = [row.unit for row in table if row.chaired], desk.mandate.by.body
+    desk.faults.check(not chairs[1:], "chỉ ghi một đơn vị chủ trì", field="table")
+    assumed = [] if chairs else ["chair"]
+    supposed = {row.unit for row in table if row.attendance_assumed}
+    if supposed and supposed <= {*came} and (cluster := desk.scope.cluster_state):
+        came = cluster.roster(desk.mandate.on)
+        assumed.append("present")
+    chair = (*chairs, *([head] if head in came else came), head)[0]
+    return {"chair": chair, "present": came, "assumed": assumed}

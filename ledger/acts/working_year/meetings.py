@@ -21,6 +21,7 @@ from ledger.aggregates.meeting.terms import (
     Members,
     MembersAppointed,
     Minutes,
+    NotInMinutes,
     PlannedFor,
     Present,
     Secretary,
@@ -161,6 +162,10 @@ def hold(  # noqa: PLR0913 — each is a field of the body
     persons: Annotated[Persons, JUDGES_OTHERS] = (),
     appointment: MembersAppointed | None = None,
     workplaces: Annotated[Workplaces, MANY, JUDGES_OTHERS] = (),
+    assumed: Annotated[
+        tuple[NotInMinutes, ...],
+        Called("Biên bản không ghi", "Sổ chỉ tạm lấy các mục này.", ["chair"]),
+    ] = (),
 ) -> Receipt:
     """Record a meeting with its attendance, by the roster of the day it was held.
 
@@ -207,6 +212,7 @@ def hold(  # noqa: PLR0913 — each is a field of the body
             ended_on=ended_on,
             minutes=minutes,
             appointment=appointment,
+            assumed=assumed,
         ),
     )
     return desk.record(

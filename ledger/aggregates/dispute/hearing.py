@@ -42,6 +42,7 @@ from ledger.kernel.setting import Sets
 from ledger.kernel.terms import (
     LAYERS,
     SCORECARD_STAGES,
+    Assumed,
     ClusterCode,
     Conflicted,
     CriteriaNamed,
@@ -164,6 +165,12 @@ class SessionHeard(Value):
     present: Annotated[tuple[Code, ...], Called("Có mặt")]
     absent_in_writing: Annotated[tuple[Code, ...], Called("Vắng, gửi ý kiến bằng văn bản")] = ()
     quorate: Annotated[bool, Called("Đủ số dự họp")]
+    assumed: Assumed = None
+
+    @property
+    def is_attendance_assumed(self) -> bool:
+        """Tell whether the minutes leave open who came."""
+        return "present" in (self.assumed or ())
 
 
 class OpenHeard(Value):

@@ -8,6 +8,7 @@ from typing import Annotated, Any
 from pydantic import Field
 
 from ledger.aggregates.meeting.terms import (
+    NO_ATTENDANCE,
     VIET_OBJECTION,
     AbsentInWriting,
     Chair,
@@ -35,7 +36,7 @@ from ledger.kernel.dependence import needs
 from ledger.kernel.events import Event, StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.setting import Sets
-from ledger.kernel.terms import ClusterCode, Document, StatedContent, UnitCode
+from ledger.kernel.terms import Assumed, ClusterCode, Document, StatedContent, UnitCode
 from ledger.kernel.values import DocumentRef, Value, viet_day
 from ledger.rulebook.sessions import CONTENTS, DELEGATES, PARTICIPATION, VIET_ITEM, VIET_PART, Part
 
@@ -101,6 +102,7 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
     `ended_on` is the last day of a meeting that took several. Others who came are `guests`: they
     may speak but do not count. The quorum is `quorum_of[0]` out of every `quorum_of[1]` units; a
     unit is present if anyone represents it. Where the regulation sets no quorum, it is 0 out of 1.
+    An `assumed` attendance lists every member; it proves neither the quorum nor that anyone came.
     """
 
     follows = (MeetingProposed,)
@@ -127,6 +129,18 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
     secretary: Secretary | None = None
     appointment: MembersAppointed | None = None
     workplaces: Workplaces | None = None
+    assumed: Assumed = None
+
+    @property
+    def is_attendance_assumed(self) -> bool:
+        """Tell whether the minutes leave open who came."""
+        return "present" in (self.assumed or ())
+
+    @property
+    def stand_ins(self) -> frozenset[str]:
+        """Return what is assumed, and what is counted from that."""
+        counted = ("present_count", "quorate") if self.is_attendance_assumed else ()
+        return super().stand_ins.union(counted)
 
     def asked(self) -> dict[str, Any]:
         """Return what its act was given; only the council's members are typed."""
@@ -146,10 +160,11 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
             if self.absent_in_writing
             else ""
         )
+        chair = "" if "chair" in self.stand_ins else f", {self.chair} chủ trì"
+        count = f"{self.present_count} trên {self.members_count} thành viên dự{enough}"
         return (
-            f"Tổ chức {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}{until}, "
-            f"{self.chair} chủ trì: {self.present_count} trên {self.members_count} thành viên dự"
-            f"{enough}{standing}{writing}"
+            f"Tổ chức {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}{until}"
+            f"{chair}: {NO_ATTENDANCE if self.is_attendance_assumed else count}{standing}{writing}"
             f"{_by(self.minutes)}{appointed}"
         )
 

@@ -27,7 +27,13 @@ from ledger.aggregates.meeting.events import (
     MeetingProposed,
     UnitDelegates,
 )
-from ledger.aggregates.meeting.terms import MeetingKind, Objection, Workplace
+from ledger.aggregates.meeting.terms import (
+    NO_ATTENDANCE,
+    MeetingKind,
+    NotInMinutes,
+    Objection,
+    Workplace,
+)
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.topics import clause_about
@@ -91,6 +97,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     quorum_of: tuple[int, int] | None = None
     absent_in_writing: tuple[str, ...] = ()
     workplaces: tuple[Workplace, ...] = ()
+    attendance_assumed: bool = False
 
     @property
     def absent(self) -> set[str]:
@@ -175,7 +182,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             document=document,
         )
 
-    def hold(
+    def hold(  # noqa: PLR0913 — each is a fact of the event
         self,
         kind: MeetingKind,
         *,
@@ -186,10 +193,12 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         ended_on: date | None = None,
         minutes: DocumentRef | None = None,
         appointment: DocumentRef | None = None,
+        assumed: Sequence[NotInMinutes] = (),
     ) -> MeetingHeld:
         """Record a meeting with its attendance; members of its day count for the quorum (A.I.3).
 
         The three conferences of a year are those of A.II.3.1, A.II.3.2 and A.II.3.3.
+        Where a member is absent, somebody has stated the attendance, so it is not `assumed`.
         """
         self._same(kind, cluster, kind.clause)
         if self.held_on is not None:
@@ -203,10 +212,12 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             in_order(held_on, ended_on, under=kind.clause, field="ended_on")
         with faults.at():
             _one_place_each(attendance)
+        faults.check(cluster or not assumed, "chỉ ghi với cuộc họp của cụm, khối", field="assumed")
         faults.refuse()
         members, came, chair, in_writing, standing_body, secretary, workplaces = attendance
         present = tuple(m for m in members if m in came)
         part, whole = quorum_of
+        marks = {*assumed} - ({"present"} if len(present) < len(members) else set())
         return MeetingHeld(
             kind=kind,
             cluster=cluster,
@@ -226,6 +237,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             secretary=secretary,
             appointment=appointment,
             workplaces=tuple(workplaces) or None,
+            assumed=tuple(sorted(marks)) or None,
         )
 
     def detail(
@@ -282,7 +294,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         faults, member = Faults(PARTICIPATION), unit in self.members
         faults.check(member, f"đơn vị {unit} không phải là thành viên ngày họp", field="unit")
         came = member and unit in self.present
-        faults.check(not came, f"biên bản ghi đơn vị {unit} có dự họp", field="unit")
+        faults.check(not came, self._in_minutes(unit), field="unit")
         faults.check(reason, "phải nêu lý do vắng", field="reason")
         faults.refuse()
         return AbsenceExplained(
@@ -334,8 +346,12 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         if unit not in self.members:
             raise Refused(f"đơn vị {unit} không phải là thành viên ngày họp", under=under)
         if bool(came) != (unit in self.present):
-            says = "có" if unit in self.present else "không"
-            raise Refused(f"biên bản ghi đơn vị {unit} {says} dự họp", under=under)
+            raise Refused(self._in_minutes(unit), under=under)
+
+    def _in_minutes(self, unit: str) -> str:
+        if self.attendance_assumed:
+            return f"{NO_ATTENDANCE}; hãy sửa sai cuộc họp để ghi đơn vị {unit} vắng"
+        return f"biên bản ghi đơn vị {unit} {'có' if unit in self.present else 'không'} dự họp"
 
     def _same(self, kind: MeetingKind, cluster: str | None, under: str) -> None:
         if cluster is None and kind is not MeetingKind.COUNCIL:
@@ -377,6 +393,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
                     quorum_of=e.quorum_of,
                     absent_in_writing=e.absent_in_writing,
                     workplaces=e.workplaces or (),
+                    attendance_assumed=e.is_attendance_assumed,
                 )
             case _:
                 return self

@@ -185,3 +185,8 @@ def member_called(code: str) -> str | None:
     """
     numbered = re.fullmatch(r"TVHD-0*([1-9][0-9]*)", code)
     return f"Thành viên số {numbered[1]}" if numbered else None
+
+
+NotInMinutes = Literal["present", "chair"]
+name_codes(NotInMinutes, {"present": "ai dự họp", "chair": "đơn vị nào chủ trì"})
+NO_ATTENDANCE = "biên bản không ghi ai dự"

@@ -102,6 +102,7 @@ def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) 
 def _facts(scores: ClusterScores, held: MeetingView | None, letter: Letterhead) -> list[Part]:
     typed = letter.typed
     day = typed.model_copy(update={"date": held.held_on if held else None})
+    held = None if held and held.attendance_assumed else held  # left blank, to be filled in
     present = _named(scores, held.present) if held and held.present else BLANK
     if held and held.standing_body_present:
         present += f"; đại diện {scores.places.standing_body}"

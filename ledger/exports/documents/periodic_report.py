@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from decimal import ROUND_HALF_UP, Decimal
 
+from ledger.aggregates.meeting.terms import NO_ATTENDANCE
 from ledger.aggregates.year import VIET_ADOPTED, ModelSpread
 from ledger.aggregates.year.terms import VIET_MODEL
 from ledger.exports.documents.legal_basis import legal_basis
@@ -167,7 +168,11 @@ def _not_sent(facts: ReportFacts) -> Iterator[Part]:
 def _held(facts: ReportFacts) -> Iterator[Part]:
     now = facts.now
     held = [
-        (one.held_on or date.max, one.kind_name, f"{len(one.present)}/{len(one.members)}")
+        (
+            one.held_on or date.max,
+            one.kind_name,
+            NO_ATTENDANCE if one.attendance_assumed else f"{len(one.present)}/{len(one.members)}",
+        )
         for one in now.meetings
     ]
     held += [

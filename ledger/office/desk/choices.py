@@ -508,6 +508,10 @@ class Choices(KnownPlace):
         """Return the units whose review is complete and whose scores are not agreed yet."""
         return [unit for unit in self.names("unit") if self._stages.get(unit) == "REVIEWED"]
 
+    def bodies_of(self, kind: BodyKind) -> list[str]:
+        """Return the names of the registered bodies of a kind."""
+        return [*bodies_of_kinds(self._ledger, (kind,)).values()]
+
     def _others(self) -> Names:
         """Return the bodies for which the role may submit the act."""
         if self.behalf is None or self.entered:

@@ -104,7 +104,9 @@ def without_days_derived(act: str, typed: Typed) -> Typed:
     days = [day for name in recorded_papers(act) if (day := given.get(f"{name}.date"))]
     if act == "reprimand.forward":
         batch = [v for n, v in typed if n.endswith(".document.date")]
-        days += sorted(batch, key=lambda day: day.split("/")[::-1], reverse=True)
+        if "sent_on" not in given:  # no paper states it
+            days += sorted(batch, key=lambda day: day.split("/")[::-1], reverse=True)
+            derived.update([DAY] if ("assumed", "sent_on") in typed else ())
         if {"-".join(day.split("/")[:0:-1]) for day in batch} == {given.get("month")}:
             derived.add("month")
     fields = ACTIONS[act].body.model_fields
@@ -130,15 +132,22 @@ def _own_days(body: BaseModel) -> list[date]:
 
 
 def batches_of(act: str, given: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the fields that put each reprimand into its own month, if a form names no month."""
-    if act != "reprimand.forward" or "month" in given:
+    """Return what a form of reprimands leaves open.
+
+    Without a month each goes into its own. Without a day of sending, that is marked as assumed.
+    """
+    if act != "reprimand.forward":
         return {}
+    sent_on = given.get("sent_on") or given.get(DAY) or given.get("source", {}).get("date")
+    assumed = [name for name in given.get("assumed", ()) if name != "sent_on"]
+    marks = {"assumed": assumed if sent_on or "documents" not in given else [*assumed, "sent_on"]}
+    if "month" in given:
+        return marks
     days = (row.get("document", {}).get("date", "") for row in given.get("documents", ()))
     months = {found[0] for day in days if (found := re.match(r"20\d\d-(0[1-9]|1[0-2])", day))}
     if len(months) <= 1:
-        return {"month": max(months)} if months else {}
-    sent_on = given.get("sent_on") or given.get(DAY) or given.get("source", {}).get("date")
-    return {"month": max(months), "by_month": True, "sent_on": sent_on}
+        return marks | ({"month": max(months)} if months else {})
+    return marks | {"month": max(months), "by_month": True, "sent_on": sent_on}
 
 
 def overdue(ledger: Ledger, form: Form) -> date | None:

@@ -103,7 +103,6 @@ def _known(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[
         yield "dossier_deadline", viet_day(choices.guidance.deadline)
     if "ratings" in fields and (last := choices.last_rating):
         yield "rated_by", last.rated_by
-        yield "as_of", viet_day(last.as_of)
         if last.rated_by_body:
             yield "rated_by_body", last.rated_by_body
 
@@ -148,7 +147,7 @@ def without_what_stands(
         needless |= {"secretary", "appointment"}
     # Names are typed on the page of the session, which makes their codes.
     # A debt's link fills `complaint`, and files fill the rest.
-    elsewhere = {"persons", "papers", "table", "listing", "complaint"}
+    elsewhere = {"persons", "papers", "table", "listing", "complaint", "assumed"}
     needless |= {field.name for field in fields if field.name in elsewhere and not field.filled}
     return tuple(
         replace(field, kind="hidden") if field.name in besides and not field.faults else field

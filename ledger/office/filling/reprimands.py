@@ -1,7 +1,7 @@
 """Fill in a month's documents of criticism and reminder (văn bản phê bình, nhắc nhở)."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
@@ -10,8 +10,9 @@ from ledger.aggregates.paper import same_paper
 from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
-from ledger.office.desk.forms import Typed, with_values
+from ledger.office.desk.forms import Typed
 from ledger.office.filling.filled_form import KINDS, STOPPED, FileKind, FilledForm
+from ledger.office.filling.forwarding import as_forwarded
 from ledger.tables import Column
 from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import a_day, a_text
@@ -105,7 +106,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     form.typed = filled
     form.cite_as_listing(table)
     form.read.append(f"{len(papers)} văn bản")
-    _of_their_month(form, papers.values(), choices)
+    as_forwarded(form, table, [paper.row for paper in papers.values()], choices)
     if again:
         form.read.append(f"{len(again)} văn bản đã có trong sổ, không ghi lại: {', '.join(again)}")
     form.is_empty = not papers
@@ -199,24 +200,6 @@ def _codes(
             which = "" if name == row.text("units") else f"«{name}» "
             at = row.at("units", f"không rõ {which}là đơn vị nào")
             yield confirmed_unit(row.table, at, name, names)
-
-
-def _of_their_month(form: FilledForm, papers: Iterable[_Paper], choices: Choices) -> None:
-    """Make it the form of the month in which all documents were issued, if that has no batch yet.
-
-    Otherwise they came too late for it, and go with the batch that the form was opened for.
-    Documents of several months each go into their own, which a blank month says.
-    """
-    months = {f"{day:%Y-%m}" for paper in papers if (day := paper.row.value("date"))}
-    if len(months) > 1:
-        form.typed = [(name, value) for name, value in form.typed if name != "month"]
-        form.read.append(f"ghi vào {len(months)} đợt, theo tháng ban hành")
-    elif len(months) == 1 and choices.free_batch(month := min(months)) == month:
-        written = f"{month[5:]}/{month[:4]}"
-        form.typed = with_values(form.typed, {"month": written})
-        form.read.append(f"ghi vào đợt tháng {written}, theo ngày ban hành")
-    elif months and (later := dict(form.typed).get("month")):
-        form.read.append(f"tháng ban hành đã có đợt văn bản, nên ghi vào đợt tháng {later}")
 
 
 def _units(

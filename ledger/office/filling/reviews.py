@@ -14,9 +14,10 @@ from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.kernel.actors import Role
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
-from ledger.office.desk.form_fields import GIVEN, Filled, FormField
+from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
+from ledger.office.filling.attendance import meeting_rows
 from ledger.office.filling.cards import (
     COLUMNS,
     ReadCard,
@@ -41,7 +42,6 @@ from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import TOTAL_LINE, total_leaves
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
-from ledger.tables.names import units_mentioned
 from ledger.tables.paper_head import paper_head
 from ledger.tables.summary.rows import SAYS
 from ledger.tables.table import TableReading
@@ -49,8 +49,6 @@ from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED, layers_in
 
 ACT = "cluster.adjust"
 _NO, _YES = "khong", "co"
-_FEW = 3
-"""So many answers for each unit are all shown; more go into a list."""
 _PAPERS = {
     "ra-soat": "Kết quả rà soát",
     "nhap": "Bản đang rà soát, chưa xong",
@@ -60,9 +58,10 @@ _PAPERS = {
 _RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE = _PAPERS
 _OUTDATED = "sổ đã đổi sau khi gõ; hãy bấm «Sửa điểm đã gõ»"
 _LINES = {TOTAL_LINE: "", TARIFF_LINE: ", điểm trừ"}
-_ABSENT = re.compile(r"(?i)\bvắng(?: mặt)? ?: ?([^.;\n]+)")
 _OF_UNIT = re.compile(r"table\.\d+\.unit")
-_OF_MINUTES = re.compile(r"table\.\d+\.(?:at_|agreed|unsettled|dissents|nominated|points_before)")
+_OF_MINUTES = re.compile(
+    r"table\.\d+\.(?:at_|attendance|chaired|agreed|unsettled|dissents|nominated|points_before)"
+)
 """What another file has left of these in the draft, this paper does not bear out."""
 
 
@@ -328,37 +327,15 @@ class _Review:
         self.form.leave(self._names[unit], why)
 
     def minutes(self, paper: str) -> None:
-        """Ask who came to a meeting that the regulation has, and whom the minutes nominate."""
-        choices, defaults, first = self._choices, self.form.defaults, len(self.form.defaults)
-        rules = choices.rules
-        prepares, confers = has_meeting(rules, "PREPARATORY"), has_meeting(rules, "YEAREND")
-        awards = choices.names("requestable-award") if confers or rules.scoring.agreed else {}
-        options = (
-            {_YES: "Dự họp", _NO: "Vắng"} if prepares or confers else {_YES: "Chưa ghi suy tôn"}
-        )
-        options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
-        lines = (line for sheet in self._table.sheets.visible for line in paper_head(sheet).lines)
-        absent = units_mentioned("; ".join(_ABSENT.findall("\n".join(lines))), self._names)
-        for unit, name in choices.names_of_units.items() if len(options) > 1 else ():
-            answer = self.ask(
-                f"hop-{unit}",
-                name,
-                options,
-                "select" if len(options) > _FEW else "radio",
-                first=_NO if unit in absent and _NO in options else _YES,
-            )
-            if answer != _NO and paper == _CONFERENCE:
-                self._put(unit, at_conference="1")
-            elif answer != _NO and paper == _AGREEMENT and prepares:
-                self._put(unit, at_preparatory="1")
-            if answer[0] == "+" and not choices.is_nominated(unit, answer[1:]):
-                self._put(unit, nominated=answer[1:])
-        if parts := tuple(defaults[first:]):
-            label = "Theo phần lời của biên bản, hãy chọn ai được suy tôn"
-            label += ", ai vắng (không chọn là dự đủ)" if _NO in options else ""
-            is_open = paper in {_AGREEMENT, _CONFERENCE} or any(p.value != _YES for p in parts)
-            kind = "fold" if is_open else "preset"
-            defaults[first:] = [FormField("minutes", kind, label, parts=parts)]
+        """Add who came to the meeting of some minutes; nothing is added while that is asked."""
+        is_prepared = paper == _AGREEMENT and has_meeting(self._choices.rules, "PREPARATORY")
+        at = "at_conference" if paper == _CONFERENCE else "at_preparatory" if is_prepared else ""
+        is_minutes = paper in {_AGREEMENT, _CONFERENCE}
+        rows = meeting_rows(self._table, self._choices, self.form, at, is_minutes=is_minutes)
+        if rows is None:
+            self.fields.clear()
+        for unit, values in (rows or {}).items():
+            self._put(unit, **values)
 
     def _put(self, unit: str, within: str = "", **values: str) -> None:
         row = self._rows[unit]

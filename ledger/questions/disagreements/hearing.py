@@ -388,6 +388,7 @@ def _session(held: AnyRecorded) -> SessionHeard:
         present=facts.present,
         absent_in_writing=facts.absent_in_writing,
         quorate=facts.quorate,
+        assumed=("present", "quorate") if facts.is_attendance_assumed else None,
     )
 
 

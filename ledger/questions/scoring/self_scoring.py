@@ -43,6 +43,8 @@ class SelfScoring(Answer):
     days: int = 0
     """How many days late it is."""
     sent_on: date | None = None
+    day_assumed: bool = False
+    """Whether no paper states `sent_on`."""
     """When the unit sent its self-score; None if it has not, or has to send another."""
     taken: bool = False
     """Whether the card has gone so far that the unit can no longer send it."""
@@ -76,6 +78,7 @@ def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
         due=own.due if own else None,
         days=own.days if own and own.done_on is None and not own.before_ledger else 0,
         sent_on=own.done_on if own else None,
+        day_assumed=bool(own and own.day_assumed),
         taken=_card(ledger, season, unit, cut).stage not in OPEN_FOR_UNIT,
         before=before,
         last=_card(ledger, before, unit, cut).figures(Layer.COUNCIL) if before else {},

@@ -25,7 +25,7 @@ from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.owed.terms import OwedBy
 from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
-from ledger.questions.working_year.duties.duty import NOT_KNOWN
+from ledger.questions.working_year.duties.duty import DAY_NOT_KNOWN, NOT_KNOWN
 from ledger.questions.working_year.findings import Finding, findings
 from ledger.questions.working_year.findings.complaints import decided_below
 from ledger.questions.working_year.findings.conflicts import conflicting_grounds
@@ -49,6 +49,7 @@ class DutyView:
     those of the reminders of it. `special` is the later day for special cases, and `note` says that
     or that the days off are not official yet. `before_ledger`: it was due before the ledger began
     and nothing is recorded of it, so it may have been done.
+    `day_assumed`: no paper states `done_on`.
     """
 
     duty: str
@@ -69,6 +70,7 @@ class DutyView:
     special: date | None = None
     note: str | None = None
     before_ledger: bool = False
+    day_assumed: bool = False
 
     @property
     def state_said(self) -> str:
@@ -467,14 +469,14 @@ def _owed_by(role: Role, code: str | None, name: str) -> OwedBy:
 
 
 def _duty_view(duty: Duty, rules: Regulation) -> DutyView:
-    due = duty.due
+    due, said = duty.due, DAY_NOT_KNOWN if duty.day_assumed else VIET_STATE[duty.state]
     return DutyView(
         duty=duty.key, name=duty.name, clause=duty.clause,
         owed_by=_owed_by(duty.owed.role, duty.owed.code, duty.owed.role.called(rules.names)),
         unit=duty.unit, due=due.last if due else None, boundary=due.boundary if due else None,
         opens=due.opens if due else None, state=duty.state,
-        state_name=VIET_STATE[duty.state].format(days=counted(duty.days)),
+        state_name=said.format(days=counted(duty.days)),
         days=duty.days, done_on=duty.done_on, done_by=duty.done_by, rests_on=duty.rests_on,
         reminded_by=duty.reminded_by, special=due.special if due else None, note=duty.note,
-        before_ledger=duty.before_ledger,
+        before_ledger=duty.before_ledger, day_assumed=duty.day_assumed,
     )  # fmt: skip

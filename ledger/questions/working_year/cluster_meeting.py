@@ -61,6 +61,8 @@ class HeldThere:
     present: tuple[str, ...]
     members: tuple[str, ...]
     quorate: bool
+    attendance_assumed: bool = False
+    """Whether the minutes leave open who came; `present` and `quorate` then prove nothing."""
 
 
 class ClusterMeeting(Answer):
@@ -123,6 +125,7 @@ def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind
                 present=recorded.facts.present,
                 members=recorded.facts.members,
                 quorate=recorded.facts.quorate,
+                attendance_assumed=recorded.facts.is_attendance_assumed,
             )
             for _, events in ours.values()
             for recorded in standing(events)

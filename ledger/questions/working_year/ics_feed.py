@@ -114,7 +114,7 @@ def _says(answer: Calendar, duties: list[DutyView]) -> Iterator[str]:
         yield f"Lưu ý: {first.note}."
     for duty in duties:
         whose = f"{duty.unit}: " if duty.unit else ""
-        done = f", ngày {viet_day(duty.done_on)}" if duty.done_on else ""
+        done = f", ngày {viet_day(duty.done_on)}" if duty.done_on and not duty.day_assumed else ""
         yield f"{whose}{duty.state_name}{done}"
     yield f"Theo sổ cái đến sự kiện số {answer.as_of.position}, xét ngày {viet_day(answer.on)}."
 

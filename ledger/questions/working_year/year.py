@@ -68,7 +68,8 @@ class MeetingView:
     `standing_body_present` says whether the standing body sent somebody, None until the meeting
     was held. `observer` is None until the delegates were recorded; `observer_clause` says by which
     clause the council's member is to come. `untold` are members present of whom no delegates were
-    recorded.
+    recorded. `attendance_assumed`: the minutes do not say who came, so nobody is listed as
+    `present`, and `quorate` is None.
     """
 
     meeting: str
@@ -93,6 +94,7 @@ class MeetingView:
     untreated: tuple[AgendaItem, ...] = ()
     events: tuple[EventView, ...] = ()
     outcomes: tuple[EventView, ...] = ()
+    attendance_assumed: bool = False
 
 
 class YearView(Answer):
@@ -262,6 +264,7 @@ def _meeting(
     detailed = [r for r in counted if isinstance(r.facts, AttendanceDetailed)]
     delegates = {d.unit: d for r in detailed for d in _delegates(r)}
     sat = next((r.facts for r in counted if isinstance(r.facts, MeetingHeld)), None)
+    present = () if meeting.attendance_assumed else meeting.present
     return MeetingView(
         meeting=meeting.code(2),
         kind=kind.value,
@@ -270,9 +273,10 @@ def _meeting(
         agreed_for=meeting.agreed_for,
         held_on=meeting.held_on,
         ended_on=meeting.ended_on,
-        quorate=meeting.quorate if held else None,
+        quorate=meeting.quorate if held and not meeting.attendance_assumed else None,
         members=meeting.members,
-        present=meeting.present,
+        present=present,
+        attendance_assumed=meeting.attendance_assumed,
         host=meeting.host,
         invited=meeting.invited,
         guests=sat.guests if sat else (),
@@ -280,7 +284,7 @@ def _meeting(
         observer=any(r.facts.council_observer for r in detailed) if detailed else None,
         observer_clause=observer_clause(kind.value, rules),
         delegates=tuple(delegates.values()),
-        untold=tuple(unit for unit in meeting.present if unit not in delegates),
+        untold=tuple(unit for unit in present if unit not in delegates),
         treated=meeting.treated,
         untreated=untreated(kind.value, meeting.treated, rules) if held else (),
         events=tuple(event_view(r, by.get(r.position)) for r in history),

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, Literal
 
+from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import viet_day
@@ -17,6 +18,7 @@ State = Literal[
 ]  # fmt: skip
 """How a duty stands. OPEN and DONE: no day is set for it, and it is not done, or is.
 
+DONE also: it is done, but no paper says when.
 AFTER_CUTOFF: information that came later than the day up to which it was to tell (R-19: the
 guidance names no day for sending it, so it is not late). MISSING: the day has passed, and it is not
 done. SPECIAL: done by the later day that special cases have. BEFORE_LEDGER: the day passed before
@@ -36,6 +38,7 @@ VIET_STATE: dict[State, str] = {
     "DONE": "đã làm, không quy định thời hạn",
 }
 NOT_KNOWN = "chưa ghi, không rõ đã làm"
+DAY_NOT_KNOWN = "đã làm, văn bản không ghi ngày"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -57,6 +60,7 @@ class Duty:
     day is counted from the last lawful day of a conference whose own day nobody has named.
     `before_ledger`: it was due before the ledger began, and nothing is recorded of it. Its state is
     BEFORE_LEDGER if the council has said when that was, and MISSING otherwise.
+    `day_assumed`: no paper states `done_on`.
     """
 
     code: str
@@ -74,6 +78,7 @@ class Duty:
     reminded_by: tuple[int, ...] = ()
     at_latest: bool = False
     before_ledger: bool = False
+    day_assumed: bool = False
 
     @property
     def key(self) -> str:
@@ -104,10 +109,11 @@ class Duty:
 
 @dataclass(frozen=True)
 class Fulfilment:
-    """How a duty was met: on which day, by which events."""
+    """How a duty was met: on which day, by which events; `undated` are those with an assumed day."""
 
     on: date
     by: tuple[int, ...]
+    undated: tuple[AnyRecorded, ...] = ()
 
 
 def duty(  # noqa: PLR0913 — each is a fact of the duty
@@ -126,8 +132,14 @@ def duty(  # noqa: PLR0913 — each is a fact of the duty
     """Return a duty with its state on the dossier's day; `more` are further fields of it.
 
     `begun`: something is recorded of it that does not meet it, such as a meeting without a quorum.
+    An assumed day is neither in time nor late, unless it corrects a day that was late.
     """
-    state, days = _state(of.on, when, done, cutoff=cutoff)
+    if done and done.undated and when:
+        stated = (day for r in done.undated if (day := _day_removed(of, r)))
+        late = [day for day in stated if day > when.boundary]
+        done = Fulfilment(max(late), done.by) if late else done
+    day_assumed = bool(done and done.undated)
+    state, days = _state(of.on, None if day_assumed else when, done, cutoff=cutoff)
     is_earlier = when is not None and when.boundary < of.knows_from
     before_ledger = is_earlier and state == "MISSING" and not begun
     if before_ledger and of.kept_from:
@@ -135,8 +147,29 @@ def duty(  # noqa: PLR0913 — each is a fact of the duty
     return Duty(
         code=code, name=name, clause=clause, owed=owed, due=when, state=state, days=days,
         done_on=done.on if done else None, done_by=done.by if done else (),
-        before_ledger=before_ledger, **more,
+        before_ledger=before_ledger, day_assumed=day_assumed, **more,
     )  # fmt: skip
+
+
+def _day_removed(of: Dossier, step: AnyRecorded) -> date | None:
+    """Return the day that the last version of a step with a stated day had."""
+    replaced = step.corrects.replaced if step.corrects else ()
+    for old in (r for history in of.with_errors.values() for r in history if replaced):
+        if old.position in replaced and old.topic == step.topic:
+            e = old.facts
+            if e.is_day_assumed or (type(e) is ReprimandBatchForwarded and is_undated(old)):
+                return _day_removed(of, old)
+            day: date = getattr(e, e.happened) if e.happened else old.on
+            return day
+    return None
+
+
+def is_undated(batch: AnyRecorded) -> bool:
+    """Tell whether a batch was not forwarded, or has no day but that of one of its documents."""
+    e = batch.facts
+    days = {paper.document.date for paper in e.documents}
+    is_bare = bool(batch.on_behalf_of) and batch.source is None
+    return bool(e.direct) or (is_bare and e.sent_on in days and f"{e.sent_on:%Y-%m}" == e.month)
 
 
 def _state(
@@ -156,11 +189,11 @@ def done_by(
     events: Iterable[AnyRecorded], day: Callable[[Any], date] | None = None
 ) -> Fulfilment | None:
     """Return the fulfilment by the earliest of these events, on its date or the date it names."""
-    when = [(day(e.facts) if day else e.on, e.order) for e in events]
+    when = [(day(e.facts) if day else e.on, e) for e in events]
     if not when:
         return None
-    first, (_, position) = min(when)
-    return Fulfilment(first, (position,))
+    on, first = min(when, key=lambda one: (one[0], one[1].order))
+    return Fulfilment(on, (first.position,), (first,) if first.facts.is_day_assumed else ())
 
 
 def done_by_all(parts: Iterable[Fulfilment | None]) -> Fulfilment | None:
@@ -169,4 +202,5 @@ def done_by_all(parts: Iterable[Fulfilment | None]) -> Fulfilment | None:
     whole = [d for d in known if d is not None]
     if not known or len(whole) < len(known):
         return None
-    return Fulfilment(max(d.on for d in whole), tuple(sorted({p for d in whole for p in d.by})))
+    by = tuple(sorted({p for d in whole for p in d.by}))
+    return Fulfilment(max(d.on for d in whole), by, tuple(r for d in whole for r in d.undated))

@@ -54,6 +54,7 @@ from ledger.questions.working_year.duties.duty import (
     done_by,
     done_by_all,
     duty,
+    is_undated,
 )
 from ledger.rulebook.deadlines import (
     Due,
@@ -189,7 +190,7 @@ def conferences(of: Dossier) -> Iterator[Duty]:
 
 def _held(sitting: Sitting | None) -> Fulfilment | None:
     held = sitting.valid if sitting else None
-    return Fulfilment(held.facts.held_on, (held.position,)) if held else None
+    return done_by([held] if held else (), lambda e: e.held_on)
 
 
 def _met(sitting: Sitting | None) -> bool:
@@ -241,7 +242,7 @@ def reprimands(of: Dossier) -> Iterator[Duty]:
 
     A second batch of a month, within its days, meets the duty though a first one came too early.
     A batch that was entered for the office under its own document's day is neither early nor late:
-    no paper says when it was forwarded.
+    no paper says when it was forwarded. A batch with an assumed day hides no other's lateness.
     """
     known = of.of(ReprimandBatchForwarded, "reprimand")
     batches = [r for r in known if r.stream.split("/")[1] == of.code]
@@ -253,21 +254,16 @@ def reprimands(of: Dossier) -> Iterator[Duty]:
             continue  # the season began after the month's days, or ended before them
         of_month = f"{month:%Y-%m}"
         sent = [r for r in batches if r.facts.month == of_month]
+        sent = [r for r in sent if not r.facts.is_day_assumed] or sent
         sent = [r for r in sent if timeliness(r.facts.sent_on, when).timing == "IN_TIME"] or sent
         owed = duty(
             of, "REPRIMANDS", f"{of.rules.windows[0].name}: tháng {month:%m/%Y}", when.clause,
             Owed(role=Role.OFFICE), when, done_by(sent, lambda e: e.sent_on), part=of_month,
         )  # fmt: skip
-        is_untimed = owed.state in {"TOO_EARLY", "LATE"} and all(map(_is_undated, sent))
+        is_untimed = owed.state in {"TOO_EARLY", "LATE"} and all(
+            is_undated(r) and not r.facts.is_day_assumed for r in sent
+        )
         yield replace(owed, state="DONE", days=0) if is_untimed else owed
-
-
-def _is_undated(batch: AnyRecorded) -> bool:
-    """Tell whether a batch was not forwarded, or has no day but that of one of its documents."""
-    e = batch.facts
-    days = {paper.document.date for paper in e.documents}
-    is_bare = bool(batch.on_behalf_of) and batch.source is None
-    return bool(e.direct) or (is_bare and e.sent_on in days and f"{e.sent_on:%Y-%m}" == e.month)
 
 
 _RATED: tuple[type[Event], ...] = (

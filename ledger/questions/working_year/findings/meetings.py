@@ -33,7 +33,7 @@ def quorum(of: Dossier) -> Iterator[Finding]:
         later = [
             s.held for s in of.sittings
             if s.kind is sitting.kind and s.held and s.held.facts.quorate
-            and s.held.order > held.order
+            and s.held.order > held.order and not s.held.facts.is_attendance_assumed
         ]  # fmt: skip
         part, whole = held.facts.quorum_of
         yield Finding(

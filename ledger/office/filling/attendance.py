@@ -1,0 +1,154 @@
+"""Who came to a cluster's meeting (thành phần dự họp) and who chaired it, by its minutes."""
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from ledger.aggregates.meeting.terms import NO_ATTENDANCE
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.form_fields import FormField
+from ledger.office.filling.filled_form import FilledForm
+from ledger.office.filling.stated_days import heads_of
+from ledger.rulebook.steps import has_meeting
+from ledger.tables.candidates import NO, YES
+from ledger.tables.names import units_mentioned
+from ledger.tables.table import TableReading
+
+_UNSTATED = "khong-ghi"
+_FEW = 3
+"""So many answers for each unit are all shown; more go into a list."""
+_LABEL = re.compile(
+    r"(?i)\b(?:(?P<absent>vắng(?: mặt)?(?: (?:không )?có (?:lý do|phép))?)"
+    r"|(?P<present>có mặt|thành phần(?: tham dự| tham gia| dự họp| dự| cuộc họp| hội nghị)?"
+    r"|tham dự|dự họp)|(?P<chair>chủ (?:trì|tọa|toạ)(?: cuộc họp| hội nghị)?)|thư ký)"
+    r"(?:(?: gồm(?: có)?)? ?:| gồm\b| của\b|(?= \d| đủ| đầy đủ))"
+)
+_CHAIRED_BY = re.compile(r"(?i)\bdo ([^.;\n]{1,200}?) chủ trì")
+_NEXT_ITEM = re.compile(r"[.;]?\n[-+•–] ?")
+_END = re.compile(r"\.(?:\s|$)|\n")
+_COUNT = re.compile(
+    r"(?i)^\W*(?:(?:có|đầy|đủ) )*(\d{1,3})"
+    r"(?: ?(?:/|trên) ?\d{1,3}|(?= đơn vị| thành viên|\W*$| ?\())"
+    r"(?![\d/]| (?:đại biểu|đồng chí|đ/c|người))"
+)
+_EVERYBODY = re.compile(r"(?i)^\W*(?:đầy )?đủ\b|\b(?:tất cả|toàn thể|toàn bộ)\b")
+_NOBODY = re.compile(r"(?i)\W*(?:không(?: có| ai)?(?: đơn vị nào)?|0+)\W*")
+_UNNAMED = re.compile(r"(?i)\bcác (?:cơ quan|đơn vị|thành viên)|\b(?:trong|thuộc) (?:cụm|khối)")
+_AND = re.compile(r"[,;]| và ")
+
+
+class Roll(NamedTuple):
+    """What minutes say of a meeting; `came` is how many units came, None if they do not say."""
+
+    absent: frozenset[str] = frozenset()
+    came: int | None = None
+    chair: str | None = None
+    is_unclear: bool = False
+    """They speak of attendance in words that do not tell the units."""
+
+
+def roll_in(lines: Sequence[str], units: Mapping[str, str]) -> Roll:
+    """Return the attendance and the chair that the first lines of some minutes state.
+
+    >>> units = {"A": "Thôn Đông", "B": "Thôn Đoài", "C": "Thôn Trung"}
+    >>> roll_in(["Có mặt 02/03 đơn vị, vắng: Thôn Trung. Chủ trì: Trưởng thôn Đoài"], units)
+    Roll(absent=frozenset({'C'}), came=2, chair='B', is_unclear=False)
+    """
+    text = _NEXT_ITEM.sub("; ", "\n".join(lines))
+    said: dict[str | None, list[str]] = {"absent": [], "present": [], None: []}
+    said["chair"] = _CHAIRED_BY.findall(text)
+    labels = [*_LABEL.finditer(text)]
+    for label, end in zip(labels, [*(m.start() for m in labels[1:]), None], strict=False):
+        if clause := _END.split(text[label.end() : end])[0].strip(" ,;(-"):
+            said[label.lastgroup].append(clause)
+    chairs, absent, came = (
+        units_mentioned("; ".join(said[part]), units) for part in ("chair", "absent", "present")
+    )
+    counts = [int(m[1]) for clause in said["present"] if (m := _COUNT.match(clause))]
+    away = [
+        0 if _NOBODY.fullmatch(c) else int(m[1]) if (m := _COUNT.match(c)) else None
+        for c in said["absent"]
+    ]
+    if away and None not in away:
+        counts.append(len(units) - sum(filter(None, away)))
+    listed = "; ".join(said["present"])
+    is_unclear = None in away and not absent
+    if not (counts or absent) and (
+        came == {*units} or any(map(_EVERYBODY.search, said["present"]))
+    ):
+        counts = [len(units)]
+    elif came and not absent and not _UNNAMED.search(listed):
+        # Whoever a list of those present omits was absent, if all of the list could be read.
+        items = filter(str.strip, _AND.split(listed))
+        is_whole = len(came) in counts if counts else all(units_mentioned(i, units) for i in items)
+        absent = units.keys() - came - (set() if counts else chairs) if is_whole else absent
+        is_unclear |= not (is_whole or counts)
+    return Roll(
+        frozenset(absent),
+        min(counts, default=len(units) - len(absent) if absent else None),
+        chairs.pop() if len(chairs) == 1 else None,
+        is_unclear or len({*counts}) > 1,
+    )
+
+
+def meeting_rows(
+    table: TableReading, choices: Choices, form: FilledForm, attended: str, *, is_minutes: bool
+) -> dict[str, dict[str, str]] | None:
+    """Ask who came, who chaired and who is nominated; return the fields of each unit's row.
+
+    `attended` is the field that says that a unit came; empty if the paper records no meeting.
+    None: the minutes count or name absent units that nobody has identified yet.
+    """
+    rules, names, first = choices.rules, choices.names_of_units, len(form.defaults)
+    confers = has_meeting(rules, "YEAREND")
+    meets = confers or has_meeting(rules, "PREPARATORY")
+    awards = choices.names("requestable-award") if confers or rules.scoring.agreed else {}
+    if not (meets or awards):
+        return {}
+    roll = roll_in([line for head in heads_of(table) for line in head.lines], names)
+    is_read = roll.came == len(names) - len(roll.absent) and not roll.is_unclear
+    options = {YES: "Dự họp", NO: "Vắng"} if meets else {YES: "Chưa ghi suy tôn"}
+    options = ({_UNSTATED: "Biên bản không ghi"} if meets and not is_read else {}) | options
+    options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
+    kind, gone = "select" if len(options) > _FEW else "radio", roll.absent if meets else ()
+    answers = {
+        unit: form.ask(table, f"hop-{unit}", name, options, kind, first=NO if unit in gone else "")
+        for unit, name in names.items()
+    }
+    asked, chair = form.defaults[first:], None
+    if attended:
+        chairs = {_UNSTATED: "Biên bản không ghi", **names}
+        chair = form.ask(
+            table, "chu-tri", "Đơn vị chủ trì", chairs, "select", first=roll.chair or ""
+        )
+    absent = {u for u, says in answers.items() if says == NO or (u in gone and says[0] == "+")}
+    is_answered = _UNSTATED not in answers.values()
+    is_other = roll.came not in {None, len(names) - len(absent)}
+    is_open = attended and not is_answered and (is_other or (roll.is_unclear and not absent))
+    is_assumed = not (is_answered or absent or roll.came)
+
+    label = "Theo phần lời của biên bản, hãy chọn ai được suy tôn" + (", ai vắng" if meets else "")
+    is_shown = is_minutes or any(says not in {YES, _UNSTATED} for says in answers.values())
+    parts = tuple(form.defaults[first:])
+    form.defaults[first:] = [
+        FormField("minutes", "fold" if is_shown else "preset", label, parts=parts)
+    ]
+    counted = f"biên bản ghi {roll.came} trên {len(names)} đơn vị có mặt"
+    if is_open:
+        form.unanswered += [field for field in asked if field.value == _UNSTATED]
+        form.leave("cuộc họp", f"{counted if is_other else 'chưa rõ ai dự'}; hãy chọn đơn vị vắng")
+        return None
+    if attended and is_other:
+        form.doubts.append(f"{counted}, khác với lựa chọn")
+    if attended and is_assumed:
+        form.read.append(f"{NO_ATTENDANCE}: vẫn ghi cuộc họp, không coi là đã đủ số dự họp")
+
+    rows: dict[str, dict[str, str]] = {unit: {} for unit in names}
+    for unit, says in answers.items():
+        if attended and unit not in absent:
+            rows[unit] |= {attended: "1"} | ({"attendance_assumed": "1"} if is_assumed else {})
+        if unit == chair:
+            rows[unit]["chaired"] = "1"
+        if says[0] == "+" and not choices.is_nominated(unit, says[1:]):
+            rows[unit]["nominated"] = says[1:]
+    return {unit: row for unit, row in rows.items() if row}

@@ -1,0 +1,121 @@
+"""What a list of reprimands says of its forwarding (chuyển văn bản), and whose its papers are."""
+
+import re
+from collections.abc import Sequence
+from datetime import date
+
+from ledger.aggregates.body import BodyKind
+from ledger.office.desk.choices import Choices
+from ledger.office.desk.forms import with_values
+from ledger.office.filling.filled_form import FilledForm
+from ledger.office.filling.stated_days import day_sent, heads_of
+from ledger.rulebook.deadlines import in_batch_of, reprimand_window
+from ledger.rulebook.regulation import Regulation
+from ledger.tables.candidates import NO, YES, choose
+from ledger.tables.headings import plain
+from ledger.tables.paper_head import TableHead
+from ledger.tables.table import RowReading, TableReading
+
+_NO_TITLE = re.compile(r"(?i)\b(?:kèm theo|căn cứ)\b.*|\bngày \d+ tháng \d+")
+_MONTH = re.compile(r"(?i)(?<!\d )\btháng 0?(1[0-2]|[1-9])\b(?:(?: ?[/.-] ?|,? năm )(20\d\d))?")
+_SPAN = re.compile(r"(?i)\b(?:từ|đến)(?: hết)? tháng|\btháng \d\d? ?(?:[,–+-]|và) ?\d\d?\b")
+_SIGNER = re.compile(r"^(?:pho )?(?:chu tich|giam doc) ")
+_HIGHER = ("ubnd thanh pho", "ubnd tp", "ubnd tinh", "so", "bo", "chinh phu", "thu tuong")
+
+
+def as_forwarded(
+    form: FilledForm, table: TableReading, rows: Sequence[RowReading], choices: Choices
+) -> None:
+    """Fill in the month of a list's papers, mark what it does not state, and read their issuers.
+
+    `rows` are the first rows of the papers, in the order of the form.
+    """
+    form.typed = [field for field in form.typed if field[0] != "assumed"]
+    if not rows:
+        return
+    heads, days = heads_of(table), [day for row in rows if (day := row.value("date"))]
+    sent = day_sent(heads)
+    if month := _titled(heads, sent or max(days, default=None)):
+        _into(form, month, "theo tiêu đề")
+    else:
+        form.typed = [*form.typed, ("assumed", "month")]
+        if sent and _brings(sent, days, choices.rules):
+            _into(form, f"{sent:%Y-%m}", "theo ngày của danh sách")
+        else:
+            _of_their_month(form, days, choices)
+        form.read.append("tệp không ghi là đợt tháng nào, nên tháng chỉ là tạm lấy")
+    if not sent:
+        form.read.append("tệp không ghi ngày gửi; nếu bỏ trống, sổ không tính đúng hạn hay muộn")
+    for n, row in enumerate(rows):
+        if row.said("issuer") and _is_of_another(row, choices):
+            form.typed = with_values(form.typed, {f"documents.{n}.issued_by_district": "0"})
+            whose = f"{row.said('printed')} là văn bản của {row.said('issuer')}"
+            form.read.append(f"{whose}: vẫn ghi, nhưng không dùng để chấm điểm")
+
+
+def _titled(heads: Sequence[TableHead], last: date | None) -> str | None:
+    """Return the one month that titles name; without a year, the last such up to a day."""
+    text = "\n".join(_NO_TITLE.sub("", line) for head in heads for line in head.lines)
+    named = set() if _SPAN.search(text) else {*_MONTH.findall(text)}
+    months = {
+        f"{year or (last.year - (int(month) > last.month + 1) if last else '')}-{int(month):02d}"
+        for month, year in named
+        if year or last
+    }
+    return months.pop() if len(months) == 1 else None
+
+
+def _brings(sent: date, days: Sequence[date], rules: Regulation) -> bool:
+    """Tell whether a list looks like the batch of its own month, not a late one of the last."""
+    window = reprimand_window(sent, rules)
+    if window is None or not all(in_batch_of(f"{sent:%Y-%m}", day, rules) for day in days):
+        return False
+    return sent >= (window.opens or sent) or any(day.month == sent.month for day in days)
+
+
+def _into(form: FilledForm, month: str, why: str) -> None:
+    written = f"{month[5:]}/{month[:4]}"
+    form.typed = with_values(form.typed, {"month": written})
+    form.read.append(f"ghi vào đợt tháng {written}, {why}")
+
+
+def _of_their_month(form: FilledForm, days: Sequence[date], choices: Choices) -> None:
+    """Make it the form of the month in which all documents were issued, if that has no batch yet.
+
+    Otherwise they came too late for it, and go with the batch that the form was opened for.
+    Documents of several months each go into their own, which a blank month says.
+    """
+    months = {f"{day:%Y-%m}" for day in days}
+    if len(months) > 1:
+        form.typed = [(name, value) for name, value in form.typed if name != "month"]
+        form.read.append(f"ghi vào {len(months)} đợt, theo tháng ban hành")
+    elif len(months) == 1 and choices.free_batch(month := min(months)) == month:
+        _into(form, month, "theo ngày ban hành")
+    elif months and (later := dict(form.typed).get("month")):
+        form.read.append(f"tháng ban hành đã có đợt văn bản, nên ghi vào đợt tháng {later}")
+
+
+def _is_of_another(row: RowReading, choices: Choices) -> bool:
+    """Tell whether another body than the organiser issued a row's paper; ask if that is unclear."""
+    issuer, rules = _body(row.said("issuer")), choices.rules
+    called, registered = rules.name_of("DISTRICT"), choices.bodies_of(BodyKind.DISTRICT)
+    if any(_begins(_body(name), issuer) for name in (called, *registered)):
+        return False
+    if not registered and _begins(issuer, _body(called)):
+        return False
+    own = [_body(name) for name in (called, *registered)]
+    # A province's own paper may be «UBND tỉnh …» in a spelling that the ledger does not have.
+    higher = (kind for kind in _HIGHER if not any(_begins(name, kind) for name in own))
+    if any(_begins(issuer, kind) for kind in higher):
+        return True
+    at = row.at("issuer", "không rõ có phải cơ quan tổ chức thi đua")
+    asks = f"Văn bản của «{row.said('issuer')}» có tính là của {(*registered, called)[0]} không?"
+    return choose(row.table, at, asks, {YES: "có", NO: "không, không dùng để chấm điểm"}) == NO
+
+
+def _body(name: str) -> str:
+    return _SIGNER.sub("", plain(name)).replace("uy ban nhan dan", "ubnd")
+
+
+def _begins(name: str, words: str) -> bool:
+    return f"{name} ".startswith(f"{words} ")
