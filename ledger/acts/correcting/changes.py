@@ -15,7 +15,7 @@ from ledger.acts.correcting.replaying import differing
 from ledger.aggregates.award.wording import EventOnAwards
 from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed
 from ledger.kernel.code_names import names_of
-from ledger.kernel.events import AnyRecorded, viet_stream
+from ledger.kernel.events import AnyRecorded, Event, viet_stream
 from ledger.kernel.fields import EVENT, STREAM, fields_with, words_of
 from ledger.kernel.values import DocumentRef, viet, viet_day, viet_whole
 
@@ -69,7 +69,12 @@ def _of_field(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[str]:
     words = words_of(model.model_fields[name])
     label = words.label[:1].lower() + words.label[1:] if words else "nội dung"
     rows = [*zip_longest(*(one if isinstance(one, tuple) else (one,) for one in (was, now)))]
-    if name in (*getattr(right, "erasable", ()), *fields_with(model, EVENT)):
+    if name == "assumed" and isinstance(wrong, Event) and isinstance(right, Event):
+        yield from (f"nay có ghi {what}" for what in wrong.unstated if what not in right.unstated)
+        yield from (
+            f"không còn ghi {what}" for what in right.unstated if what not in wrong.unstated
+        )
+    elif name in (*getattr(right, "erasable", ()), *fields_with(model, EVENT)):
         yield label
     elif any(isinstance(one, BaseModel) for one in rows[0]):
         for old, new in rows:
