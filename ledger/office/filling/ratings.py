@@ -15,6 +15,7 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
+from ledger.office.filling.stated_days import ask_as_of
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
 from ledger.tables import Column
 from ledger.tables.candidates import NO, at_header, choose, column_of, confirmed_unit
@@ -94,6 +95,7 @@ def fill(
     form.read.append(f"{len(levels)} tổ chức đảng, {len(new)} chưa có xếp loại chính thức trong sổ")
     if by == "unit" and levels.keys() - choices.organisation_of.keys():
         form.asks = ["covered_from"]
+    ask_as_of(form, table)
     same = 0
     for code, level in levels.items():
         if code in rows:

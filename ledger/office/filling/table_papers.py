@@ -11,6 +11,7 @@ from ledger.office.desk.forms import Typed
 from ledger.office.desk.office_files import OfficeFile
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.desk.paper_lines import details_in
+from ledger.office.filling.stated_days import days_stated
 from ledger.questions.organising.issuers import issuer_among, issuer_initials, issuer_name
 from ledger.tables.paper_head import TableHead
 
@@ -40,7 +41,7 @@ def from_heads(
         f"{paper}.printed": document or own,
         f"{paper}.issuer": document and issuer,
         DAY: "" if ACTIONS[act].offer.done_now else dated,
-        "as_of": dated or (viet_day(signed) if signed else ""),
+        **days_stated(heads, act),
         "rated_by": issuer,
         "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",
         "on_behalf_of": stead,
