@@ -1,5 +1,6 @@
 """An uploaded table as it is understood, and the form of an act that it fills."""
 
+import json
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -23,17 +24,18 @@ from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.days import DAY, overdue
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed, with_values
-from ledger.office.desk.office_files import TAKEN_BY, explain, release_files
+from ledger.office.desk.office_files import PLANNED, TAKEN_BY, explain, release_files
 from ledger.office.filling import (
     IGNORED,
     KINDS,
     FileKind,
     FilledForm,
+    proposals,
     reviews,
 )
 from ledger.office.filling.recognising import FileGlance
 from ledger.office.filling.refilling import rows_changed, without_changes
-from ledger.office.filling.table_papers import KEEPS
+from ledger.office.filling.table_papers import KEEPS, as_paper
 from ledger.office.filling.understanding import NO_DAY, UnderstoodTable, with_reason
 from ledger.questions.organising.directory import names_now
 from ledger.tables.answers import Answers
@@ -43,6 +45,8 @@ from ledger.tables.overruling import rulings_said
 
 _CHANGED = "_changed"
 """The key, in a file's answers, of the rows that it changed in its form."""
+_LAST = "filled_by_file"
+"""The same in a shared draft that is one paper's, so that the next file can take them back."""
 _IN_ROW = re.compile(r"\w+\.\d+\.")
 
 
@@ -57,21 +61,43 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         owner = shared.owner(ledger, file.by, file.act, file.place)
         waiting = shared.waiting(ledger, owner, file.act, file.place) if owner else None
         form = waiting._replace(by=file.by) if waiting else super().begun()._replace(owner=owner)
-        if form.id != file.answers.get(FORM):
-            return form
-        return form._replace(typed=without_changes(form.typed, file.answers.get(_CHANGED, "{}")))
+        own = file.answers.get(_CHANGED) if form.id == file.answers.get(FORM) else None
+        self._taken_back = dict(form.typed).get(_LAST) or own or "{}"
+        typed = without_changes(form.typed, self._taken_back)
+        return form._replace(typed=[field for field in typed if field[0] != _LAST])
+
+    @property
+    def _is_one_paper(self) -> bool:
+        """Tell whether its draft records one paper; a head's sheet gathers several tables."""
+        if self.file.act == reviews.ACT:
+            return self.choices.only_enters and not self.is_typed
+        return self.kind.is_planned or self.file.act in {proposals.ACT, proposals.BALLOT}
 
     def read(self, answers: Answers) -> None:
         """Read the table, if the role may submit its act."""
         action_for(self.hat, file_kind(self.file.act).act)
         super().read(answers)
         form, self.faults = self.form or FilledForm(()), self.table.faults
+        if self._is_one_paper and self.before.id and self.file.act != reviews.ACT:
+            form.doubts += self._left_in_draft(form)
         self.state = sorted((name, v) for name, v in form.typed if v and _IN_ROW.match(name))
-        self.lines = [*form.read, *form.doubts] + [
+        self.lines = [*form.read, *form.doubts, *self.plan.lines] + [
             f"{one.what}: {where} nay có {one.before}; tệp ghi {one.after}"
             for where, differences in (("sổ", form.sent), ("bản nháp", form.drafted))
             for one in differences
         ]
+
+    def _left_in_draft(self, form: FilledForm) -> list[str]:
+        """Return a doubt that names the rows which somebody has typed into the shared draft."""
+        typed, names = dict(form.typed), names_now(self.ledger)
+        rows = json.loads(rows_changed(super().begun().typed, self.before.typed))
+        codes = (typed.get(f"{row}unit") or typed.get(f"{row}organisation") for row in rows)
+        left = ", ".join(dict.fromkeys(names.get(code, code) for code in codes if code))
+        return [f"bản nháp đã có phần của {left}, sẽ ghi cùng tệp này"] if left else []
+
+    def asked(self) -> list[FormField]:
+        """Return the plan's questions, and the fields beside the table."""
+        return [*self.plan.questions, *super().asked()]
 
     def missed_day(self) -> date | None:
         """Return the first due day of the act that has passed."""
@@ -106,10 +132,20 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         }
 
     def follow(self, request: Request, sent: Sent) -> Response:
-        """Fill the act's form, and lead to its check."""
-        ledger, file, filled, asked = self.ledger, self.file, self.form, self.asked()
-        if filled is None or self.table.questions:
+        """Lead to the check of what comes next: an act of the plan, or the file's own."""
+        if (filled := self.form) is None or self.table.questions:
             return RedirectResponse(self.address, 303)
+        if open_ := [*self.plan.unanswered, *(filled.unanswered if self.plan.acts else ())]:
+            return self.shown(request, {one.name: [f"Hãy trả lời «{one.label}»"] for one in open_})
+        if self.plan.acts:
+            return self._planned(is_last=filled.is_empty and not self.plan.acts[1:])
+        if filled.is_empty and self.plan.options:
+            return RedirectResponse(self.address, 303)
+        return self._own(request, sent, filled)
+
+    def _own(self, request: Request, sent: Sent, filled: FilledForm) -> Response:
+        """Fill the act's form, and lead to its check."""
+        ledger, file, asked = self.ledger, self.file, super().asked()
         said = {one.name: one.value for one in asked if one.kind != "upload"}
         reason, keeps, refused = said.pop("reason", ""), bool(said.pop(KEEPS, "")), {}
         if filled.reason_in and not reason:
@@ -122,17 +158,41 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         is_entered = file.act == reviews.ACT and self.choices.only_enters
         said |= {} if file.act in SHEETS and not is_entered else {ON_PAGE: file.id}
         filled.typed = with_values(filled.typed, said)
-        form = _filled(ledger, self, with_reason(filled, reason))
+        typed = with_reason(filled, reason)
+        if self._is_one_paper and self.before.owner:
+            typed = [*typed, (_LAST, rows_changed(self.before.typed, typed))]
+        form = _filled(ledger, self, typed)
+        for name in json.loads(self._taken_back):  # another file's signed copy goes with its paper
+            if name.endswith(".printed") and form.id != file.answers.get(FORM):
+                uploads.remove(ledger, form, name.replace(".printed", ".upload"))
         self._attach(form, asked, keeps=keeps)
         uploads.copy_all(ledger, self.holder, form)
         changed = rows_changed(self.before.typed, form.typed) if form.owner else "{}"
         left = self.faulty() if self.faults or filled.links or filled.waits else ()  # these wait
-        if self.kind.replaces_draft:
+        if self.kind.replaces_draft or self._is_one_paper:
             release_files(ledger, form.id)
         first = replace(file, answers={**file.answers, FORM: form.id, _CHANGED: changed})
         for one in (first, *self.files[1:]):
             taken = {**one.answers, TAKEN_BY: "" if one.name in left else form.id}
             explain(ledger, one, taken, self.meanings() if one.id == file.id else {})
+        return RedirectResponse(self.hat.link(f"/forms/{form.id}"), 303)
+
+    def _planned(self, *, is_last: bool) -> Response:
+        """Lead to the check of the plan's first act. The file waits until the last is recorded."""
+        ledger, file, (act, place, typed, paper) = self.ledger, self.file, self.plan.acts[0]
+        sent = uploads.listed(ledger, self.holder)
+        copy = as_paper(file) if file.answers.get(KEEPS, "1") else None
+        stays = [field for field in typed if field[0] != f"{paper}.file" or not (sent or copy)]
+        form = forms.keep(
+            ledger, by=file.by, act=act, place=place, typed=[*stays, (ON_PAGE, file.id)],
+            id=file.answers.get(PLANNED), opened=ledger.cut(None)[0].position,
+        )  # fmt: skip
+        if paper and sent:
+            uploads.copy_all(ledger, self.holder, form, f"{paper}.upload")
+        elif paper and copy:
+            uploads.keep(ledger, form, f"{paper}.upload", copy.name, copy.kind, copy.body)
+        noted = {PLANNED: form.id, TAKEN_BY: form.id if is_last and not self.faults else ""}
+        explain(ledger, file, {**file.answers, **noted}, self.meanings())
         return RedirectResponse(self.hat.link(f"/forms/{form.id}"), 303)
 
     def _attach(self, form: Form, asked: Sequence[FormField], *, keeps: bool) -> None:

@@ -29,7 +29,7 @@ def page_of(ledger: Ledger, hat: Hat, form: Form, *, faults: bool = False) -> st
         return None
     if form.act not in PAGES:
         file = office_file(ledger, mark, hat.actor) if mark.isalnum() else None
-        return hat.link(f"/loads/{form.act}/{file.id}") if file else None
+        return hat.link(f"/loads/{file.act}/{file.id}") if file else None
     path, _, part = PAGES[form.act].format(**form.place).partition("#")
     page = address(path) if path.startswith("/") else hat.link(f"/{path}")
     query = f"form={form.id}" + ("&faults#faults" if faults else f"#{part}")

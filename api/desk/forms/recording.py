@@ -61,6 +61,7 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.corrected import net_effect
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, with_values
+from ledger.office.desk.office_files import office_file
 from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.paper_lines import details_read, lines_read
 from ledger.office.desk.papers import departures, outdated_among
@@ -379,6 +380,9 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     if positions := still_to_erase(form.notices):
         order, council = action_of("erasure.order"), form.place["council"]
         onward = [(order.says, hat.form_of(order.name, council=council, positions=positions))]
+    mark = dict(form.typed).get(ON_PAGE, "")
+    if mark.isalnum() and (file := office_file(ledger, mark, hat.actor)) and file.goes_on:
+        onward = [(f"Ghi tiếp bảng {file.name}", hat.link(f"/loads/{file.act}/{file.id}"))]
     onward = onward or next_preparation(ledger, hat.actor.person)
     waiting = up_next(ledger, hat, form.place.get("season"), form.place.get("cluster"))
     work = (one for items in waiting.values() for one in items)

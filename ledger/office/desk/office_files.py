@@ -18,6 +18,8 @@ KEPT_DAYS = 7
 """So long after it was sent a file is removed."""
 TAKEN_BY = "_taken_by"
 """The key, in a file's answers, of the form that records the whole file."""
+PLANNED = "_planned"
+"""The key of the form of the correction or revision that it needed last."""
 
 _COLUMNS = "id, person, body, role, act, place, name, content, answers, meanings, sent"
 _CLEAR = (
@@ -71,6 +73,11 @@ class OfficeFile:
     meanings: Mapping[str, str]
     """Columns by the plain words of their headings."""
     sent: datetime
+
+    @property
+    def goes_on(self) -> bool:
+        """Tell whether it has more to record after the act that its plan needed last."""
+        return PLANNED in self.answers and not self.answers.get(TAKEN_BY)
 
     def holder(self, act: str) -> Form:
         """Return the form that holds the signed papers of an act while the file is previewed."""

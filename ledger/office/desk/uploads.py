@@ -67,13 +67,13 @@ def keep(ledger: Ledger, form: Form, field: str, name: str, media_type: str, bod
         return stored.rowcount == 1
 
 
-def copy_all(ledger: Ledger, holder: Form, form: Form) -> None:
-    """Give a form the files of another one, in the same fields."""
+def copy_all(ledger: Ledger, holder: Form, form: Form, into: str = "") -> None:
+    """Give a form the files of another one, in the same fields or `into` one."""
     with ledger.glancing() as connection:
         asked = "select field, name, media_type, body from desk.uploads where form = %s"
         files = connection.execute(asked, (holder.id,), binary=True).fetchall()
-    for file in files:
-        keep(ledger, form, *file)
+    for field, *file in files:
+        keep(ledger, form, into or field, *file)
 
 
 def listed(ledger: Ledger, form: Form) -> list[Upload]:

@@ -14,6 +14,8 @@ from ledger.tables.candidates import NO, YES
 from ledger.tables.names import units_mentioned
 from ledger.tables.table import TableReading
 
+MeetingRows = dict[str, dict[str, str]]
+"""What a meeting puts into each unit's row of the table."""
 _UNSTATED = "khong-ghi"
 _FEW = 3
 """So many answers for each unit are all shown; more go into a list."""
@@ -93,7 +95,7 @@ def roll_in(lines: Sequence[str], units: Mapping[str, str]) -> Roll:
 
 def meeting_rows(
     table: TableReading, choices: Choices, form: FilledForm, attended: str, *, is_minutes: bool
-) -> dict[str, dict[str, str]] | None:
+) -> MeetingRows | None:
     """Ask who came, who chaired and who is nominated; return the fields of each unit's row.
 
     `attended` is the field that says that a unit came; empty if the paper records no meeting.
@@ -143,7 +145,7 @@ def meeting_rows(
     if attended and is_assumed:
         form.read.append(f"{NO_ATTENDANCE}: vẫn ghi cuộc họp, không coi là đã đủ số dự họp")
 
-    rows: dict[str, dict[str, str]] = {unit: {} for unit in names}
+    rows: MeetingRows = {unit: {} for unit in names}
     for unit, says in answers.items():
         if attended and unit not in absent:
             rows[unit] |= {attended: "1"} | ({"attendance_assumed": "1"} if is_assumed else {})

@@ -35,7 +35,7 @@ def as_forwarded(
         return
     heads, days = heads_of(table), [day for row in rows if (day := row.value("date"))]
     sent = day_sent(heads)
-    if month := _titled(heads, sent or max(days, default=None)):
+    if month := titled(heads, sent or max(days, default=None)):
         _into(form, month, "theo tiêu đề")
     else:
         form.typed = [*form.typed, ("assumed", "month")]
@@ -47,13 +47,13 @@ def as_forwarded(
     if not sent:
         form.read.append("tệp không ghi ngày gửi; nếu bỏ trống, sổ không tính đúng hạn hay muộn")
     for n, row in enumerate(rows):
-        if row.said("issuer") and _is_of_another(row, choices):
+        if row.said("issuer") and is_of_another(row, choices):
             form.typed = with_values(form.typed, {f"documents.{n}.issued_by_district": "0"})
             whose = f"{row.said('printed')} là văn bản của {row.said('issuer')}"
             form.read.append(f"{whose}: vẫn ghi, nhưng không dùng để chấm điểm")
 
 
-def _titled(heads: Sequence[TableHead], last: date | None) -> str | None:
+def titled(heads: Sequence[TableHead], last: date | None) -> str | None:
     """Return the one month that titles name; without a year, the last such up to a day."""
     text = "\n".join(_NO_TITLE.sub("", line) for head in heads for line in head.lines)
     named = set() if _SPAN.search(text) else {*_MONTH.findall(text)}
@@ -95,7 +95,7 @@ def _of_their_month(form: FilledForm, days: Sequence[date], choices: Choices) ->
         form.read.append(f"tháng ban hành đã có đợt văn bản, nên ghi vào đợt tháng {later}")
 
 
-def _is_of_another(row: RowReading, choices: Choices) -> bool:
+def is_of_another(row: RowReading, choices: Choices) -> bool:
     """Tell whether another body than the organiser issued a row's paper; ask if that is unclear."""
     issuer, rules = _body(row.said("issuer")), choices.rules
     called, registered = rules.name_of("DISTRICT"), choices.bodies_of(BodyKind.DISTRICT)

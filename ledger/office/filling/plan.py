@@ -46,6 +46,7 @@ PAPER, DAY_LABEL = "văn bản", "ngày"
 """The labels of a row's document and day."""
 HEAD = ""
 """Begins the key of the row that stands for an entry's heading."""
+UNSTATED = "không ghi"
 _THERE, _ABSENT, _NAMED = "có", "không có", 10
 
 
@@ -182,9 +183,7 @@ class Plan:
     def lines(self) -> list[str]:
         """Return the differences in Vietnamese."""
         return [
-            f"{what}: sổ {before}, tệp {after}"
-            if _ABSENT in {before, after}
-            else f"{what}: sổ ghi {before}, tệp ghi {after}"
+            f"{what}: sổ {_has(before)}, tệp {_has(after)}"
             for what, before, after, *_ in self.differences
         ]
 
@@ -196,6 +195,10 @@ class Plan:
     def takes(self, key: Key) -> bool:
         """Tell whether a row goes into the act's own form."""
         return self.answer == NEW or key in self.added
+
+
+def _has(value: str) -> str:
+    return value if value in {_THERE, _ABSENT, UNSTATED} else f"ghi {value}"
 
 
 def is_one_paper(one: DocumentRef | None, other: DocumentRef | None) -> bool:
@@ -251,7 +254,7 @@ def _parts(label: str, was: object, now: object) -> Iterator[tuple[str, object, 
         old, new = (f"{p.number}/{p.symbol}" if p.number else p.printed for p in (was, now))
         yield "số", old, new
     if day := day_of(now):
-        yield DAY_LABEL, day_of(was) or "không ghi", day
+        yield DAY_LABEL, day_of(was) or UNSTATED, day
     if now.issuer and not same_paper(
         *(DocumentRef(printed="?", issuer=p.issuer) for p in (was, now))
     ):

@@ -1,4 +1,4 @@
-"""Take back what a file has put into a shared draft, before it fills that draft once more."""
+"""Take back what a file has put into a shared draft, before it or another fills that draft."""
 
 import json
 import re
@@ -9,9 +9,9 @@ _ROW = re.compile(r"\w+\.\d+\.")
 
 
 def rows_changed(before: Typed, after: Typed) -> str:
-    """Return as JSON each row that differs, with its fields before and after."""
+    """Return as JSON each row, and each other field, that differs: as it was and as it is."""
     old, new = _rows(before), _rows(after)
-    return json.dumps({r: (old.get(r, []), new[r]) for r in new if r and old.get(r) != new[r]})
+    return json.dumps({r: (old.get(r, []), new[r]) for r in new if old.get(r) != new[r]})
 
 
 def without_changes(typed: Typed, changed: str) -> Typed:
@@ -26,5 +26,5 @@ def without_changes(typed: Typed, changed: str) -> Typed:
 def _rows(typed: Typed) -> dict[str, list[list[str]]]:
     rows: dict[str, list[list[str]]] = {}
     for name, value in typed:
-        rows.setdefault(row[0] if (row := _ROW.match(name)) else "", []).append([name, value])
+        rows.setdefault(row[0] if (row := _ROW.match(name)) else name, []).append([name, value])
     return rows

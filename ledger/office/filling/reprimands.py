@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
 
 from ledger.aggregates.paper import same_paper
@@ -12,9 +12,10 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed
 from ledger.office.filling.filled_form import KINDS, STOPPED, FileKind, FilledForm
-from ledger.office.filling.forwarding import as_forwarded
+from ledger.office.filling.forwarding import as_forwarded, is_of_another, titled
 from ledger.office.filling.plan import Plan
 from ledger.office.filling.resent import reprimands as resent
+from ledger.office.filling.stated_days import heads_of
 from ledger.tables import Column
 from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import a_day, a_text
@@ -84,13 +85,13 @@ class _Paper:
         kinds = kinds or kinds_named(f"{row.text('subject')} {row.said('printed')}")
         return kinds[0] if len(kinds) == 1 else None
 
-    @property
-    def listed(self) -> resent.ListedReprimand | None:
+    def listed(self, choices: Choices) -> resent.ListedReprimand | None:
         """Return what is compared with the ledger."""
         if self.document is None:
             return None
         document = self.document.model_copy(update={"subject": self.row.said("subject") or None})
-        return resent.ListedReprimand(document, self.kind, (*self.units,))
+        whose = partial(is_of_another, self.row, choices)
+        return resent.ListedReprimand(document, self.kind, (*self.units,), whose)
 
 
 def fill(
@@ -106,8 +107,9 @@ def fill(
         else:
             papers[printed] = paper
     if plan:
-        listed = {title: one for title, paper in papers.items() if (one := paper.listed)}
-        taken = resent.compare(plan, listed, names)
+        listed = {title: one for title, paper in papers.items() if (one := paper.listed(choices))}
+        last = max(filter(None, (one.document.date for one in listed.values())), default=None)
+        taken = resent.compare(plan, listed, names, titled(heads_of(table), plan.day or last))
         again = [title for title in listed if (title,) in plan.same and title not in taken]
         papers = {t: paper for t, paper in papers.items() if t in taken or t not in listed}
         for title, units in taken.items():

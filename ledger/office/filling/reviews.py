@@ -21,7 +21,7 @@ from ledger.office.desk.filled import body_of
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
-from ledger.office.filling.attendance import meeting_rows
+from ledger.office.filling.attendance import MeetingRows, meeting_rows
 from ledger.office.filling.cards import (
     COLUMNS,
     ReadCard,
@@ -91,7 +91,8 @@ def fill(
     totals = {} if cards or cells else review.totals()
     units = {*cards, *totals}
     form, paper = review.form, review.kind_of_paper() if units else _RESULT
-    entered = review.entered(plan, cards, repeated, totals, paper) if plan and units else set()
+    meeting = review.meeting(paper) if units else {}
+    entered = review.entered(plan, cards, repeated, totals, paper, meeting) if units else set()
     cards = cards if cells else review.with_unchanged(cards, paper)
     units |= cards.keys()
     for unit, name in choices.names_of_units.items():
@@ -109,13 +110,7 @@ def fill(
     if units:
         absent = [name for unit, name in choices.names_of_units.items() if unit not in units]
         form.read += [f"bảng không có điểm của {', '.join(absent)}"] if absent else []
-        review.minutes(paper)
-    is_idle = plan and plan.has_rows and all(map(_ATTENDED.match, review.fields))
-    fields = {} if is_idle else review.fields
-    is_own = fields and not choices.only_enters  # an entry has its paper in `source`
-    asked = "van-ban", "Văn bản: loại, số và ngày"
-    if is_own and (line := review.ask(*asked, kind="line", first=review.printed)):
-        fields["documents.0.printed"] = line
+    fields = review.with_paper(meeting, is_entered=bool(plan and plan.has_rows))
     kept = ((n, v) for n, v in typed if n not in fields and not n.startswith(review.replaced))
     kept = ((n, v) for n, v in kept if not _OF_MINUTES.match(n))
     form.typed = [*kept, *fields.items()]
@@ -202,16 +197,19 @@ class _Review:
 
     def entered(
         self,
-        plan: Plan,
+        plan: Plan | None,
         cards: Mapping[str, ReadCard],
         repeated: Mapping[str, ReadCard],
         totals: Mapping[str, Mapping[str | None, Decimal]],
         paper: str,
+        meeting: MeetingRows | None,
     ) -> set[str]:
         """Compare the table with its paper's entries; return the units that are done with.
 
         An open card that still has the table's figures is not: the paper may now agree it.
         """
+        if plan is None:
+            return set()
         choices, read = self._choices, {**cards}
         for unit, of in totals.items():
             if (total := _reviewed(of)) is not None:
@@ -225,10 +223,8 @@ class _Review:
             for code, line in card.lines.items()
         }
         is_whole = not self._table.faults and (bool(totals) or any(map(_is_whole, cards.values())))
-        again, kind = (
-            ResentReview(plan, choices),
-            paper if paper in {_AGREEMENT, _CONFERENCE} else "",
-        )
+        again = ResentReview(plan, choices, meeting or {})
+        kind = paper if paper in {_AGREEMENT, _CONFERENCE} else ""
         units = again.compare(rows, kind, is_whole=is_whole, listed={*cards, *totals})
         again.correct(MendedTable(read, repeated, partial(self._before, plan)))
         differing = {key[0] for key in rows.keys() - plan.same}
@@ -418,16 +414,25 @@ class _Review:
         self.replaced += (self._rows[unit], *(self._line(unit, code) for code in card.lines))
         self.form.leave(self._names[unit], why)
 
-    def minutes(self, paper: str) -> None:
-        """Add who came to the meeting of some minutes; nothing is added while that is asked."""
+    def meeting(self, paper: str) -> MeetingRows | None:
+        """Return who came to the meeting of some minutes; None while that is asked."""
         is_prepared = paper == _AGREEMENT and has_meeting(self._choices.rules, "PREPARATORY")
         at = "at_conference" if paper == _CONFERENCE else "at_preparatory" if is_prepared else ""
         is_minutes = paper in {_AGREEMENT, _CONFERENCE}
-        rows = meeting_rows(self._table, self._choices, self.form, at, is_minutes=is_minutes)
-        if rows is None:
-            self.fields.clear()
-        for unit, values in (rows or {}).items():
+        return meeting_rows(self._table, self._choices, self.form, at, is_minutes=is_minutes)
+
+    def with_paper(self, meeting: MeetingRows | None, *, is_entered: bool) -> dict[str, str]:
+        """Return all fields with meeting and paper; none if only an entered meeting is left."""
+        self.form.defaults.sort(key=lambda one: one.name == "minutes")  # it is asked last
+        for unit, values in (meeting or {}).items():
             self._put(unit, **values)
+        if meeting is None or (is_entered and all(map(_ATTENDED.match, self.fields))):
+            return {}
+        is_own = self.fields and not self._choices.only_enters  # an entry's paper is its `source`
+        asked = "van-ban", "Văn bản: loại, số và ngày"
+        if is_own and (line := self.ask(*asked, kind="line", first=self.printed)):
+            self.fields["documents.0.printed"] = line
+        return self.fields
 
     def _put(self, unit: str, within: str = "", **values: str) -> None:
         row = self._rows[unit]

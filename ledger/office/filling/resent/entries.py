@@ -106,7 +106,7 @@ def headings(
     plan: Plan,
     entries: Sequence[PaperEntry],
     stated: Mapping[str, object] = {},
-    entered: Callable[[AnyRecorded], Row] = lambda _: {},
+    entered: Callable[[Sequence[AnyRecorded]], Row] = lambda _: {},
 ) -> tuple[dict[Key, Row], dict[Key, Row], list[tuple[Key, Row]]]:
     """Return the heading as a row for each entry: the file's, the entry's, and its former ones."""
     names = names_now(plan.ledger) if entries else {}
@@ -114,15 +114,20 @@ def headings(
     def row(paper: DocumentRef | None, day: date | None, author: str | None) -> dict[str, object]:
         return {PAPER: paper, DAY_LABEL: day, _AUTHOR: names.get(author or "", author) or None}
 
-    def of(r: AnyRecorded) -> Row:
-        return row(paper_of(r), r.on if r.dated else None, r.on_behalf_of) | {**entered(r)}
+    def of(r: AnyRecorded, events: Sequence[AnyRecorded]) -> Row:
+        return row(paper_of(r), r.on if r.dated else None, r.on_behalf_of) | {**entered(events)}
+
+    def former(entry: PaperEntry) -> Iterator[Row]:
+        for act in {r.act for r in entry.void}:  # what a correction left as it was stands in both
+            events = [*(r for r in entry.void if r.act == act), *entry.events]
+            yield of(PaperEntry(events).lead, events)
 
     ours = row(plan.paper, plan.day, plan.stated.get("on_behalf_of", "").partition(":")[0])
     standing = [entry for entry in entries if entry.events]
     return (
         {entry.head: {**ours, **stated} for entry in standing},
-        {entry.head: of(entry.lead) for entry in standing},
-        [(entry.head, of(r)) for entry in standing for r in entry.void if paper_of(r)],
+        {entry.head: of(entry.lead, entry.events) for entry in standing},
+        [(entry.head, one) for entry in standing for one in former(entry)],
     )
 
 

@@ -1,6 +1,6 @@
 """A list of party ratings that is sent again, or revised. A row is one organisation."""
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 
 from ledger.acts.act import ACTIONS
@@ -10,7 +10,7 @@ from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded, Par
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded
 from ledger.office.filling.filled_form import FileDifference
-from ledger.office.filling.plan import HEAD, NEW, Key, Plan, PlannedAct, Row
+from ledger.office.filling.plan import HEAD, NEW, UNSTATED, Key, Plan, PlannedAct, Row
 from ledger.office.filling.resent.entries import (
     PaperEntry,
     correction,
@@ -78,27 +78,30 @@ def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Row]:
     }
 
 
-def _heading(recorded: AnyRecorded) -> Row:
+def _heading(events: Sequence[AnyRecorded]) -> Row:
     """Return what a rating's paper said of all its rows; a revision says only who made it."""
-    e = recorded.facts
-    own = {_STATUS: _STATUSES[e.status], _AS_OF: e.as_of}
+    e = events[0].facts
+    own = {_STATUS: _STATUSES[e.status], _AS_OF: UNSTATED if "as_of" in e.stand_ins else e.as_of}
     return {_RATER: e.rated_by} | (own if isinstance(e, PartyRatingRecorded) else {})
 
 
 def _patch(plan: Plan, entry: PaperEntry, levels: Mapping[str, PartyLevel], known: Known) -> None:
     if entry.head in plan.changed:
         stated, as_of = plan.stated, typed_day(plan.stated.get("as_of", ""))
-        known["as_of"] = as_of or known["as_of"]
+        known["as_of"] = as_of or known.get("as_of")
         if plain(stated.get("rated_by") or known["rated_by"]) != plain(known["rated_by"]):
             known |= {name: stated.get(name) for name in ("rated_by", "rated_by_body", "evaluator")}
         known["status"] = stated.get("status") or known["status"]
     with_heading(plan, entry, known)
     rows = known.get("ratings", [known])  # a revision is its own row
     known["ratings"] = rows = [one for one in rows if (one["organisation"],) not in plan.dropped]
+    day = known.get("as_of") or plan.day or entry.lead.facts.as_of
     for row in rows:
         code = row["organisation"]
-        row.update(seen=row["before"], level=levels[code] if (code,) in plan.changed else row["level"])
-        if {*row["covers"]} == {*plan.ledger.state(PartyOrganisation, code).units(known["as_of"])}:
+        row.update(
+            seen=row["before"], level=levels[code] if (code,) in plan.changed else row["level"]
+        )
+        if {*row["covers"]} == {*plan.ledger.state(PartyOrganisation, code).units(day)}:
             row["covers"] = ()
 
 

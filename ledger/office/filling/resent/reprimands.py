@@ -1,20 +1,38 @@
 """A list of reprimands that is sent again. A row is one document, in whichever batch it stands."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from datetime import date
 from functools import partial
 from typing import NamedTuple
 
 from ledger.acts.correcting.requests import Known
 from ledger.aggregates.paper import number_of
-from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded, ReprimandDocument
+from ledger.aggregates.reprimand import (
+    ReprimandBatch,
+    ReprimandBatchForwarded,
+    ReprimandDocument,
+    batch_named,
+)
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.values import DocumentRef
-from ledger.office.filling.plan import ANSWER, PAPER, PART, Plan, Row, day_of, is_one_paper
+from ledger.office.filling.plan import (
+    ANSWER,
+    HEAD,
+    PAPER,
+    PART,
+    UNSTATED,
+    Plan,
+    Row,
+    day_of,
+    is_one_paper,
+)
 from ledger.office.filling.resent.entries import PaperEntry, correction, mended
+from ledger.questions.inspecting.corrected import first_acts
 from ledger.tables.headings import plain
 
+_ACT, _SENT, _MONTH = "reprimand.forward", "ngày gửi", "đợt"
 _KINDS = names_of(ReprimandDocument.model_fields["kind"].annotation)
 
 
@@ -24,6 +42,8 @@ class ListedReprimand(NamedTuple):
     document: DocumentRef
     kind: str | None
     units: tuple[str, ...]
+    is_of_another: Callable[[], bool]
+    """Tells whether its issuer is another body than the organiser, or asks."""
 
 
 class _Copy(NamedTuple):
@@ -32,12 +52,17 @@ class _Copy(NamedTuple):
 
 
 def compare(
-    plan: Plan, listed: Mapping[str, ListedReprimand], names: Mapping[str, str]
+    plan: Plan, listed: Mapping[str, ListedReprimand], names: Mapping[str, str], month: str | None
 ) -> dict[str, tuple[str, ...]]:
-    """Plan a file's documents, by title; return the units of those for the act's own form."""
+    """Plan a file's documents, by title; return the units of those for the act's own form.
+
+    `month` is the one that its title names. A list with further documents is another list.
+    """
     standing, void = list[_Copy](), list[_Copy]()
     prefix = ReprimandBatch.stream_prefix(plan.place["season"])
+    events = list[AnyRecorded]()
     for history in plan.ledger.journal.below(prefix).values():
+        events += history
         gone = voided(history)
         for r in (r for r in history if isinstance(r.facts, ReprimandBatchForwarded)):
             (void if r.position in gone else standing).extend(
@@ -52,19 +77,28 @@ def compare(
         named = "; ".join(sorted(names.get(unit, unit) for unit in units))
         return {PAPER: one.document, "loại": _KINDS.get(one.kind or ""), "đơn vị": named or None}
 
-    batches = {copy.batch.position for of in copies.values() for copy in of}
+    batches = {copy.batch.position: copy.batch for of in copies.values() for copy in of}
     matched = {(copy.batch.position, copy.paper.code) for of in copies.values() for copy in of}
     others = [c for c in standing if (c.batch.position, c.paper.code) not in matched]
+    omitted = [(c.paper.document.printed,) for c in others if c.batch.position in batches]
+    is_again = len({*map(first_acts(events), batches.values())}) == 1 and len(copies) == len(listed)
+    heads = {(HEAD, str(at)): r for at, r in batches.items() if is_again and not omitted}
+    stated: Row = {_SENT: plan.day, _MONTH: month and batch_named(month)}
+    former = [(t, c) for t, of in _matched(listed, void).items() for c in of]
     plan.compare(
-        {(t,): row(one, () if is_part and t in copies else one.units) for t, one in listed.items()},
-        {(title,): row(of[0].paper, units[title]) for title, of in copies.items()},
-        (
-            ((t,), row(c.paper, c.paper.units))
-            for t, of in _matched(listed, void).items()
-            for c in of
-        ),
-        lambda key: f"Văn bản {key[0]}",
-        omitted=[(c.paper.document.printed,) for c in others if c.batch.position in batches],
+        dict.fromkeys(heads, stated)
+        | {
+            (t,): row(one, () if is_part and t in copies else one.units)
+            for t, one in listed.items()
+        },
+        {key: _heading(r) for key, r in heads.items()}
+        | {(title,): row(of[0].paper, units[title]) for title, of in copies.items()},
+        [
+            *(((title,), row(c.paper, c.paper.units)) for title, c in former),
+            *((key, _heading(c.batch)) for key in heads for _, c in former),
+        ],
+        lambda key: f"Văn bản {key[0]}" if key[0] != HEAD else "Danh sách",
+        omitted=omitted,
         may_be_part=any({*listed[title].units} != {*units[title]} for title in copies),
     )
     changed = {title: of for title, of in copies.items() if (title,) in plan.changed}
@@ -78,14 +112,22 @@ def compare(
                     *more[title] * (copy is of[0]),
                 )
             by_batch[copy.batch.position][copy.paper.code] = listed[title]._replace(units=own)
-    for position, papers in sorted(by_batch.items()):
-        entry = PaperEntry([plan.ledger.journal.at(position)])
-        patch = partial(_patch, papers)
-        plan.acts.append(correction(plan, entry, "reprimand.forward", patch, whole=False))
+    for position, batch in sorted(batches.items()) if plan.corrects else ():
+        head = (plan.day, month) if (HEAD, str(position)) in plan.changed else (None, None)
+        if any(head) or by_batch[position]:
+            patch = partial(_patch, by_batch[position], *head)
+            plan.acts.append(correction(plan, PaperEntry([batch]), _ACT, patch, whole=False))
     taken = {
         t: one.units for t, one in listed.items() if plan.takes((t,)) and (t,) not in plan.same
     }
     return taken | {title: units for title, units in more.items() if units and is_part}
+
+
+def _heading(batch: AnyRecorded) -> Row:
+    e = batch.facts
+    said = {"sent_on": e.sent_on, "month": batch_named(e.month)}
+    said |= dict.fromkeys(e.stand_ins, UNSTATED)
+    return {_SENT: None if e.direct else said["sent_on"], _MONTH: said["month"]}
 
 
 def _units(copies: Iterable[_Copy]) -> tuple[str, ...]:
@@ -128,14 +170,21 @@ def _likenesses(one: ListedReprimand | ReprimandDocument) -> Iterator[object]:
         yield rest, frozenset(one.units), plain(one.document.subject or "")
 
 
-def _patch(papers: Mapping[str, ListedReprimand], known: Known) -> None:
-    """Mend some documents of a batch. A day that was taken from the last of them follows it."""
+def _patch(
+    papers: Mapping[str, ListedReprimand], sent: date | None, month: str | None, known: Known
+) -> None:
+    """Mend a batch's documents and heading. A day that was taken from the last of them follows."""
     last = max(row["document"].date for row in known["documents"])
     for row in known["documents"]:
         if new := papers.get(row["code"]):
+            if new.document.issuer not in {None, row["document"].issuer}:
+                row["issued_by_district"] = not new.is_of_another()
             row |= {"document": mended(row["document"], new.document), "units": new.units}
             row["kind"] = new.kind or row["kind"]
     known["documents"] = [row for row in known["documents"] if row["units"]]
-    if known["on"] == last and known["sent_on"] in {None, last} and known["documents"]:
+    marks = {*(known.get("assumed") or ())} - ({"month"} if month else set())
+    if known["on"] == last and known.get("sent_on") in {None, last} and known["documents"]:
         known["on"] = max(row["document"].date for row in known["documents"])
-        known["sent_on"] = known["sent_on"] and known["on"]
+        known["sent_on"] = known.get("sent_on") and known["on"]
+    known |= {"month": month or known["month"], "assumed": sorted(marks)}
+    known |= {"on": sent, "sent_on": sent} if sent else {}

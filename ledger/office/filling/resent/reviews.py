@@ -26,8 +26,9 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.office.desk.choices import Choices
+from ledger.office.filling.attendance import MeetingRows
 from ledger.office.filling.cards import ReadLine
-from ledger.office.filling.plan import HEAD, NEW, Key, Plan, Row
+from ledger.office.filling.plan import HEAD, NEW, UNSTATED, Key, Plan, Row
 from ledger.office.filling.resent.entries import (
     PaperEntry,
     correction,
@@ -44,14 +45,18 @@ ACT = "cluster.adjust"
 _MOVES = (CriterionAdjusted, CriterionScored, ReprimandApplied)
 _STEPS = (*_MOVES, SelfScoreSubmitted, ReviewOpened, ReviewCompleted, ScoresAgreed, MeetingHeld)
 _POINTS, _REASON, _OWN = "", "lý do", "điểm tự chấm"
+_ABSENT, _CHAIR = "vắng", "chủ trì"
+_AT, _ASSUMED = frozenset({"at_preparatory", "at_conference"}), "attendance_assumed"
 _UNFINISHED = frozenset({CardStage.SUBMITTED, CardStage.REVIEW})
 
 
 class ResentReview:
     """The entries of a cluster's table, beside the cards that a file has."""
 
-    def __init__(self, plan: Plan, choices: Choices) -> None:
-        """Read the cluster's cards and meetings."""
+    def __init__(self, plan: Plan, choices: Choices, meeting: MeetingRows) -> None:
+        """Read the cluster's cards and meetings; `meeting` is what the file says of its own."""
+        self._came = {u for u, row in meeting.items() if row.keys() & _AT and _ASSUMED not in row}
+        self._chair = next((unit for unit, row in meeting.items() if "chaired" in row), None)
         self._plan, self._names, season = plan, choices.names_of_units, choices.season
         journal, cluster = plan.ledger.journal, plan.place["cluster"]
         self._streams = {unit: Scorecard.stream_id(season, unit) for unit in self._names}
@@ -92,7 +97,7 @@ class ResentReview:
         for entry in own:
             entered |= (its := self._rows(entry))
             self._of_unit |= {unit: entry for unit, _ in its}
-        stated, standing_, former = headings(plan, own)
+        stated, standing_, former = headings(plan, own, self._roll, self._roll_of)
         moved = [key for entry in own for key, _ in self._moves(entry.events)]
         plan.compare(
             {**stated, **{key: row for key, row in rows.items() if key[0] in self._of_unit}},
@@ -115,12 +120,39 @@ class ResentReview:
         plan = self._plan
         for entry in (entry for entry in self.own if entry.events and plan.corrects):
             if entry.head in plan.changed:
-                patch = partial(with_heading, plan, entry)
+                patch = partial(self._with_heading, entry)
                 plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
             keys = [k for k in plan.changed | plan.dropped if self._of_unit.get(k[0]) is entry]
             if keys:
                 patch = partial(with_lines, plan, entry, table, sorted(keys))
                 plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
+
+    @property
+    def _roll(self) -> Row:
+        """Return who was absent and who chaired, as far as the file states it."""
+        absent = self._named(self._names.keys() - self._came) if self._came else None
+        return {_ABSENT: absent, _CHAIR: self._names.get(self._chair or "")}
+
+    def _roll_of(self, events: Sequence[AnyRecorded]) -> Row:
+        for e in (r.facts for r in events if isinstance(r.facts, MeetingHeld)):
+            roll = {"present": self._named(self._names.keys() - {*e.present})}
+            roll["chair"] = self._names.get(e.chair, e.chair)
+            roll |= dict.fromkeys(e.stand_ins, UNSTATED)
+            return {_ABSENT: roll["present"], _CHAIR: roll["chair"]}
+        return {}
+
+    def _named(self, units: Collection[str]) -> str:
+        return ", ".join(name for unit, name in self._names.items() if unit in units) or "không ai"
+
+    def _with_heading(self, entry: PaperEntry, known: Known) -> None:
+        with_heading(self._plan, entry, known)
+        rows = {row["unit"]: row for row in known["table"]}
+        for at in _AT & {name for row in rows.values() for name in row}:
+            for unit in self._names:
+                row = rows.setdefault(unit, {"unit": unit})
+                row.update({at: unit in self._came or None, _ASSUMED: None} if self._came else {})
+                row.update({"chaired": unit == self._chair or None} if self._chair else {})
+        known["table"] = [row for row in rows.values() if any(row[n] for n in row if n != "unit")]
 
     def _name(self, key: Key) -> str:
         if key[0] == HEAD:
