@@ -15,7 +15,7 @@ from random import Random
 
 from api.desk.forms.places import chosen
 from api.desk.forms.sheets import new_form
-from api.desk.forms.trying import place_for, tried
+from api.desk.forms.trying import tried
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.rehearsal import NotRehearsed, rehearse
 from ledger.acts.steps import present_scopes, rights_among
@@ -25,6 +25,7 @@ from ledger.kernel.fields import example_of
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
+from ledger.office.desk.batch_place import place_for
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.fields import drawn
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField

@@ -29,7 +29,7 @@ from api.desk.forms.sent import Sent, SentForm
 from api.desk.forms.sheets import OPEN, SHEETS, new_form
 from api.desk.forms.signed_files import files_checked
 from api.desk.forms.slips import action_of, slip
-from api.desk.forms.trying import MovedFigure, go_on, place_for, tried, whole_body, without
+from api.desk.forms.trying import MovedFigure, go_on, tried, whole_body, without
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render, sentence_about
 from api.pages.scrutiny.same_matters import not_among
@@ -57,6 +57,7 @@ from ledger.kernel.refusals import LedgerError, Unknown
 from ledger.kernel.values import position_written, viet, viet_moment
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
+from ledger.office.desk.batch_place import place_for
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.corrected import net_effect
 from ledger.office.desk.form_fields import Filled

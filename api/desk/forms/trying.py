@@ -14,12 +14,12 @@ from api.desk.forms.sheets import SHEETS
 from ledger.acts.act import ACTIONS
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.rehearsal import NotRehearsed, Rehearsal, rehearse
-from ledger.aggregates.reprimand import batch_named
 from ledger.aggregates.scorecard import CouncilScoreDetermined, SelfScored
 from ledger.kernel.json_input import in_vietnamese
 from ledger.kernel.refusals import Fault, LedgerError, NotAllowed
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
+from ledger.office.desk.batch_place import place_for
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.days import (
     DAY,
@@ -181,21 +181,6 @@ def whole_body(ledger: Ledger, form: Form, typed: Typed, uploads: Sequence[Uploa
             if leaf.may_be_blank and code not in given
         ]
     return body.model_copy(update={"lines": (*lines, *blank)})
-
-
-def place_for(ledger: Ledger, form: Form, body: BaseModel) -> Mapping[str, str]:
-    """Return where a form is recorded: a batch is that of the month which the form names.
-
-    The form was opened for some month's batch before anybody said which month it is about.
-    """
-    month, batch = getattr(body, "month", None), form.place.get("batch", "")
-    if not month or batch.startswith(month) or batch_named(batch) == batch:
-        return form.place
-    choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
-    wrong = wrong_entry(ledger, form.typed)
-    replaced = (r.stream.rpartition("/")[2] for r in (wrong.events if wrong else ()))
-    own = next((code for code in replaced if code.startswith(month)), None)
-    return {**form.place, "batch": own or choices.free_batch(month)}
 
 
 def with_files(typed: Typed, uploads: Sequence[Upload]) -> Typed:

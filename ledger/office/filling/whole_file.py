@@ -23,6 +23,7 @@ from ledger.kernel.json_input import faults_of_form, in_vietnamese
 from ledger.kernel.refusals import Invalid, LedgerError, Unknown
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger
+from ledger.office.desk.batch_place import place_for
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.days import batches_of, with_paper_day
 from ledger.office.desk.filled import body_of, name_of
@@ -141,7 +142,9 @@ class WholeFile(UnderstoodTable):
         for act, place, typed, paper in self.plan.acts:
             copy = signed or (as_paper(self.file) if self._answers.get(KEEPS, "1") == "1" else None)
             papers = [copy._replace(field=f"{paper}.upload")] if copy and paper else []
-            steps.append(_Step(act, place, self._body(act, typed, papers), papers))
+            body = self._body(act, typed, papers)
+            own = self.before._replace(act=act, place=place, typed=typed)
+            steps.append(_Step(act, place_for(self.ledger, own, body), body, papers))
         if form.is_empty:
             return steps
         act, place, asked = self.file.act, self.file.place, self.asked()

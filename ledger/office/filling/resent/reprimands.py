@@ -186,5 +186,5 @@ def _patch(
     if known["on"] == last and known.get("sent_on") in {None, last} and known["documents"]:
         known["on"] = max(row["document"].date for row in known["documents"])
         known["sent_on"] = known.get("sent_on") and known["on"]
-    known |= {"month": month or known["month"], "assumed": sorted(marks)}
+    known |= {"month": month or known["month"], "assumed": (*sorted(marks),)}
     known |= {"on": sent, "sent_on": sent} if sent else {}

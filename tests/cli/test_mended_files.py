@@ -1,0 +1,299 @@
+"""A file that is mended and sent again leaves the ledger as if the right one had come first."""
+
+from collections import Counter
+from contextlib import closing, suppress
+from types import SimpleNamespace
+
+import pytest
+from starlette.testclient import TestClient
+
+from bench.calls import counting
+from ledger.kernel.refusals import Invalid, NotAllowed
+from ledger.office.desk import sessions
+from ledger.office.filling import KINDS
+from ledger.office.filling.whole_file import WholeFile
+from tests.cli.mended_papers import (
+    CLERK,
+    DECISION,
+    MAI,
+    MARKED_RATINGS,
+    PAPERS,
+    RATINGS,
+    REPRIMANDS,
+    REVIEW,
+    KeptPaper,
+    entries,
+    found,
+    mistakes,
+    of_clusters,
+    results,
+    reworded,
+    with_cell,
+)
+from tests.conftest import built, standing
+from tests.office.desk.conftest import Browser, application
+from tests.opening import open_ledger
+from tests.pages.clerk import Clerk
+
+AS = "--as", "lan:PNV:STANDING_BODY"
+REASON = "Gõ nhầm khi lập bảng"
+
+
+@pytest.fixture(scope="module")
+def founded(postgres, template, tmp_path_factory):
+    def build(stand):
+        with closing(open_ledger(stand.owner)) as ledger:
+            found(ledger, tmp_path_factory.mktemp("season"))
+
+    return built(postgres, template, "mended", build)
+
+
+@pytest.fixture
+def stand(postgres, founded):
+    with standing(postgres, founded) as stand:
+        yield stand
+
+
+def enter(ledger, *papers):
+    for paper in papers:
+        file = WholeFile(paper.name, paper.content(), {"anyway": "co"} | paper.answers)
+        with suppress(Invalid):
+            file.record(ledger, CLERK)
+            continue
+        pytest.fail(f"{paper.name}: {file.remarks}, {[q.label for q in file.unanswered]}")
+
+
+@pytest.fixture(scope="module")
+def right_first(postgres, founded):
+    with standing(postgres, founded) as stand:
+        enter(stand.ledger, *PAPERS)
+        return results(stand.ledger), entries(stand.ledger)
+
+
+@pytest.fixture
+def run(thidua, stand, tmp_path):
+    def record(paper, *words, status=0):
+        (file := tmp_path / paper.name).write_bytes(paper.content("\r\n"))
+        ended, *said = thidua(SimpleNamespace(stand=stand), "record", file, *AS, *words)
+        assert status in {ended, None}, said
+        return "".join(said)
+
+    return record
+
+
+@pytest.fixture
+def drop(stand):
+    """Return what drops a paper on the clerk's page and opens it."""
+    app = application(stand.ledger)
+    browser = Browser(stand.ledger, app, TestClient(app))
+    browser.client.cookies.set("thidua-session", sessions.begin(stand.ledger, "lan"))
+
+    def opened(paper):
+        clerk, sent = Clerk(browser.client), [("files", (paper.name, paper.content("\r\n")))]
+        clerk.page = browser.send("/desk/PNV:STANDING_BODY/inbox", files=sent)
+        clerk.click(next(a.text for a in clerk.page.main.all("a") if paper.name in a.text))
+        return clerk
+
+    return opened
+
+
+def by_command(request, stand, paper):
+    run, head = request.getfixturevalue("run"), stand.journal.head()
+    shown = run(paper, "--dry-run", status=None)
+    assert stand.journal.head() == head
+    before = entries(stand.ledger)
+    run(paper, status=None)
+    assert entries(stand.ledger) >= before  # nothing is changed unasked
+    run(paper, "--correct", REASON)
+    head = stand.journal.head()
+    assert "Khác với sổ" not in run(paper, "--correct", REASON)
+    assert stand.journal.head() == head
+    return shown
+
+
+def by_page(request, _stand, paper):
+    clerk = request.getfixturevalue("drop")(paper)
+    shown = clerk.page.main.text
+    while "Đưa vào phiếu" in clerk.page.main.text:
+        answers = {"paper": "correct", "correct": REASON} if "paper" in clerk.named("") else {}
+        assert clerk.press("Đưa vào phiếu", answers).startswith("Kiểm tra"), clerk.page.main.text
+        done = clerk.press("Ghi vào sổ", dict.fromkeys(clerk.named("_sure"), "1"))
+        assert done.startswith("Đã ghi vào sổ"), done
+        if "Ghi tiếp bảng" in done:
+            clerk.click("Ghi tiếp bảng")
+    return shown
+
+
+@pytest.mark.rotates(parts=3)
+@pytest.mark.parametrize("way", [by_command, by_page])
+@pytest.mark.parametrize("when", ["before-awards", "after-awards"])
+@pytest.mark.parametrize(("right", "wrong"), [pytest.param(*m, id=name) for name, *m in mistakes()])
+def test_a_mended_file_leaves_what_the_right_one_would(
+    request, stand, right_first, right, wrong, when, way
+):
+    sent = [wrong if paper is right else paper for paper in PAPERS]
+    late = [DECISION] if when == "before-awards" and right is not DECISION else []
+    with suppress(NotAllowed):  # the district grants no other award
+        enter(stand.ledger, *sent[: len(sent) - len(late)])
+    before = entries(stand.ledger)
+    shown = way(request, stand, right)
+    after = entries(stand.ledger)
+    if before - after:
+        assert "Khác với" in shown
+    enter(stand.ledger, *late)
+    if right is REPRIMANDS and len(wrong.rows) > len(right.rows):
+        assert "ệp không nêu, sổ vẫn giữ như đã ghi: Văn bản 47/UBND-VP" in shown
+        assert after == before
+        return
+    assert results(stand.ledger) == right_first[0]
+    assert entries(stand.ledger) == right_first[1]
+
+
+def test_every_column_of_a_reader_with_a_plan_has_its_mistake():
+    tried = {(KINDS[p.act].holds, name) for p in (*PAPERS, MARKED_RATINGS) for name in p.rows[0]}
+    planned = (kind for kind in KINDS.values() if kind.is_planned)
+    assert {(kind.holds, c.name) for kind in planned for c in kind.columns} <= tried
+
+
+def test_every_field_that_a_heading_fills_has_its_mistake(stand):
+    follows = {"on_behalf_of", "document.issuer", "status"}  # from the letterhead, and the title
+    for paper in PAPERS:
+        file = WholeFile(paper.name, paper.content())
+        file.record(stand.ledger, CLERK)
+        filled = {n for n in file.stated if n.partition(".")[0] in file.action.body.model_fields}
+        assert filled - follows <= paper.wrong_head.keys(), paper.name
+
+
+def granted(stand):
+    return {unit for unit, _ in results(stand.ledger)["awards"]}
+
+
+def test_an_abandoned_file_leaves_nothing_in_the_next_ones_draft(stand, drop):
+    enter(stand.ledger, *PAPERS[:3])
+    assert "Mẫu Mai" in drop(KeptPaper("W01", "nham.csv")).press("Đưa vào phiếu")
+    clerk = drop(KeptPaper("W01", "dung.csv"))
+    clerk.press("Đưa vào phiếu")
+    clerk.press("Ghi vào sổ", {"_sure": "1"})
+    assert granted(stand) == {"SEN", "DAO"}
+
+
+def test_an_abandoned_list_of_ratings_leaves_neither_rows_nor_heading(stand, drop, right_first):
+    enter(stand.ledger, REPRIMANDS, REVIEW)
+    other = reworded(RATINGS, "số 88", "số 7", "30/11", "01/11")._replace(name="nham.csv")
+    drop(other._replace(rows=[other.rows[0] | RATINGS.extra])).press("Đưa vào phiếu")
+    clerk = drop(RATINGS)
+    clerk.press("Đưa vào phiếu")
+    clerk.press("Ghi vào sổ")
+    enter(stand.ledger, DECISION)
+    assert entries(stand.ledger) == right_first[1]
+
+
+def test_a_mended_review_shows_no_raise_and_a_mended_decision_no_third_award(stand, run):
+    run(KeptPaper("W03", "ra-soat-nham.csv"))
+    run(KeptPaper("W03", "khen-nham.csv"))
+    review, decision = (KeptPaper("W03", f"{name}-dung.csv") for name in ("ra-soat", "khen"))
+    assert "sổ ghi 423,50, tệp ghi 432,50" in run(review, status=1)
+    assert "Mẫu Mai, Giấy khen: sổ có, tệp không có" in run(decision, status=1)
+    assert "943,50 thành 952,50" in run(review, "--correct", REASON)
+    run(decision, "--correct", REASON)
+    cuts = [said[2:4] for said in entries(stand.ledger) if said[1] == "I.2"]
+    assert (cuts, granted(stand)) == ([(440.5, 432.5)], {"SEN", "DAO"})
+
+
+@pytest.mark.parametrize(
+    ("name", "says"),
+    [
+        ("khac-loai.csv", "loại: sổ ghi Phê bình, tệp ghi Nhắc nhở"),
+        ("khac-ngay.csv", "ngày: sổ ghi 21/05/2024, tệp ghi 12/05/2024"),
+        ("quyet-dinh-khac.csv", "số: sổ ghi 120/QĐ-UBND, tệp ghi 210/QĐ-UBND"),
+    ],
+)
+def test_a_file_that_differs_is_not_said_to_be_known(stand, run, name, says):
+    enter(stand.ledger, KeptPaper("W04", "phe-binh.csv"), KeptPaper("W04", "khen.csv"))
+    assert says.casefold() in run(KeptPaper("W04", name), status=1).casefold()
+    run(KeptPaper("W04", name), "--correct", REASON)
+    assert "Khác với sổ" not in run(KeptPaper("W04", name))
+
+
+def test_the_file_from_before_a_correction_does_not_undo_it_unless_that_is_asked(stand, run):
+    wrong = with_cell(DECISION, 1, name=MAI)
+    enter(stand.ledger, wrong)
+    run(DECISION, "--correct", REASON)
+    assert "như trước lần sửa sai" in run(wrong)
+    run(wrong, "--correct", REASON, status=1)
+    assert granted(stand) == {"SEN", "DAO"}
+    run(wrong, "--correct", REASON, "--choose", "paper=again")
+    assert granted(stand) == {"SEN", "MAI"}
+
+
+def test_an_annex_takes_nothing_away_and_names_the_other_rows(stand, run):
+    first, annex = (DECISION._replace(rows=[row]) for row in DECISION.rows)
+    enter(stand.ledger, first)
+    assert "sổ vẫn giữ như đã ghi: UBND phường Mẫu Sen" in run(annex, "--correct", REASON)
+    assert granted(stand) == {"SEN", "DAO"}
+
+
+def test_a_file_that_is_part_of_its_paper_drops_no_row(stand, run):
+    enter(stand.ledger, DECISION)
+    run(with_cell(DECISION, 1, name=MAI), "--choose", "paper=part")
+    assert granted(stand) == {"SEN", "DAO", "MAI"}
+
+
+def test_a_later_paper_revises_a_rating_in_whichever_order_the_files_are_named(
+    stand, thidua, tmp_path
+):
+    later = reworded(RATINGS, "số 88", "số 91", "16/12", "18/12")._replace(name="a.csv")
+    later = with_cell(later, 0, level="Hoàn thành nhiệm vụ")
+    for paper in (later, RATINGS):
+        (tmp_path / paper.name).write_bytes(paper.content())
+    words = "record", tmp_path / later.name, tmp_path / RATINGS.name, *AS
+    for _ in range(2):
+        status, *said = thidua(SimpleNamespace(stand=stand), *words)
+        assert status == 0, said
+    rated = [r for past in stand.journal.below("party-rating/").values() for r in past]
+    assert [r.facts.document.number for r in rated if "revised" in r.topic] == ["91"]
+    assert results(stand.ledger)["verdicts"]["MAI"][0] == "COMPLETED"
+
+
+def test_a_later_review_with_another_number_is_a_further_step(stand, run):
+    first, later = (KeptPaper("W03", f"ra-soat-{name}.csv") for name in ("nham", "dung"))
+    run(first)
+    run(later, "--choose", "source.printed=Báo cáo số 08/BC-CTĐ ngày 12/12/2024")
+    cuts = {said[2:4] for said in entries(stand.ledger) if said[1] == "I.2"}
+    assert cuts == {(440.5, 423.5), (423.5, 432.5)}
+
+
+def test_a_page_records_no_difference_without_an_answer_and_its_reason(stand, drop):
+    enter(stand.ledger, DECISION)
+    clerk = drop(with_cell(DECISION, 1, name=MAI))
+    for answers in ({}, {"paper": "correct"}):
+        with pytest.raises(AssertionError, match="Hãy trả lời"):
+            clerk.press("Đưa vào phiếu", answers)
+    assert granted(stand) == {"SEN", "DAO"}
+
+
+def test_ten_times_the_units_take_at_most_twelve_times_the_calls(postgres, template, tmp_path):
+    def calls(clusters):
+        """Return those of the first sending, of files saved anew, and of mended ones."""
+        with standing(postgres, template) as stand:
+            with closing(open_ledger(stand.owner)) as owner:
+                found(owner, tmp_path, clusters)
+            wrong = [
+                with_cell(REPRIMANDS, 1, kind="Phê bình"), with_cell(REVIEW, 7, points=423.5),
+                with_cell(RATINGS, 0, level="Hoàn thành nhiệm vụ"), with_cell(DECISION, 1, name=MAI),
+            ]  # fmt: skip
+            for papers, end, reason in (
+                (wrong, "\n", ""),
+                (wrong, "\r\n", ""),
+                (PAPERS, "\n", REASON),
+            ):
+                with counting(counts := Counter()):
+                    for paper in papers:
+                        for content in of_clusters(paper, end, clusters):
+                            WholeFile(paper.name, content, {"correct": reason}).record(
+                                stand.ledger, CLERK
+                            )
+                yield counts["calls"]
+
+    _, few, many = ([*calls(clusters)] for clusters in (1, 1, 10))  # the first loads the modules
+    assert [n / of for n, of in zip(many, few, strict=True) if n > 12 * of] == []
