@@ -17,6 +17,7 @@ from ledger.aggregates.body import BodyKind
 from ledger.aggregates.council import Level
 from ledger.cli.console import say
 from ledger.cli.opening import day, recording
+from ledger.cli.pasting import pasteable
 from ledger.cli.writing import name_and_value, role
 from ledger.demo.seeding import share_loaded
 from ledger.journal.erasure import reapply
@@ -175,10 +176,8 @@ def _person_of_body(who: str) -> tuple[str, str]:
 
 
 def _say_how_to_enter(person: str, body: str) -> None:
-    say(
-        "để người đó đăng nhập trên trang web: "
-        f"thidua account invite {person} --as {person}:{body}:ADMIN"
-    )
+    inviting = pasteable("account", "invite", person, "--as", f"{person}:{body}:ADMIN")
+    say(f"để người đó đăng nhập trên trang web: {inviting}")
 
 
 def start_command() -> None:

@@ -16,6 +16,7 @@ from ledger.audit.evidence.verifier import Outside, verified
 from ledger.audit.evidence.zip import unpacked
 from ledger.cli.console import complain, say
 from ledger.cli.opening import Season, actor, opened, recording
+from ledger.cli.pasting import pasteable
 from ledger.kernel import durable
 from ledger.kernel.system_errors import in_words
 from ledger.ledger import Ledger
@@ -96,7 +97,7 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
             made = put(ledger, "evidence-bundle.make", {}, body, by=put_as, command=key).position
             say(f"đã ghi việc lập gói: sự kiện số {made}")
         file = out or Path(f"goi-chung-cu-{made}.zip")
-        again = f"thidua bundle {season} --made {made}"
+        again = pasteable("bundle", season, "--made", str(made))
         try:
             _cut(ledger, made, file, wait, again)
         except OSError as error:

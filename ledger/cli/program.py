@@ -9,6 +9,7 @@ from typing import Annotated
 
 import typer
 
+from ledger.cli.pasting import note_choice
 from ledger.cli.usage import speak_vietnamese
 from ledger.log.alarm import CannotRun
 from ledger.settings import Settings, ledgers_in, office_data_directory
@@ -86,6 +87,7 @@ def choose_ledger(
     ] = None,
 ) -> None:
     """Name the chosen ledger in the environment of the command that follows."""
+    note_choice(["--office"] if office else ["--ledger", ledger] if ledger else [])
     if ledger is not None:
         if office or context.invoked_subcommand == "ledgers":
             raise CannotRun("--ledger không đi cùng --office hay lệnh «ledgers»")

@@ -1,21 +1,33 @@
 """The command that records an office's tables, as the page «Ghi từ tệp» does."""
 
-import shlex
-import sys
+import re
+from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
+from ledger.acts.act import ACTIONS
+from ledger.cli.act_files import TURN, ActEntry, read_acts
 from ledger.cli.console import content_of, say
 from ledger.cli.opening import As, actor, opened, recording
+from ledger.cli.pasting import again_with
+from ledger.cli.screen import All, is_brief, wrapped
 from ledger.cli.writing import name_and_value, paper_file, say_receipt
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import LedgerError
+from ledger.ledger import Ledger
 from ledger.office.desk.form_fields import FormField
 from ledger.office.filling.recognising import HOLDS
+from ledger.office.filling.table_papers import KEEPS
 from ledger.office.filling.whole_file import WholeFile
 from ledger.tables.limits import READ_BYTES
+
+_FIGURE = re.compile(r"[\d.,]+")
+_OF_UNIT = re.compile(r"-[A-Z\d].*")
+"""The end of a question's name, from the code of its unit on."""
 
 
 def register(app: typer.Typer) -> None:
@@ -24,7 +36,9 @@ def register(app: typer.Typer) -> None:
 
 
 def record_command(
-    paths: Annotated[list[Path], typer.Argument(metavar="TỆP…", help="Excel, Word hoặc CSV.")],
+    paths: Annotated[
+        list[Path], typer.Argument(metavar="TỆP…", help="Excel, Word, CSV hoặc acts.toml.")
+    ],
     who: As,
     choose: Annotated[
         list[str] | None,
@@ -34,37 +48,133 @@ def record_command(
         Path | None, typer.Option(metavar="TỆP", help="Bản đã ký, khi chỉ ghi một tệp.")
     ] = None,
     dry: Annotated[bool, typer.Option("--dry-run", help="Chỉ xem trước, không lưu gì.")] = False,
+    *,
+    whole: All = False,
 ) -> None:
     """Ghi từ tệp: điểm rà soát, văn bản phê bình, xếp loại tổ chức đảng, quyết định khen thưởng.
 
     Mỗi tệp được ghi cả hoặc không ghi gì, và không ghi hai lần. Lệnh dừng ở tệp bị từ chối.
+    Các việc khác thì viết trong một tệp .toml; ở đó mỗi việc được ghi riêng.
     """
     if attach and paths[1:]:
         raise typer.BadParameter("--attach chỉ dùng khi ghi một tệp")
     signed = paper_file(attach) if attach else None
-    files = [
+    tables = [path for path in paths if path.suffix.lower() != ".toml"]
+    if (attach or choose) and not tables:
+        raise typer.BadParameter("--attach và --choose không dùng cho tệp .toml")
+    files: list[tuple[Path, WholeFile | list[ActEntry]]] = [
         (path, WholeFile(path.name, content_of(path, READ_BYTES), answers))
-        for path, answers in _answers(paths, choose or ()).items()
+        for path, answers in _answers(tables, choose or ()).items()
     ]
+    files += ((path, read_acts(path)) for path in paths if path not in tables)
+    files.sort(key=lambda pair: pair[1].glance.turn if isinstance(pair[1], WholeFile) else TURN)
+    brief = is_brief(whole=whole or dry)
     with opened() if dry else recording() as ledger:
-        for path, file in sorted(files, key=lambda pair: pair[1].glance.turn):
+        by, is_behind = actor(who, ledger), False
+        for path, file in files:
+            if not isinstance(file, WholeFile):
+                say(f"{path}: {len(file)} việc")
+                for entry in file:
+                    is_behind |= _record_entry(
+                        ledger, by, entry, dry=dry, brief=brief, is_behind=is_behind
+                    )
+                continue
             prefix = f"{path}:" if paths[1:] else ""
             say(f"{path}: {HOLDS.get(file.glance.kind, 'chưa rõ là bảng gì')}")
             try:
-                receipt = file.record(ledger, actor(who, ledger), signed=signed, dry=dry)
+                receipt = file.record(ledger, by, signed=signed, dry=dry)
             except LedgerError:
                 _say_reading(file, prefix, options=True)
                 more = [w for q in file.unanswered for w in ("--choose", f"{prefix}{q.name}=…")]
                 say(f"Chưa ghi {path}. Sửa hoặc trả lời, rồi chạy lại:", err=True)
-                say(f"  {shlex.join([*sys.argv, *more])}", err=True)
+                say(f"  {again_with(*more)}", err=True)
                 raise
-            _say_reading(file, prefix, options=dry)
+            if not brief:
+                _say_reading(file, prefix, options=dry)
             if receipt is None:
                 say("sổ đã có cả, không ghi lại")
             else:
-                say_receipt(receipt)
+                _say_recorded(receipt, brief=brief)
+                is_behind |= dry and not receipt.again
+            if brief:
+                _say_reading_briefly(file)
     if dry:
         say("Mới xem trước, chưa ghi gì.")
+    elif brief:
+        say(f"Xem từng sự kiện: {again_with('--all')}")
+
+
+def _record_entry(
+    ledger: Ledger, by: Actor, entry: ActEntry, *, dry: bool, brief: bool, is_behind: bool
+) -> bool:
+    """Record and print an entry of a file of acts; tell whether a dry run left it unrecorded.
+
+    `is_behind`: it left something earlier unrecorded, so a refusal proves nothing.
+    """
+    title = f"{ACTIONS[entry.act].says} ({entry.key})"
+    try:
+        receipt = entry.record(ledger, by, dry=dry)
+    except LedgerError as refusal:
+        if is_behind and not ledger.journal.of_command(by.person, entry.key):
+            say(
+                f"· {title}: chưa xét được khi các việc trước chưa ghi. Với sổ hiện nay: {refusal.says}"
+            )
+            return True
+        say(f"Chưa ghi «{title}» và các việc sau đó. Sửa tệp, rồi chạy lại:", err=True)
+        say(f"  {again_with()}", err=True)
+        raise
+    if not brief:
+        say(f"· {title}")
+    _say_recorded(receipt, brief=brief, title=f"«{ACTIONS[entry.act].says}»")
+    return dry and not receipt.again
+
+
+def _say_recorded(receipt: Receipt, *, brief: bool, title: str = "") -> None:
+    """Print the events, or `brief`ly their counts or the act's `title`; a correction in full."""
+    if not brief or not receipt.events or any(r.corrects for r in receipt.events):
+        say_receipt(receipt)
+        return
+    counts = Counter(
+        "bước sổ tự thêm" if vars(r.facts).get("implied") else r.facts.called_in_short
+        for r in receipt.events
+    )
+    span = "–".join(map(str, sorted({receipt.events[0].position, receipt.events[-1].position})))
+    what = title or "; ".join(f"{name}: {many}" for name, many in counts.items())
+    done = f"đã ghi{' từ trước' if receipt.again else ''} (sự kiện {span}) {what}"
+    _say_points(done, *(f"chú ý: {notice}" for notice in receipt.notices))
+
+
+def _say_reading_briefly(file: WholeFile) -> None:
+    """Print how a file was understood; what is said alike of several units is said once."""
+    read = [(_FIGURE.sub("", line.partition(": ")[2] or line), line) for line in file.remarks]
+    assumed = [
+        ((_OF_UNIT.sub("", one.name), one.value if one.choices else ""), _answer(one))
+        for one in file.assumed
+        if one.name != KEEPS
+    ]
+    for title, lines in ("đã đọc", _folded(read)), ("đã hiểu là", _folded(assumed)):
+        if lines:
+            _say_points(f"{title}: {' | '.join(lines)}")
+
+
+def _folded(lines: Sequence[tuple[object, str]]) -> list[str]:
+    """Return the first line of each kind, with the number of the others."""
+    kinds: dict[object, list[str]] = {}
+    for kind, line in lines:
+        kinds.setdefault(kind, []).append(line)
+    return [
+        f"{first} (và {len(others)} mục tương tự)" if others else first
+        for first, *others in kinds.values()
+    ]
+
+
+def _say_points(*texts: str) -> None:
+    say("\n".join(wrapped(*(f"  · {text}" for text in texts))))
+
+
+def _answer(field: FormField) -> str:
+    names = {"1": "có", "0": "không"} if field.kind == "offer" else field.choices
+    return f"{field.label}: {names.get(field.value, field.value)}"
 
 
 def _answers(paths: Sequence[Path], chosen: Sequence[str]) -> dict[Path, dict[str, str]]:
@@ -86,9 +196,8 @@ def _say_reading(file: WholeFile, prefix: str, *, options: bool) -> None:
     for remark in file.remarks:
         say(f"· {remark}")
     for field in file.assumed:
-        names = {"1": "có", "0": "không"} if field.kind == "offer" else field.choices
         other = f" [{_option(field, prefix)}]" if options else ""
-        say(f"· {field.label}: {names.get(field.value, field.value)}{other}")
+        say(f"· {_answer(field)}{other}")
     for field in file.unanswered:
         say(f"Cần hỏi: {field.label} [{_option(field, prefix)}]", err=True)
 

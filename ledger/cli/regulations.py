@@ -7,7 +7,6 @@ import sys
 from collections.abc import Sequence
 from datetime import datetime
 from pathlib import Path
-from shlex import quote
 from typing import Annotated
 
 import typer
@@ -15,6 +14,7 @@ import typer
 from ledger.acts.organising.regulations import other_digest
 from ledger.cli.console import complain, content_of, end_with_json, expect_writable, say, say_json
 from ledger.cli.opening import As, Json, actor, day, opened, recording
+from ledger.cli.pasting import pasteable
 from ledger.cli.screen import All, is_brief, show
 from ledger.cli.writing import record_act
 from ledger.kernel.refusals import Refused, Unknown
@@ -70,7 +70,7 @@ def copy_command(
     own = code(new_id or f"{source[:55]}-ban-chep")
     rules = from_text(text) if text else regulation(source)
     file.write_bytes(copy_of(rules, text, own).encode())
-    command = f"thidua regulation check {quote(str(file))}"
+    command = pasteable("regulation", "check", str(file))
     if is_brief():
         say(f"Đã ghi {file}, mã {own}.\nSửa xong thì kiểm tra:\n  {command}")
     else:

@@ -1,8 +1,6 @@
 """What `thidua restore` asks on a terminal, and the command that it prints in place of that."""
 
 import shlex
-import shutil
-import sys
 from contextlib import closing, suppress
 from pathlib import Path
 
@@ -12,6 +10,7 @@ from ledger import demo
 from ledger.acts.administering.log import administrators
 from ledger.cli.console import say
 from ledger.cli.log import say_new_key
+from ledger.cli.pasting import pasteable, program_name
 from ledger.kernel.actors import Actor
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import DocumentRef
@@ -85,7 +84,7 @@ def how_to_open(settings: Settings, owner: str) -> str:
         return "Hãy mở lại dịch vụ."
     with closing(open_ledger(owner, None, pool=1)) as ledger:
         verb = "serve" if demo.seed_state(ledger) in {"BEGUN", "TOLD"} else "start"
-    command = f"{_program(settings)} {verb}".replace("--office start", "start")
+    command = _command(settings, verb)
     aside = "" if settings.data == office_data_directory() else ", nên phải gõ cả THIDUA_DATA"
     return f"Sổ nằm trong {settings.data}{aside}. Mở sổ bằng:\n  {command}"
 
@@ -93,9 +92,9 @@ def how_to_open(settings: Settings, owner: str) -> str:
 def next_command(settings: Settings, owner: str, command: str = "log succeed") -> str:
     """Return the command that lets the ledger record again, in full, for each administrator."""
     actors = [f"{login}:{by.body}:ADMIN" for by, login in _administrators(owner).items()]
+    why = "--reason", _REASON, "--document", _NO_PAPER
     return "Lệnh để ghi tiếp (sửa lý do, văn bản cho đúng):" + "".join(
-        f"\n  {_program(settings)} {command} "
-        + shlex.join(["--as", who, "--reason", _REASON, "--document", _NO_PAPER])
+        "\n  " + _command(settings, *command.split(), "--as", who, *why)
         for who in actors or ["NGƯỜI:CƠ_QUAN:ADMIN"]
     )
 
@@ -121,17 +120,13 @@ def _ask_who(admins: dict[Actor, str]) -> Actor:
         say("Đó không phải tên đăng nhập của một người quản trị.")
 
 
-def _program(settings: Settings) -> str:
-    """Return how a command for this ledger begins."""
-    off_path = Path(sys.argv[0]).name == "thidua" and not shutil.which("thidua")
-    thidua = shlex.quote(sys.argv[0]) if off_path else "thidua"
+def _command(settings: Settings, *words: str) -> str:
+    """Return a command for the restored ledger, whose place may have been asked."""
     if is_there(settings.data / LISTING):
-        return f"{thidua} --ledger {settings.data.name}"
-    if settings.database_url is not None:
-        return thidua
-    if settings.data == office_data_directory():
-        return f"{thidua} --office"
-    return f"THIDUA_DATA={shlex.quote(str(settings.data))} {thidua}"
+        return pasteable(*words, ledger=settings.data.name)
+    if settings.database_url is None and settings.data == office_data_directory():
+        return f"{program_name()} {'' if words == ('start',) else '--office '}{shlex.join(words)}"
+    return pasteable(*words, data=None if settings.database_url else settings.data)
 
 
 def _agrees(question: str) -> bool:

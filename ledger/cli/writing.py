@@ -26,7 +26,7 @@ from ledger.cli.console import (
     text_of,
 )
 from ledger.cli.opening import As, Json, actor, day, opened, recording
-from ledger.demo import write, write_workbooks
+from ledger.demo import write_example
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import EnteredInError
@@ -109,23 +109,47 @@ def act_command(
             _say_refused_besides(name, path, faulty, text, who)
         raise typer.Exit(2) from None
     papers = [paper_file(Path(to), field) for field, to in map(name_and_value, attach or ())]
-    for paper in papers:
-        body = _with_file(body, paper.field.split("."), paper)
+    body = with_files(body, papers)
     with recording() as ledger:
-        by = actor(who, ledger)
         try:
-            if papers and not (command and ledger.journal.of_command(by.person, command)):
-                storing = ledger.expecting(paper.sha256 for paper in papers)
-                marks = rehearse(storing, name, path, body, by=by).marks
-                receipt = record_as_seen(
-                    storing, name, path, body, by=by, command=command, marks=marks,
-                    beside=[paper.storing for paper in papers],
-                )  # fmt: skip
-            else:
-                receipt = put(ledger, name, path, body, by=by, command=command)
+            receipt = submit(
+                ledger, name, path, body, papers, by=actor(who, ledger), command=command
+            )
         except LedgerError as answer:
             raise _at_lines(answer, name, text) from None
-        say_receipt(with_outdated(ledger, body, receipt))
+        say_receipt(receipt)
+
+
+def submit(  # noqa: PLR0913 — those of `put`, and its files
+    ledger: Ledger,
+    name: str,
+    path: Mapping[str, str],
+    body: BaseModel,
+    papers: Sequence[SentFile],
+    *,
+    by: Actor,
+    command: str | None,
+    dry: bool = False,
+) -> Receipt:
+    """Record an act and store the files that its body names, together; nothing if it is `dry`."""
+    if not (papers or dry) or (command and ledger.journal.of_command(by.person, command)):
+        return with_outdated(ledger, body, put(ledger, name, path, body, by=by, command=command))
+    storing = ledger.expecting(paper.sha256 for paper in papers)
+    seen = rehearse(storing, name, path, body, by=by)
+    if dry:
+        return Receipt(tuple(seen.events), notices=tuple(seen.notices))
+    receipt = record_as_seen(
+        storing, name, path, body, by=by, command=command, marks=seen.marks,
+        beside=[paper.storing for paper in papers],
+    )  # fmt: skip
+    return with_outdated(ledger, body, receipt)
+
+
+def with_files(body: BaseModel, papers: Sequence[SentFile]) -> BaseModel:
+    """Return a body whose documents name these files. BadParameter: a field has no document."""
+    for paper in papers:
+        body = _with_file(body, paper.field.split("."), paper)
+    return body
 
 
 def paper_file(path: Path, field: str = "") -> SentFile:
@@ -273,11 +297,11 @@ def season_sample_command(
         ),
     ] = False,
 ) -> None:
-    """Ghi ra một thư mục mẫu đủ sáu tệp, với các đơn vị đặt tên giả."""
+    """Ghi ra một năm thi đua mẫu, tên đặt giả: sáu tệp để nạp, và các văn bản trong papers/."""
     expect_writable(directory / "x")
     if directory.exists() and any(directory.iterdir()):
         raise typer.BadParameter(f"«{directory}» đã có tệp; hãy chọn một thư mục trống")
-    (write_workbooks if excel else write)(directory)
+    write_example(directory, excel=excel)
     say(f"đã ghi {', '.join(sorted(file.name for file in directory.iterdir()))}")
 
 

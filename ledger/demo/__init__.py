@@ -4,9 +4,11 @@ places, tables -> directory (an office's files); persons (who acts); year, revie
 clusters); story, story_end (the sixth: seven wards, each with a case of its own) -> steps ->
 seeding. The season that is under way:
 running_rules -> running -> running_end, running_signs.
+
+`example/` is a smaller season in an office's files, also reached as `examples/season`.
 """
 
-from ledger.demo.directory import write, write_workbooks
+from ledger.demo.directory import write, write_example, write_workbooks
 from ledger.demo.persons import PERSONS, Person
 from ledger.demo.seeding import DemoSummary, demo_only, seed, seed_state, summary
 
@@ -19,5 +21,6 @@ __all__ = [
     "seed_state",
     "summary",
     "write",
+    "write_example",
     "write_workbooks",
 ]

@@ -12,6 +12,7 @@ from ledger.office.season_files.files import SEASON as SEASON_TOML
 from ledger.office.season_files.files import read_files
 from ledger.office.season_files.sheets_to_fill import to_fill
 
+EXAMPLE = Path(__file__).with_name("example")
 STARTS_ON, ENDS_ON = "2024-01-01", "2024-12-31"
 _SEASON_TOML = f"""\
 # Năm thi đua mẫu: mọi tên cụm, khối, đơn vị đều là tên đặt ra.
@@ -67,10 +68,23 @@ def write(directory: Path, *, self_scores: bool = True) -> Path:
 
 def write_workbooks(directory: Path) -> Path:
     """Write the same files with the tables as workbooks, in which an office goes on writing."""
-    directory.mkdir(parents=True, exist_ok=True)
     with TemporaryDirectory() as plain:
-        files = read_files(write(Path(plain)))
-        shutil.copyfile(Path(plain) / SEASON_TOML, directory / SEASON_TOML)
+        return _as_workbooks(write(Path(plain)), directory)
+
+
+def write_example(directory: Path, *, excel: bool = False) -> None:
+    """Write the example season with its papers; `excel`: the season's tables as workbooks."""
+    if excel:
+        _as_workbooks(EXAMPLE, directory)
+    for file in EXAMPLE.glob("papers/**/*.*" if excel else "**/*.*"):
+        (copy := directory / file.relative_to(EXAMPLE)).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(file, copy)
+
+
+def _as_workbooks(plain: Path, directory: Path) -> Path:
+    directory.mkdir(parents=True, exist_ok=True)
+    files = read_files(plain)
+    shutil.copyfile(plain / SEASON_TOML, directory / SEASON_TOML)
     tables = (files.units, files.clusters, files.leaders, files.criteria, files.self_scores)
     for table in tables:
         (directory / table.layout.file).with_suffix(".xlsx").write_bytes(to_fill(table))

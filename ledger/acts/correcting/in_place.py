@@ -81,6 +81,8 @@ from ledger.questions.inspecting.entry import positions_named
 Steps = Sequence[AnyRecorded]
 TO_THE_COUNCIL = "Hãy đưa việc này ra Hội đồng TĐKT quyết định"
 _COMPUTED = (LineRecomputed, RecomputationFlagged)
+_KEEP_MARK = (SelfScoreSubmitted, CriteriaSetIssued)
+"""Their day stays stated, or assumed, until a correction changes it."""
 
 
 def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyRecorded]:
@@ -300,6 +302,8 @@ class _Rewriting:
             kept = {"implied": True} if old and is_implied else _verdict_kept(old, made)
             if old and not kept and self._is_unreviewed(old):
                 self._rejudged.add(old.position)
+            if old and old.on == made.on and type(old.facts) is type(made.facts) in _KEEP_MARK:
+                kept = {**kept, "assumed": old.facts.assumed}
             facts = renumbered(made.facts, numbers).model_copy(update=kept)
             own = {
                 "position": numbers[made.position],

@@ -202,7 +202,8 @@ def _first_points(
         in_order = (row.sent_on or mandate.on) <= mandate.on
         desk.faults.check(in_order, "ngày tự chấm ở sau ngày rà soát", path=("table", n, "sent_on"))
         lines += [{"unit": row.unit, **line.model_dump(exclude_none=True)} for line in row.first]
-        papers.append({"unit": row.unit, "document": paper, "sent_on": row.sent_on})
+        day = {"sent_on": row.sent_on} if row.sent_on else {"assumed": ("on",)}
+        papers.append({"unit": row.unit, "document": paper, **day})
     if lines:
         own = Mandate(by=mandate.clerk or mandate.by, on=mandate.on, dated=mandate.dated)
         whole.put("cluster.submit-scores", ("table",), own, lines=lines, papers=papers)

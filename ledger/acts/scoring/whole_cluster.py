@@ -44,6 +44,7 @@ from ledger.kernel.events import Event
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused, WrongStage
 from ledger.kernel.terms import (
+    Assumed,
     ClusterCode,
     CriterionCode,
     CriterionPoints,
@@ -211,6 +212,7 @@ class SentPaper(Value):
     unit: UnitCode
     document: Document | None = None
     sent_on: SelfScoredOn = None
+    assumed: Assumed = None
 
 
 @act(
@@ -263,6 +265,7 @@ def submit_scores(
         )  # fmt: skip
         desks[paper.unit] = replace(desk, scope=scope, mandate=mandate)
     sets = {unit: criteria_for(there, season, unit)[0].stream for unit, there in desks.items()}
+    undated = {p.unit for p in papers if "on" in (p.assumed or ()) and not p.sent_on}
     placed = {unit for unit, there in desks.items() if there is not desk}
 
     def sending(others: Callable[[str], Mapping[str, Others]]) -> list[Act[Scorecard]]:
@@ -281,6 +284,7 @@ def submit_scores(
                     others=others(unit),
                     notes=[LineNote(criterion=n.criterion, note=n.note) for n in own if n.note],
                     document=documents.get(unit) or document,
+                    assumed=("on",) if unit in undated else None,
                 )
 
         return [

@@ -157,6 +157,7 @@ class CriteriaSet(
         reason: str | None = None,
         elsewhere: Mapping[str, str] | None = None,
         origin: Origin | None = None,
+        assumed: tuple[str, ...] | None = None,
     ) -> CriteriaSetIssued:
         """Issue the table as the next version; all its errors are reported together (B.I).
 
@@ -193,6 +194,7 @@ class CriteriaSet(
             origin=origin,
             document=document,
             reason=reason,
+            assumed=assumed,
         )
 
     def report(

@@ -14,6 +14,7 @@ from ledger.kernel.fields import Called
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import (
     COUNCIL_OR_DISTRICT,
+    Assumed,
     CriteriaNamed,
     CriterionCode,
     Document,
@@ -166,6 +167,7 @@ class CriteriaSetIssued(
     origin: Annotated[Origin | None, Called("Chép từ")] = None
     document: Document | None = None
     reason: StatedText = None
+    assumed: Assumed = None
 
     @property
     def called_in_short(self) -> str:

@@ -32,6 +32,7 @@ from ledger.kernel.events import ERASABLE, Event, StatedText
 from ledger.kernel.fields import STATED, Called, CodeOf, Link
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import (
+    Assumed,
     BatchNamed,
     ComputablePoints,
     Conflicted,
@@ -178,6 +179,7 @@ class SelfScoreSubmitted(
     by_meeting: ByMeeting = None
     notes: Annotated[Notes, ERASABLE] = ()
     document: Document | None = None
+    assumed: Assumed = None
 
     @property
     def layer(self) -> Literal["SELF", "REVIEW"]:

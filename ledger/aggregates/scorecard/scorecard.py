@@ -148,6 +148,7 @@ class Scorecard(
         entered_by: str | None = None,
         unsent: bool = False,
         by_meeting: bool | None = None,
+        assumed: tuple[str, ...] | None = None,
     ) -> SelfScoreSubmitted:
         """Send the self-score: every leaf of the set once, each within its range (B.II.1).
 
@@ -196,6 +197,7 @@ class Scorecard(
             scale=None if scale == SHIPPED_SCALE else scale,
             notes=tuple(notes),
             document=document,
+            assumed=assumed,
         )
 
     def explain(

@@ -36,6 +36,9 @@ STAND_IN = "CHUA-RO"
 EARLIEST, LATEST = date(2000, 1, 1), date(2100, 12, 31)
 """Placeholders for the season's first and last day; every valid date lies between them."""
 
+NO_DAY = ("on",)
+"""The mark of an event whose day no file states."""
+
 _COLUMNS = {"from_day": "from", "to_day": "to", "document": "decision"}
 
 
@@ -76,6 +79,8 @@ class Check:
     unjudged: list[FileFault] = field(default_factory=list)
     remarks: dict[str, None] = field(default_factory=dict)
     """What was read in which way, in order; a remark is made once."""
+    in_place: list[tuple[dict[str, str], dict[str, Any]]] = field(default_factory=list)
+    """Corrections of self-scores that were reviewed since: the path and body of each act."""
 
     # The season according to the files
 

@@ -11,13 +11,11 @@ from functools import partial
 
 from ledger.acts.scoring.recomputing import Compared, compared, decision
 from ledger.aggregates.cluster import Cluster, MemberAdmitted
-from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Decided
 from ledger.ledger import Ledger
 from ledger.office.season_files.check import Check
 from ledger.office.season_files.files import SeasonFiles
-from ledger.rulebook.leaf import compares
 
 
 def compared_in(check: Check, criteria: str) -> Compared:
@@ -56,15 +54,10 @@ def _made(decided: Decided, _: Scorecard) -> Decided:
 
 
 def cards_about(ledger: Ledger, files: SeasonFiles, units: Sequence[str]) -> list[str]:
-    """Return the scorecards that a load reads: its units', and all if units are compared."""
+    """Return the scorecards that a load reads: its units', and all others of the season."""
     season = files.season["id"]
     found = [Scorecard.stream_id(season, unit) for unit in units]
-    rules = (row["rule"] for row in files.criteria.rows)
-    if any(map(compares, rules)) or any(
-        issued.compares for issued in ledger.states(CriteriaSet, season).values()
-    ):
-        found += ledger.journal.streams(Scorecard.stream_prefix(season))
-    return list(dict.fromkeys(found))
+    return [*dict.fromkeys([*found, *ledger.journal.streams(Scorecard.stream_prefix(season))])]
 
 
 def cards_compared(check: Check) -> dict[str, int]:

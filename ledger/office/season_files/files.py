@@ -564,6 +564,8 @@ def _summing(
 
 def _self_scores(file: str, raw: bytes | FileFault, issued: Issued, answers: Answers) -> FileTable:
     """Return the self-scores, compared with the units, criteria and season of the other files."""
+    if isinstance(raw, FileFault) and raw.says.startswith(_MISSING):
+        return FileTable(SELF_SCORES, remarks=["không có tệp này, nên chưa ghi điểm tự chấm nào"])
     if isinstance(raw, FileFault):
         return FileTable(SELF_SCORES, readable=False, faults=[raw])
     try:

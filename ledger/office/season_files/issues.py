@@ -18,7 +18,16 @@ from ledger.aggregates.criteria import (
 )
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.topics import clause_about
-from ledger.office.season_files.check import At, Check, by_act, by_declaring, in_brackets, some
+from ledger.kernel.values import viet_day
+from ledger.office.season_files.check import (
+    NO_DAY,
+    At,
+    Check,
+    by_act,
+    by_declaring,
+    in_brackets,
+    some,
+)
 from ledger.office.season_files.files import criterion_of
 from ledger.office.season_files.groups import Group, Tables, group_of, stream_of
 from ledger.rulebook.notation import notation
@@ -61,11 +70,15 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
     places = {u["unit"]: u for u in check.files.units.rows_by("cluster").get(cluster, ())}
     if _elsewhere(check, tables, group, draft.units, places):
         return None
+    assumed = None if _issued_on(check, cluster)[0] else NO_DAY
+    if assumed:
+        says = f"không tệp nào ghi ngày ban hành tiêu chí (criteria_on), nên tạm lấy {viet_day(on)}"
+        check.remark(check.files.criteria.file, says)
     issued = check.put(
         at,
         CriteriaSet,
         stream_of(check, group),
-        lambda s: s.issue(draft, regulation=check.regulation),
+        lambda s: s.issue(draft, regulation=check.regulation, assumed=assumed),
         on=on,
         behalf=head or None,
     )
@@ -205,11 +218,17 @@ def _replace(check: Check, row: FileRow, draft: CriteriaDraft, held: CriteriaSet
     if latest.units:
         units = tuple(dict.fromkeys((*latest.units, *draft.units)))
         draft = draft.model_copy(update={"units": units})
+    is_stated = on == _issued_on(check, row["cluster"])[0] or (
+        issued and on == issued.on and not issued.facts.assumed
+    )
+    assumed = None if is_stated else NO_DAY
     planned = check.put(
         at,
         CriteriaSet,
         held.stream,
-        lambda s: s.issue(draft, regulation=check.regulation, reason=check.correcting),
+        lambda s: s.issue(
+            draft, regulation=check.regulation, reason=check.correcting, assumed=assumed
+        ),
         on=on,
         behalf=head or None,
     )
@@ -266,7 +285,7 @@ def _joined(
         at,
         CriteriaSet,
         held.stream,
-        lambda s: s.issue(draft, regulation=check.regulation, reason=reason),
+        lambda s: s.issue(draft, regulation=check.regulation, reason=reason, assumed=NO_DAY),
         on=on,
         behalf=head or None,
     ):

@@ -16,23 +16,26 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection
 
-from ledger.acts.act import Desk
+from ledger.acts.act import ACTIONS, Desk
+from ledger.acts.judging import Rehearsing
 from ledger.acts.notices import notices_on
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.policy import SEASON_LOAD, Scope, require
+from ledger.acts.rehearsal import rehearse
+from ledger.acts.submitting import put
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard import Scorecard, ScoresAgreed, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import RegulationAdopted, Season
 from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import CITY, Actor
 from ledger.kernel.events import AnyRecorded, voided
-from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import viet
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
+from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.season_files.check import CODED, Check, KnownElsewhere
 from ledger.office.season_files.computing import cards_about, cards_compared
@@ -49,7 +52,8 @@ from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.damage import damage_typed
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.overruling import rulings_said
-from ledger.tables.printed_sums import is_doubt
+from ledger.tables.printed_sums import LOOK_AGAIN, is_doubt
+from ledger.tables.self_scores import SELF_SCORES
 
 _ORDER = {
     PurePath(name).stem: n for n, name in enumerate((SEASON, *(layout.file for layout in LAYOUTS)))
@@ -68,6 +72,8 @@ _COUNTED = {
 }
 
 Totals = tuple[tuple[str, Decimal | None], ...]
+InPlace = Sequence[tuple[dict[str, str], dict[str, Any]]]
+_SUBMIT = "cluster.submit-scores"
 
 
 class Loaded(NamedTuple):
@@ -132,7 +138,7 @@ def season_load(
 
     `answers` decide what the files leave open, such as whether 1.000 is a thousand. `correcting` is
     the reason for replacing self-scores and criteria that differ from the ledger's; without it they
-    are errors.
+    are errors. A self-score that was reviewed since is corrected first, in its own transaction.
 
     FaultyFiles: the files have errors, and all are reported. NotAllowed: the person does not belong
     to the council's standing body on that day. Conflict: the ledger changed meanwhile. In all these
@@ -170,21 +176,61 @@ def season_load(
     rules = None
     with suppress(Unknown):  # reported when the files are checked
         rules = ledger.regulations.by_id(mandate.regulation)
-    acts, relies_on, remarks, totals = _planned(ledger, found.read(answers, rules), day, correcting)
+    acts, relies_on, remarks, totals, in_place = _planned(
+        ledger, found.read(answers, rules), day, correcting
+    )
+    if isinstance(ledger.journal, Rehearsing) and len(in_place) + bool(acts) > 1:
+        says = "trang này mỗi lần chỉ thay một phiếu đã rà soát; dùng lệnh thidua season load"
+        raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),))
+    corrected, said = _correct(ledger, by, in_place)
+    remarks += said
     if not acts:
         ledger.journal.wait_replicated()  # «nothing new» vouches for what was read
-        return Loaded(season, (), remarks=remarks)
+        return Loaded(season, corrected, remarks=remarks)
     acts += noting_rulings(by, rulings_said(answers.preview) if answers.preview else ())
     desk = Desk(ledger, replace(mandate, rules=rules), Scope(), content)
     receipt = desk.record(acts, relies_on=relies_on)
     remarks += (*notices_on(ledger, receipt.events),)
-    return Loaded(season, receipt.events, receipt.again, remarks, totals)
+    return Loaded(season, corrected + receipt.events, receipt.again, remarks, totals)
+
+
+def _correct(
+    ledger: Ledger, by: Actor, requests: InPlace
+) -> tuple[tuple[AnyRecorded, ...], tuple[str, ...]]:
+    """Correct reviewed self-scores; return the events, and remarks on the agreed totals that move.
+
+    Each is a transaction of its own, so all are tried first. After a crash a new load does the rest.
+    """
+    model = ACTIONS[_SUBMIT].body
+    bodies = [(path, model.model_validate(body)) for path, body in requests]
+    for path, body in bodies:
+        try:
+            rehearse(ledger, _SUBMIT, path, body, by=by)
+        except (Refused, NotAllowed) as refusal:
+            says = f"chưa thay được điểm của {dict(body)['lines'][0].unit}: {refusal.says}"
+            raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),)) from None
+    events, remarks = list[AnyRecorded](), list[str]()
+    for path, body in bodies:
+        receipt = put(ledger, _SUBMIT, path, body, by=by)
+        events += receipt.events
+        for new in receipt.events:
+            if not (isinstance(new.facts, ScoresAgreed) and new.corrects):
+                continue
+            old = ledger.journal.at(new.corrects.replaced[-1]).facts
+            if isinstance(old, ScoresAgreed) and old.total != new.facts.total:
+                remarks.append(
+                    f"{Scorecard.part(new.stream, 'unit')}: tổng đã thống nhất ngày "
+                    f"{viet_day(new.on)} đổi từ {viet(old.total)} thành {viet(new.facts.total)} "
+                    f"điểm; {LOOK_AGAIN}"
+                )
+        remarks += receipt.notices
+    return tuple(events), tuple(remarks)
 
 
 def _planned(
     ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None
-) -> tuple[list[Act[Any]], dict[str, int], tuple[str, ...], Totals]:
-    """Return the acts, the versions that they rely on, remarks, and the units' totals.
+) -> tuple[list[Act[Any]], dict[str, int], tuple[str, ...], Totals, InPlace]:
+    """Return the acts, the versions that they rely on, remarks, totals, and corrections in place.
 
     FaultyFiles: there are errors. The content of the files is no longer needed afterwards, and may
     take much memory.
@@ -194,7 +240,13 @@ def _planned(
         raise FaultyFiles(_in_order(faults), _in_order(check.unjudged))
     relies_on = {**cards_compared(check), **_relied_on(check.plan)}
     relies_on |= check.known.adoptable.relies_on if check.known.adoptable else {}
-    return check.plan.acts(), relies_on, (*files.remarks, *check.remarks), _totals(check)
+    return (
+        check.plan.acts(),
+        relies_on,
+        (*files.remarks, *check.remarks),
+        _totals(check),
+        check.in_place,
+    )
 
 
 def _totals(check: Check) -> Totals:

@@ -7,11 +7,12 @@ the whole load, because other scorecards may change them.
 """
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
+from collections.abc import Set as AbstractSet
 from datetime import date
 from decimal import Decimal
 
-from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued
 from ledger.aggregates.scorecard import (
     CardStage,
     Line,
@@ -20,11 +21,12 @@ from ledger.aggregates.scorecard import (
     SelfScored,
     SelfScoreSubmitted,
 )
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import DocumentRef, viet
+from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.office.season_files.check import (
+    NO_DAY,
     At,
     Check,
     by_act,
@@ -42,9 +44,13 @@ from ledger.office.season_files.members import cluster_stands, in_file
 from ledger.office.season_files.rules import is_measure
 from ledger.rulebook.formulas import SCALE, Lookup, Measured, PassFail
 from ledger.rulebook.leaf import Leaf, compares
+from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.tables.cells import MEASURED
+from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileRow
+from ledger.tables.printed_sums import LOOK_AGAIN
 
+_WITH_REASON = "nạp lại kèm lý do thay (--correct)"
 _BULLET = re.compile(r"^\s*[-+•*]\s+")
 
 
@@ -54,6 +60,9 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
     table, units = check.files.self_scores, check.files.units
     codes = units.rows_by("unit").keys()
     of_unit = {unit: rows for unit, rows in table.rows_by("unit").items() if unit is not None}
+    standing = {unit: _standing(check, unit) for unit in of_unit}
+    _gone(check, {sent.command for sent in standing.values() if sent and sent.command}, of_unit)
+    has_standing, void = any(standing.values()), set[str]()
     for unit, rows in of_unit.items():
         at = At(table, rows[0], "unit")
         on = _sent_on(check, rows)
@@ -66,12 +75,67 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
         if home is None:
             where = f"{unit} được chấm theo bảng tiêu chí nào"
             check.waits(table.file, f"{where}, vì dòng của đơn vị này còn lỗi")
+        elif has_standing and (taken_back := _taken_back(check, unit, rows)):
+            says = (
+                f"{unit}: giống sự kiện số {taken_back.position} đã bỏ hoặc đã sửa, nên không ghi"
+            )
+            check.remark(table.file, f"{says} lại; {LOOK_AGAIN}, muốn lấy lại thì dùng «Sửa sai»")
+            void.add(unit)
         elif tabled:
             _card(check, unit, rows, on, tabled)
         else:
             _no_table(check, at, home, tables)
     for unit, rows in of_unit.items():
-        _computed_points(check, unit, rows)
+        if unit not in void:
+            _computed_points(check, unit, rows)
+
+
+def _standing(check: Check, unit: str) -> AnyRecorded | None:
+    return check.recorded(Scorecard.stream_id(check.season, unit), SelfScoreSubmitted)
+
+
+def _stated_day(check: Check, rows: Sequence[FileRow]) -> date | None:
+    day: date | None = next(
+        (r["on"] for r in rows if r["on"]), check.files.season["self_scored_on"]
+    )
+    return day
+
+
+def _taken_back(check: Check, unit: str, rows: Sequence[FileRow]) -> AnyRecorded | None:
+    """Return the void self-score that these rows repeat, unless a valid one says the same."""
+    history = check.plan.histories.get(Scorecard.stream_id(check.season, unit), ())
+    same = [
+        r
+        for r in history
+        if isinstance(r.facts, SelfScoreSubmitted)
+        and _stated_day(check, rows) in {None, r.on}
+        and _lines(r).keys() - {TARIFF_LINE} == {row["code"] for row in rows} - {TARIFF_LINE}
+        and not any(_other(row, _lines(r).get(row["code"]), r) for row in rows)
+    ]
+    if not same or {r.position for r in same} - voided(history):
+        return None
+    last = same[-1]
+    issued = check.recorded(last.facts.criteria, CriteriaSetIssued)
+    is_current = issued and issued.position < last.position  # else it fell with its criteria
+    return last if is_current or _standing(check, unit) else None
+
+
+def _gone(check: Check, loads: AbstractSet[str], listed: Container[str]) -> None:
+    """Name the self-scores that came in with those of the files, which no longer have them."""
+    table = check.files.self_scores
+    for stream in filter(Scorecard.owns, check.plan.histories) if table.knows_all("unit") else ():
+        unit = Scorecard.part(stream, "unit")
+        sent = None if unit in listed else _standing(check, unit)
+        if sent is None or sent.command not in loads:
+            continue
+        says = f"không còn điểm tự chấm của {unit} (sự kiện số {sent.position})"
+        if _corrects(check, check.held(Scorecard, stream)):
+            check.remark(table.file, f"{says}, nên đã bỏ khỏi sổ; {LOOK_AGAIN}")
+            continue
+        is_open = check.held(Scorecard, stream).stage is CardStage.SUBMITTED
+        way = f"{_WITH_REASON} thì sổ bỏ phiếu này" if is_open else "muốn bỏ thì dùng «Sửa sai»"
+        check.remark(table.file, says := f"{says}, sổ vẫn giữ; {LOOK_AGAIN}; {way}")
+        check.unjudged.append(FileFault(table.file, 0, "", says))  # shown beside any errors
 
 
 def _no_table(check: Check, at: At, home: Group, tables: Mapping[Group, Tabled]) -> None:
@@ -98,8 +162,7 @@ def _sent_on(check: Check, rows: Sequence[FileRow]) -> date:
             check.fault(At(check.files.self_scores, row, "on"), says)
     if dated and dated[0]["on"] < check.days[0]:
         check.fault(At(check.files.self_scores, dated[0], "on"), "trước ngày đầu năm thi đua")
-    on: date = dated[0]["on"] if dated else check.files.season["self_scored_on"] or check.on
-    return on
+    return _stated_day(check, rows) or check.on
 
 
 def _home(check: Check, unit: str, on: date) -> Group | None:
@@ -145,15 +208,28 @@ def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Ta
     if missing := [code for code, leaf in leaves.items() if leaf is not None and code not in seen]:
         _missing(check, At(table, rows[0], "unit"), missing, whole=whole)
     card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
-    if card.leaves and card.stage is not CardStage.RETURNED:
+    sound = whole and len(check.faults) == before and all(row.sound for row in rows)
+    stated, sent = _stated_day(check, rows), _standing(check, unit)
+    assumed = None if stated else NO_DAY
+    if sent and card.leaves and card.stage is not CardStage.RETURNED:
         differ = len(check.faults)
         _same_card(check, card, rows, on)
-        if len(check.faults) == differ or not _corrects(check, card):
+        is_dated_now = stated and sent.facts.assumed and card.stage is CardStage.SUBMITTED
+        if not (check.faults[differ:] or is_dated_now) or not check.correcting or card.compares:
+            return
+        if card.stage is not CardStage.SUBMITTED and (
+            sent.facts.entered_by or not sound or seen.keys() - card.leaves.keys()
+        ):
             return
         del check.faults[differ:]
-    sound = whole and len(check.faults) == before and all(row.sound for row in rows)
-    if sound and tabled.version is not None and not _is_sent(check, card, rows):
-        _submit(check, unit, rows, on, criteria)
+        if not _corrects(check, card):
+            _in_place(check, card, rows, sent)
+            return
+        on, assumed = (on, None) if stated else (sent.on, sent.facts.assumed)
+    elif _is_sent(check, card, rows):
+        return
+    if sound and tabled.version is not None:
+        _submit(check, unit, rows, on, criteria, assumed=assumed)
 
 
 def _line(check: Check, row: FileRow, leaves: Mapping[str, Leaf | None], tabled: Tabled) -> None:
@@ -208,7 +284,13 @@ def _missing(check: Check, at: At, codes: Sequence[str], *, whole: bool) -> None
 
 
 def _submit(
-    check: Check, unit: str, rows: Sequence[FileRow], on: date, criteria: CriteriaSet
+    check: Check,
+    unit: str,
+    rows: Sequence[FileRow],
+    on: date,
+    criteria: CriteriaSet,
+    *,
+    assumed: tuple[str, ...] | None,
 ) -> None:
     table, stream = check.files.self_scores, Scorecard.stream_id(check.season, unit)
     if not check.regulation.scoring.self:
@@ -232,10 +314,14 @@ def _submit(
             scale=criteria.scale(),
             others=others,
             notes=notes,
+            assumed=assumed,
         ),
         on=on,
         behalf=unit,
     )
+    if sent and assumed:
+        says = f"không tệp nào ghi ngày tự chấm (self_scored_on), nên tạm lấy {viet_day(on)}"
+        check.remark(table.file, says)
     if sent and is_compared:
         recompute(check, criteria.stream, unit, on)
 
@@ -296,7 +382,7 @@ def _is_sent(check: Check, card: Scorecard, rows: Sequence[FileRow]) -> bool:
 def _corrects(check: Check, card: Scorecard) -> bool:
     """Declare a self-score entered in error, so that the file's replaces it; tell whether it did.
 
-    Once the review has begun the unit explains instead (R-11). Points that depend on other units
+    Once the review has begun, later steps rest on it. Points that depend on other units
     are corrected by the unit itself.
     """
     sent = check.recorded(card.stream, SelfScoreSubmitted)
@@ -308,6 +394,23 @@ def _corrects(check: Check, card: Scorecard) -> bool:
     return True
 
 
+def _in_place(check: Check, card: Scorecard, rows: Sequence[FileRow], sent: AnyRecorded) -> None:
+    """Plan to correct a reviewed self-score where it stood; it cites the file if it has no paper."""
+    unit, file = card.code(2), rows[0].part.file or check.files.self_scores.file
+    scored = ((row, _scored(row, card.leaves[row["code"]])) for row in rows)
+    body = {
+        "lines": [
+            {"unit": unit, "note": row["note"], **line.model_dump(exclude_unset=True)}
+            for row, line in scored
+        ],
+        "document": sent.facts.document or {"printed": f"Bảng điểm tự chấm, tệp {file}"},
+        "on": _stated_day(check, rows),
+        "corrects": {"position": sent.position, "reason": check.correcting},
+    }
+    cluster = CriteriaSet.part(sent.facts.criteria, "cluster")
+    check.in_place.append(({"season": check.season, "cluster": cluster}, body))
+
+
 def _same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date) -> None:
     """Add errors where the files' scorecard differs from the one that the unit sent."""
     table = check.files.self_scores
@@ -316,6 +419,7 @@ def _same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date)
         return
     lines = _lines(sent)
     way = by_act("scorecard.submit", " khi phiếu chưa mở rà soát; sau đó đơn vị giải trình")
+    way += "" if card.compares or sent.facts.entered_by else f"; sổ ghi nhầm thì {_WITH_REASON}"
     for row in rows:
         for column, held in _other(row, lines.get(row["code"]), sent).items():
             check.differs(At(table, row, column), held, sent, way)

@@ -1,0 +1,115 @@
+"""A file of acts (`acts.toml`), for papers without a table; each entry is one `thidua act`."""
+
+import json
+import tomllib
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import typer
+from pydantic import BaseModel, ConfigDict, Field
+
+from ledger.acts.act import ACTIONS
+from ledger.cli.console import text_of
+from ledger.cli.writing import paper_file, submit, with_files
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import voided
+from ledger.kernel.json_input import FaultyInput, judged
+from ledger.kernel.refusals import Invalid, Refused
+from ledger.ledger import Ledger
+from ledger.office.desk.paper_files import SentFile
+from ledger.office.filling import proposals
+from ledger.office.filling.recognising import FileGlance
+
+TURN = FileGlance(kind=proposals.BALLOT).turn
+"""Its place among files: after what sets scores and ratings, before the steps to an award."""
+
+
+class _Written(BaseModel):
+    model_config = ConfigDict(extra="forbid")
+
+    act: str
+    key: str = Field(min_length=1)
+    where: dict[str, str | int] = Field(default={}, alias="in")
+    body: dict[str, Any] = {}
+    attach: dict[str, str] = {}
+
+
+class ActEntry(NamedTuple):
+    """An act of a file; its `key` is the id of its command."""
+
+    key: str
+    act: str
+    path: dict[str, str]
+    body: BaseModel
+    papers: list[SentFile]
+
+    def record(self, ledger: Ledger, by: Actor, *, dry: bool) -> Receipt:
+        """Record it unless its key was used. Refused: the key was used for something else."""
+        first = ledger.journal.of_command(by.person, self.key)
+        try:
+            receipt = submit(
+                ledger,
+                self.act,
+                self.path,
+                self.body,
+                self.papers,
+                by=by,
+                command=self.key,
+                dry=dry,
+            )
+        except Refused:
+            if not first:
+                raise
+            raise Refused(
+                f"key «{self.key}» đã dùng cho sự kiện số {first[0].position}, với nội dung khác. "
+                "Là việc khác thì đặt key mới. Sổ ghi nhầm thì đặt key mới và thêm vào mục này: "
+                f'body.corrects = {{ position = {first[0].position}, reason = "lý do" }}'
+            ) from None
+        if first and first[0].position in voided(ledger.journal.history(first[0].stream)):
+            says = f"lần ghi «{self.key}» đã được sửa hoặc đã bỏ; muốn ghi lại thì đặt key mới"
+            return receipt._replace(notices=(says,))
+        return receipt
+
+
+def read_acts(file: Path) -> list[ActEntry]:
+    """Return the entries of a file. Invalid: it has errors, and all are named."""
+    try:
+        given = tomllib.loads(text_of(file), parse_float=str)
+    except (ValueError, RecursionError) as error:
+        place = str(error).rpartition("(at line ")[2].partition(",")[0]
+        line = f", dòng {place}" if place.isdecimal() else ""
+        raise Invalid(f"{file}{line}: không phải TOML hợp lệ") from None
+    if [*given] != ["acts"] or not isinstance(given["acts"], list):
+        raise Invalid(f"{file}: mỗi việc phải bắt đầu bằng một dòng [[acts]]")
+    entries, faults = list[ActEntry](), list[str]()
+    for number, written in enumerate(given["acts"], start=1):
+        try:
+            entries.append(_entry(written, file.parent, {entry.key for entry in entries}))
+        except (FaultyInput, typer.BadParameter) as error:
+            faults += (f"{file}, việc thứ {number}: {says}" for says in _said(error))
+    if faults:
+        raise Invalid("\n".join(faults))
+    return entries
+
+
+def _entry(given: object, folder: Path, keys: set[str]) -> ActEntry:
+    written = judged(_Written, json.dumps(given, default=str))
+    if (action := ACTIONS.get(written.act)) is None:
+        raise typer.BadParameter(f"không có việc {written.act}")
+    if written.key in keys:
+        raise typer.BadParameter(f"key «{written.key}» đã dùng cho một việc ở trên")
+    if written.where.keys() != {*action.parameters}:
+        raise typer.BadParameter(f"«in» phải có đúng: {', '.join(action.parameters) or 'không gì'}")
+    papers = [paper_file(folder / name, field) for field, name in written.attach.items()]
+    body = with_files(judged(action.body, json.dumps(written.body)), papers)
+    path = {name: str(code) for name, code in written.where.items()}
+    return ActEntry(written.key, written.act, path, body, papers)
+
+
+def _said(error: FaultyInput | typer.BadParameter) -> Iterator[str]:
+    if isinstance(error, FaultyInput):
+        yield from (f"{fault.field}: {fault.says}" for fault in error.faults)
+    else:
+        yield error.message

@@ -1,0 +1,52 @@
+"""Commands that are printed to be pasted: each names this program and this ledger."""
+
+import os
+import shlex
+import shutil
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+
+from ledger.settings import Settings
+
+CHOOSING = (
+    "data", "ledgers", "shared", "database_url", "app_url", "pg_bin", "keys", "app_key", "log_key",
+    "witness_key", "origin",
+)  # fmt: skip
+"""The settings that say where a ledger and its keys are."""
+_variables: dict[str, str] = {}
+_options: list[str] = []
+
+
+def note_choice(options: Iterable[str]) -> None:
+    """Remember how the ledger was chosen, before these options change the environment."""
+    given = {name.upper(): value for name, value in os.environ.items() if value}
+    _options[:] = options
+    _variables.clear()
+    for field in (Settings.model_fields[name] for name in CHOOSING):
+        if (name := str(field.validation_alias)) in given:
+            # The shell fills in what may hold a secret, and stops if it cannot.
+            _variables[name] = shlex.quote(given[name]) if field.repr else f'"${{{name}:?}}"'
+
+
+def program_name() -> str:
+    """Return what starts this program in a shell."""
+    called, on_path = Path(sys.argv[0]), shutil.which("thidua")
+    is_found = on_path and Path(on_path).resolve() == called.resolve()
+    return "thidua" if called.name != "thidua" or is_found else shlex.quote(sys.argv[0])
+
+
+def pasteable(*words: str, data: Path | None = None, ledger: str | None = None) -> str:
+    """Return a command for the chosen ledger, for the one in `data`, or for a `ledger` of many."""
+    variables = _variables | ({"THIDUA_DATA": shlex.quote(str(data))} if data else {})
+    options = ["--ledger", ledger] if ledger else [] if data else _options
+    settings = (f"{name}={value}" for name, value in variables.items())
+    return " ".join([*settings, program_name(), shlex.join([*options, *words])])
+
+
+def again_with(*words: str) -> str:
+    """Return the running command with further arguments."""
+    typed = sys.argv[1:]
+    while typed and typed[0].startswith("--"):  # the options that choose the ledger
+        typed = typed[2 if typed[0] == "--ledger" else 1 :]
+    return pasteable(*typed, *words)
