@@ -20,6 +20,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
 from ledger.office.desk.form_fields import FormField
+from ledger.office.filling.plan import REASON
 from ledger.office.filling.recognising import HOLDS
 from ledger.office.filling.table_papers import KEEPS
 from ledger.office.filling.whole_file import WholeFile
@@ -47,6 +48,10 @@ def record_command(
     attach: Annotated[
         Path | None, typer.Option(metavar="TỆP", help="Bản đã ký, khi chỉ ghi một tệp.")
     ] = None,
+    correct: Annotated[
+        str | None,
+        typer.Option(metavar="LÝ_DO", help="Sửa sai theo tệp, nếu tệp khác với lần đã ghi."),
+    ] = None,
     dry: Annotated[bool, typer.Option("--dry-run", help="Chỉ xem trước, không lưu gì.")] = False,
     *,
     whole: All = False,
@@ -62,8 +67,9 @@ def record_command(
     tables = [path for path in paths if path.suffix.lower() != ".toml"]
     if (attach or choose) and not tables:
         raise typer.BadParameter("--attach và --choose không dùng cho tệp .toml")
+    reason = {REASON: correct or ""}
     files: list[tuple[Path, WholeFile | list[ActEntry]]] = [
-        (path, WholeFile(path.name, content_of(path, READ_BYTES), answers))
+        (path, WholeFile(path.name, content_of(path, READ_BYTES), reason | answers))
         for path, answers in _answers(tables, choose or ()).items()
     ]
     files += ((path, read_acts(path)) for path in paths if path not in tables)
@@ -89,19 +95,19 @@ def record_command(
                 say(f"Chưa ghi {path}. Sửa hoặc trả lời, rồi chạy lại:", err=True)
                 say(f"  {again_with(*more)}", err=True)
                 raise
-            if not brief:
+            if brief:
+                _say_reading_briefly(file)
+            else:
                 _say_reading(file, prefix, options=dry)
             if receipt is None:
-                say("sổ đã có cả, không ghi lại")
+                say("không ghi gì thêm" if file.differences else "sổ đã có cả, không ghi lại")
             else:
                 _say_recorded(receipt, brief=brief)
                 is_behind |= dry and not receipt.again
-            if brief:
-                _say_reading_briefly(file)
     if dry:
         say("Mới xem trước, chưa ghi gì.")
     elif brief:
-        say(f"Xem từng sự kiện: {again_with('--all')}")
+        say("Xem từng sự kiện: thêm --all")
 
 
 def _record_entry(
@@ -116,9 +122,8 @@ def _record_entry(
         receipt = entry.record(ledger, by, dry=dry)
     except LedgerError as refusal:
         if is_behind and not ledger.journal.of_command(by.person, entry.key):
-            say(
-                f"· {title}: chưa xét được khi các việc trước chưa ghi. Với sổ hiện nay: {refusal.says}"
-            )
+            waits = "chưa xét được khi các việc trước chưa ghi"
+            say(f"· {title}: {waits}. Với sổ hiện nay: {refusal.says}")
             return True
         say(f"Chưa ghi «{title}» và các việc sau đó. Sửa tệp, rồi chạy lại:", err=True)
         say(f"  {again_with()}", err=True)
@@ -155,6 +160,8 @@ def _say_reading_briefly(file: WholeFile) -> None:
     for title, lines in ("đã đọc", _folded(read)), ("đã hiểu là", _folded(assumed)):
         if lines:
             _say_points(f"{title}: {' | '.join(lines)}")
+    for says in file.differences:
+        say(f"Khác với sổ: {says}")
 
 
 def _folded(lines: Sequence[tuple[object, str]]) -> list[str]:
@@ -195,6 +202,8 @@ def _say_reading(file: WholeFile, prefix: str, *, options: bool) -> None:
     """Print how a file was understood; with `options`, also how to choose otherwise."""
     for remark in file.remarks:
         say(f"· {remark}")
+    for says in file.differences:
+        say(f"Khác với sổ: {says}")
     for field in file.assumed:
         other = f" [{_option(field, prefix)}]" if options else ""
         say(f"· {_answer(field)}{other}")
