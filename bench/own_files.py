@@ -16,6 +16,10 @@ from ledger.office.season_files import init, season_load
 from ledger.operations.bootstrap import open_ledger
 
 _EXAMPLE = Path(__file__).resolve().parents[1] / "examples/season"
+_PAPERS = (
+    "reprimands.csv", "reprimands_september.csv", "adjustments.csv", "party_ratings.csv",
+    "awards.csv",
+)  # fmt: skip
 _BODIES = {
     "DISTRICT": "UBND quận Mẫu",
     "OFFICE": "Văn phòng quận Mẫu",
@@ -31,7 +35,7 @@ def loading(size: int, stage: Stage) -> Steps:
     It runs in this process, since a command's start would flatter the ratio of two sizes.
     """
     clusters, papers = range(size), list[tuple[str, bytes]]()
-    for name in ("reprimands.csv", "adjustments.csv", "party_ratings.csv", "awards.csv"):
+    for name in _PAPERS:
         each = [range(n, n + 1) for n in clusters] if name == "adjustments.csv" else [clusters]
         papers += [(name, _copied(_EXAMPLE / "papers" / name, some)) for some in each]
 

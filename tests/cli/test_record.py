@@ -4,7 +4,6 @@ import json
 import re
 import shlex
 import shutil
-import subprocess
 from datetime import date
 from types import SimpleNamespace
 from unicodedata import normalize
@@ -14,27 +13,20 @@ from starlette.testclient import TestClient
 
 from ledger.office.desk import sessions
 from ledger.questions.scoring.reprimands import reprimands
+from tests.cli.readme import readme_commands
 from tests.conftest import standing
 from tests.office.desk.conftest import Browser, application
 from tests.pages.clerk import Clerk
 from tests.server import CLONE
 
-SEASON = CLONE / "examples/season"
+SEASON = CLONE / "tests/format_7/season"
+"""The example's units and self-scores, with four papers that leave much unstated."""
 PAPERS = [
     SEASON / f"papers/{name}.csv"
     for name in ("reprimands", "adjustments", "party_ratings", "awards")
 ]
 AS = "--as", "lan:PNV:STANDING_BODY"
 PDF = b"%PDF-1.7 signed"
-
-
-def readme_commands():
-    """Return the arguments of each line of «Your own data», as a shell expands them."""
-    section = (CLONE / "README.md").read_text("utf-8").partition("## Your own data")[2]
-    script = re.search(r"(?s)```sh\n(.*?)```", section)[1].replace(".venv/bin/thidua", "words")
-    script = "words() { printf '%s\\t' \"$@\"; echo; }\n" + script
-    printed = subprocess.check_output(["/bin/sh", "-ec", script], cwd=CLONE, text=True)
-    return [line.split("\t")[:-1] for line in printed.splitlines()]
 
 
 @pytest.fixture
@@ -79,12 +71,8 @@ def changed(folder, paper, old, new):
     return file
 
 
-def test_the_readmes_lines_lead_to_a_history_a_verdict_and_a_feed(run, stand, tmp_path):
-    _, history, verdict, feed = (run(*words) for words in readme_commands()[2:])
-    assert "432,50" in history
-    assert "Hai công trình vi phạm" in history
-    assert "952,50" in verdict
-    assert re.search(r"SEN.*952\.50", feed)
+def test_papers_that_are_sent_again_are_not_recorded_again(run, stand, tmp_path):
+    run("record", *PAPERS, *AS)
     before = stored(stand)
     assert run("record", *PAPERS, *AS).count("đã ghi từ trước") == 4
     saved_again = [changed(tmp_path, paper, "\n", "\r\n") for paper in PAPERS]
@@ -190,7 +178,9 @@ def test_a_dry_run_and_a_refused_file_store_nothing(run, stand, tmp_path):
 
 def test_a_refusal_prints_the_command_that_answers_it(run, stand, tmp_path):
     file = changed(tmp_path, PAPERS[1], "Hai công trình vi phạm chưa xử lý xong", "")
-    (again,) = re.findall(r"(?m)^  thidua (.*)", run("record", PAPERS[0], file, *AS, status=1))
+    (again,) = re.findall(
+        r"(?m)^  THIDUA_DATA=.* thidua (.*)", run("record", PAPERS[0], file, *AS, status=1)
+    )
     run(*shlex.split(again), status=2)
     run(*shlex.split(again.replace("…", "Theo kết quả kiểm tra")))
     assert "Theo kết quả kiểm tra" in run("explain", "2024", "SEN", "I.2")

@@ -138,7 +138,7 @@ DIFFERENCES = {
 }  # fmt: skip
 SUBMIT = (
     "muốn đổi thì làm việc «Gửi điểm tự chấm» (scorecard.submit) khi phiếu chưa mở rà soát; "
-    "sau đó đơn vị giải trình"
+    "sau đó đơn vị giải trình; sổ ghi nhầm thì nạp lại kèm lý do thay (--correct)"
 )
 LINES = {
     "a measured value": ("97.25", "97.26", "2, cột measured: «97.26»", "97.25"),

@@ -92,7 +92,7 @@ def test_files_of_any_name_are_told_by_their_headings(tmp_path, founded):
     (directory / "Mẫu Lộc.pdf").write_bytes(b"%PDF-1.7")
     loaded = season_load(founded.ledger, directory, by=OFFICER, on=date(2024, 12, 20))
     assert sums(founded.ledger, "P06") == SUMS
-    assert "Mẫu Lộc.pdf: bỏ qua tệp này, hãy xem lại: là tệp PDF" in loaded.remarks[-1]
+    assert "Mẫu Lộc.pdf: bỏ qua tệp này, hãy xem lại: là tệp PDF" in loaded.remarks[-2]
 
 
 def test_two_files_that_could_be_one_table_are_both_named(tmp_path):

@@ -131,7 +131,8 @@ def test_what_the_ledger_holds_otherwise_is_said_and_nothing_is_recorded(founded
         (
             "self_scores.csv, dòng 2, cột points: «470.00» khác với sổ cái: sự kiện số 27 ghi "
             "«480.50»; muốn đổi thì làm việc «Gửi điểm tự chấm» (scorecard.submit) khi phiếu chưa "
-            "mở rà soát; sau đó đơn vị giải trình"
+            "mở rà soát; sau đó đơn vị giải trình; sổ ghi nhầm thì nạp lại kèm lý do thay "
+            "(--correct)"
         ),
     ]
     assert founded.journal.head() == head
@@ -249,7 +250,7 @@ def test_a_regulation_that_ends_within_the_season_is_loaded_and_the_summary_says
     loaded = season_load(founded.ledger, files, by=OFFICER, on=date(2026, 12, 5))
     (notice,) = loaded.notices
     assert "áp dụng đến hết ngày 30/06/2025; chưa có văn bản thay thế" in notice
-    assert loaded.words().endswith(notice)
+    assert loaded.words().endswith("\n".join((notice, *loaded.remarks)))
 
 
 def test_a_ledger_is_founded_by_its_owner_only(stand):

@@ -1,0 +1,121 @@
+"""A season's files that come again: what is void stays void, and what is gone is named."""
+
+from datetime import date
+
+import pytest
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
+from ledger.aggregates.criteria import CriteriaSetIssued
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.kernel.events import standing
+from ledger.office.filling.whole_file import WholeFile
+from ledger.office.season_files import season_load
+from tests.office.season_files.office import (
+    CRITERIA,
+    OFFICER,
+    SEASON,
+    SELF_SCORES,
+    faults,
+)
+
+REASON = "Gõ nhầm khi lập tệp"
+DATED = SEASON + "criteria_on = 2024-04-01\nself_scored_on = 2024-12-05\n"
+MINUTES = """BIÊN BẢN HỌP THỐNG NHẤT ĐIỂM NĂM 2024,,,
+(Kèm theo Biên bản số 09/BB-CTĐ ngày 13/12/2024),,,
+Đơn vị,Mã tiêu chí,Điểm cụm chấm,Ghi chú
+UBND phường Mẫu 01,I.2,430,Lấn vỉa hè
+"""
+
+
+def load(stand, files, correcting=None):
+    return season_load(stand.ledger, files, by=OFFICER, on=date(2024, 12, 5), correcting=correcting)
+
+
+def self_scores(stand, unit):
+    history = stand.journal.history(Scorecard.stream_id("2024", unit))
+    return [r for r in standing(history) if isinstance(r.facts, SelfScoreSubmitted)]
+
+
+def points(stand, unit, criterion):
+    (sent,) = self_scores(stand, unit)
+    return next(line.points for line in sent.facts.lines if line.criterion == criterion)
+
+
+@pytest.mark.parametrize("correcting", [None, REASON])
+def test_a_file_saved_anew_does_not_revive_a_void_self_score(founded, directory, correcting):
+    load(founded, directory())
+    (sent,), act = self_scores(founded, "TH01"), "event.declare-error"
+    void = ACTIONS[act].body(reason="nhầm")
+    put(founded.ledger, act, {"position": sent.position}, void, by=OFFICER)
+    again = load(founded, directory(self_scores=SELF_SCORES + "\n"), correcting)
+    assert again.events == ()
+    assert f"TH01: giống sự kiện số {sent.position} đã bỏ" in again.words()
+    load(founded, directory(self_scores=SELF_SCORES.replace("590", "580")))
+    assert points(founded, "TH01", "I") == 580
+
+
+def test_an_old_file_does_not_undo_a_correction(founded, directory):
+    load(founded, directory())
+    load(founded, directory(self_scores=SELF_SCORES.replace("440", "430")), REASON)
+    assert load(founded, directory(self_scores=SELF_SCORES + "\n"), REASON).doubts
+    assert points(founded, "PX01", "I.2") == 430
+
+
+def test_a_unit_that_the_file_has_lost_is_named_and_dropped_only_with_a_reason(founded, directory):
+    load(founded, directory())
+    files = directory(self_scores=SELF_SCORES.partition("TH01")[0])
+    assert "không còn điểm tự chấm của TH01" in load(founded, files).words()
+    assert self_scores(founded, "TH01")
+    assert "nên đã bỏ khỏi sổ" in load(founded, files, REASON).words()
+    assert not self_scores(founded, "TH01")
+
+
+def test_a_file_of_other_units_drops_nothing(founded, directory):
+    first, _, others = SELF_SCORES.partition("TH01")
+    load(founded, directory(self_scores=first))
+    annex = f"{first.splitlines()[0]}\nTH01{others}"
+    assert not load(founded, directory(self_scores=annex), REASON).doubts
+    assert self_scores(founded, "PX01")
+
+
+def test_an_omitted_table_of_criteria_stays_and_is_named(founded, directory):
+    load(founded, directory(self_scores=None))
+    again = load(founded, directory(criteria=CRITERIA.partition("K2")[0], self_scores=None), REASON)
+    assert again.events == ()
+    assert "tiêu chí của K2, nhóm MN; sổ vẫn giữ" in again.words()
+
+
+def test_an_omitted_criterion_is_named_and_stays(founded, directory):
+    load(founded, directory(self_scores=None))
+    criteria = CRITERIA.replace("C1,P.1,,Văn bản phê bình,25,penalty,SELF,\n", "")
+    (says,) = faults(founded.ledger, directory(criteria=criteria, self_scores=None))
+    assert "P.1: Văn bản phê bình" in says
+
+
+def test_a_correction_shows_the_agreed_total_that_it_moves(founded, directory):
+    scores = SELF_SCORES + "PX02,I.1,400,,,\nPX02,I.2,400,,,\nPX02,V,0,,,\nPX02,P.1,0,,,\n"
+    criteria = CRITERIA.replace("HEAD", "SELF")
+    load(founded, directory(self_scores=scores, criteria=criteria))
+    WholeFile("bien-ban.csv", MINUTES.encode(), {"cluster": "C1"}).record(founded.ledger, OFFICER)
+    files = directory(self_scores=scores.replace("480.5", "470.5"), criteria=criteria)
+    assert "--correct" in faults(founded.ledger, files)[0]
+    said = load(founded, files, REASON).words()
+    assert "PX01: tổng đã thống nhất ngày 13/12/2024 đổi từ 915,50 thành 905,50" in said
+    assert points(founded, "PX01", "I.1") == 470.5
+    assert self_scores(founded, "PX01")[0].facts.assumed == ("on",)
+    assert load(founded, files, REASON).events == ()
+
+
+@pytest.mark.parametrize(("season", "mark"), [(SEASON, ("on",)), (DATED, None)])
+def test_days_that_no_file_states_are_marked_and_shown(founded, directory, season, mark):
+    loaded = load(founded, directory(season=season))
+    kinds = SelfScoreSubmitted, CriteriaSetIssued
+    assert [r.facts.assumed for r in loaded.events if isinstance(r.facts, kinds)] == [mark] * 5
+    assert loaded.words().count("không tệp nào ghi ngày") == (2 if mark else 0)
+
+
+def test_a_season_needs_no_file_of_self_scores(founded, directory):
+    loaded = load(founded, directory(self_scores=None))
+    assert loaded.counts["bộ tiêu chí"] == 3
+    assert "chưa ghi điểm tự chấm nào" in loaded.words()
