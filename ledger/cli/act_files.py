@@ -17,6 +17,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.events import voided
 from ledger.kernel.json_input import FaultyInput, judged
 from ledger.kernel.refusals import Invalid, Refused
+from ledger.kernel.system_errors import is_there
 from ledger.ledger import Ledger
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.filling import proposals
@@ -102,6 +103,8 @@ def _entry(given: object, folder: Path, keys: set[str]) -> ActEntry:
         raise typer.BadParameter(f"key «{written.key}» đã dùng cho một việc ở trên")
     if written.where.keys() != {*action.parameters}:
         raise typer.BadParameter(f"«in» phải có đúng: {', '.join(action.parameters) or 'không gì'}")
+    if lost := [name for name in written.attach.values() if not is_there(folder / name)]:
+        raise typer.BadParameter(f"không có tệp {', '.join(lost)}")
     papers = [paper_file(folder / name, field) for field, name in written.attach.items()]
     body = with_files(judged(action.body, json.dumps(written.body)), papers)
     path = {name: str(code) for name, code in written.where.items()}

@@ -120,7 +120,7 @@ def act_command(
         say_receipt(receipt)
 
 
-def submit(  # noqa: PLR0913 — those of `put`, and its files
+def submit(
     ledger: Ledger,
     name: str,
     path: Mapping[str, str],

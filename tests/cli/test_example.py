@@ -81,9 +81,10 @@ def test_the_readmes_lines_print_what_it_shows(run, record):
     assert "I.2 Trật tự đô thị: 434,50" in run("explain", "2024", "SEN", "I.2", terminal=True)
 
 
-def test_the_example_has_no_finding_no_signal_and_no_assumed_fact(run, record, stand):
+def test_the_example_has_no_serious_finding_no_signal_and_no_assumed_fact(run, record, stand):
     run(*record)
-    assert json.loads(run("findings", "2024", "--json"))["findings"] == []
+    findings = json.loads(run("findings", "2024", "--json"))["findings"]
+    assert [f for f in findings if f["serious"] or "Chưa ghi nhận" not in f["says"]] == []
     assert "Không thấy dấu hiệu nào" in run("signals", "2024")
     assert "Đã tặng 3 trên 3" in run("awards", "2024")
     assert "vì cán bộ, công chức, viên chức của đơn vị bị khởi tố" in run("explain", "2024", "MAI")

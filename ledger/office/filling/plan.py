@@ -118,7 +118,7 @@ class Plan:
         if self.answer == NEW:
             return
         shown = (key for key in rows if self.options or key not in self.added)
-        self.differences = [*dict.fromkeys(one for key in shown for one in found[key])]
+        self.differences = [*{one[:3]: one for key in shown for one in found[key]}.values()]
         self.differences += (FileDifference(name(k), _THERE, _ABSENT) for k in sorted(self.gone))
         self._note("tệp còn ghi như trước lần sửa sai, nên giữ như sổ", self.replaced, name)
         left = {*omitted} - rows.keys() - self.gone

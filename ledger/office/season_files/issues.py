@@ -32,6 +32,7 @@ from ledger.office.season_files.files import criterion_of
 from ledger.office.season_files.groups import Group, Tables, group_of, stream_of
 from ledger.rulebook.notation import notation
 from ledger.tables.file_table import FileRow
+from ledger.tables.printed_sums import LOOK_AGAIN
 
 _AGAIN = by_act("criteria.issue", ", cụm, khối trưởng ban hành lần sau, có lý do")
 
@@ -58,7 +59,13 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
         version = _same_table(check, rows, draft, held) if rows else held.latest
         if version is None and check.correcting:
             del check.faults[before:]
-            return _replace(check, rows[0], draft, held)
+            draft = _with_omitted(check, cluster, draft, latest := held.sets[held.latest])
+            if not _is(check, draft, latest):
+                return _replace(check, rows[0], draft, held)
+            version = held.latest
+        if not rows:
+            says = f"không có tiêu chí của {cluster}, nhóm {group[1]}; sổ vẫn giữ như đã ghi"
+            check.remark(check.files.criteria.file, says)
         return version and _joined(check, tables, group, draft.units, version)
     if check.sums is None or (named and not _has_units(check, tables, rows[0], draft)):
         return None
@@ -204,6 +211,31 @@ def _is(check: Check, draft: CriteriaDraft, issued: CriteriaSetIssued) -> bool:
         draft.criteria == issued.criteria
         and ("bonus_inside" in broken or draft.bonus_inside == issued.bonus_inside)
         and ("not_applicable" in broken or draft.not_applicable == issued.not_applicable)
+    )
+
+
+def _with_omitted(
+    check: Check, cluster: str, draft: CriteriaDraft, latest: CriteriaSetIssued
+) -> CriteriaDraft:
+    """Return a corrected table with the criteria that its file only omits, and name them.
+
+    They go if the file has new ones, or has shared out their points among the others.
+    """
+    given = {criterion.code: criterion for criterion in draft.criteria}
+    omitted = [criterion for criterion in latest.criteria if criterion.code not in given]
+    if not omitted:
+        return draft
+    outside = {None, "penalty"} if latest.bonus_inside else {None, "penalty", "bonus"}
+    stays = given.keys() <= {*_codes(latest)} and all(
+        c.type in outside and c.parent not in given for c in omitted
+    )
+    says = f"không còn tiêu chí {', '.join(c.code for c in omitted)} của {cluster}"
+    then = f"sổ vẫn giữ, {_AGAIN}" if stays else "bảng mới không có nữa"
+    check.remark(check.files.criteria.file, f"{says}, {LOOK_AGAIN}; {then}")
+    if not stays:
+        return draft
+    return draft.model_copy(
+        update={"criteria": tuple(given.get(c.code, c) for c in latest.criteria)}
     )
 
 

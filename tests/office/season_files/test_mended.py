@@ -91,6 +91,21 @@ def test_an_omitted_criterion_is_named_and_stays(founded, directory):
     criteria = CRITERIA.replace("C1,P.1,,Văn bản phê bình,25,penalty,SELF,\n", "")
     (says,) = faults(founded.ledger, directory(criteria=criteria, self_scores=None))
     assert "P.1: Văn bản phê bình" in says
+    again = load(founded, directory(criteria=criteria, self_scores=None), REASON)
+    assert again.events == ()
+    assert "không còn tiêu chí P.1 của C1, hãy xem lại; sổ vẫn giữ" in again.words()
+    renamed = directory(criteria=criteria.replace("Thu ngân", "Chi ngân"), self_scores=None)
+    (issued,) = load(founded, renamed, REASON).events
+    assert [c.code for c in issued.facts.criteria] == ["I", "I.1", "I.2", "V", "P.1"]
+
+
+def test_a_criterion_whose_points_went_to_another_goes_and_is_named(founded, directory):
+    load(founded, directory(self_scores=None))
+    criteria = CRITERIA.replace("C1,I.2,I,Trật tự đô thị,450,graded,HEAD,\n", "")
+    files = directory(criteria=criteria.replace(",500,", ",950,"), self_scores=None)
+    again = load(founded, files, REASON)
+    assert [c.code for c in again.events[0].facts.criteria] == ["I", "I.1", "V", "P.1"]
+    assert "không còn tiêu chí I.2 của C1" in again.words()
 
 
 def test_a_correction_shows_the_agreed_total_that_it_moves(founded, directory):
