@@ -95,10 +95,7 @@ def record_command(
                 say(f"Chưa ghi {path}. Sửa hoặc trả lời, rồi chạy lại:", err=True)
                 say(f"  {again_with(*more)}", err=True)
                 raise
-            if brief:
-                _say_reading_briefly(file)
-            else:
-                _say_reading(file, prefix, options=dry)
+            _say_reading(file, prefix, options=dry, brief=brief)
             if receipt is None:
                 say("không ghi gì thêm" if file.differences else "sổ đã có cả, không ghi lại")
             else:
@@ -198,8 +195,11 @@ def _answers(paths: Sequence[Path], chosen: Sequence[str]) -> dict[Path, dict[st
     return answers
 
 
-def _say_reading(file: WholeFile, prefix: str, *, options: bool) -> None:
+def _say_reading(file: WholeFile, prefix: str, *, options: bool, brief: bool = False) -> None:
     """Print how a file was understood; with `options`, also how to choose otherwise."""
+    if brief:
+        _say_reading_briefly(file)
+        return
     for remark in file.remarks:
         say(f"· {remark}")
     for says in file.differences:

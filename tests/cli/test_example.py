@@ -55,7 +55,8 @@ def head(stand):
 
 
 def mend(file, old, new):
-    assert old in (text := file.read_text("utf-8"))
+    text = file.read_text("utf-8")
+    assert old in text
     file.write_text(text.replace(old, new), "utf-8")
 
 
@@ -72,7 +73,8 @@ def test_the_sample_is_the_example(run):
 
 def test_the_readmes_lines_print_what_it_shows(run, record):
     run(*record)
-    assert len(sessions := readme_sessions()) == 5
+    sessions = readme_sessions()
+    assert len(sessions) == 5
     for words, shown in sessions:
         if "--correct" in words:
             mend(PAPERS / "adjustments.csv", "432.5", "434.5")

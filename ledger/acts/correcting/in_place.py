@@ -81,8 +81,6 @@ from ledger.questions.inspecting.entry import positions_named
 Steps = Sequence[AnyRecorded]
 TO_THE_COUNCIL = "Hãy đưa việc này ra Hội đồng TĐKT quyết định"
 _COMPUTED = (LineRecomputed, RecomputationFlagged)
-_KEEP_MARK = (SelfScoreSubmitted, CriteriaSetIssued)
-"""Their day stays stated, or assumed, until a correction changes it."""
 
 
 def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyRecorded]:
@@ -304,8 +302,7 @@ class _Rewriting:
             kept = {"implied": True} if old and is_implied else _verdict_kept(old, made)
             if old and not kept and self._is_unreviewed(old):
                 self._rejudged.add(old.position)
-            if old and old.on == made.on and type(old.facts) is type(made.facts) in _KEEP_MARK:
-                kept = {**kept, "assumed": old.facts.assumed}
+            kept = {**kept, **_mark_kept(old, made)}
             facts = renumbered(made.facts, numbers).model_copy(update=kept)
             own = {
                 "position": numbers[made.position],
@@ -554,6 +551,14 @@ def _paired(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], Steps]:
             if old := next((r for r in left if key(r) == key(new)), None):
                 pairs[new.position] = left.pop(left.index(old))
     return pairs, left
+
+
+def _mark_kept(old: AnyRecorded | None, made: AnyRecorded) -> dict[str, object]:
+    """Return the mark of a self-score's or criteria's day, unless a correction changes the day."""
+    if old is None or old.on != made.on or type(old.facts) is not type(made.facts):
+        return {}
+    is_marked = isinstance(old.facts, SelfScoreSubmitted | CriteriaSetIssued)
+    return {"assumed": old.facts.assumed} if is_marked else {}
 
 
 def _verdict_kept(wrong: AnyRecorded | None, right: AnyRecorded) -> dict[str, Any]:

@@ -199,7 +199,7 @@ def _correct(
 ) -> tuple[tuple[AnyRecorded, ...], tuple[str, ...]]:
     """Correct reviewed self-scores; return the events, and remarks on the agreed totals that move.
 
-    Each is a transaction of its own, so all are tried first. After a crash a new load does the rest.
+    Each is a transaction of its own, so all are tried first. After a crash, a new load resumes.
     """
     model = ACTIONS[_SUBMIT].body
     bodies = [(path, model.model_validate(body)) for path, body in requests]

@@ -193,7 +193,6 @@ def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Ta
     """Check a unit's lines against its table, one by one, then plan the whole scorecard."""
     table = check.files.self_scores
     before = len(check.faults)
-    criteria = check.plan.state(CriteriaSet, tabled.stream)
     leaves = _leaves(check, unit, tabled)
     seen: dict[str, FileRow] = {}
     for row in rows:
@@ -207,8 +206,15 @@ def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Ta
     whole = table.knows_all("unit") and all(row["code"] is not None for row in rows)
     if missing := [code for code, leaf in leaves.items() if leaf is not None and code not in seen]:
         _missing(check, At(table, rows[0], "unit"), missing, whole=whole)
-    card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
     sound = whole and len(check.faults) == before and all(row.sound for row in rows)
+    _send(check, unit, rows, on, tabled, sound=sound)
+
+
+def _send(
+    check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Tabled, *, sound: bool
+) -> None:
+    """Compare a unit's rows with its scorecard; plan them, or a correction, if they are `sound`."""
+    card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
     stated, sent = _stated_day(check, rows), _standing(check, unit)
     assumed = None if stated else NO_DAY
     if sent and card.leaves and card.stage is not CardStage.RETURNED:
@@ -218,7 +224,7 @@ def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Ta
         if not (check.faults[differ:] or is_dated_now) or not check.correcting or card.compares:
             return
         if card.stage is not CardStage.SUBMITTED and (
-            sent.facts.entered_by or not sound or seen.keys() - card.leaves.keys()
+            sent.facts.entered_by or not sound or {r["code"] for r in rows} - card.leaves.keys()
         ):
             return
         del check.faults[differ:]
@@ -229,6 +235,7 @@ def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Ta
     elif _is_sent(check, card, rows):
         return
     if sound and tabled.version is not None:
+        criteria = check.plan.state(CriteriaSet, tabled.stream)
         _submit(check, unit, rows, on, criteria, assumed=assumed)
 
 
@@ -395,7 +402,7 @@ def _corrects(check: Check, card: Scorecard) -> bool:
 
 
 def _in_place(check: Check, card: Scorecard, rows: Sequence[FileRow], sent: AnyRecorded) -> None:
-    """Plan to correct a reviewed self-score where it stood; it cites the file if it has no paper."""
+    """Plan to correct a reviewed self-score where it stood; without a paper it cites the file."""
     unit, file = card.code(2), rows[0].part.file or check.files.self_scores.file
     scored = ((row, _scored(row, card.leaves[row["code"]])) for row in rows)
     body = {

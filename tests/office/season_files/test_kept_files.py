@@ -22,9 +22,7 @@ from tests.office.season_files.office import (
 
 KEPT = Path(__file__).with_name("kept")
 SUMS = {"A": Decimal("928.50"), "B": Decimal("883.75"), "C": Decimal("882.00")}
-UNDATED = (
-    "criteria.csv: không tệp nào ghi ngày ban hành tiêu chí (criteria_on), nên tạm lấy 01/01/2024"
-)
+UNDATED = "không tệp nào ghi ngày ban hành tiêu chí (criteria_on), nên tạm lấy 01/01/2024"
 IGNORED = "self_scores.csv: bỏ qua cột «STT», «Tên đơn vị», «Tên tiêu chí», «Điểm tối đa»"
 NONE = "self_scores.csv: điểm thưởng, điểm trừ để trống được đọc là không có"
 FORM = "self_scores.csv: bảng tự chấm được đọc là phiếu của UBND phường Mẫu Hưng"
@@ -77,7 +75,8 @@ def sums(ledger, name, season="2024"):
 def test_a_season_is_read_like_the_clean_one(name, remarks, founded):
     loaded = load(founded.ledger, name)
     assert sums(founded.ledger, name) == SUMS
-    assert remarks is None or list(loaded.remarks) == [*remarks, UNDATED]
+    (undated,) = (says for says in loaded.remarks if says.endswith(UNDATED))
+    assert remarks is None or [says for says in loaded.remarks if says != undated] == remarks
     assert load(founded.ledger, name).events == loaded.events
     founded.check()
 
@@ -107,7 +106,7 @@ def test_the_printed_table_of_one_unit_is_its_self_score(founded):
         "self_scores.csv: bỏ qua cột «Cụm chấm»",
         "self_scores.csv: bỏ qua dòng 24 «NGƯỜI LẬP BIỂU CHỦ TỊCH», 25 «(Ký, ghi rõ họ tên) (Ký tên, "
         "đóng dấu)», 28 «Trần Thị Mẫu Lê Văn Thử»: không phải tiêu chí, không có điểm",
-        UNDATED,
+        f"criteria.csv: {UNDATED}",
     )
     founded.check()
 
