@@ -76,8 +76,7 @@ def test_papers_that_are_sent_again_are_not_recorded_again(run, stand, tmp_path)
     before = stored(stand)
     assert run("record", *PAPERS, *AS).count("đã ghi từ trước") == 4
     saved_again = [changed(tmp_path, paper, "\n", "\r\n") for paper in PAPERS]
-    assert "không có việc nào để ghi" in run("record", saved_again.pop(1), *AS, status=1)
-    assert run("record", *saved_again, *AS).count("sổ đã có cả") == 3
+    assert run("record", *saved_again, *AS).count("sổ đã có cả") == 4
     assert stored(stand) == before
 
 

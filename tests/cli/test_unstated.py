@@ -7,13 +7,13 @@ from types import SimpleNamespace
 import pytest
 from starlette.testclient import TestClient
 
-from api.desk.correcting.wrong_entry import REASON
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.aggregates.scorecard import ScoresAgreed
 from ledger.kernel.events import standing
 from ledger.office.desk import sessions
+from ledger.office.desk.wrong_entry import REASON
 from ledger.office.filling.attendance import roll_in
 from ledger.questions.working_year.calendar import calendar
 from tests.office.desk.conftest import Browser, application
