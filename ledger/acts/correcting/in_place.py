@@ -302,6 +302,7 @@ class _Rewriting:
             kept = {"implied": True} if old and is_implied else _verdict_kept(old, made)
             if old and not kept and self._is_unreviewed(old):
                 self._rejudged.add(old.position)
+            kept = {**kept, **_mark_kept(old, made)}
             facts = renumbered(made.facts, numbers).model_copy(update=kept)
             own = {
                 "position": numbers[made.position],
@@ -550,6 +551,14 @@ def _paired(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], Steps]:
             if old := next((r for r in left if key(r) == key(new)), None):
                 pairs[new.position] = left.pop(left.index(old))
     return pairs, left
+
+
+def _mark_kept(old: AnyRecorded | None, made: AnyRecorded) -> dict[str, object]:
+    """Return the mark of a self-score's or criteria's day, unless a correction changes the day."""
+    if old is None or old.on != made.on or type(old.facts) is not type(made.facts):
+        return {}
+    is_marked = isinstance(old.facts, SelfScoreSubmitted | CriteriaSetIssued)
+    return {"assumed": old.facts.assumed} if is_marked else {}
 
 
 def _verdict_kept(wrong: AnyRecorded | None, right: AnyRecorded) -> dict[str, Any]:

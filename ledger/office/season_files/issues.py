@@ -18,11 +18,21 @@ from ledger.aggregates.criteria import (
 )
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.topics import clause_about
-from ledger.office.season_files.check import At, Check, by_act, by_declaring, in_brackets, some
+from ledger.kernel.values import viet_day
+from ledger.office.season_files.check import (
+    NO_DAY,
+    At,
+    Check,
+    by_act,
+    by_declaring,
+    in_brackets,
+    some,
+)
 from ledger.office.season_files.files import criterion_of
 from ledger.office.season_files.groups import Group, Tables, group_of, stream_of
 from ledger.rulebook.notation import notation
 from ledger.tables.file_table import FileRow
+from ledger.tables.printed_sums import LOOK_AGAIN
 
 _AGAIN = by_act("criteria.issue", ", cụm, khối trưởng ban hành lần sau, có lý do")
 
@@ -49,7 +59,13 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
         version = _same_table(check, rows, draft, held) if rows else held.latest
         if version is None and check.correcting:
             del check.faults[before:]
-            return _replace(check, rows[0], draft, held)
+            draft = _with_omitted(check, cluster, draft, latest := held.sets[held.latest])
+            if not _is(check, draft, latest):
+                return _replace(check, rows[0], draft, held)
+            version = held.latest
+        if not rows:
+            says = f"không có tiêu chí của {cluster}, nhóm {group[1]}; sổ vẫn giữ như đã ghi"
+            check.remark(check.files.criteria.file, says)
         return version and _joined(check, tables, group, draft.units, version)
     if check.sums is None or (named and not _has_units(check, tables, rows[0], draft)):
         return None
@@ -61,11 +77,15 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
     places = {u["unit"]: u for u in check.files.units.rows_by("cluster").get(cluster, ())}
     if _elsewhere(check, tables, group, draft.units, places):
         return None
+    assumed = None if _issued_on(check, cluster)[0] else NO_DAY
+    if assumed:
+        says = f"không tệp nào ghi ngày ban hành tiêu chí (criteria_on), nên tạm lấy {viet_day(on)}"
+        check.remark(check.files.criteria.file, says)
     issued = check.put(
         at,
         CriteriaSet,
         stream_of(check, group),
-        lambda s: s.issue(draft, regulation=check.regulation),
+        lambda s: s.issue(draft, regulation=check.regulation, assumed=assumed),
         on=on,
         behalf=head or None,
     )
@@ -194,6 +214,31 @@ def _is(check: Check, draft: CriteriaDraft, issued: CriteriaSetIssued) -> bool:
     )
 
 
+def _with_omitted(
+    check: Check, cluster: str, draft: CriteriaDraft, latest: CriteriaSetIssued
+) -> CriteriaDraft:
+    """Return a corrected table with the criteria that its file only omits, and name them.
+
+    They go if the file has new ones, or has shared out their points among the others.
+    """
+    given = {criterion.code: criterion for criterion in draft.criteria}
+    omitted = [criterion for criterion in latest.criteria if criterion.code not in given]
+    if not omitted:
+        return draft
+    outside = {None, "penalty"} if latest.bonus_inside else {None, "penalty", "bonus"}
+    stays = given.keys() <= {*_codes(latest)} and all(
+        c.type in outside and c.parent not in given for c in omitted
+    )
+    says = f"không còn tiêu chí {', '.join(c.code for c in omitted)} của {cluster}"
+    then = f"sổ vẫn giữ, {_AGAIN}" if stays else "bảng mới không có nữa"
+    check.remark(check.files.criteria.file, f"{says}, {LOOK_AGAIN}; {then}")
+    if not stays:
+        return draft
+    return draft.model_copy(
+        update={"criteria": tuple(given.get(c.code, c) for c in latest.criteria)}
+    )
+
+
 def _replace(check: Check, row: FileRow, draft: CriteriaDraft, held: CriteriaSet) -> int | None:
     """Plan that the Head issues a table that differs from the latest one as the next version."""
     latest, issued = held.sets[held.latest], _issued(check, held, held.latest)
@@ -205,11 +250,17 @@ def _replace(check: Check, row: FileRow, draft: CriteriaDraft, held: CriteriaSet
     if latest.units:
         units = tuple(dict.fromkeys((*latest.units, *draft.units)))
         draft = draft.model_copy(update={"units": units})
+    is_stated = on == _issued_on(check, row["cluster"])[0] or (
+        issued and on == issued.on and not issued.facts.assumed
+    )
+    assumed = None if is_stated else NO_DAY
     planned = check.put(
         at,
         CriteriaSet,
         held.stream,
-        lambda s: s.issue(draft, regulation=check.regulation, reason=check.correcting),
+        lambda s: s.issue(
+            draft, regulation=check.regulation, reason=check.correcting, assumed=assumed
+        ),
         on=on,
         behalf=head or None,
     )
@@ -266,7 +317,7 @@ def _joined(
         at,
         CriteriaSet,
         held.stream,
-        lambda s: s.issue(draft, regulation=check.regulation, reason=reason),
+        lambda s: s.issue(draft, regulation=check.regulation, reason=reason, assumed=NO_DAY),
         on=on,
         behalf=head or None,
     ):
