@@ -1,4 +1,4 @@
-"""Tell an act's author which conflicts it brings or meets, and which paper it enters twice."""
+"""Tell an act's author which conflicts it brings or meets, what it enters twice or assumes."""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
@@ -77,7 +77,14 @@ def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     notices = [*dict.fromkeys(notices)]
     if not told_all and (more := notices[_MOST:]):
         notices[_MOST:] = [f"Còn {len(more)} điều tương tự; xem ở «Cần xem» sau khi ghi"]
-    return notices
+    return [*notices, *_unstated(events)]
+
+
+def _unstated(events: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield what events mark as assumed; a correction tells its marks among its changes."""
+    unstated = dict.fromkeys(what for r in events if not r.corrects for what in r.facts.unstated)
+    if unstated:
+        yield f"Văn bản không ghi {', '.join(unstated)}; sổ chỉ tạm lấy và ghi rõ như vậy"
 
 
 def _lowered(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[str]:

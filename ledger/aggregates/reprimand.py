@@ -222,6 +222,7 @@ class ReprimandBatch(
     position: int = 0
     month: str = ""
     sent_on: date | None = None
+    direct: bool = False
     nil: bool = False
     documents: Mapping[str, ReprimandDocument] = field(default_factory=dict)
     withdrawn: Mapping[str, int] = field(default_factory=dict)
@@ -386,6 +387,7 @@ class ReprimandBatch(
                     position=recorded.position,
                     month=e.month,
                     sent_on=None if "sent_on" in e.stand_ins else e.sent_on,
+                    direct=bool(e.direct),
                     nil=e.nil,
                     documents={d.code: d for d in e.documents},
                     withdrawn={},

@@ -8,6 +8,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.desk.correcting.wrong_entry import REASON
+from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
@@ -156,13 +157,32 @@ def test_only_an_answer_states_what_minutes_do_not(record, stand, answers, assum
 def test_a_page_that_is_left_as_it_is_locks_the_cards_and_states_no_attendance(browser, stand):
     clerk = dropped(browser, MINUTES.format("Cụm thống nhất:"))
     clerk.press("Đưa vào phiếu")
+    unstated = "Văn bản không ghi đơn vị nào chủ trì, ai dự họp"
+    assert unstated in clerk.page.main.text
     confirm(clerk)
+    assert unstated in clerk.page.main.text
     (held,) = valid(stand, MeetingHeld)
     page = browser.read(f"/events/{held.position}").main.text
     assert "biên bản không ghi ai dự" in page
     assert "Đơn vị nào chủ trì; ai dự họp" in page
     assert not re.findall("4 trên 4|Đào chủ trì|Đủ số dự họp", page)
     assert len(valid(stand, ScoresAgreed)) == len(WARDS)
+
+
+@pytest.mark.parametrize("says", ["Cụm thống nhất:", "Có mặt 4/4 đơn vị."])
+def test_a_hearing_file_seals_the_mark_of_its_session(run, record, stand, tmp_path, says):
+    dissent = "Lấn vỉa hè. Phường Mẫu Sen không nhất trí"
+    minutes = MINUTES.format(says).replace("Lấn vỉa hè", dissent)
+    (key,) = {*re.findall(r"--choose (chon-\w+)=", record(minutes, status=1))}
+    record(minutes, f"{key}=I.2")
+    (raised,) = stand.ledger.journal.streams("dispute")
+    (body := tmp_path / "bao-cao.json").write_text('{"reason": "Chưa thống nhất"}', "utf-8")
+    place = "--in=season=2024", f"--in=dispute={raised.rpartition('/')[2]}"
+    run("act", "dispute.escalate", body, *place, *AS)
+    (frozen,) = valid(stand, HearingFileFrozen)
+    (session,) = frozen.facts.file.sessions
+    assert session.is_attendance_assumed == ("4/4" not in says)
+    run("verify")
 
 
 def test_a_page_takes_no_minutes_whose_count_is_unexplained(browser):
@@ -187,6 +207,46 @@ def test_a_list_goes_by_its_own_day_and_month(record, stand, above, title, month
     (batch,) = (r.facts for r in valid(stand, ReprimandBatchForwarded))
     assert (batch.month, batch.assumed) == (f"2024-{month}", assumed)
     assert batch_duties(stand)[month] == state
+
+
+def test_a_page_files_a_list_by_its_own_day_and_month(browser, stand):
+    clerk = dropped(browser, LIST.format("Mẫu, ngày 24 tháng 6 năm 2024", JUNE, ""))
+    clerk.press("Đưa vào phiếu")
+    confirm(clerk)
+    (batch,) = (r.facts for r in valid(stand, ReprimandBatchForwarded))
+    assert (batch.month, batch.sent_on, batch.assumed) == ("2024-06", date(2024, 6, 24), None)
+
+
+@pytest.mark.parametrize(
+    ("text", "unstated"),
+    [
+        (LIST.format("", "", ""), "tháng của đợt, ngày gửi"),
+        (RATINGS.format(""), "xếp loại tính đến ngày nào"),
+    ],
+    ids=["list", "ratings"],
+)
+def test_preview_and_receipt_name_what_is_assumed(browser, run, tmp_path, text, unstated):
+    (file := tmp_path / "xem.csv").write_text(text, "utf-8")
+    unstated = f"Văn bản không ghi {unstated}"
+    assert unstated in run("record", file, *AS, "--dry-run")
+    clerk = dropped(browser, text)
+    clerk.press("Đưa vào phiếu")
+    assert unstated in clerk.page.main.text
+    confirm(clerk)
+    assert unstated in clerk.page.main.text
+
+
+def test_a_list_without_a_day_is_still_a_batch_on_the_units_page(record, browser):
+    record(LIST.format("", JUNE, ""))
+    page = browser.read("/seasons/2024/units/CUC/scorecard").main.text
+    assert "45/UBND-VP" in page
+    assert "ghi theo chính văn bản" not in page
+
+
+def test_a_month_that_is_answered_is_stated(record, stand):
+    record(LIST.format("", "", ""), "month=06/2024")
+    (batch,) = (r.facts for r in valid(stand, ReprimandBatchForwarded))
+    assert (batch.month, batch.assumed) == ("2024-06", ("sent_on",))
 
 
 def test_a_day_that_is_answered_is_stated(record, stand):

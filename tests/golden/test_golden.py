@@ -3,12 +3,14 @@
 import hmac
 import json
 from base64 import b64decode
+from hashlib import sha256
 
 import pytest
 
 from ledger.aggregates.clauses import CLAUSES, clause_of
 from ledger.journal.mapper import canonical, decode, decode_whole
 from ledger.kernel.events import TOPICS
+from ledger.questions.disagreements.hearing import digest
 from ledger.rulebook.regulation import DEFAULT, regulation
 from tests.facts import kind_of, sample
 from tests.golden import samples
@@ -54,6 +56,13 @@ def test_stored_bytes_are_canonical(golden):
             told = json.loads(body, parse_float=_no_float)
             assert canonical(told) == body
             assert b"null" not in body.replace(b'"', b" ").split()
+
+
+def test_a_hearing_file_that_was_sealed_without_marks_keeps_its_digest():
+    (golden,) = (g for g in ALL if g.topic == "dispute.hearing-file-frozen.v1")
+    file = decode_whole(golden.topic, golden.state, golden.erasable).facts.file
+    assert file.sessions
+    assert digest(file) == sha256(canonical(json.loads(golden.state)["facts"]["file"])).hexdigest()
 
 
 def _no_float(number: str) -> None:

@@ -90,11 +90,9 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
         # On the entry's day a unit may have had more roles than today.
         if in_role in represented(ledger, hat.actor, action.name, at) or len(then) > 1:
             whole["on_behalf_of"] = in_role
-    as_of: date | None = vars(first.facts).get("as_of")
-    for rated in (whole, *whole.get("ratings", ())) if as_of else ():
-        covered = ledger.state(PartyOrganisation, rated.get("organisation")).units(
-            as_of or first.on
-        )
+    as_of: date = vars(first.facts).get("as_of", first.on)
+    for rated in (whole, *whole.get("ratings", ())) if "as_of" in vars(first.facts) else ():
+        covered = ledger.state(PartyOrganisation, rated.get("organisation")).units(as_of)
         if {*rated.get("covers", ())} == {*covered}:  # they then follow another organisation
             rated["covers"] = ()
     if (seen := action.body.model_fields.get(SEEN)) and seen.is_required():

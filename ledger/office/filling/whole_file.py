@@ -175,6 +175,7 @@ class WholeFile(UnderstoodTable):
         self._refuse(self._stray_answers(of_act), lacking)
         reason = said.pop("reason") if form.reason_in else ""
         form.typed = with_values(form.typed, said)
+        form.typed = [(n, v) for n, v in form.typed if n != "assumed" or v not in self._answers]
         return with_reason(form, reason)
 
     def _stray_answers(self, of_act: Mapping[str, str]) -> Iterator[str]:

@@ -158,6 +158,8 @@ class ReprimandView(PaperPlace):
     """The part of its amount that the line's floor stopped, and for which there is room now."""
     ended: int | None = None
     idle: bool = False
+    day_assumed: bool = False
+    """It came in a list that does not say when it was sent, so `sent_on` is None."""
 
     @property
     def place(self) -> PaperPlace:
@@ -365,6 +367,7 @@ def _as_listed(
         belongs_to=belongs, forwarded=batch.position, sent_on=batch.sent_on,
         issued_by_district=paper.issued_by_district, state=state, withdrawal=withdrawn,
         duplicate_of=first.view() if first is not standing else None,
+        day_assumed=not (batch.sent_on or batch.direct),
     )  # fmt: skip
 
 

@@ -43,9 +43,9 @@ class SelfScoring(Answer):
     days: int = 0
     """How many days late it is."""
     sent_on: date | None = None
+    """When the unit sent its self-score; None if it has not, or has to send another."""
     day_assumed: bool = False
     """Whether no paper states `sent_on`."""
-    """When the unit sent its self-score; None if it has not, or has to send another."""
     taken: bool = False
     """Whether the card has gone so far that the unit can no longer send it."""
     before: str | None = None

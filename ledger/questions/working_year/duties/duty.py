@@ -109,7 +109,7 @@ class Duty:
 
 @dataclass(frozen=True)
 class Fulfilment:
-    """How a duty was met: on which day, by which events; `undated` are those with an assumed day."""
+    """How a duty was met: on which day, by which events; those `undated` have an assumed day."""
 
     on: date
     by: tuple[int, ...]

@@ -125,9 +125,10 @@ def _reprimands(of: Dossier) -> Iterator[tuple[str, Charge]]:
     if tariff := for_reprimand(of.rules):
         for paper in papers_of(of):
             if paper.state in {"UNAPPLIED", "APPLIED"}:
+                known = paper.document.date if paper.day_assumed else paper.sent_on
                 yield paper.unit, Charge(
                     says=paper.document.printed, points=abs(tariff.points), clause=tariff.clause,
-                    on=paper.sent_on or of.starts_on, positions=(paper.forwarded,), paper=paper,
+                    on=known or of.starts_on, positions=(paper.forwarded,), paper=paper,
                     application=paper.application, lines=paper.lines,
                 )  # fmt: skip
 
