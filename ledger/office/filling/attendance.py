@@ -16,7 +16,7 @@ from ledger.tables.table import TableReading
 
 _UNSTATED = "khong-ghi"
 _FEW = 3
-"""So many answers for each unit are all shown; more go into a list."""
+"""So many answers for each unit, besides «không ghi», are all shown; more go into a list."""
 _LABEL = re.compile(
     r"(?i)\b(?:(?P<absent>vắng(?: mặt)?(?: (?:không )?có (?:lý do|phép))?)"
     r"|(?P<present>có mặt|thành phần(?: tham dự| tham gia| dự họp| dự| cuộc họp| hội nghị)?"
@@ -108,9 +108,9 @@ def meeting_rows(
     roll = roll_in([line for head in heads_of(table) for line in head.lines], names)
     is_read = roll.came == len(names) - len(roll.absent) and not roll.is_unclear
     options = {YES: "Dự họp", NO: "Vắng"} if meets else {YES: "Chưa ghi suy tôn"}
-    options = ({_UNSTATED: "Biên bản không ghi"} if meets and not is_read else {}) | options
     options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
     kind, gone = "select" if len(options) > _FEW else "radio", roll.absent if meets else ()
+    options = ({_UNSTATED: "Biên bản không ghi"} if meets and not is_read else {}) | options
     answers = {
         unit: form.ask(table, f"hop-{unit}", name, options, kind, first=NO if unit in gone else "")
         for unit, name in names.items()
