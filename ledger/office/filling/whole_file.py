@@ -244,6 +244,7 @@ class WholeFile(UnderstoodTable):
         self._refuse(self._stray_answers() if lacking else (), lacking)
         reason = said.pop("reason") if form.reason_in else ""
         form.typed = with_values(form.typed, said)
+        form.typed = [(n, v) for n, v in form.typed if n != "assumed" or v not in self._answers]
         return with_reason(form, reason)
 
     @property
