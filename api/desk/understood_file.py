@@ -23,7 +23,7 @@ from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.days import DAY, overdue
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed, with_values
-from ledger.office.desk.office_files import TAKEN_BY, explain, release_files
+from ledger.office.desk.office_files import SUPPOSED, TAKEN_BY, explain, release_files
 from ledger.office.filling import (
     IGNORED,
     KINDS,
@@ -129,7 +129,8 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         left = self.faulty() if self.faults or filled.links or filled.waits else ()  # these wait
         if self.kind.replaces_draft:
             release_files(ledger, form.id)
-        first = replace(file, answers={**file.answers, FORM: form.id, _CHANGED: changed})
+        noted = {FORM: form.id, _CHANGED: changed, SUPPOSED: "".join(self.supposed(asked))}
+        first = replace(file, answers={**file.answers, **noted})
         for one in (first, *self.files[1:]):
             taken = {**one.answers, TAKEN_BY: "" if one.name in left else form.id}
             explain(ledger, one, taken, self.meanings() if one.id == file.id else {})

@@ -1,5 +1,6 @@
 """The command that records an office's tables, as the page «Ghi từ tệp» does."""
 
+import json
 import shlex
 import sys
 from collections.abc import Sequence
@@ -54,6 +55,7 @@ def record_command(
                 receipt = file.record(ledger, actor(who, ledger), signed=signed, dry=dry)
             except LedgerError:
                 _say_reading(file, prefix, options=True)
+                _say_registering(file, who)
                 more = [w for q in file.unanswered for w in ("--choose", f"{prefix}{q.name}=…")]
                 say(f"Chưa ghi {path}. Sửa hoặc trả lời, rồi chạy lại:", err=True)
                 say(f"  {shlex.join([*sys.argv, *more])}", err=True)
@@ -91,6 +93,15 @@ def _say_reading(file: WholeFile, prefix: str, *, options: bool) -> None:
         say(f"· {field.label}: {names.get(field.value, field.value)}{other}")
     for field in file.unanswered:
         say(f"Cần hỏi: {field.label} [{_option(field, prefix)}]", err=True)
+
+
+def _say_registering(file: WholeFile, who: str) -> None:
+    """Print the command that registers a file's author, if the ledger lacks it."""
+    if any(one.name == "on_behalf_of" for one in file.unanswered) and (body := file.unregistered):
+        given = shlex.quote(json.dumps(body, ensure_ascii=False))
+        command = shlex.join([sys.argv[0], "act", "body.register", "-", "--as", who])
+        say(f"Đăng ký cơ quan đó{'' if body['name'] else ' (điền tên vào name)'}:", err=True)
+        say(f"  echo {given} | {command}", err=True)
 
 
 def _option(field: FormField, prefix: str) -> str:

@@ -44,15 +44,16 @@ class FileReading(Protocol):
 
 
 def choose(
-    reading: FileReading, at: FileFault, asks: str, candidates: Mapping[str, str]
+    reading: FileReading, at: FileFault, asks: str, candidates: Mapping[str, str], key: str = ""
 ) -> str | None:
     """Return the candidate that a person chose; or add the question as an error, and return None.
 
     `at` has the place and what is unclear there. `candidates` has the words of each answer. The
-    same question in several sheets or files is answered once.
+    same question in several sheets or files is answered once. With a `key`, an answer also holds
+    when the words of the question change.
     """
     choices = tuple(candidates.items())
-    key = _key(asks, candidates)
+    key = key or _key(asks, candidates)
     answer = dict(reading.answers.chosen).get(key, "")
     option = " hoặc ".join(f"--choose {key}={value} ({says})" for value, says in choices)
     accepts = f"{at.accepts or 'ghi rõ trong tệp'}, hoặc chọn {option}"

@@ -17,9 +17,12 @@ _WORD = re.compile("(?:[^\\W_]|[\u0300-\u036f])+")
 _IN_BRACKETS = re.compile(r"\([^()]*\)")
 _A_LEAD = re.compile(r"(?i)\((?:\s|cụm|khối|trưởng|phó|[*,])*\)")
 _BODY = re.compile(
-    r"(?:(?:to chuc (?:co so )?dang|dang (?:bo|uy)|chi bo|ubnd|uy ban nhan dan) (?=\w))*"
+    r"(?:(?:to chuc (?:co so )?dang|dang (?:bo|uy)|chi bo|ubnd|uy ban nhan dan"
+    r"|nhan dan (?:va )?can bo|can bo (?:va )?nhan dan) (?=\w))*"
 )
 """What kind of body it is, or whose party organisation: offices write it or leave it out."""
+_PLACE = re.compile(r"(?i) ((?:quận|huyện|thị xã|thành phố|tỉnh) \w.*)")
+"""Where a body is, at the end of its name."""
 _KINDS = (
     "phường", "xã", "thị trấn", "thị xã", "quận", "huyện", "thành phố", "phòng", "ban", "sở",
     "trường", "trung tâm", "công ty", "cụm thi đua", "khối thi đua",
@@ -163,6 +166,23 @@ def _in_full(spelt: str) -> str:
     return " ".join(spelling(_USUAL[word]) if word in _USUAL else word for word in spelt.split())
 
 
+def without_own_place(text: str, units: Mapping[str, str], bodies: Iterable[str]) -> str:
+    """Return names without an added place that one of the ledger's `bodies` has in its name.
+
+    Another place stays, since wards of two districts may have one name.
+
+    >>> [without_own_place(f"xã A, huyện {y}, tỉnh C", {}, ["UBND huyện B"]) for y in "BD"]
+    ['xã A', 'xã A, huyện D, tỉnh C']
+    """
+    if not _PLACE.search(own := unicodedata.normalize("NFC", text)):
+        return text
+    places = "|".join(re.escape(place[1]) for body in bodies if (place := _PLACE.search(body)))
+    if not places or unit_named(text, units, whole=True):
+        return text
+    above = r"(?:, ?(?:thành phố|tp\.?|tỉnh) [^,;\n]+)?"
+    return re.sub(rf"(?i)(?:,| [-–]| thuộc)\s+(?:{places}){above}(?=[,;.\n]| và |$)", "", own)
+
+
 def bare_name(name: str) -> str:
     """Return the spelling of a name without «UBND», «Chi bộ» and the like."""
     return _without_body(spelling(name))
@@ -214,6 +234,8 @@ def suggestion(name: str, units: Mapping[str, str]) -> str | None:
 def near_names(name: str, units: Mapping[str, str]) -> list[tuple[str, str]]:
     """Return code and name of the few units that a name may be meant for."""
     if "(" in name and (code := unit_named(name, units)):
+        return [(code, units[code])]
+    if (unplaced := _PLACE.sub("", name)) != name and (code := unit_named(unplaced, units)):
         return [(code, units[code])]
     given = _unmarked(_without_kind(_without_body(spelling(name))))
     proper = [(code, called, _unmarked(_forms(called)[-1])) for code, called in _borne(units)]

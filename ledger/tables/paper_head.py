@@ -52,6 +52,10 @@ _OWNER = re.compile(r"(?i)(?:tên )?(?:đơn vị(?! tính)|tập thể)[^:]{0,2
 _SIGNER = re.compile(
     r"(?i)\(ký|nơi nhận|(?:người lập|\w+ trưởng|chủ tịch)(?: biểu| đơn vị)?(?:$|\s+\()"
 )
+_DRAFT = re.compile(
+    r"(?i)(?:(?!căn cứ|theo |xét |điều \d|- )(?!.*[.;]$).*\b|\W*)(dự (?:thảo|kiến))\b.*"
+)
+"""In a title or a label, not in a sentence."""
 _SIDE_BY_SIDE = 2
 """A letterhead has two columns; so have the signatures."""
 
@@ -155,6 +159,11 @@ def _issuer(cells: Iterable[str]) -> str:
             elif goes_on and plain(line):
                 issuer += f" {line}"
     return issuer
+
+
+def draft_word(lines: Iterable[str]) -> str:
+    """Return «dự thảo» or «dự kiến» as some titles or headings have it; else nothing."""
+    return _first(_DRAFT, (" ".join(normalize("NFC", line).split()) for line in lines))
 
 
 def prose_of(sheet: Sheet) -> list[str]:

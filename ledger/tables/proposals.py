@@ -14,7 +14,6 @@ from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import (
     NO,
     choose,
-    confirmed_unit,
     with_chosen_columns,
     with_named_columns,
 )
@@ -22,8 +21,16 @@ from ledger.tables.cells import a_text, words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import Column
 from ledger.tables.headings import find_header, plain
-from ledger.tables.names import is_collective, suggestion, unit_named
-from ledger.tables.paper_head import paper_head
+from ledger.tables.names import (
+    is_collective,
+    suggestion,
+    unit_named,
+    units_mentioned,
+    without_own_place,
+)
+from ledger.tables.outsiders import OUTSIDE, listed_unit
+from ledger.tables.paper_head import is_signing, paper_head
+from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.sheets import Sheets
 from ledger.tables.shorthand import AWARD_BEGINS, is_none, several
 from ledger.tables.table import RowReading, SheetLayout, TableReading, read_sheets
@@ -68,7 +75,16 @@ _SECTION = re.compile(
 _AN_AWARD = re.compile(r"\b(?:co thi dua|(?:bang|giay) khen|danh hieu|chien si|huan chuong)\b")
 _DENIED = re.compile(r"\b(?:khong|chua) (?:duoc |de nghi|xet|tang|dat|du )")
 _GIVER = re.compile(r"\b(?:khen|thi dua) cua\b")
-_GIVES = re.compile(r"(?i).*\btặng (?:thưởng )?(.+?)(?: (?:cho|đối với|vì) .*|[:.])?")
+_GIVES = re.compile(
+    r"(?i)(?!căn cứ |theo |xét đề ).*\b(?:tặng(?: thưởng)?|công nhận(?= danh hiệu| tập thể)) (.+?)"
+    r"(?:,? (?:cho|đối với|vì|kèm theo) (.*)|[:.])?"
+)
+"""A sentence that grants something: what, and to whom."""
+_MANY = re.compile(r"(?i)(?:\d+|các|những) ")
+_FOR_MERITS = re.compile(r"(?i) (?:đã|vì|có thành tích) .*")
+_NUMBERED = re.compile(r"(?:[IVX]+|[A-E]|\d)[.)] (.+?):?")
+_A_TITLE = re.compile(r"\blao dong (?:tien tien|xuat sac)\b")
+_FOR_PERSONS = re.compile(r"(?!.*\b(?:tap the|don vi)\b).*\b(?:ca nhan|ong|dong chi)\b")
 _COUNTED = re.compile(r"tong (?:cong |so )?([0-9]{1,4}) tap the")
 _COMMITTEE = re.compile(r"\b(?:ubnd|uy ban nhan dan)\b.*")
 _AROUND = re.compile(
@@ -119,7 +135,7 @@ def settle_awards(table: TableReading) -> None:
     parts = []
     for part in table.parts:
         header, rivals = part.header, part.header.rivals.get("award", ())
-        if "award" not in header.places and not _award_of_paper(part):
+        if "award" not in header.places and not _granted_above(part):
             header = with_named_columns(table, part.sheet, header, {"award"})
             if "award" not in header.places:
                 continue
@@ -132,22 +148,78 @@ def settle_awards(table: TableReading) -> None:
     table.parts = tuple(parts)
 
 
-def _award_of_paper(part: SheetLayout) -> str:
-    """Return the award that the text above a table without a column of awards names last."""
+def _granted_in(line: str) -> str:
+    """Return the award in a sentence or a numbered heading; the whole line if it has several."""
+    text, gives = plain(line), _GIVES.fullmatch(line[:500])
+    is_named = _AN_AWARD.search(text) or _A_TITLE.search(text)
+    match = gives or (is_named and _NUMBERED.fullmatch(line))
+    if not match or _DENIED.search(text):
+        return ""
+    return line if len({*_AN_AWARD.findall(text)} - {"danh hieu"}) > 1 else match[1]
+
+
+def _granted_above(part: SheetLayout) -> list[str]:
+    """Return the lines above a table without a column of awards that may name its award.
+
+    That is the heading or sentence that introduces it, or else every article that grants one.
+    """
     lines = () if "award" in part.places else paper_head(part.sheet, part.header).lines
-    gives = next(filter(None, (_GIVES.fullmatch(line[:500]) for line in lines[::-1])), None)
-    return gives[1] if gives and not _DENIED.search(plain(gives[0])) else ""
+    for line in lines[::-1]:
+        is_article = plain(line).startswith("dieu ")
+        if _granted_in(line) and (line.endswith(":") or not is_article):
+            return [line]
+        if is_article or is_signing([line]):
+            break
+    granting = [line for line in lines if _granted_in(line)]
+    return [line for line in granting if plain(line).startswith("dieu ")] or granting
+
+
+def _award_of_paper(part: SheetLayout, units: Mapping[str, str], awards: Mapping[str, str]) -> str:
+    """Return the award of a table's collectives, if the text above it leaves only one."""
+    lines = _granted_above(part)
+    if lines[1:]:
+        lines = [n for n in lines if not (_FOR_PERSONS.match(plain(n)) or _grantees(n, units))]
+    granted = {award_named(one, "", awards) or one: one for one in map(_granted_in, lines[::-1])}
+    return granted.popitem()[1] if len(granted) == 1 else ""
+
+
+def _grantees(line: str, units: Mapping[str, str]) -> set[str]:
+    """Return the units to which a sentence itself grants something."""
+    gives = _GIVES.fullmatch(line[:500])
+    whom = (gives and gives[2]) or ""
+    if _MANY.match(whom):  # names may follow a colon; others only say whose collectives they are
+        whom = whom.partition(":")[2]
+    return units_mentioned(_FOR_MERITS.sub("", whom), units) if whom else set()
+
+
+def name_prose_grants(
+    table: TableReading, read: ProposalList, units: Mapping[str, str], awards: Mapping[str, str]
+) -> None:
+    """Remark on each sentence that grants a unit what no row does; only rows are recorded."""
+    listed = {(one.unit, one.level) for one in read.proposals}
+    cells = (c for sheet in table.sheets.visible for row in sheet.rows for c in row.cells or ())
+    for line in (" ".join(words(cell).split()) for cell in cells):
+        if (named := _grantees(line, units)) and not _FOR_PERSONS.match(plain(line)):
+            award = _granted_in(line)
+            level = award_named(award, "", awards)
+            if award and (lacking := [units[u] for u in sorted(named) if (u, level) not in listed]):
+                says = f"không ghi «{shown(award)}» của {', '.join(lacking)}"
+                table.remark(f"{says}, vì chỉ nêu trong câu văn, không có trong bảng, {LOOK_AGAIN}")
 
 
 def proposals_in(
-    table: TableReading, units: Mapping[str, str], awards: Mapping[str, str]
+    table: TableReading,
+    units: Mapping[str, str],
+    awards: Mapping[str, str],
+    bodies: Sequence[str] = (),
 ) -> ProposalList:
-    """Return the proposals in the tables that were found."""
+    """Return the proposals in the tables that were found; `bodies` has the ledger's names."""
     result = ProposalList(faults=table.faults, remarks=table.remarks)
     for whole in table.parts:
         collectives: set[str] = set()
         for part in _tables(whole):
-            listing = _List(table, units, result, awards, collectives, _award_of_paper(part))
+            of_paper = _award_of_paper(part, units, awards)
+            listing = _List(table, units, bodies, result, awards, collectives, of_paper)
             for row in table.walk(part, sums=True, is_note=RowReading.is_signing):
                 listing.read(row)
     table.name_left_out()
@@ -176,11 +248,12 @@ class _List:
 
     table: TableReading
     units: Mapping[str, str]
+    bodies: Sequence[str]
     result: ProposalList
     awards: Mapping[str, str]
     collectives: set[str]
     of_paper: str
-    """The award of all rows for which the table names none."""
+    """The award of all rows for which the table names none, until a heading names another."""
     section: str = ""
     """«tap the» or «ca nhan», if a heading has said so."""
     award_above: str = ""
@@ -189,6 +262,7 @@ class _List:
         """Read a row as a heading, a person or a collective, or say that it is none of these."""
         texts = [text for cell in row.cells if (text := words(cell))]
         name, both = row.text("name"), filter(None, map(row.said, ("title", "award")))
+        name = without_own_place(name, self.units, self.bodies)
         award = "; ".join(both) or row.text("award") or row.text("title")
         if not row.is_usable():
             is_line = (name and award) or texts[0].isdigit()
@@ -215,11 +289,17 @@ class _List:
 
     def _names_award(self, text: str) -> bool:
         own = (plain(name) in plain(text) for name in self.awards.values())
-        return bool(_AN_AWARD.search(plain(text))) or any(own)
+        return bool(_AN_AWARD.search(plain(text)) or _A_TITLE.search(plain(text))) or any(own)
+
+    @property
+    def _level_of_paper(self) -> str:
+        return award_named(self.of_paper, "", self.awards) or ""
 
     def _heading(self, row: RowReading, text: str) -> None:
         section, is_award = _SECTION.match(plain(text)), self._names_award(text)
         self.award_above = text
+        if is_award and award_named(text, "", self.awards) != self._level_of_paper:
+            self.of_paper = ""
         row.took("total" if _COUNTED.match(plain(text)) else "group")
         if section:
             self.section = section[1]
@@ -250,7 +330,9 @@ class _List:
         self.collectives.add(unit or name)
         if not (in_doubt or unit_named(name, self.units, whole=True)):
             fault = row.at("name", "không rõ là đơn vị nào trong sổ cái")
-            unit = confirmed_unit(self.table, fault, name, self.units)
+            if (unit := listed_unit(self.table, fault, name, self.units)) == "":
+                row.took("out", OUTSIDE)
+                return
         elif in_doubt:  # wards and schools are named after persons
             says = "không rõ là tập thể hay cá nhân"
             self.table.fault(row, "name", says, suggestion(name, self.units))
@@ -269,9 +351,7 @@ class _List:
         """Return the award that some words mean; if they say more than its name, a person does."""
         level = award_named(award, self.award_above, self.awards)
         if level is None:
-            says = "không rõ là hình thức khen thưởng nào"
-            self.table.fault(row, "award", says, ", ".join(self.awards.values()))
-            return None
+            return self._chosen_level(row, award)
         name, is_headed = self.awards[level], _telling(award) <= _telling(self.award_above)
         written = [award, self.award_above] if is_headed else [award]
         if not (more := [text for text in written if _says_more(text, name)]):
@@ -283,6 +363,20 @@ class _List:
             self.table.leave_out(row, f"«{shown(more[0])}» không thuộc quy định này")
         return level if chosen == level else None
 
+    def _chosen_level(self, row: RowReading, award: str) -> str | None:
+        """Ask what unclear words mean, once for all their rows. A blank cell is an error."""
+        says = "không rõ là hình thức khen thưởng nào"
+        at = row.at("award", says, ", ".join(self.awards.values()))
+        if "award" in row.part.places and (not award or _DENIED.search(plain(award))):
+            self.table.add(at)
+            return None
+        what = f"«{shown(award)}»" if award else f"Danh sách từ {self._line(row, first=True)}"
+        candidates = {**self.awards, NO: "khen thưởng khác; không ghi"}
+        chosen = choose(self.table, at, f"{what} là khen thưởng nào?", candidates)
+        if chosen == NO:
+            self.table.leave_out(row, "khen thưởng không thuộc quy định này")
+        return None if chosen == NO else chosen
+
     def _votes(self, row: RowReading) -> tuple[int | None, int | None]:
         text = row.text("votes")
         if votes := _VOTES.fullmatch(text):
@@ -293,9 +387,10 @@ class _List:
             )
         return None, None
 
-    def _line(self, row: RowReading) -> str:
-        sheet = row.part.sheet.name
-        return f"dòng {row.number}" + (f" của trang «{sheet}»" if sheet else "")
+    def _line(self, row: RowReading, *, first: bool = False) -> str:
+        sheet = row.part.sheet
+        number = sheet.rows[row.part.last + 1].number if first else row.number
+        return f"dòng {number}" + (f" của trang «{sheet.name}»" if sheet.name else "")
 
 
 def bare_name(unit: str) -> str:

@@ -310,6 +310,8 @@ class TableReading:
         self.faults: list[FileFault] = []
         self.remarks: list[str] = []
         self.totals: list[FileRow] = []
+        self.outsiders: dict[str, None] = {}
+        """The names in a list that are of no unit in the ledger."""
         self.whole = True
         """False if rows were not read because a question is open."""
         self._asked: Counter[str] = Counter()

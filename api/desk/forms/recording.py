@@ -62,6 +62,7 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.corrected import net_effect
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, with_values
+from ledger.office.desk.office_files import supposed_in
 from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.paper_lines import details_read, lines_read
 from ledger.office.desk.papers import departures, outdated_among
@@ -346,8 +347,8 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
         )
     except LedgerError:
         return _back(ledger, hat, form, why, "?changed")
-    if receipt.notices or not form.marks:
-        forms.recorded(ledger, form, receipt.position, receipt.notices)
+    if (notices := [*receipt.notices, *supposed_in(ledger, form.id)]) or not form.marks:
+        forms.recorded(ledger, form, receipt.position, notices)
     return _to(hat, form, "/receipt")
 
 

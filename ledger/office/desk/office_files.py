@@ -18,6 +18,8 @@ KEPT_DAYS = 7
 """So long after it was sent a file is removed."""
 TAKEN_BY = "_taken_by"
 """The key, in a file's answers, of the form that records the whole file."""
+SUPPOSED = "_supposed"
+"""The key of the notice on what that form takes though the file does not say it."""
 
 _COLUMNS = "id, person, body, role, act, place, name, content, answers, meanings, sent"
 _CLEAR = (
@@ -146,6 +148,17 @@ def take_file_as(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -
     """Give a file its act and place, with what its office said about such columns before."""
     with ledger.glancing() as connection:
         connection.execute(_TAKEN, {"id": id_, "act": act, "place": json.dumps(dict(place))})
+
+
+def supposed_in(ledger: Ledger, form: str) -> list[str]:
+    """Return the notices on what was assumed in the files that filled a form."""
+    with ledger.glancing() as connection:
+        rows = connection.execute(
+            "select distinct answers ->> %(says)s::text from desk.office_files"
+            " where answers ->> %(key)s::text = %(form)s order by 1",
+            {"says": SUPPOSED, "key": TAKEN_BY, "form": form},
+        )
+        return [says for (says,) in rows if says]
 
 
 def release_files(ledger: Ledger, form: str) -> None:

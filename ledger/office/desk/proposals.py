@@ -89,7 +89,7 @@ def _first_day(asked: Asked, today: date) -> Iterator[tuple[str, str]]:
 
 
 def _known(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:
-    """Yield who inspects or rated, and until when files are taken, as far as the ledger knows."""
+    """Yield who inspects, and until when files are taken, as far as the ledger knows."""
     if "body" in fields and names_something(fields["body"]) is None and choices.own_name:
         yield "body", choices.own_name
     yield from _of_meeting(fields, choices)
@@ -101,11 +101,6 @@ def _known(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[
         yield "level", choices.nominated
     if "dossier_deadline" in fields and choices.guidance.deadline:
         yield "dossier_deadline", viet_day(choices.guidance.deadline)
-    if "ratings" in fields and (last := choices.last_rating):
-        yield "rated_by", last.rated_by
-        yield "as_of", viet_day(last.as_of)
-        if last.rated_by_body:
-            yield "rated_by_body", last.rated_by_body
 
 
 def _of_meeting(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:

@@ -9,7 +9,14 @@ from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, F
 from ledger.tables.cells import words
 from ledger.tables.headings import plain
 from ledger.tables.paper_head import paper_head
-from ledger.tables.proposals import COLUMNS, Proposal, ProposalList, proposals_in, settle_awards
+from ledger.tables.proposals import (
+    COLUMNS,
+    Proposal,
+    ProposalList,
+    name_prose_grants,
+    proposals_in,
+    settle_awards,
+)
 from ledger.tables.sheets import Sheet
 from ledger.tables.table import TableReading
 
@@ -33,7 +40,8 @@ def _read(table: TableReading, choices: Choices) -> tuple[ProposalList, list[Pro
     settle_awards(table)
     table.name_ignored()
     names = choices.named_in_season(*choices.names("unit"))
-    read = proposals_in(table, names, choices.names("award"))
+    read = proposals_in(table, names, choices.names("award"), [*choices.names("body").values()])
+    name_prose_grants(table, read, names, choices.names("award"))
     listed = list({(one.unit, one.level): one for one in read.proposals}.values())
     if twice := [str(one.line) for one in read.proposals if one not in listed]:
         table.remarks.append(f"bỏ qua dòng {', '.join(twice)}: đề nghị này được ghi lại ở dưới")

@@ -17,11 +17,12 @@ from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
 from ledger.tables import Column
-from ledger.tables.candidates import NO, at_header, choose, column_of, confirmed_unit
+from ledger.tables.candidates import NO, at_header, choose, column_of
 from ledger.tables.cells import a_text, words
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import Header, is_total, plain
-from ledger.tables.names import unit_named
+from ledger.tables.names import unit_named, without_own_place
+from ledger.tables.outsiders import OUTSIDE, listed_unit
 from ledger.tables.printed_sums import DIFFERS, figure, on_line
 from ledger.tables.sheets import Cell, letters
 from ledger.tables.table import RowReading, SheetLayout, TableReading
@@ -186,14 +187,14 @@ def _read(
     In a list `by` unit, an organisation's name stands for the units that it covers. The second
     result has the file's names of the organisations that the ledger lacks, by unit.
     """
-    names = choices.names(by)
+    names, bodies = choices.names(by), choices.names("body").values()
     levels: dict[str, PartyLevel] = {}
     new_names: dict[str, str] = {}
     unclear: set[str] = set()
     for part in table.parts:
         totals, counted = [], Counter[str]()
         for row in _under_headings(table, part):
-            name = row.text("organisation")
+            name = without_own_place(row.text("organisation"), names, bodies)
             code, others = unit_named(name, names, whole=True), list[str]()
             if by == "unit" and not code:
                 covered, name = _covered(name, choices), _OF_UNIT.sub("", name)
@@ -209,9 +210,7 @@ def _read(
                 not (code or row.ruled) and not any(_level(row, c) for c in filled)
             ):
                 table.leave_out(row, "không ghi mức xếp loại")
-            elif not (
-                code := code or confirmed_unit(table, row.at("organisation", _UNKNOWN), name, names)
-            ):
+            elif not (code := code or _listed_as(row, name, names)):
                 continue
             elif code in levels:
                 table.fault(row, "organisation", "ghi hai lần")
@@ -228,6 +227,14 @@ def _read(
             _compare(row, counted)
     table.remarks += [f"chưa ghi {names[c]}: có hai mức khác nhau" for c in levels if c in unclear]
     return {code: level for code, level in levels.items() if code not in unclear}, new_names
+
+
+def _listed_as(row: RowReading, name: str, names: Mapping[str, str]) -> str | None:
+    """Return the code that a person gave to an unknown name, if any."""
+    at = row.at("organisation", _UNKNOWN)
+    if (code := listed_unit(row.table, at, name, names, row.text("organisation"))) == "":
+        row.took("out", OUTSIDE)
+    return code
 
 
 def _under_headings(table: TableReading, part: SheetLayout) -> Iterator[RowReading]:

@@ -13,11 +13,11 @@ from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.filled_form import KINDS, STOPPED, FileKind, FilledForm
 from ledger.tables import Column
-from ledger.tables.candidates import confirmed_unit
 from ledger.tables.cells import a_day, a_text
 from ledger.tables.faults import shown
 from ledger.tables.headings import is_foot, is_total, plain
-from ledger.tables.names import unit_named
+from ledger.tables.names import unit_named, without_own_place
+from ledger.tables.outsiders import listed_unit
 from ledger.tables.table import RowReading, TableReading
 
 ACT = "reprimand.forward"
@@ -79,7 +79,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     table.name_ignored()
     names = choices.named_in_season(*choices.names("unit"))
     form, papers, again = FilledForm(typed), {}, []
-    for printed, paper in _papers(table, names).items():
+    for printed, paper in _papers(table, names, [*choices.names("body").values()]).items():
         if paper.is_stopped:
             form.doubts.append(f"chưa ghi văn bản {shown(printed)}: {STOPPED}")
             continue
@@ -113,7 +113,9 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     return form
 
 
-def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
+def _papers(
+    table: TableReading, names: Mapping[str, str], bodies: Sequence[str] = ()
+) -> dict[str, _Paper]:
     """Return the documents of a file; any other row is an error, or is named as passed over."""
     papers: dict[str, _Paper] = {}
     for part in table.parts:
@@ -123,7 +125,8 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
                 _stop(papers, row, printed)
                 printed = ""
                 continue
-            own, units = row.text("printed"), list(_units(row.said("units"), names))
+            named = without_own_place(row.said("units"), names, bodies)
+            own, units = row.text("printed"), list(_units(named, names))
             if row.is_signing() or not (row.ruled or _is_a_paper(row, units)):
                 table.leave_out(row, "không ghi số văn bản và đơn vị")
                 printed = ""
@@ -151,7 +154,7 @@ def _papers(table: TableReading, names: Mapping[str, str]) -> dict[str, _Paper]:
             if paper and printed:
                 paper.units |= codes
                 paper.is_stopped |= bool(other) or None in found
-    return papers
+    return {title: paper for title, paper in papers.items() if paper.units or paper.is_stopped}
 
 
 def _as_first_written(papers: Mapping[str, _Paper], row: RowReading) -> str:
@@ -198,7 +201,7 @@ def _codes(
         else:
             which = "" if name == row.text("units") else f"«{name}» "
             at = row.at("units", f"không rõ {which}là đơn vị nào")
-            yield confirmed_unit(row.table, at, name, names)
+            yield listed_unit(row.table, at, name, names)
 
 
 def _of_their_month(form: FilledForm, papers: Iterable[_Paper], choices: Choices) -> None:

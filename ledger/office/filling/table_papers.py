@@ -11,7 +11,8 @@ from ledger.office.desk.forms import Typed
 from ledger.office.desk.office_files import OfficeFile
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.desk.paper_lines import details_in
-from ledger.questions.organising.issuers import issuer_among, issuer_initials, issuer_name
+from ledger.office.filling.authorship import AUTHOR, author_read, party_kind
+from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.paper_head import TableHead
 
 KEEPS = "keeps_file"
@@ -22,7 +23,7 @@ def from_heads(
 ) -> dict[str, str]:
     """Return the fields that the heads of a file's tables fill, where the heads agree."""
     title, document = _only(h.title for h in heads), _only(h.document for h in heads)
-    issuer = _only(issuer_name(h.issuer, names.values(), h.lines) for h in heads)
+    issuer = issuer_of(heads, names)
     dated = _only(viet_day(h.day) for h in heads if h.day)
     paper = choices.paper_needed or (*recorded_papers(act), "document")[0]
     paper = "document" if paper in choices.needless else paper
@@ -31,21 +32,21 @@ def from_heads(
         document = ""  # that issued the blank form, which was filled in on another day
     own = f"{title} ngày {dated}" if title and dated else title if choices.paper_needed else ""
     document = document or _only(h.paper for h in heads)
-    stead = next((code for code, n in choices.entered.items() if n == issuer), "")
-    if choices.behalf and not choices.entered:
-        # Units are among the names: a ward has the same symbol as the committee above it.
-        read = issuer_among(issuer_initials(document, issuer), names) or ""
-        stead = read if read in choices.names("behalf") else ""
     fields = {
         f"{paper}.printed": document or own,
         f"{paper}.issuer": document and issuer,
         DAY: "" if ACTIONS[act].offer.done_now else dated,
         "as_of": dated or (viet_day(signed) if signed else ""),
-        "rated_by": issuer,
+        "rated_by": issuer if party_kind(issuer) else "",
         "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",
-        "on_behalf_of": stead,
+        AUTHOR: author_read(issuer, document, choices, names),
     }
     return {name: value for name, value in fields.items() if value}
+
+
+def issuer_of(heads: Sequence[TableHead], names: Mapping[str, str]) -> str:
+    """Return the body of the letterheads if they agree, by the ledger's name if it has one."""
+    return _only(issuer_name(h.issuer, names.values(), h.lines) for h in heads)
 
 
 def _only(texts: Iterable[str]) -> str:

@@ -1,12 +1,15 @@
 """An office's table as it is understood, for the page «Ghi từ tệp» and for `thidua record`."""
 
 import json
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from functools import cached_property
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.organising.new_codes import code_from_name
+from ledger.aggregates.body import BodyKind
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
@@ -23,27 +26,43 @@ from ledger.office.filling import (
     KINDS,
     FilledForm,
     TableReading,
+    proposals,
+    ratings,
     read_sheets,
+    reprimands,
     reviews,
 )
+from ledger.office.filling.authorship import AUTHOR, party_kind
+from ledger.office.filling.filled_form import DEFAULT
 from ledger.office.filling.inbox import GLANCE, as_one_file
 from ledger.office.filling.recognising import FileGlance
 from ledger.office.filling.row_limits import check_row_limits
-from ledger.office.filling.table_papers import as_paper, from_heads, is_dated, keeping_offer
+from ledger.office.filling.table_papers import (
+    as_paper,
+    from_heads,
+    is_dated,
+    issuer_of,
+    keeping_offer,
+)
 from ledger.office.filling.typed_table import CELLS, PAPER
-from ledger.questions.organising.directory import names_now
+from ledger.questions.organising.directory import bodies_of_kinds, names_now
 from ledger.tables.answers import Answers
 from ledger.tables.candidates import YES, choose, years_of
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
+from ledger.tables.outsiders import ask_about_outsiders
 from ledger.tables.overruling import overruled
-from ledger.tables.paper_head import paper_head
+from ledger.tables.paper_head import draft_word, paper_head
 from ledger.tables.printed_sums import is_doubt
 from ledger.tables.sheets import Sheets
 from ledger.tables.table import ask_for_missing
 
 NO_DAY = "Tệp không ghi ngày. Việc này làm ngày nào? Hãy ghi ở đây, hoặc trong tên văn bản"
 _SINGLE = frozenset({"line", "day", "radio", "select"})
+_RATINGS = ratings.OF_UNITS, ratings.ACT
+ISSUED = reprimands.ACT, reviews.ACT, *_RATINGS, proposals.DECISION
+"""The acts whose files are other bodies' papers; what those do not say is shown or asked."""
+_CHOSEN = {f"{DEFAULT}bang": "bảng này là", f"{DEFAULT}con-lai": "phần biên bản không nêu"}
 
 
 class UnderstoodTable:
@@ -70,9 +89,30 @@ class UnderstoodTable:
     def headless(self) -> str:
         """Return the regulation's id if this is a cluster's review, and that has no heads."""
         rules = self.choices.rules
+        return rules.id if self._is_clusters_review and not rules.scoring.review else ""
+
+    @property
+    def _is_clusters_review(self) -> bool:
         is_clusters = any(plain(head.issuer).startswith(("cum ", "khoi ")) for head in self.heads)
-        is_review = self.file.act == reviews.ACT
-        return rules.id if is_review and is_clusters and not rules.scoring.review else ""
+        return is_clusters and self.file.act == reviews.ACT
+
+    @property
+    def _draft_word(self) -> str:
+        """Return the word by which a title, or the heading of a column that is read, says so."""
+        parts = self.table.parts if self.heads else ()
+        heads = [*self.heads, *(paper_head(part.sheet, part.header) for part in parts)]
+        headings = (part.header.heading(at) for part in parts for at in part.places.values())
+        return draft_word([*(line for head in heads for line in head.lines), *headings])
+
+    def _ask_about_draft(self) -> None:
+        """Ask before a draft grants awards or agrees scores, neither of which can be redone."""
+        agrees = (
+            any(name.endswith(".agreed") for name, _ in self.form.typed) if self.form else False
+        )
+        if (agrees or self.file.act == proposals.DECISION) and (word := self._draft_word):
+            at = FileFault(self.table.file, 0, "", "văn bản chưa ban hành thì chưa ghi vào sổ")
+            asks = f"Tệp ghi «{word}». Văn bản đã được ký, ban hành đúng như tệp này chưa?"
+            choose(self.table, at, asks, {YES: "Đã ban hành đúng như vậy"})
 
     def _ask_without_heads(self) -> None:
         """Ask before a cluster's points are recorded as the standing body's."""
@@ -98,6 +138,7 @@ class UnderstoodTable:
         self.choices = Choices(ledger, file.by, self.action, file.place)
         season = ledger.state(Season, self.choices.season)
         years = years_of(season.starts_on, season.ends_on) if "season" in file.place else ()
+        self._starts_on = season.starts_on
         self.table: TableReading = read_sheets(
             sheets, self.kind.columns, answers, file.meanings, years
         )
@@ -112,7 +153,9 @@ class UnderstoodTable:
             self.form = self.kind.fill(self.table, self.choices, self.before.typed)
             check_row_limits(self.table, self.form, self.action)
             self.table.name_left_out()
+            ask_about_outsiders(self.table)
             self._ask_without_heads()
+            self._ask_about_draft()
             differing = [says for says in self.table.remarks if is_doubt(says)]
             self.form.doubts = [*differing, *self.form.doubts]
             self.table.remarks = [r for r in self.table.remarks if r not in differing]
@@ -125,8 +168,9 @@ class UnderstoodTable:
         """Return the fields for what no table has: its paper, its day, and what else is needed."""
         ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
         files = uploads.listed(ledger, self.holder)
-        read = from_heads(self.heads, act, self.choices, names_now(ledger))
-        typed = dict([*self.before.typed, *read.items(), *self.file.answers.items()])
+        read, doubts = self._from_heads(), self._doubts()
+        blanks = dict.fromkeys(doubts, "")
+        typed = dict(self.before.typed) | read | blanks | dict(self.file.answers)
         reason = FormField("reason", "area", "Lý do thay đổi", required=True)
         found = (
             [replace(reason, value=self.file.answers.get("reason", ""))] if form.reason_in else []
@@ -141,10 +185,12 @@ class UnderstoodTable:
                     replace(parts.pop(f"{one.name}.printed"), label=label, required=one.required)
                 )
                 found += [p for name, p in parts.items() if p.kind == "upload" or name in read]
+            elif one.name in doubts:
+                found.append(replace(one, label=f"{one.label} ({doubts[one.name]})", seldom=False))
             elif one.name == DAY or (one.required and one.kind in _SINGLE):
                 found.append(one)
             elif one.name in form.asks or (
-                one.name == "on_behalf_of" and (one.name in read or not one.seldom)
+                one.name == AUTHOR and (one.name in read or not one.seldom)
             ):
                 found.append(replace(one, seldom=False))
         # What the clerk dropped is for all clusters, unless it names one.
@@ -166,6 +212,71 @@ class UnderstoodTable:
             else one
             for one in with_day_explained(found, act, self.missed_day())
         ]
+
+    def _from_heads(self) -> dict[str, str]:
+        return from_heads(self.heads, self.file.act, self.choices, names_now(self.ledger))
+
+    def _doubts(self) -> dict[str, str]:
+        """Return the fields that get no likely value because the file speaks against it, and why."""
+        act, behalf, doubts = self.file.act, self.choices.behalf, dict[str, str]()
+        issuer, read = issuer_of(self.heads, names_now(self.ledger)), self._from_heads()
+        if act in ISSUED and behalf and behalf.required and AUTHOR not in read:
+            if issuer and not self._is_clusters_review:
+                doubts[AUTHOR] = f"đầu tệp ghi «{issuer}»"
+            if body := self.unregistered:
+                lacks = f"sổ chưa có {BodyKind(body['kind']).viet}"
+                doubts[AUTHOR] = "; ".join(filter(None, (doubts.get(AUTHOR), lacks)))
+        if act in _RATINGS and issuer and "rated_by" not in read:
+            doubts["rated_by"] = f"«{issuer}» không phải cơ quan đảng; chỉ ghi xếp loại của Đảng"
+        if act in _RATINGS and (word := self._draft_word):
+            doubts["status"] = f"tệp ghi «{word}»"
+        return doubts
+
+    @property
+    def unregistered(self) -> dict[str, str]:
+        """Return the fields that register a file's author, if the ledger has no body of its kind."""
+        act, choices, names = self.file.act, self.choices, names_now(self.ledger)
+        issuer, kinds = issuer_of(self.heads, names), choices.behalf.kinds if choices.behalf else ()
+        if act not in ISSUED or not kinds or AUTHOR in self._from_heads():
+            return {}
+        if act == proposals.DECISION:
+            typed = dict(self.form.typed if self.form else ())
+            granted = (n.removesuffix("outcome") for n, v in typed.items() if v == "GRANTED")
+            grantors = {choices.rules.grantor(typed[f"{row}level"]) for row in granted}
+            kinds = tuple(BodyKind.__members__.get(one, BodyKind.OTHER) for one in sorted(grantors))
+        elif act in _RATINGS:
+            kinds = (kind,) if (kind := party_kind(issuer)) else kinds[::-1]
+        if not kinds or bodies_of_kinds(self.ledger, kinds):
+            return {}
+        is_other = issuer in names.values() or (act in _RATINGS and not party_kind(issuer))
+        name, first = "" if is_other else issuer, self._starts_on or self.choices.today
+        code = code_from_name(name or kinds[0].viet, names)
+        return {"code": code, "name": name, "kind": kinds[0].value, "from_day": first.isoformat()}
+
+    def supposed(self, asked: Sequence[FormField]) -> list[str]:
+        """Return the notice on what is recorded though the file does not say it, if anything is."""
+        if self.file.act not in ISSUED or self.form is None or self.is_typed:
+            return []
+        form, choices, taken = self.form, self.choices, list[str]()
+        if not any(head.years for head in self.heads):
+            taken.append(choices.names("season").get(choices.season, choices.season))
+        for one in (*asked, *form.defaults):
+            name = one.choices.get(one.value)
+            if name and one.name == AUTHOR and self._from_heads().get(AUTHOR) != one.value:
+                taken.append(f"ghi thay cho {name}")
+            elif name and one.name in _CHOSEN:
+                taken.append(f"{_CHOSEN[one.name]} «{name}»")
+        filled = [name for name, value in form.typed if value]
+        counts = Counter(name.rpartition(".")[2] for name in filled)
+        if counts["at_preparatory"] or counts["at_conference"]:
+            taken.append("ngày họp là ngày của biên bản, không ghi Thường trực hay khách nào dự")
+        if (counts["agreed"] or counts["at_conference"]) and not counts["nominated"]:
+            taken.append("không ghi đơn vị nào được suy tôn")
+        if "covered_from" in form.asks:
+            taken.append("tổ chức đảng mới là của riêng một đơn vị, do nơi gửi xếp loại quản lý")
+        if self.file.act == reprimands.ACT and counts["issuer"] < counts["code"]:
+            taken.append(f"văn bản không ghi nơi ban hành là của {choices.rules.name_of('DISTRICT')}")
+        return [f"tệp không ghi rõ, sổ tạm lấy: {'; '.join(taken)}"] if taken else []
 
     def papers(self, typed: Mapping[str, str], asked: Sequence[FormField]) -> list[SentFile]:
         """Return for each paper of the form the file that it was read from."""

@@ -106,12 +106,14 @@ class WholeFile(UnderstoodTable):
         doubts = [*form.doubts, *(f"đề ngày trước sự kiện số {e.position}" for e in later)]
         if doubts and self._answers.get(_ANYWAY) != YES:
             self._refuse((), [_question(_ANYWAY, "; ".join(doubts), {YES: "vẫn ghi"})])
+        supposed = self.supposed(asked)
         if dry:
-            return Receipt(tuple(seen.events), notices=tuple(seen.notices))
-        return record_as_seen(
+            return Receipt(tuple(seen.events), notices=(*seen.notices, *supposed))
+        receipt = record_as_seen(
             ledger, act, place, body, by=by, command=command, marks=seen.marks,
             beside=[p.storing for p in papers], along=noting_rulings(by, rulings_said(preview)),
         )  # fmt: skip
+        return receipt._replace(notices=(*receipt.notices, *supposed))
 
     def _expect_stored(self, ledger: Ledger, signed: SentFile | None) -> None:
         if signed and not _is_stored(ledger, signed.body):

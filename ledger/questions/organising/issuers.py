@@ -36,6 +36,16 @@ def issuer_name(issuer: str, names: Iterable[str], letterhead: Sequence[str] = (
     return fitting.pop() if len(fitting) == 1 else issuer
 
 
+def is_namesake(issuer: str, name: str) -> bool:
+    """Tell whether two names have the same initials, and yet other words.
+
+    >>> [is_namesake(one, "UBND quận Mẫu") for one in ("UBND QUẬN MINH", "UBND QUẬN MẪU", "UBND")]
+    [True, False, False]
+    """
+    own, other = (fold_marks(" ".join(_spelling(one))).split() for one in (issuer, name))
+    return own != other and [word[0] for word in own] == [word[0] for word in other]
+
+
 def _spelling(name: str) -> tuple[str, ...]:
     """Return the words of a name in full, each with its marks last, as «ủy» is also «uỷ»."""
     words = re.findall(r"\w+", normalize("NFC", name).casefold())
