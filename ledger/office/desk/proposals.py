@@ -143,7 +143,7 @@ def without_what_stands(
         needless |= {"secretary", "appointment"}
     # Names are typed on the page of the session, which makes their codes.
     # A debt's link fills `complaint`, and files fill the rest.
-    elsewhere = {"persons", "papers", "table", "listing", "complaint"}
+    elsewhere = {"persons", "papers", "table", "listing", "complaint", "assumed"}
     needless |= {field.name for field in fields if field.name in elsewhere and not field.filled}
     return tuple(
         replace(field, kind="hidden") if field.name in besides and not field.faults else field

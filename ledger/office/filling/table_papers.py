@@ -12,6 +12,7 @@ from ledger.office.desk.office_files import OfficeFile
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling.authorship import AUTHOR, author_read, party_kind
+from ledger.office.filling.stated_days import days_stated
 from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.paper_head import TableHead
 
@@ -36,7 +37,7 @@ def from_heads(
         f"{paper}.printed": document or own,
         f"{paper}.issuer": document and issuer,
         DAY: "" if ACTIONS[act].offer.done_now else dated,
-        "as_of": dated or (viet_day(signed) if signed else ""),
+        **days_stated(heads, act),
         "rated_by": issuer if party_kind(issuer) else "",
         "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",
         AUTHOR: author_read(issuer, document, choices, names),
