@@ -41,7 +41,11 @@ def test_the_citys_decision_waits_for_its_author_and_gives_each_table_its_award(
 def test_the_page_leads_to_registering_the_author(district):
     clerk = district.preview(SECTIONS / "doi-chung.docx")
     preview = str(clerk.page.response.url)
-    assert not [o for o in clerk.page.main.all("option") if "selected" in o.attributes and "UBND quận" in o.text]
+    assert not [
+        o
+        for o in clerk.page.main.all("option")
+        if "selected" in o.attributes and "UBND quận" in o.text
+    ]
     clerk.click("đăng ký cơ quan")
     clerk.record()
     clerk.open(preview)

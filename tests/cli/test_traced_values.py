@@ -100,7 +100,9 @@ def untraced(event, text, answers, receipt, names):
     if "sent_on" in event.facts.stand_ins:
         assert values.pop("on") == event.facts.sent_on  # the same day, under the same mark
     values["season"] = re.search(r"/(\d{4})/|$", event.stream)[1]
-    yield from ((name, "has no row") for name in values.keys() - {*claims, *derived, *ENVELOPE.split()})
+    yield from (
+        (name, "has no row") for name in values.keys() - {*claims, *derived, *ENVELOPE.split()}
+    )
     # A unit's values stand in its own rows, or around the table.
     own = re.search(r"phường Mẫu \w+|$", names.get(event.stream.rpartition("/")[2], ""))[0]
     rows = text.splitlines()
@@ -110,7 +112,10 @@ def untraced(event, text, answers, receipt, names):
             is_read = name not in NOT_IN_CELLS and any(s in cells for s in spellings(value, names))
             is_read &= name != "on_behalf_of" or rows[0].startswith(names[value])
             is_read &= name != "season" or f"năm {value}" in text.casefold()
-            is_own = name == "code" or value in {sha256(text.encode()).hexdigest(), "Bảng kê «van-ban.csv»"}
+            is_own = name == "code" or value in {
+                sha256(text.encode()).hexdigest(),
+                "Bảng kê «van-ban.csv»",
+            }
             is_shown = name in SHOWN and re.search(f"(?i){SHOWN[name]}", receipt)
             if not (is_read or is_own or is_shown or answers.get(name) == value):
                 yield name, value
@@ -131,7 +136,9 @@ def test_every_recorded_value_is_traced(district, text, answers, way):
         receipt = district.record(file, *map("=".join, answers.items()))
     names, events = names_now(district.stand.ledger), district.events
     assert events
-    assert not {(e.topic, *one) for e in events for one in untraced(e, text, answers, receipt, names)}
+    assert not {
+        (e.topic, *one) for e in events for one in untraced(e, text, answers, receipt, names)
+    }
 
 
 def test_minutes_show_what_is_taken_for_unlisted_lines_and_nominations(district):

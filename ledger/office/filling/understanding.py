@@ -217,7 +217,7 @@ class UnderstoodTable:
         return from_heads(self.heads, self.file.act, self.choices, names_now(self.ledger))
 
     def _doubts(self) -> dict[str, str]:
-        """Return the fields that get no likely value because the file speaks against it, and why."""
+        """Return the fields whose likely value the file speaks against, each with the reason."""
         act, behalf, doubts = self.file.act, self.choices.behalf, dict[str, str]()
         issuer, read = issuer_of(self.heads, names_now(self.ledger)), self._from_heads()
         if act in ISSUED and behalf and behalf.required and AUTHOR not in read:
@@ -234,7 +234,7 @@ class UnderstoodTable:
 
     @property
     def unregistered(self) -> dict[str, str]:
-        """Return the fields that register a file's author, if the ledger has no body of its kind."""
+        """Return the fields that register a file's author, if the ledger has no such body."""
         act, choices, names = self.file.act, self.choices, names_now(self.ledger)
         issuer, kinds = issuer_of(self.heads, names), choices.behalf.kinds if choices.behalf else ()
         if act not in ISSUED or not kinds or AUTHOR in self._from_heads():
@@ -275,7 +275,9 @@ class UnderstoodTable:
         if "covered_from" in form.asks:
             taken.append("tổ chức đảng mới là của riêng một đơn vị, do nơi gửi xếp loại quản lý")
         if self.file.act == reprimands.ACT and counts["issuer"] < counts["code"]:
-            taken.append(f"văn bản không ghi nơi ban hành là của {choices.rules.name_of('DISTRICT')}")
+            taken.append(
+                f"văn bản không ghi nơi ban hành là của {choices.rules.name_of('DISTRICT')}"
+            )
         return [f"tệp không ghi rõ, sổ tạm lấy: {'; '.join(taken)}"] if taken else []
 
     def papers(self, typed: Mapping[str, str], asked: Sequence[FormField]) -> list[SentFile]:
