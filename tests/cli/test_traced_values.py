@@ -22,19 +22,27 @@ FIELDS = {
     ),
     "scorecard.review-opened.v1": ("", "submission implied"),
     "scorecard.criterion-adjusted.v1": (
-        "criterion after reason documents relies_on with_deputy by_meeting",
-        "layer before total",
+        "criterion after reason documents relies_on with_deputy by_meeting for_other"
+        " measured meeting explanation",
+        "layer before total computed conflict",
     ),
-    "scorecard.review-completed.v1": ("with_deputy", "total lacking implied"),
+    "scorecard.review-completed.v1": ("with_deputy", "total lacking implied conflict"),
     "meeting.held.v1": (
-        "kind held_on chair present absent_in_writing guests standing_body_present minutes",
+        "kind held_on chair present absent_in_writing guests standing_body_present minutes"
+        " ended_on secretary appointment workplaces",
         "cluster members present_count members_count quorum_of quorate assumed",
     ),
-    "scorecard.scores-agreed.v1": ("unsettled document", "meeting total lacking"),
-    "party-organisation.registered.v1": ("name managed_by from_day", ""),
-    "party-organisation.unit-covered.v1": ("unit own from_day", ""),
-    "party-rating.recorded.v1": ("level status rated_by as_of covers document", "assumed"),
-    "award.decided.v1": ("outcome level document", "authority verdict"),
+    "scorecard.scores-agreed.v1": (
+        "unsettled document by_meeting at_conference", "meeting total lacking"
+    ),
+    "party-organisation.registered.v1": ("name managed_by from_day document", ""),
+    "party-organisation.unit-covered.v1": ("unit own from_day to_day certificate", ""),
+    "party-rating.recorded.v1": (
+        "level status rated_by rated_by_body as_of covers document evaluator", "before assumed"
+    ),
+    "award.decided.v1": (
+        "outcome level document wording reason", "authority proposed verdict contradicts"
+    ),
 }  # fmt: skip
 SHOWN = {
     "season": "tạm lấy: Năm thi đua 2024",
@@ -49,8 +57,11 @@ SHOWN = {
     "issued_by_district": "tạm lấy: .*không ghi nơi ban hành là của",
 }
 """How a receipt shows each value that may be assumed without a mark."""
-NOT_IN_CELLS = {"held_on", "as_of", "sent_on", "month", "chair", "present", "managed_by"}
-"""The samples have the same words for something else."""
+LEADS = {
+    "as_of": "Tính đến", "sent_on": "Mẫu, ngày", "month": "DANH SÁCH", "chair": "Chủ trì",
+    "present": "Có mặt", "held_on": "Họp ngày", "managed_by": "Quản lý",
+}  # fmt: skip
+"""Only a line that begins so states the value: the samples have the same words for other things."""
 WORDS = {
     **AWARDS, **PARTY_LEVELS, "PHE_BINH": "Phê bình", "NHAC_NHO": "Nhắc nhở", "GRANTED": "tặng",
     "OFFICIAL": "Quyết định",
@@ -61,12 +72,26 @@ def below_letterhead(name):
     return paper(name).partition("\n")[2]
 
 
+SENT = '"Mẫu, ngày 24 tháng 9 năm 2024"\nDANH SÁCH VĂN BẢN PHÊ BÌNH THÁNG 9 NĂM 2024'
+ATTENDED = (
+    "Chủ trì: UBND phường Mẫu Mai\n"
+    "Có mặt: UBND phường Mẫu Đào; UBND phường Mẫu Mai; UBND phường Mẫu Sen\nĐơn vị,"
+)
 FILES = {
-    "reprimand.forward": [(paper("reprimands"), {}), (below_letterhead("reprimands"), {})],
-    "cluster.adjust": [(paper("adjustments"), {}), (below_letterhead("adjustments"), {})],
+    "reprimand.forward": [
+        (paper("reprimands"), {}),
+        (below_letterhead("reprimands"), {}),
+        (paper("reprimands", "DANH SÁCH VĂN BẢN PHÊ BÌNH VÀ NHẮC NHỞ", SENT), {}),
+    ],
+    "cluster.adjust": [
+        (paper("adjustments"), {}),
+        (below_letterhead("adjustments"), {}),
+        (paper("adjustments", "Đơn vị,", ATTENDED), {}),
+    ],
     "party-rating.record-units": [
         (paper("party_ratings"), {}),
         (below_letterhead("party_ratings"), {"rated_by": "Ban Thường vụ"}),
+        (paper("party_ratings", "TT,", "Tính đến ngày 30/11/2024\nTT,"), {}),
     ],
     "party-rating.record-all": [],  # the same reader, and the same events
     "award.decide-all": [(paper("awards"), {}), (below_letterhead("awards"), {})],
@@ -90,7 +115,19 @@ def spellings(value, names):
         return f"{value:%d/%m/%Y}", f"ngày {value.day} tháng {value.month} năm {value.year}"
     if isinstance(value, Decimal):
         return (f",{value.normalize():f},",)
-    return (names.get(value) or WORDS.get(value) or str(value),)
+    if month := re.fullmatch(r"(\d{4})-0?(\d+)", str(value)):
+        return (f"THÁNG {month[2]} NĂM {month[1]}",)
+    return (names.get(value, "").replace("UBND phường", "phường") or WORDS.get(value, str(value)),)
+
+
+def is_in(lines, name, value, names):
+    """Tell whether some lines state a value."""
+    text = "\n".join(line for line in lines if line.lstrip('"').startswith(LEADS.get(name, "")))
+    if name == "printed" and (parts := re.fullmatch(r"(.+) số (\S+) ngày (\S+)", value)):
+        day = date(*map(int, parts[3].split("/")[::-1]))
+        is_titled = parts[1].casefold() in text.casefold()
+        return is_titled and parts[2] in text and is_in(lines, "date", day, names)
+    return any(spelling in text for spelling in spellings(value, names))
 
 
 def untraced(event, text, answers, receipt, names):
@@ -104,12 +141,12 @@ def untraced(event, text, answers, receipt, names):
         (name, "has no row") for name in values.keys() - {*claims, *derived, *ENVELOPE.split()}
     )
     # A unit's values stand in its own rows, or around the table.
-    own = re.search(r"phường Mẫu \w+|$", names.get(event.stream.rpartition("/")[2], ""))[0]
+    own = re.search(r"phường Mẫu \w+|$", names.get(re.split("[/-]", event.stream)[-1], ""))[0]
     rows = text.splitlines()
-    cells = "\n".join(r for r in rows if own in r or not re.search(r"phường Mẫu \w+,[^,]", r))
+    cells = [r for r in rows if own in r or not re.search(r"phường Mẫu \w+,[^,]", r)]
     for field in values.keys() - {*derived, *event.facts.stand_ins}:
         for name, value in leaves(field, values[field]):
-            is_read = name not in NOT_IN_CELLS and any(s in cells for s in spellings(value, names))
+            is_read = is_in(cells, name, value, names)
             is_read &= name != "on_behalf_of" or rows[0].startswith(names[value])
             is_read &= name != "season" or f"năm {value}" in text.casefold()
             is_own = name == "code" or value in {
@@ -136,9 +173,10 @@ def test_every_recorded_value_is_traced(district, text, answers, way):
         receipt = district.record(file, *map("=".join, answers.items()))
     names, events = names_now(district.stand.ledger), district.events
     assert events
-    assert not {
+    lacking = {
         (e.topic, *one) for e in events for one in untraced(e, text, answers, receipt, names)
     }
+    assert not lacking, "\n".join(map(str, lacking))
 
 
 def test_minutes_show_what_is_taken_for_unlisted_lines_and_nominations(district):

@@ -1,6 +1,7 @@
 """An office's table as it is understood, for the page «Ghi từ tệp» and for `thidua record`."""
 
 import json
+import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -59,6 +60,7 @@ from ledger.tables.table import ask_for_missing
 
 NO_DAY = "Tệp không ghi ngày. Việc này làm ngày nào? Hãy ghi ở đây, hoặc trong tên văn bản"
 _SINGLE = frozenset({"line", "day", "radio", "select"})
+_OF_CLUSTER = re.compile(r"\b(?:cum|khoi)\b")
 _RATINGS = ratings.OF_UNITS, ratings.ACT
 ISSUED = reprimands.ACT, reviews.ACT, *_RATINGS, proposals.DECISION
 """The acts whose files are other bodies' papers; what those do not say is shown or asked."""
@@ -95,6 +97,12 @@ class UnderstoodTable:
     def _is_clusters_review(self) -> bool:
         is_clusters = any(plain(head.issuer).startswith(("cum ", "khoi ")) for head in self.heads)
         return is_clusters and self.file.act == reviews.ACT
+
+    def _is_on_organisers_form(self, issuer: str) -> bool:
+        """Tell whether a review's title names a cluster, below the organiser's letterhead."""
+        is_titled = any(_OF_CLUSTER.search(plain(head.title)) for head in self.heads)
+        own = self.choices.rules.name_of("DISTRICT"), *self.choices.bodies_of(BodyKind.DISTRICT)
+        return self.file.act == reviews.ACT and is_titled and plain(issuer) in map(plain, own)
 
     @property
     def _draft_word(self) -> str:
@@ -221,7 +229,7 @@ class UnderstoodTable:
         act, behalf, doubts = self.file.act, self.choices.behalf, dict[str, str]()
         issuer, read = issuer_of(self.heads, names_now(self.ledger)), self._from_heads()
         if act in ISSUED and behalf and behalf.required and AUTHOR not in read:
-            if issuer and not self._is_clusters_review:
+            if issuer and not (self._is_clusters_review or self._is_on_organisers_form(issuer)):
                 doubts[AUTHOR] = f"đầu tệp ghi «{issuer}»"
             if body := self.unregistered:
                 lacks = f"sổ chưa có {BodyKind(body['kind']).viet}"
@@ -260,9 +268,11 @@ class UnderstoodTable:
         form, choices, taken = self.form, self.choices, list[str]()
         if not any(head.years for head in self.heads):
             taken.append(choices.names("season").get(choices.season, choices.season))
+        # A symbol such as «QĐ-UBND» only suggests an author; a letterhead states it.
+        author = self._from_heads().get(AUTHOR) if any(h.issuer for h in self.heads) else None
         for one in (*asked, *form.defaults):
             name = one.choices.get(one.value)
-            if name and one.name == AUTHOR and self._from_heads().get(AUTHOR) != one.value:
+            if name and one.name == AUTHOR and one.value != author:
                 taken.append(f"ghi thay cho {name}")
             elif name and one.name in _CHOSEN:
                 taken.append(f"{_CHOSEN[one.name]} «{name}»")

@@ -30,7 +30,8 @@ SELF_SCORE = f"{OWN}BẢNG TỰ CHẤM\nTT;Nội dung;Điểm tự chấm\n{SCOR
 REVIEW = f"{LETTER}KẾT QUẢ RÀ SOÁT\nTT;Nội dung;Phường PX01\nI.1;Tiêu chí I.1;301"
 RATED = f"{DECISION}TT;Tên chi bộ;Xếp loại\n1;Phường PX01;Hoàn thành tốt nhiệm vụ"
 BY_GRANTOR = {"on_behalf_of": "UBQ"}
-BY_PARTY = {"on_behalf_of": "QU", "status": "OFFICIAL"}
+BY_PARTY = {"on_behalf_of": "QU", "status": "OFFICIAL", "rated_by": "Quận ủy"}
+BY_HEAD = {"on_behalf_of": A, "reason": "Theo quyết toán"}
 
 
 def proposed(office):
@@ -58,7 +59,7 @@ TABLES = {
         f"{LETTER}Số, ký hiệu;Ngày;Đơn vị;Hình thức\n45/UBND;21/11/2024;Phường PX01;Phê bình",
         {"on_behalf_of": "VP"},
     ),
-    "cluster.adjust": Paper(REVIEW, {"reason": "Theo quyết toán"}, lambda o: o.reviewing(A)),
+    "cluster.adjust": Paper(REVIEW, BY_HEAD, lambda o: o.reviewing(A)),
     "party-rating.record-units": Paper(RATED, BY_PARTY),
     "party-rating.record-all": Paper(RATED.replace("Phường", "Đảng bộ"), BY_PARTY),
     "cluster.verify-scores": Paper(
@@ -185,7 +186,7 @@ def test_an_unfinished_review_rests_on_the_paper_that_it_is_entered_from(office,
     clerk = opened(
         browser := at_desk(STANDING.person), "a.xlsx", as_workbook(REVIEW), "cluster.adjust"
     )
-    [cut] = recorded(browser, clerk, {"-bang": "nhap", "reason": "Theo quyết toán"})
+    [cut] = recorded(browser, clerk, {"-bang": "nhap", **BY_HEAD})
     assert (cut.facts.after, cut.facts.documents[0].number) == (301, "31")
 
 
