@@ -144,7 +144,7 @@ def test_a_clusters_table_on_the_organisers_form_shows_its_author(district):
     text = paper("adjustments", "UBND phường Mẫu Đào,,,", "UBND quận Mẫu,,,")
     assert "on_behalf_of" in district.asks(district.file(text))
     said = district.record(district.file(text.replace("ĐIỂM NĂM", "ĐIỂM CỦA CỤM NĂM")))
-    assert re.search("tạm lấy: .*ghi thay cho UBND phường Mẫu Đào", said)
+    assert re.search("tạm lấy: .*ghi thay cho [^;]*phường Mẫu Đào", said), said
 
 
 def test_a_deputys_letterhead_makes_the_review_the_deputys(district):

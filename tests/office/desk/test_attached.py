@@ -13,7 +13,7 @@ from ledger.office.filling.inbox import waiting_files
 from ledger.office.filling.recognising import LETTERS, ORDER
 from ledger.projections.papers import every_paper
 from ledger.rulebook.regulation import regulation
-from tests.acts.conftest import COUNCIL, HEAD_UNIT, PAPER, STANDING, lines
+from tests.acts.conftest import COUNCIL, PAPER, STANDING, lines
 from tests.pages.clerk import Clerk
 
 A, DESK = "PX01", "/desk/PNV:STANDING_BODY"
@@ -31,7 +31,7 @@ REVIEW = f"{LETTER}KẾT QUẢ RÀ SOÁT\nTT;Nội dung;Phường PX01\nI.1;Tiê
 RATED = f"{DECISION}TT;Tên chi bộ;Xếp loại\n1;Phường PX01;Hoàn thành tốt nhiệm vụ"
 BY_GRANTOR = {"on_behalf_of": "UBQ"}
 BY_PARTY = {"on_behalf_of": "QU", "status": "OFFICIAL", "rated_by": "Quận ủy"}
-BY_HEAD = {"on_behalf_of": HEAD_UNIT, "reason": "Theo quyết toán"}
+BY_HEAD = {"on_behalf_of": "Cụm trưởng", "reason": "Theo quyết toán"}
 
 
 def proposed(office):

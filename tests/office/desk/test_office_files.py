@@ -247,6 +247,7 @@ def test_a_list_with_marks_under_the_levels_rates_party_organisations(office, at
     page = load(party, "BTC:PARTY_ORG_COMMITTEE", act, workbook(*rows), season="2024")
     assert "«Đảng bộ lạ» không rõ là tổ chức đảng nào" in page.main.text
     assert "party-rating.revise" in to(page, "Đảng bộ PX04")
+    page = party.send(page.response.url.path, **{"chon-ngoai-so": "co"})
     form = into_form(party, page, rated_by="Quận ủy")
     chosen = {
         s.attributes["name"]: o.attributes["value"]
