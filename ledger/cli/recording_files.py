@@ -1,6 +1,8 @@
 """The command that records an office's tables, as the page «Ghi từ tệp» does."""
 
+import json
 import re
+import shlex
 from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
@@ -12,7 +14,7 @@ from ledger.acts.act import ACTIONS
 from ledger.cli.act_files import TURN, ActEntry, read_acts
 from ledger.cli.console import content_of, say
 from ledger.cli.opening import As, actor, opened, recording
-from ledger.cli.pasting import again_with
+from ledger.cli.pasting import again_with, pasteable
 from ledger.cli.screen import All, is_brief, wrapped
 from ledger.cli.writing import name_and_value, paper_file, say_receipt
 from ledger.journal.journal import Receipt
@@ -91,6 +93,7 @@ def record_command(
                 receipt = file.record(ledger, by, signed=signed, dry=dry)
             except LedgerError:
                 _say_reading(file, prefix, options=True)
+                _say_registering(file, who)
                 more = [w for q in file.unanswered for w in ("--choose", f"{prefix}{q.name}=…")]
                 say(f"Chưa ghi {path}. Sửa hoặc trả lời, rồi chạy lại:", err=True)
                 say(f"  {again_with(*more)}", err=True)
@@ -209,6 +212,15 @@ def _say_reading(file: WholeFile, prefix: str, *, options: bool, brief: bool = F
         say(f"· {_answer(field)}{other}")
     for field in file.unanswered:
         say(f"Cần hỏi: {field.label} [{_option(field, prefix)}]", err=True)
+
+
+def _say_registering(file: WholeFile, who: str) -> None:
+    """Print the command that registers a file's author, if the ledger lacks it."""
+    if any(one.name == "on_behalf_of" for one in file.unanswered) and (body := file.unregistered):
+        given = shlex.quote(json.dumps(body, ensure_ascii=False))
+        command = pasteable("act", "body.register", "-", "--as", who)
+        say(f"Đăng ký cơ quan đó{'' if body['name'] else ' (điền tên vào name)'}:", err=True)
+        say(f"  echo {given} | {command}", err=True)
 
 
 def _option(field: FormField, prefix: str) -> str:

@@ -60,7 +60,7 @@ class PlannedAct(NamedTuple):
     """The field of the document that takes the file as its copy; empty if none does."""
 
 
-class Plan:
+class FilePlan:
     """How a file differs from its paper's entries, and what its author has said about that."""
 
     def __init__(self, ledger: Ledger, file: OfficeFile, stated: Mapping[str, str]) -> None:

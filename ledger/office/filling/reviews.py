@@ -39,7 +39,7 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
-from ledger.office.filling.plan import Key, Plan, Row
+from ledger.office.filling.plan import FilePlan, Key, Row
 from ledger.office.filling.resent.review_lines import MendedTable
 from ledger.office.filling.resent.reviews import ResentReview, row_of
 from ledger.office.filling.totals import TotalsTable
@@ -78,7 +78,7 @@ def fill(
     choices: Choices,
     typed: Typed,
     cells: Mapping[str, str] | None = None,
-    plan: Plan | None = None,
+    plan: FilePlan | None = None,
 ) -> FilledForm:
     """Return the shared sheet with the file's figures; a blank cell leaves its line as it is.
 
@@ -197,7 +197,7 @@ class _Review:
 
     def entered(
         self,
-        plan: Plan | None,
+        plan: FilePlan | None,
         cards: Mapping[str, ReadCard],
         repeated: Mapping[str, ReadCard],
         totals: Mapping[str, Mapping[str | None, Decimal]],
@@ -237,7 +237,7 @@ class _Review:
             or any(line.figure != now.get(code) for code, line in read[unit].lines.items())
         }  # fmt: skip
 
-    def _before(self, plan: Plan, ledger: Ledger) -> "_Review":
+    def _before(self, plan: FilePlan, ledger: Ledger) -> "_Review":
         """Return the reader of the same table in an earlier ledger; it asks in this one's form."""
         earlier = _Review(self._table, Choices(ledger, plan.by, ACTIONS[ACT], plan.place), (), "")
         for shared in ("defaults", "doubts", "unanswered"):

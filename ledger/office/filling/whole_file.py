@@ -118,8 +118,9 @@ class WholeFile(UnderstoodTable):
         doubts = [*form.doubts, *(f"đề ngày trước sự kiện số {e.position}" for e in later)]
         if doubts and self._answers.get(_ANYWAY) != YES:
             self._refuse((), [_question(_ANYWAY, "; ".join(doubts), {YES: "vẫn ghi"})])
+        supposed = [] if form.is_empty else self.supposed(self.asked())
         if dry:
-            return self._receipt(seen)
+            return self._receipt(seen, supposed)
         receipts, noted = list[Receipt](), noting_rulings(by, rulings_said(preview))
         while steps:  # each has its transaction; after a crash, the next run plans what is left
             step, *steps = steps
@@ -134,7 +135,7 @@ class WholeFile(UnderstoodTable):
             if steps and vars(step.body).get("corrects"):  # the entries have other positions now
                 self.read(answered(self._answers, Preview()))
                 steps = self._steps(self.form or form, signed)[: len(steps)]
-        return self._receipt(receipts)
+        return self._receipt(receipts, supposed)
 
     def _steps(self, form: FilledForm, signed: SentFile | None) -> list[_Step]:
         """Return the acts that the plan has, then the one that the file's own form makes."""
@@ -172,7 +173,7 @@ class WholeFile(UnderstoodTable):
                 self.unanswered = self.plan.questions[:1]
             raise
 
-    def _receipt(self, parts: Sequence[Receipt | Rehearsal]) -> Receipt:
+    def _receipt(self, parts: Sequence[Receipt | Rehearsal], supposed: Sequence[str]) -> Receipt:
         """Return one receipt for all steps, which names the totals that corrections move."""
         names, notices = names_now(self.ledger), [says for one in parts for says in one.notices]
         notices += (
@@ -182,7 +183,7 @@ class WholeFile(UnderstoodTable):
             for _, unit, before, after in totals_moved(self.ledger, one.events)
             if before != after
         )
-        return Receipt(tuple(r for one in parts for r in one.events), notices=tuple(notices))
+        return Receipt(tuple(r for one in parts for r in one.events), notices=(*notices, *supposed))
 
     def _expect_stored(self, ledger: Ledger, signed: SentFile | None) -> None:
         if signed and not _is_stored(ledger, signed.body):

@@ -8,7 +8,7 @@ from ledger.aggregates.award import Award, AwardDecided
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded
 from ledger.office.desk.choices import Choices
-from ledger.office.filling.plan import HEAD, NEW, Key, Plan, Row
+from ledger.office.filling.plan import HEAD, NEW, FilePlan, Key, Row
 from ledger.office.filling.resent.entries import (
     PaperEntry,
     correction,
@@ -22,7 +22,7 @@ _GRANTED = "GRANTED"
 _OUTCOMES = names_of(AwardDecided.model_fields["outcome"].annotation)
 
 
-def compare(plan: Plan, choices: Choices, listed: Sequence[Key], *, is_whole: bool) -> set[Key]:
+def compare(plan: FilePlan, choices: Choices, listed: Sequence[Key], *, is_whole: bool) -> set[Key]:
     """Plan a file's awards, each a unit and a level; return those for the act's own form."""
     names, awards = choices.named_in_season(*choices.names("unit")), choices.names("award")
     rows = dict.fromkeys(listed, _row(_GRANTED))
@@ -69,7 +69,7 @@ def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Row]:
     return {(Award.part(r.stream, "unit"), r.facts.level): _row(r.facts.outcome) for r in events}
 
 
-def _patch(plan: Plan, entry: PaperEntry, added: Sequence[Key], known: Known) -> None:
+def _patch(plan: FilePlan, entry: PaperEntry, added: Sequence[Key], known: Known) -> None:
     """Put the file's awards into a decision; an added one takes the place of a dropped one."""
     with_heading(plan, entry, known)
     lines = {(line["unit"], line["level"]): line for line in known["lines"]}

@@ -22,8 +22,8 @@ from ledger.office.filling.plan import (
     DAY_LABEL,
     HEAD,
     PAPER,
+    FilePlan,
     Key,
-    Plan,
     PlannedAct,
     Row,
     day_of,
@@ -81,7 +81,7 @@ def paper_of(recorded: AnyRecorded) -> DocumentRef | None:
 
 
 def of_paper(
-    plan: Plan,
+    plan: FilePlan,
     entries: Sequence[PaperEntry],
     *,
     shares_a_row: Callable[[PaperEntry], bool],
@@ -103,7 +103,7 @@ def of_paper(
 
 
 def headings(
-    plan: Plan,
+    plan: FilePlan,
     entries: Sequence[PaperEntry],
     stated: Mapping[str, object] = {},
     entered: Callable[[Sequence[AnyRecorded]], Row] = lambda _: {},
@@ -132,7 +132,12 @@ def headings(
 
 
 def correction(
-    plan: Plan, entry: PaperEntry, act: str, patch: Callable[[Known], object], *, whole: bool = True
+    plan: FilePlan,
+    entry: PaperEntry,
+    act: str,
+    patch: Callable[[Known], object],
+    *,
+    whole: bool = True,
 ) -> PlannedAct:
     """Return an entry's own request, with what `patch` changes in it, to stand in its place."""
     action, position = ACTIONS[act], entry.events[0].position
@@ -150,7 +155,7 @@ def correction(
     return PlannedAct(act, place, typed, next(_copied(plan, known), ""))
 
 
-def _copied(plan: Plan, known: Known) -> Iterator[str]:
+def _copied(plan: FilePlan, known: Known) -> Iterator[str]:
     """Yield the fields of a request's own paper, unless that has a signed copy."""
     papers = {name: known.get(name) for name in ("listing", "source", "document")}
     papers["documents.0"] = next(iter(known.get("documents", ())), None)
@@ -160,7 +165,7 @@ def _copied(plan: Plan, known: Known) -> Iterator[str]:
             yield "" if kind.startswith(("application/pdf", "image/")) else name
 
 
-def with_heading(plan: Plan, entry: PaperEntry, known: Known) -> None:
+def with_heading(plan: FilePlan, entry: PaperEntry, known: Known) -> None:
     """Give a request the file's paper, day and author, if its heading has changed."""
     if entry.head not in plan.changed:
         return

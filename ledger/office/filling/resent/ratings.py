@@ -10,7 +10,7 @@ from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded, Par
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded
 from ledger.office.filling.filled_form import FileDifference
-from ledger.office.filling.plan import HEAD, NEW, UNSTATED, Key, Plan, PlannedAct, Row
+from ledger.office.filling.plan import HEAD, NEW, UNSTATED, FilePlan, Key, PlannedAct, Row
 from ledger.office.filling.resent.entries import (
     PaperEntry,
     correction,
@@ -29,7 +29,7 @@ _STATUS, _RATER, _AS_OF = "tình trạng", "nơi xếp loại", "tính đến"
 
 
 def compare(
-    plan: Plan, levels: Mapping[str, PartyLevel], names: Mapping[str, str], *, is_whole: bool
+    plan: FilePlan, levels: Mapping[str, PartyLevel], names: Mapping[str, str], *, is_whole: bool
 ) -> set[str]:
     """Plan the levels of some organisations; return those for the act's own form."""
     stated = plan.stated
@@ -85,7 +85,9 @@ def _heading(events: Sequence[AnyRecorded]) -> Row:
     return {_RATER: e.rated_by} | (own if isinstance(e, PartyRatingRecorded) else {})
 
 
-def _patch(plan: Plan, entry: PaperEntry, levels: Mapping[str, PartyLevel], known: Known) -> None:
+def _patch(
+    plan: FilePlan, entry: PaperEntry, levels: Mapping[str, PartyLevel], known: Known
+) -> None:
     if entry.head in plan.changed:
         stated, as_of = plan.stated, typed_day(plan.stated.get("as_of", ""))
         known["as_of"] = as_of or known.get("as_of")
@@ -106,7 +108,7 @@ def _patch(plan: Plan, entry: PaperEntry, levels: Mapping[str, PartyLevel], know
 
 
 def revises(
-    plan: Plan, ask: Callable[..., str], code: str, level: PartyLevel, differs: FileDifference
+    plan: FilePlan, ask: Callable[..., str], code: str, level: PartyLevel, differs: FileDifference
 ) -> bool:
     """Plan a revision if the file is a later paper than that of an organisation's rating."""
     place = {"season": plan.place["season"], "organisation": code}

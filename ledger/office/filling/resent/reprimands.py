@@ -23,7 +23,7 @@ from ledger.office.filling.plan import (
     PAPER,
     PART,
     UNSTATED,
-    Plan,
+    FilePlan,
     Row,
     day_of,
     is_one_paper,
@@ -52,7 +52,10 @@ class _Copy(NamedTuple):
 
 
 def compare(
-    plan: Plan, listed: Mapping[str, ListedReprimand], names: Mapping[str, str], month: str | None
+    plan: FilePlan,
+    listed: Mapping[str, ListedReprimand],
+    names: Mapping[str, str],
+    month: str | None,
 ) -> dict[str, tuple[str, ...]]:
     """Plan a file's documents, by title; return the units of those for the act's own form.
 

@@ -13,7 +13,7 @@ from ledger.aggregates.scorecard.stages import TAKES
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.office.filling.cards import ReadCard, ReadLine, line_of, line_values
-from ledger.office.filling.plan import Key, Plan
+from ledger.office.filling.plan import FilePlan, Key
 from ledger.office.filling.resent.entries import PaperEntry
 from ledger.rulebook.total_line import TOTAL_LINE
 
@@ -48,7 +48,7 @@ def is_self_score(recorded: AnyRecorded) -> bool:
 
 
 def with_lines(
-    plan: Plan, entry: PaperEntry, table: MendedTable, keys: Sequence[Key], known: Known
+    plan: FilePlan, entry: PaperEntry, table: MendedTable, keys: Sequence[Key], known: Known
 ) -> None:
     """Mend the lines with these keys; a key without a criterion drops its unit."""
     past, season = Past(plan.ledger), plan.place["season"]

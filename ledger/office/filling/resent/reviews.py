@@ -28,7 +28,7 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.attendance import MeetingRows
 from ledger.office.filling.cards import ReadLine
-from ledger.office.filling.plan import HEAD, NEW, UNSTATED, Key, Plan, Row
+from ledger.office.filling.plan import HEAD, NEW, UNSTATED, FilePlan, Key, Row
 from ledger.office.filling.resent.entries import (
     PaperEntry,
     correction,
@@ -53,7 +53,7 @@ _UNFINISHED = frozenset({CardStage.SUBMITTED, CardStage.REVIEW})
 class ResentReview:
     """The entries of a cluster's table, beside the cards that a file has."""
 
-    def __init__(self, plan: Plan, choices: Choices, meeting: MeetingRows) -> None:
+    def __init__(self, plan: FilePlan, choices: Choices, meeting: MeetingRows) -> None:
         """Read the cluster's cards and meetings; `meeting` is what the file says of its own."""
         self._came = {u for u, row in meeting.items() if row.keys() & _AT and _ASSUMED not in row}
         self._chair = next((unit for unit, row in meeting.items() if "chaired" in row), None)
