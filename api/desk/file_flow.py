@@ -143,6 +143,11 @@ class FileFlow(ABC):
     def follow(self, request: Request, sent: Sent) -> Response:
         """Take the file as it was shown. Conflict: the ledger has changed meanwhile."""
 
+    def drop(self) -> None:
+        """Remove the files, which their author does not want any more."""
+        for one in self.files:
+            remove_file(self.ledger, one)
+
     def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
         """Return content and errors of each file that has some, by its name."""
         return {self.file.name: (self.file.content, self.faults)}
@@ -181,8 +186,7 @@ class FileFlow(ABC):
         """Store what the author says; then show the file again, or take it as it was shown."""
         ledger, file, do = self.ledger, self.file, sent.own.get("_do")
         if do == "drop":
-            for one in self.files:
-                remove_file(ledger, one)
+            self.drop()
             again = upload_address(self.hat, file.act, f"?{urlencode(dict(file.place))}")
             return RedirectResponse("/" if GLANCE in file.answers else again.rstrip("?"), 303)
         answers, asked, mark = said_about(file.answers, sent), self.asked(), self.mark

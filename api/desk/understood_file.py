@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
+from functools import partial
 
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
@@ -33,6 +34,7 @@ from ledger.office.filling import (
     proposals,
     reviews,
 )
+from ledger.office.filling.assumptions import assumptions
 from ledger.office.filling.recognising import FileGlance
 from ledger.office.filling.refilling import rows_changed, without_changes
 from ledger.office.filling.table_papers import KEEPS, as_paper
@@ -46,7 +48,7 @@ from ledger.tables.overruling import rulings_said
 _CHANGED = "_changed"
 """The key, in a file's answers, of the rows that it changed in its form."""
 _LAST = "filled_by_file"
-"""The same in a shared draft that is one paper's, so that the next file can take them back."""
+"""The field of a shared draft that names the last file's rows, for the next file to remove."""
 _IN_ROW = re.compile(r"\w+\.\d+\.")
 
 
@@ -67,7 +69,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         return form._replace(typed=[field for field in typed if field[0] != _LAST])
 
     @property
-    def _is_one_paper(self) -> bool:
+    def _draft_holds_one_file(self) -> bool:
         """Tell whether its draft records one paper; a head's sheet gathers several tables."""
         if self.file.act == reviews.ACT:
             return self.choices.only_enters and not self.is_typed
@@ -78,7 +80,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         action_for(self.hat, file_kind(self.file.act).act)
         super().read(answers)
         form, self.faults = self.form or FilledForm(()), self.table.faults
-        if self._is_one_paper and self.before.id and self.file.act != reviews.ACT:
+        if self._draft_holds_one_file and self.before.id and self.file.act != reviews.ACT:
             form.doubts += self._left_in_draft(form)
         self.state = sorted((name, v) for name, v in form.typed if v and _IN_ROW.match(name))
         self.lines = [*form.read, *form.doubts, *self.plan.lines] + [
@@ -87,10 +89,16 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
             for one in differences
         ]
 
+    @property
+    def _typed_rows(self) -> list[str]:
+        """Return the rows of the shared draft that no file has filled."""
+        changed = json.loads(rows_changed(super().begun().typed, self.before.typed))
+        return [*filter(_IN_ROW.match, changed)]
+
     def _left_in_draft(self, form: FilledForm) -> list[str]:
         """Return a doubt that names the rows which somebody has typed into the shared draft."""
         typed, names = dict(form.typed), names_now(self.ledger)
-        rows = json.loads(rows_changed(super().begun().typed, self.before.typed))
+        rows = self._typed_rows
         codes = (typed.get(f"{row}unit") or typed.get(f"{row}organisation") for row in rows)
         left = ", ".join(dict.fromkeys(names.get(code, code) for code in codes if code))
         return [f"bản nháp đã có phần của {left}, sẽ ghi cùng tệp này"] if left else []
@@ -98,6 +106,17 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
     def asked(self) -> list[FormField]:
         """Return the plan's questions, and the fields beside the table."""
         return [*self.plan.questions, *super().asked()]
+
+    def drop(self) -> None:
+        """Remove the file, and the unrecorded forms that hold nothing but its content."""
+        ledger, file = self.ledger, self.file
+        is_alone = self._draft_holds_one_file and not self._typed_rows
+        is_alone &= file.answers.get(TAKEN_BY) == file.answers.get(FORM)  # no other file came since
+        for key in (PLANNED, FORM) if is_alone else (PLANNED,):
+            form = shared.opened_by(ledger, file.by, file.answers.get(key, ""))
+            if form and form.recorded is None:
+                forms.remove(ledger, form)
+        super().drop()
 
     def missed_day(self) -> date | None:
         """Return the first due day of the act that has passed."""
@@ -120,6 +139,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         return {
             "place": chosen(self.ledger, file.by, self.action, file.place, whole=True).named,
             "form": self.form,
+            "assumptions": partial(assumptions, self),
             "by_hand": hand_form(
                 self.hat,
                 file.act,
@@ -133,12 +153,13 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
 
     def follow(self, request: Request, sent: Sent) -> Response:
         """Lead to the check of what comes next: an act of the plan, or the file's own."""
-        if (filled := self.form) is None or self.table.questions:
+        plan, filled = self.plan, self.form
+        if filled is None or self.table.questions:
             return RedirectResponse(self.address, 303)
         if open_ := [*self.plan.unanswered, *(filled.unanswered if self.plan.acts else ())]:
             return self.shown(request, {one.name: [f"Hãy trả lời «{one.label}»"] for one in open_})
         if self.plan.acts:
-            return self._planned(is_last=filled.is_empty and not self.plan.acts[1:])
+            return self._planned(is_last=filled.is_empty and not (plan.acts[1:] or plan.goes_on))
         if filled.is_empty and self.plan.options:
             return RedirectResponse(self.address, 303)
         return self._own(request, sent, filled)
@@ -159,7 +180,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         said |= {} if file.act in SHEETS and not is_entered else {ON_PAGE: file.id}
         filled.typed = with_values(filled.typed, said)
         typed = with_reason(filled, reason)
-        if self._is_one_paper and self.before.owner:
+        if self._draft_holds_one_file and self.before.owner:
             typed = [*typed, (_LAST, rows_changed(self.before.typed, typed))]
         form = _filled(ledger, self, typed)
         for name in json.loads(self._taken_back):  # another file's signed copy goes with its paper
@@ -169,9 +190,9 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         uploads.copy_all(ledger, self.holder, form)
         changed = rows_changed(self.before.typed, form.typed) if form.owner else "{}"
         left = self.faulty() if self.faults or filled.links or filled.waits else ()  # these wait
-        if self.kind.replaces_draft or self._is_one_paper:
+        if self.kind.replaces_draft or self._draft_holds_one_file:
             release_files(ledger, form.id)
-        noted = {FORM: form.id, _CHANGED: changed, SUPPOSED: "".join(self.supposed(asked))}
+        noted = {FORM: form.id, _CHANGED: changed, SUPPOSED: "".join(assumptions(self, asked))}
         first = replace(file, answers={**file.answers, **noted})
         for one in (first, *self.files[1:]):
             taken = {**one.answers, TAKEN_BY: "" if one.name in left else form.id}

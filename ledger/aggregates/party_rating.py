@@ -36,6 +36,7 @@ from ledger.rulebook.regulation import PARTY_LEVELS, LevelOfParty, PartyLevel
 PROVIDED = clause_about("party.rating")
 RATED = clause_about("party.condition")
 
+_UNSTATED = {"as_of": "xếp loại tính đến ngày nào"}
 Status = Literal["PROVISIONAL", "OFFICIAL"]
 _STATUSES: dict[Status, str] = {"PROVISIONAL": "dự kiến", "OFFICIAL": "chính thức"}
 name_codes(Status, _STATUSES)
@@ -86,6 +87,7 @@ class PartyRatingRecorded(
     document: Document
     evaluator: Evaluator | None = None
     assumed: Assumed = None
+    unstated_as = _UNSTATED
 
     def asked(self) -> dict[str, Any]:
         """Return what its act was given: no day, if the paper's stands in for it."""
@@ -136,6 +138,7 @@ class PartyRatingRevised(
     reason: StatedText = None
     evaluator: Evaluator | None = None
     assumed: Assumed = None
+    unstated_as = _UNSTATED
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""

@@ -24,7 +24,7 @@ from typing import Annotated, Any, Literal, Self
 from pydantic import Field
 
 from ledger.aggregates.paper import same_numbered
-from ledger.kernel.code_names import name_codes
+from ledger.kernel.code_names import name_codes, names_of
 from ledger.kernel.dependence import needs
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import NEW_CODE, Called
@@ -128,6 +128,7 @@ class ReprimandBatchForwarded(
     """Nobody forwarded the documents; `sent_on` is then only the day from which they count."""
     listing: Listing | None = None
     assumed: Assumed = None
+    unstated_as = names_of(NotInList)
 
     @property
     def called_in_short(self) -> str:
@@ -141,7 +142,7 @@ class ReprimandBatchForwarded(
 
     @property
     def is_day_assumed(self) -> bool:
-        """Tell whether its day is not stated, or is measured against a month that is not."""
+        """Tell whether its day is assumed, or lies outside an assumed month."""
         is_guess = "month" in self.stand_ins and f"{self.sent_on:%Y-%m}" != self.month
         return super().is_day_assumed or is_guess
 

@@ -22,7 +22,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
 from ledger.office.desk.form_fields import FormField
-from ledger.office.filling.plan import REASON
+from ledger.office.filling.plan import REASON, SEVERAL
 from ledger.office.filling.recognising import HOLDS
 from ledger.office.filling.table_papers import KEEPS
 from ledger.office.filling.whole_file import WholeFile
@@ -69,13 +69,16 @@ def record_command(
     tables = [path for path in paths if path.suffix.lower() != ".toml"]
     if (attach or choose) and not tables:
         raise typer.BadParameter("--attach và --choose không dùng cho tệp .toml")
-    reason = {REASON: correct or ""}
+    reason = {REASON: correct or ""} | ({SEVERAL: "1"} if tables[1:] else {})
     files: list[tuple[Path, WholeFile | list[ActEntry]]] = [
         (path, WholeFile(path.name, content_of(path, READ_BYTES), reason | answers))
         for path, answers in _answers(tables, choose or ()).items()
     ]
     files += ((path, read_acts(path)) for path in paths if path not in tables)
-    files.sort(key=lambda pair: pair[1].glance.turn if isinstance(pair[1], WholeFile) else TURN)
+    # A file of unknown kind stops the command before any award is judged without it.
+    files.sort(
+        key=lambda p: p[1].glance.turn if isinstance(p[1], WholeFile) and p[1].glance.kind else TURN
+    )
     brief = is_brief(whole=whole or dry)
     with opened() if dry else recording() as ledger:
         by, is_behind = actor(who, ledger), False
@@ -115,7 +118,7 @@ def _record_entry(
 ) -> bool:
     """Record and print an entry of a file of acts; tell whether a dry run left it unrecorded.
 
-    `is_behind`: it left something earlier unrecorded, so a refusal proves nothing.
+    `is_behind`: the dry run skipped an earlier act, so a refusal proves nothing.
     """
     title = f"{ACTIONS[entry.act].says} ({entry.key})"
     try:

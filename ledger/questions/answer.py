@@ -160,7 +160,7 @@ class EventView:
 
     def titled(self, role: str) -> str:
         """Return what its author is called, given the role's name: a meeting has only a chair."""
-        return f"Cuộc họp, chủ trì là {role[:1].lower()}{role[1:]}" if self.by_meeting else role
+        return f"Cuộc họp, đứng tên {role[:1].lower()}{role[1:]}" if self.by_meeting else role
 
     @property
     def whose(self) -> str | None:

@@ -18,7 +18,8 @@ LOOKED_AT = 200
 
 _NOT_WORDS = re.compile(r"[\W_]+")
 _SIGNED = re.compile(
-    r"nguoi lap|ky ten|ky ghi ro|thu truong|chu tich$|chu tich hoi dong|noi nhan|ngay \d* ?thang"
+    r"nguoi lap|ky ten|ky ghi ro|thu truong|chu tich$|chanh van phong$"
+    r"|chu tich hoi dong|noi nhan|ngay \d* ?thang"
 )
 MOVED = "là tiêu đề của một bảng có thứ tự cột khác, nên từ đây không đọc; hãy xếp cột như ở trên"
 _HEADINGS = 2

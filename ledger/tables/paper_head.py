@@ -50,7 +50,8 @@ _NAMES_BELOW = re.compile(
 )
 _OWNER = re.compile(r"(?i)(?:tên )?(?:đơn vị(?! tính)|tập thể)[^:]{0,20}: ?(\w.*)")
 _SIGNER = re.compile(
-    r"(?i)\(ký|nơi nhận|(?:người lập|\w+ trưởng|chủ tịch)(?: biểu| đơn vị)?(?:$|\s+\()"
+    r"(?i)\(ký|nơi nhận|(?:người lập|\w+ trưởng|chủ tịch|chánh văn phòng)"
+    r"(?: biểu| đơn vị)?(?:$|\s+\()"
 )
 _DRAFT = re.compile(
     r"(?i)(?:(?!căn cứ|theo |xét |điều \d|- )(?!.*[.;]$).*\b|\W*)(dự (?:thảo|kiến))\b.*"

@@ -44,14 +44,7 @@ class District:
 
     def preview(self, file):
         self._before = self._last()
-        app = application(self.stand.ledger)
-        browser = Browser(self.stand.ledger, app, TestClient(app))
-        browser.client.cookies.set("thidua-session", sessions.begin(self.stand.ledger, "lan"))
-        clerk = Clerk(browser.client)
-        sent = [("files", (file.name, file.read_bytes()))]
-        clerk.page = browser.send("/desk/PNV:STANDING_BODY/inbox", files=sent)
-        clerk.click(next(a.text for a in clerk.page.main.all("a") if file.name in a.text))
-        return clerk
+        return dropped(signed_in(self.stand), file.name, file.read_bytes())
 
     def file(self, text):
         (file := self._folder / "van-ban.csv").write_text(text, "utf-8")
@@ -68,6 +61,21 @@ class District:
 
     def _last(self):
         return self.stand.ledger.cut(None)[0].position
+
+
+def signed_in(stand):
+    app = application(stand.ledger)
+    browser = Browser(stand.ledger, app, TestClient(app))
+    browser.client.cookies.set("thidua-session", sessions.begin(stand.ledger, "lan"))
+    return browser
+
+
+def dropped(browser, name, content):
+    """Return the clerk on the preview of a file that was just dropped."""
+    clerk = Clerk(browser.client)
+    clerk.page = browser.send("/desk/PNV:STANDING_BODY/inbox", files=[("files", (name, content))])
+    clerk.click(next(a.text for a in clerk.page.main.all("a") if name in a.text))
+    return clerk
 
 
 def paper(name, old="", new=""):

@@ -17,6 +17,7 @@ from ledger.office.season_files import init, season_load
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.scoring.standings import standings
+from tests.cli.issued import SEASON
 from tests.server import CLONE
 
 CLERK = Actor(person="lan", body="PNV", role=Role.STANDING_BODY)
@@ -27,25 +28,6 @@ OWN = {DAO: (480, 430, 20), MAI: (470, 425, 10), SEN: (490, 440.5, 30), CUC: (45
 CUTS = {
     (SEN, "I.2"): (432.5, "Hai công trình vi phạm chưa xử lý xong"),
     (CUC, "I.2"): (405, "Bị phê bình tại văn bản 45/UBND-VP (trừ 5 điểm)"),
-}
-SEASON = {
-    "season.toml": 'id = "2024"\nkind = "CALENDAR"\nstarts_on = 2024-01-01\nends_on = 2024-12-31\n'
-    'council = "HDTDKT"\nregulation = "ha-dong-2024"\ncriteria_on = 2024-03-15\n'
-    "self_scored_on = 2024-12-05\n",
-    "clusters.csv": "cluster,kind,name,decision\nC1,CUM,Cụm thi đua các phường Mẫu,10/QĐ-UBND\n",
-    "units.csv": "unit,name,cluster,from,to,kind\n"
-    + "".join(f"{c},UBND phường Mẫu {n},C1,2024-01-01,,WARD\n" for c, n in UNITS.items()),
-    "leaders.csv": "cluster,unit,role,from,to\nC1,DAO,HEAD,2024-01-01,2024-12-31\n"
-    "C1,MAI,DEPUTY,2024-01-01,2024-12-31\n",
-    "criteria.csv": "cluster,code,parent,name,max,type,scored_by\nC1,I,,Kinh tế - xã hội,950,,\n"
-    "C1,I.1,I,Thu ngân sách,500,graded,SELF\nC1,I.2,I,Trật tự đô thị,450,graded,SELF\n"
-    "C1,II,,Điểm thưởng,50,bonus,SELF\n",
-    "self_scores.csv": "unit,code,points\n"
-    + "".join(
-        f"{unit},{code},{points}\n"
-        for unit, own in zip(UNITS, OWN.values(), strict=True)
-        for code, points in zip(LINES, own, strict=True)
-    ),
 }
 
 
@@ -69,8 +51,9 @@ def of_clusters(paper, end, count):
 
 def found(ledger, folder, clusters=0):
     """Record a season up to its self-scores; with `clusters`, of so many numbered ones."""
-    for name, text in SEASON.items():
-        (folder / name).write_text(_repeated(text, range(1, clusters + 1)) or text, "utf-8")
+    for file in SEASON.glob("*.*"):
+        text = file.read_text("utf-8")
+        (folder / file.name).write_text(_repeated(text, range(1, clusters + 1)) or text, "utf-8")
     bodies = {
         "DISTRICT": "UBND quận Mẫu", "OFFICE": "Văn phòng quận Mẫu", "PARTY_COMMITTEE": "Quận ủy Mẫu",
         "PARTY_ORG_COMMITTEE": "Ban Tổ chức Quận ủy Mẫu",
@@ -162,7 +145,7 @@ REPRIMANDS = Paper(
     "phe-binh.csv",
     reprimands.ACT,
     [
-        "Văn phòng quận Mẫu", "Mẫu, ngày 25 tháng 5 năm 2024",
+        "Văn phòng quận Mẫu", "Số: 55/VP-TH", "Mẫu, ngày 25 tháng 5 năm 2024",
         "DANH SÁCH VĂN BẢN PHÊ BÌNH, NHẮC NHỞ THÁNG 5 NĂM 2024",
     ],
     [
@@ -177,7 +160,7 @@ REPRIMANDS = Paper(
         "units": [(1, SEN), (1, f"{MAI}; {DAO}")], "kind": [(0, "Nhắc nhở"), (1, "Phê bình")],
         "subject": [(1, "Họp muộn")], "issuer": [(1, "UBND thành phố Hà Nội")],
     },
-    {"on": ("ngày 25", "ngày 29"), "month": ("THÁNG 5", "THÁNG 6")},
+    {"listing": ("55/VP", "56/VP"), "on": ("ngày 25", "ngày 29"), "month": ("THÁNG 5", "THÁNG 6")},
     {"printed": "47/UBND-VP", "subject": "Việc khác"},
 )  # fmt: skip
 REVIEW = Paper(
@@ -279,7 +262,8 @@ def entries(ledger):
         return d and (d.number, d.symbol, d.date, d.issuer, d.subject)
 
     said = set()
-    for r in (r for past in ledger.journal.below("").values() for r in standing(past)):
+    histories = ledger.journal.histories([*ledger.journal.below("")], whole=True)
+    for r in (r for past in histories.values() for r in standing(past)):
         by = r.on, r.on_behalf_of
         match e := r.facts:
             case ReprimandBatchForwarded():

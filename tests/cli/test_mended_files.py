@@ -1,19 +1,22 @@
 """A file that is mended and sent again leaves the ledger as if the right one had come first."""
 
+import re
 from collections import Counter
 from contextlib import closing, suppress
 from types import SimpleNamespace
 
 import pytest
-from starlette.testclient import TestClient
 
 from bench.calls import counting
 from ledger.kernel.refusals import Invalid, NotAllowed
-from ledger.office.desk import sessions
+from ledger.office.desk import shared
 from ledger.office.filling import KINDS
 from ledger.office.filling.whole_file import WholeFile
+from tests.cli.issued import AS, dropped, signed_in
 from tests.cli.mended_papers import (
     CLERK,
+    CUC,
+    DAO,
     DECISION,
     MAI,
     MARKED_RATINGS,
@@ -21,6 +24,7 @@ from tests.cli.mended_papers import (
     RATINGS,
     REPRIMANDS,
     REVIEW,
+    SEN,
     KeptPaper,
     entries,
     found,
@@ -31,12 +35,10 @@ from tests.cli.mended_papers import (
     with_cell,
 )
 from tests.conftest import built, standing
-from tests.office.desk.conftest import Browser, application
 from tests.opening import open_ledger
-from tests.pages.clerk import Clerk
 
-AS = "--as", "lan:PNV:STANDING_BODY"
 REASON = "Gõ nhầm khi lập bảng"
+CORRECTING = {"paper": "correct", "correct": REASON}
 
 
 @pytest.fixture(scope="module")
@@ -75,7 +77,7 @@ def run(thidua, stand, tmp_path):
     def record(paper, *words, status=0):
         (file := tmp_path / paper.name).write_bytes(paper.content("\r\n"))
         ended, *said = thidua(SimpleNamespace(stand=stand), "record", file, *AS, *words)
-        assert status in {ended, None}, said
+        assert status in {ended, None}, "".join(said)
         return "".join(said)
 
     return record
@@ -84,17 +86,8 @@ def run(thidua, stand, tmp_path):
 @pytest.fixture
 def drop(stand):
     """Return what drops a paper on the clerk's page and opens it."""
-    app = application(stand.ledger)
-    browser = Browser(stand.ledger, app, TestClient(app))
-    browser.client.cookies.set("thidua-session", sessions.begin(stand.ledger, "lan"))
-
-    def opened(paper):
-        clerk, sent = Clerk(browser.client), [("files", (paper.name, paper.content("\r\n")))]
-        clerk.page = browser.send("/desk/PNV:STANDING_BODY/inbox", files=sent)
-        clerk.click(next(a.text for a in clerk.page.main.all("a") if paper.name in a.text))
-        return clerk
-
-    return opened
+    browser = signed_in(stand)
+    return lambda paper: dropped(browser, paper.name, paper.content("\r\n"))
 
 
 def by_command(request, stand, paper):
@@ -115,7 +108,7 @@ def by_page(request, _stand, paper):
     clerk = request.getfixturevalue("drop")(paper)
     shown = clerk.page.main.text
     while "Đưa vào phiếu" in clerk.page.main.text:
-        answers = {"paper": "correct", "correct": REASON} if "paper" in clerk.named("") else {}
+        answers = CORRECTING if "paper" in clerk.named("") else {}
         assert clerk.press("Đưa vào phiếu", answers).startswith("Kiểm tra"), clerk.page.main.text
         done = clerk.press("Ghi vào sổ", dict.fromkeys(clerk.named("_sure"), "1"))
         assert done.startswith("Đã ghi vào sổ"), done
@@ -297,3 +290,172 @@ def test_ten_times_the_units_take_at_most_twelve_times_the_calls(postgres, templ
 
     _, few, many = ([*calls(clusters)] for clusters in (1, 1, 10))  # the first loads the modules
     assert [n / of for n, of in zip(many, few, strict=True) if n > 12 * of] == []
+
+
+def only(paper, *units):
+    return paper._replace(rows=[row for row in paper.rows if row["unit"] in units])
+
+
+def totals(stand):
+    return {unit: total for unit, total, *_ in results(stand.ledger)["ranks"]}
+
+
+def levels(stand):
+    return {unit: level for unit, (level, _) in results(stand.ledger)["verdicts"].items()}
+
+
+@pytest.mark.parametrize("right", [REVIEW, RATINGS, DECISION], ids=lambda paper: paper.name)
+def test_a_mended_number_reaches_every_entry_of_its_paper(stand, run, right_first, right):
+    wrong = reworded(right, "số 09", "số 90", "số 88", "số 68", "120", "210")
+    first = only(wrong, DAO, MAI, CUC) if right is REVIEW else wrong._replace(rows=wrong.rows[:1])
+    for paper in PAPERS:
+        enter(stand.ledger, *((first, wrong) if paper is right else (paper,)))
+    run(right, "--correct", REASON)
+    assert (results(stand.ledger), entries(stand.ledger)) == right_first
+
+
+def test_a_reason_alone_does_not_replace_what_may_be_another_paper(stand, run):
+    enter(stand.ledger, RATINGS, DECISION)
+    other = with_cell(reworded(RATINGS, "số 88", "số 91"), 0, level="Hoàn thành nhiệm vụ")
+    annex = with_cell(with_cell(DECISION, 0, name=CUC), 1, name=MAI)
+    for paper in (other, annex):
+        assert "--choose paper=" in run(paper, "--correct", REASON, status=1)
+        run(paper, "--correct", REASON, "--choose", "paper=correct")
+    assert (levels(stand)["MAI"], granted(stand)) == ("COMPLETED", {"CUC", "MAI"})
+
+
+def test_a_reason_alone_does_not_drop_a_row_for_one_that_stays_void(stand, run):
+    enter(stand.ledger, DECISION)
+    run(with_cell(DECISION, 1, name=MAI), "--correct", REASON)
+    run(reworded(DECISION, "ngày 19", "ngày 18"), "--correct", REASON, status=1)
+    assert granted(stand) == {"SEN", "MAI"}
+
+
+def test_an_issuer_that_is_filled_in_later_is_a_difference_only_if_it_is_another_body(stand, run):
+    enter(stand.ledger, with_cell(REPRIMANDS, 0, issuer=""))
+    assert "sổ đã có cả" in run(REPRIMANDS)
+    run(with_cell(REPRIMANDS, 0, issuer="UBND thành phố Hà Nội"), "--correct", REASON)
+    assert {said[0][0]: said[3] for said in entries(stand.ledger)} == {"45": False, "41": True}
+
+
+def test_a_review_that_had_the_wrong_unit_is_asked_about_and_an_annex_is_not(stand, run):
+    review = REVIEW._replace(head=[DAO, "BẢNG RÀ SOÁT ĐIỂM NĂM 2024", REVIEW.head[2]])
+    review = reworded(review, "Biên bản số 09/BB", "Báo cáo số 07/BC")
+    run(with_cell(only(review, MAI, SEN), 0, points=400, note="Thu thiếu"))
+    assert "Khác với sổ" not in run(only(review, CUC), "--choose", "anyway=co")
+    run(only(review, DAO, SEN), status=1)
+    run(only(review, DAO, SEN), "--correct", REASON)
+    assert totals(stand)["MAI"] == 905
+
+
+@pytest.mark.parametrize("rows", [slice(None), slice(2)], ids=["whole-list", "changes-only"])
+def test_a_revision_that_had_the_wrong_row_is_taken_back(stand, run, rows):
+    def later(*changed):
+        paper = reworded(RATINGS, "số 88", "số 91", "16/12", "18/12")
+        for n in changed:
+            paper = with_cell(paper, n, level="Không hoàn thành nhiệm vụ")
+        return paper._replace(rows=sorted(paper.rows, key=lambda r: r in RATINGS.rows)[rows])
+
+    enter(stand.ledger, RATINGS, later(1, 2))
+    run(later(0, 2), "--correct", REASON)
+    assert [levels(stand)[u] for u in ("MAI", "SEN")] == ["NOT_COMPLETED", "EXCELLENT"]
+
+
+def test_minutes_that_were_taken_for_a_review_are_corrected_and_then_lock(stand, run, right_first):
+    wrong = REVIEW
+    for n in (0, 3, 6, 9):
+        wrong = with_cell(wrong, n, points=400, note="Thu thiếu")
+    enter(stand.ledger, REPRIMANDS, wrong._replace(answers={"chon-san-bang": "ra-soat"}))
+    run(REVIEW, "--correct", REASON)
+    assert results(stand.ledger)["ranks"] == right_first[0]["ranks"]
+
+
+def test_a_deduction_that_locked_minutes_do_not_have_comes_to_nothing(stand, run):
+    enter(stand.ledger, REPRIMANDS, REVIEW)
+    run(with_cell(REVIEW, 10, points=410, note=""), "--correct", REASON)
+    assert totals(stand)["CUC"] == 860
+
+
+def test_a_paper_of_a_mistyped_year_is_corrected_and_not_revised(stand, run):
+    wrong = with_cell(reworded(RATINGS, "16/12/2024", "16/12/2023"), 0, level="Hoàn thành nhiệm vụ")
+    enter(stand.ledger, wrong._replace(answers={"as_of": "16/12/2023"}))
+    assert "sổ ghi 16/12/2023" in run(RATINGS, status=1)
+
+
+def test_a_file_that_is_dropped_takes_its_unrecorded_form_along(stand, drop):
+    def waiting():
+        return len(shared.begun(stand.ledger, CLERK))
+
+    for paper, answers in (DECISION, {}), (with_cell(DECISION, 1, name=MAI), CORRECTING):
+        clerk = drop(paper)
+        preview = str(clerk.page.response.url)
+        clerk.press("Đưa vào phiếu", answers)
+        assert waiting() == 1
+        clerk.open(preview)
+        clerk.press("Bỏ tệp này")
+        assert waiting() == 0
+        enter(stand.ledger, DECISION)
+
+
+def test_a_cut_that_a_mended_file_adds_without_a_note_needs_its_own_reason(stand, run):
+    enter(stand.ledger, REPRIMANDS, REVIEW)
+    mended, key = with_cell(REVIEW, 0, points=470), "chon-san-ly-do-DAO-I.1"
+    assert key in run(mended, "--correct", REASON, status=1)
+    run(mended, "--correct", REASON, "--choose", f"{key}=Thu thiếu")
+    assert (480, 470, "Thu thiếu") in {said[2:5] for said in entries(stand.ledger)}
+
+
+@pytest.mark.parametrize("paper", [REPRIMANDS, DECISION], ids=lambda paper: paper.name)
+def test_a_draft_is_asked_about_also_while_it_has_no_number(run, paper):
+    draft = reworded(paper._replace(head=["DỰ THẢO", *paper.head]), "120/", "/")
+    assert "đã được ký" in run(draft, status=1)
+
+
+def test_a_mended_review_that_moves_an_agreed_total_is_asked_about_and_the_way_works(stand, run):
+    review = REVIEW._replace(
+        head=[DAO, "BẢNG RÀ SOÁT ĐIỂM NĂM 2024", "Số: 07/BC-CTĐ", "Mẫu, ngày 10 tháng 12 năm 2024"]
+    )
+    enter(stand.ledger, REPRIMANDS, review, REVIEW)
+    mended = with_cell(review, 7, points=400)
+    assert "đổi từ 952,50 thành 920,00" in run(mended, "--correct", REASON, status=1)
+    assert "Sen: hạng 1 thành hạng 2" in run(mended, "--correct", REASON, "--choose", "anyway=co")
+    run(REVIEW, "--correct", REASON)
+    assert totals(stand)["SEN"] == 952.5
+
+
+def test_a_head_who_has_locked_the_cards_is_told_who_takes_the_entry_back(stand, thidua, tmp_path):
+    def run(*words, **more):
+        status, *said = thidua(SimpleNamespace(stand=stand), *words, **more)
+        return status, "".join(said)
+
+    def record(paper, *words):
+        (file := tmp_path / paper.name).write_bytes(paper.content())
+        return run("record", file, "--as", "minh:DAO:HEAD", "--choose", cited, *words)
+
+    enter(stand.ledger, REPRIMANDS)
+    cited = "chon-san-van-ban=Biên bản số 09/BB-CTĐ ngày 13/12/2024"
+    grant = "role", "grant", "minh", "DAO", "MEMBER", "--from", "2024-01-01"
+    assert run(*grant, "--as", "lan:PNV:ADMIN")[0] == 0
+    status, said = record(with_cell(REVIEW, 7, points=423.5))
+    assert status == 0, said
+    (position,) = re.findall(r"mở sự kiện số (\d+)", record(REVIEW, "--correct", REASON)[1])
+    body = '{"reason": "Nhầm tệp", "along": "ACT"}'
+    assert (
+        run("act", "event.declare-error", "-", "--in", f"position={position}", *AS, given=body)[0]
+        == 0
+    )
+    assert record(REVIEW)[0] == 0
+    assert totals(stand)["SEN"] == 952.5
+
+
+def test_an_erratum_with_its_own_number_and_day_leaves_the_day_of_sending(stand, run):
+    enter(stand.ledger, REPRIMANDS)
+    erratum = with_cell(reworded(REPRIMANDS, "55/VP", "58/VP", "ngày 25", "ngày 29"), 1, units=SEN)
+    run(erratum, "--correct", REASON)
+    assert {(*said[2], said[5].day) for said in entries(stand.ledger)} == {("CUC", 25), ("SEN", 25)}
+
+
+def test_a_paper_with_the_symbol_of_a_department_is_asked_about(run):
+    assert "có tính là của" in run(
+        with_cell(REPRIMANDS, 1, printed="215/STNMT-TTr", issuer=""), status=1
+    )

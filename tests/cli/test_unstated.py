@@ -2,10 +2,8 @@
 
 import re
 from datetime import date
-from types import SimpleNamespace
 
 import pytest
-from starlette.testclient import TestClient
 
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.meeting import MeetingHeld
@@ -13,15 +11,13 @@ from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.aggregates.scorecard import ScoresAgreed
 from ledger.kernel.events import standing
-from ledger.office.desk import sessions
 from ledger.office.desk.wrong_entry import REASON
 from ledger.office.filling.attendance import roll_in
 from ledger.questions.working_year.calendar import calendar
-from tests.office.desk.conftest import Browser, application
+from tests.cli import issued
+from tests.cli.issued import AS
 from tests.pages.clerk import Clerk
-from tests.server import CLONE
 
-AS = "--as", "lan:PNV:STANDING_BODY"
 DESK = "/desk/PNV:STANDING_BODY"
 WARDS = {code: f"UBND phường Mẫu {name}" for code, name in
     {"DAO": "Đào", "MAI": "Mai", "SEN": "Sen", "CUC": "Cúc"}.items()}  # fmt: skip
@@ -48,37 +44,19 @@ JUNE = "THÁNG 6/2024"
 
 
 @pytest.fixture
-def run(thidua, stand, monkeypatch, tmp_path):
-    """Load the example's season; return what runs further commands."""
-    monkeypatch.setenv("THIDUA_DATA", str(tmp_path / "data"))
-
-    def run(*words, status=0):
-        ended, *said = thidua(SimpleNamespace(stand=stand), *words)
-        assert ended == status, said
-        return "".join(said)
-
-    bodies = "OFFICE=Văn phòng quận Mẫu", "PARTY_COMMITTEE=Quận ủy Mẫu", "DISTRICT=UBND quận Mẫu"
-    run("init", "lan:PNV", "--from", "2024-01-01", "--clerk", *(f"--body={b}" for b in bodies))
-    run("season", "load", CLONE / "examples/season", *AS)
-    return run
+def run(district):
+    return district.run
 
 
 @pytest.fixture
-def record(run, tmp_path):
-    def record(text, *answers, status=0):
-        (file := tmp_path / "tep.csv").write_text(text, "utf-8")
-        return run("record", file, *AS, *(f"--choose={one}" for one in answers), status=status)
-
-    return record
+def record(district):
+    return lambda text, *answers, **more: district.record(district.file(text), *answers, **more)
 
 
 @pytest.fixture
-def browser(run, stand):
+def browser(district, stand):
     stand.ledger.today = lambda: date(2025, 3, 1)
-    app = application(stand.ledger)
-    browser = Browser(stand.ledger, app, TestClient(app))
-    browser.client.cookies.set("thidua-session", sessions.begin(stand.ledger, "lan"))
-    return browser
+    return issued.signed_in(stand)
 
 
 def valid(stand, kind):
@@ -93,11 +71,7 @@ def batch_duties(stand):
 
 
 def dropped(browser, text):
-    """Return a clerk on the preview of a file."""
-    clerk = Clerk(browser.client)
-    clerk.page = browser.send(f"{DESK}/inbox", files=[("files", ("tep.csv", text.encode()))])
-    clerk.click(next(a.text for a in clerk.page.main.all("a") if "tep.csv" in a.text))
-    return clerk
+    return issued.dropped(browser, "tep.csv", text.encode())
 
 
 def confirm(clerk):
@@ -123,6 +97,22 @@ def confirm(clerk):
 )
 def test_attendance_is_read_as_offices_write_it(says, absent, count, chair, is_unclear):
     assert roll_in([says], WARDS) == ({*absent.split()}, count, chair, is_unclear)
+
+
+@pytest.mark.parametrize(
+    "says",
+    [
+        "Thành phần: tất cả các đơn vị trong cụm. Vắng phường Mẫu Cúc và phường Mẫu Mai.",
+        "Có mặt: phường Mẫu Đào, phường Mẫu Mai, phường Mẫu Sen,\nphường Mẫu Cúc.",
+        "Có mặt:\nphường Mẫu Đào;\nphường Mẫu Mai;\nphường Mẫu Sen.",
+        "Vắng:\n1. UBND phường Mẫu Cúc\n2. UBND phường Mẫu Mai",
+        "Có mặt 2/4 đơn vị, phường Mẫu Cúc và phường Mẫu Mai vắng mặt",
+        "Thành phần: toàn bộ các đơn vị, trừ phường Mẫu Cúc",
+    ],
+)
+def test_attendance_in_other_words_is_asked(says):
+    roll = roll_in(says.split("\n"), WARDS)
+    assert (roll.absent, roll.is_unclear) == (set(), True)
 
 
 def test_a_count_without_names_is_asked_and_too_few_agree_nothing(record, stand):

@@ -106,7 +106,7 @@ def test_a_meetings_figure_is_a_conflict_only_if_it_raises_the_chair(commune):
     assert not any(event_view(r).conflict for r in card(commune, "THCSTK").past)
     lowered = event_view(adjusted(commune, "THCSTK")[0])
     assert lowered.says == "Cuộc họp chấm tiêu chí 1: từ 49,00 thành 48,00 điểm"
-    assert lowered.author.role_name.startswith("Cuộc họp, chủ trì là")
+    assert lowered.author.role_name.startswith("Cuộc họp, đứng tên")
     act = map(event_view, commune.journal.with_its_act(commune.journal.at(lowered.position)))
     theirs = {v.topic.split(".")[1] for v in act if v.author.role_name == lowered.author.role_name}
     assert theirs == {"criterion-adjusted", "scores-agreed", "nominated"}

@@ -35,7 +35,7 @@ from api.pages.rendering import Page, called, render, sentence_about
 from api.pages.scrutiny.same_matters import not_among
 from api.pages.starting.preparations import next_preparation
 from api.pages.starting.up_next import up_next
-from ledger.acts.correcting.in_place import adjustments_moved
+from ledger.acts.correcting.in_place import adjustments_moved, agreements_moved
 from ledger.acts.correcting.remaining_names import still_to_erase
 from ledger.acts.days import out_of_order
 from ledger.acts.guard import is_open
@@ -257,6 +257,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         notices=[
             *(found.rehearsal.notices if found.rehearsal else ()),
             *overtaken,
+            *agreements_moved(ledger, events),
             *_after_pause(ledger),
             *departing,
             *signed.notices,

@@ -69,7 +69,7 @@ from ledger.kernel.events import STREAMS, AnyRecorded, Chronicle, Event, InPlace
 from ledger.kernel.fields import values_in
 from ledger.kernel.refusals import Conflict, Faults, LedgerError, NotAllowed, Refused, Unknown
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import LAST_POSITION, viet_day
+from ledger.kernel.values import LAST_POSITION, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.inversions import day_on_paper, inversions
 from ledger.projections.projection import kind_of
@@ -77,6 +77,7 @@ from ledger.projections.versions import carried_from
 from ledger.questions.answer import event_view
 from ledger.questions.inspecting.corrected import copies_from, first_acts
 from ledger.questions.inspecting.entry import positions_named
+from ledger.questions.organising.directory import names_now
 
 Steps = Sequence[AnyRecorded]
 TO_THE_COUNCIL = "Hãy đưa việc này ra Hội đồng TĐKT quyết định"
@@ -132,6 +133,23 @@ def adjustments_moved(ledger: Ledger, events: Steps) -> Steps:
         for old, new in copies
         if vars(old.facts).get("before") != vars(new.facts).get("before")
         and is_single_adjustment(ledger, old)
+    ]
+
+
+def agreements_moved(ledger: Ledger, events: Steps) -> list[str]:
+    """Return a warning for each later agreement whose total a correction changes.
+
+    A line that minutes left as it was has no event, so it follows the corrected figure.
+    """
+    copies = ((ledger.journal.at(at).facts, r) for r in events if (at := carried_from(r)))
+    mended = {r.source.printed for r in events if r.source and r.corrects and not carried_from(r)}
+    return [
+        f"tổng điểm của {names_now(ledger)[Scorecard.part(new.stream, 'unit')]} đã thống nhất ngày "
+        f"{viet_day(new.on)} đổi từ {viet(old.total)} thành {viet(new.facts.total)}; nếu biên bản "
+        "ghi điểm cũ, sau đó hãy gửi lại tệp biên bản và sửa sai theo tệp ấy"
+        for old, new in copies
+        if isinstance(old, ScoresAgreed) and old.total != new.facts.total
+        if not (new.source and new.source.printed in mended)
     ]
 
 
@@ -554,7 +572,7 @@ def _paired(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], Steps]:
 
 
 def _mark_kept(old: AnyRecorded | None, made: AnyRecorded) -> dict[str, object]:
-    """Return the mark of a self-score's or criteria's day, unless a correction changes the day."""
+    """Keep `assumed` on a self-score or criteria set whose day the correction does not change."""
     if old is None or old.on != made.on or type(old.facts) is not type(made.facts):
         return {}
     is_marked = isinstance(old.facts, SelfScoreSubmitted | CriteriaSetIssued)

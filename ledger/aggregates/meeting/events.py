@@ -23,6 +23,7 @@ from ledger.aggregates.meeting.terms import (
     Members,
     MembersAppointed,
     Minutes,
+    NotInMinutes,
     ObserverCame,
     PartsCame,
     PlannedFor,
@@ -32,6 +33,7 @@ from ledger.aggregates.meeting.terms import (
     StandingBodyCame,
     Workplaces,
 )
+from ledger.kernel.code_names import names_of
 from ledger.kernel.dependence import needs
 from ledger.kernel.events import Event, StatedText
 from ledger.kernel.fields import Called
@@ -130,6 +132,7 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
     appointment: MembersAppointed | None = None
     workplaces: Workplaces | None = None
     assumed: Assumed = None
+    unstated_as = names_of(NotInMinutes)
 
     @property
     def is_attendance_assumed(self) -> bool:
@@ -138,9 +141,11 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
 
     @property
     def stand_ins(self) -> frozenset[str]:
-        """Return what is assumed, and what is counted from that."""
+        """Return what is assumed, and what is counted from that, and a «no» that may be silence."""
         counted = ("present_count", "quorate") if self.is_attendance_assumed else ()
-        return super().stand_ins.union(counted)
+        return super().stand_ins.union(
+            counted, () if self.standing_body_present else ("standing_body_present",)
+        )
 
     def asked(self) -> dict[str, Any]:
         """Return what its act was given; only the council's members are typed."""

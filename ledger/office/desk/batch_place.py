@@ -17,7 +17,7 @@ def place_for(ledger: Ledger, form: Form, body: BaseModel) -> Mapping[str, str]:
     """Return where a form is recorded: a batch is that of the month which the form names.
 
     The form was opened for some month's batch before anybody said which month it is about.
-    A corrected batch keeps its code if a later step cites one of its documents by that.
+    A corrected batch keeps its code if a later step refers to one of its documents.
     """
     month, batch = getattr(body, "month", None), form.place.get("batch", "")
     if not month or batch.startswith(month) or batch_named(batch) == batch:

@@ -19,9 +19,9 @@ KEPT_DAYS = 7
 TAKEN_BY = "_taken_by"
 """The key, in a file's answers, of the form that records the whole file."""
 SUPPOSED = "_supposed"
-"""The key of the notice on what that form takes though the file does not say it."""
+"""The key, in a file's answers, of the notice on assumed values."""
 PLANNED = "_planned"
-"""The key of the form of the correction or revision that it needed last."""
+"""The key, in a file's answers, of the form of its latest planned correction or revision."""
 
 _COLUMNS = "id, person, body, role, act, place, name, content, answers, meanings, sent"
 _CLEAR = (

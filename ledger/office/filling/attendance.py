@@ -36,6 +36,11 @@ _COUNT = re.compile(
 _EVERYBODY = re.compile(r"(?i)^\W*(?:đầy )?đủ\b|\b(?:tất cả|toàn thể|toàn bộ)\b")
 _NOBODY = re.compile(r"(?i)\W*(?:không(?: có| ai)?(?: đơn vị nào)?|0+)\W*")
 _UNNAMED = re.compile(r"(?i)\bcác (?:cơ quan|đơn vị|thành viên)|\b(?:trong|thuộc) (?:cụm|khối)")
+_AWAY = re.compile(r"(?i)\bvắng\b|\bkhông (?:tham )?dự\b")
+_NONE_AWAY = re.compile(r"(?i)\bkhông (?:có )?(?:ai |đơn vị nào |thành viên nào )?vắng\b")
+_BUT = re.compile(r"(?i)\b(?:trừ|thiếu)\b")
+_OTHER = re.compile(r"(?i)điểm|suy tôn|đề nghị|chủ trì|nội dung")
+"""Tells a sentence that names a unit from a further line of a list."""
 _AND = re.compile(r"[,;]| và ")
 
 
@@ -57,12 +62,7 @@ def roll_in(lines: Sequence[str], units: Mapping[str, str]) -> Roll:
     Roll(absent=frozenset({'C'}), came=2, chair='B', is_unclear=False)
     """
     text = _NEXT_ITEM.sub("; ", "\n".join(lines))
-    said: dict[str | None, list[str]] = {"absent": [], "present": [], None: []}
-    said["chair"] = _CHAIRED_BY.findall(text)
-    labels = [*_LABEL.finditer(text)]
-    for label, end in zip(labels, [*(m.start() for m in labels[1:]), None], strict=False):
-        if clause := _END.split(text[label.end() : end])[0].strip(" ,;(-"):
-            said[label.lastgroup].append(clause)
+    said, is_cut = _clauses(text, units)
     chairs, absent, came = (
         units_mentioned("; ".join(said[part]), units) for part in ("chair", "absent", "present")
     )
@@ -75,6 +75,9 @@ def roll_in(lines: Sequence[str], units: Mapping[str, str]) -> Roll:
         counts.append(len(units) - sum(filter(None, away)))
     listed = "; ".join(said["present"])
     is_unclear = None in away and not absent
+    if is_cut or _BUT.search(listed):
+        stated = min(counts, default=None)
+        return Roll(came=stated, chair=chairs.pop() if len(chairs) == 1 else None, is_unclear=True)
     if not (counts or absent) and (
         came == {*units} or any(map(_EVERYBODY.search, said["present"]))
     ):
@@ -91,6 +94,21 @@ def roll_in(lines: Sequence[str], units: Mapping[str, str]) -> Roll:
         chairs.pop() if len(chairs) == 1 else None,
         is_unclear or len({*counts}) > 1,
     )
+
+
+def _clauses(text: str, units: Mapping[str, str]) -> tuple[dict[str | None, list[str]], bool]:
+    """Return what follows each kind of label, and whether more is said of who came than that."""
+    said: dict[str | None, list[str]] = {"absent": [], "present": [], None: []}
+    said["chair"], labels = _CHAIRED_BY.findall(text), [*_LABEL.finditer(text)]
+    is_cut = bool(_AWAY.search(_LABEL.sub("", _NONE_AWAY.sub("", text))))
+    for label, end in zip(labels, [*(m.start() for m in labels[1:]), None], strict=False):
+        clause, *rest = _END.split(text[label.end() : end])
+        if clause := clause.strip(" ,;(-"):
+            said[label.lastgroup].append(clause)
+        if label.lastgroup in {"absent", "present"}:  # a list may go on in the next line
+            following = next((part for part in rest if len(part.strip()) > _FEW), "")
+            is_cut |= bool(units_mentioned(following, units)) and not _OTHER.search(following)
+    return said, is_cut
 
 
 def meeting_rows(

@@ -1,26 +1,22 @@
-"""What a list of reprimands says of its forwarding (chuyển văn bản), and whose its papers are."""
+"""What a list of reprimands says of its forwarding (chuyển văn bản)."""
 
 import re
 from collections.abc import Sequence
 from datetime import date
 
-from ledger.aggregates.body import BodyKind
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import with_values
+from ledger.office.filling.authorship import is_of_another
 from ledger.office.filling.filled_form import FilledForm
 from ledger.office.filling.stated_days import day_sent, heads_of
 from ledger.rulebook.deadlines import in_batch_of, reprimand_window
 from ledger.rulebook.regulation import Regulation
-from ledger.tables.candidates import NO, YES, choose
-from ledger.tables.headings import plain
 from ledger.tables.paper_head import TableHead
 from ledger.tables.table import RowReading, TableReading
 
 _NO_TITLE = re.compile(r"(?i)\b(?:kèm theo|căn cứ)\b.*|\bngày \d+ tháng \d+")
 _MONTH = re.compile(r"(?i)(?<!\d )\btháng 0?(1[0-2]|[1-9])\b(?:(?: ?[/.-] ?|,? năm )(20\d\d))?")
 _SPAN = re.compile(r"(?i)\b(?:từ|đến)(?: hết)? tháng|\btháng \d\d? ?(?:[,–+-]|và) ?\d\d?\b")
-_SIGNER = re.compile(r"^(?:pho )?(?:chu tich|giam doc) ")
-_HIGHER = ("ubnd thanh pho", "ubnd tp", "ubnd tinh", "so", "bo", "chinh phu", "thu tuong")
 
 
 def as_forwarded(
@@ -47,9 +43,9 @@ def as_forwarded(
     if not sent:
         form.read.append("tệp không ghi ngày gửi; nếu bỏ trống, sổ không tính đúng hạn hay muộn")
     for n, row in enumerate(rows):
-        if row.said("issuer") and is_of_another(row, choices):
+        if is_of_another(row, choices):
             form.typed = with_values(form.typed, {f"documents.{n}.issued_by_district": "0"})
-            whose = f"{row.said('printed')} là văn bản của {row.said('issuer')}"
+            whose = f"{row.said('printed')} là văn bản của {row.said('issuer') or 'nơi khác'}"
             form.read.append(f"{whose}: vẫn ghi, nhưng không dùng để chấm điểm")
 
 
@@ -66,7 +62,7 @@ def titled(heads: Sequence[TableHead], last: date | None) -> str | None:
 
 
 def _brings(sent: date, days: Sequence[date], rules: Regulation) -> bool:
-    """Tell whether a list looks like the batch of its own month, not a late one of the last."""
+    """Tell whether a list is for the month in which it was sent, not late for the one before."""
     window = reprimand_window(sent, rules)
     if window is None or not all(in_batch_of(f"{sent:%Y-%m}", day, rules) for day in days):
         return False
@@ -93,29 +89,3 @@ def _of_their_month(form: FilledForm, days: Sequence[date], choices: Choices) ->
         _into(form, month, "theo ngày ban hành")
     elif months and (later := dict(form.typed).get("month")):
         form.read.append(f"tháng ban hành đã có đợt văn bản, nên ghi vào đợt tháng {later}")
-
-
-def is_of_another(row: RowReading, choices: Choices) -> bool:
-    """Tell whether another body than the organiser issued a row's paper; ask if that is unclear."""
-    issuer, rules = _body(row.said("issuer")), choices.rules
-    called, registered = rules.name_of("DISTRICT"), choices.bodies_of(BodyKind.DISTRICT)
-    if any(_begins(_body(name), issuer) for name in (called, *registered)):
-        return False
-    if not registered and _begins(issuer, _body(called)):
-        return False
-    own = [_body(name) for name in (called, *registered)]
-    # A province's own paper may be «UBND tỉnh …» in a spelling that the ledger does not have.
-    higher = (kind for kind in _HIGHER if not any(_begins(name, kind) for name in own))
-    if any(_begins(issuer, kind) for kind in higher):
-        return True
-    at = row.at("issuer", "không rõ có phải cơ quan tổ chức thi đua")
-    asks = f"Văn bản của «{row.said('issuer')}» có tính là của {(*registered, called)[0]} không?"
-    return choose(row.table, at, asks, {YES: "có", NO: "không, không dùng để chấm điểm"}) == NO
-
-
-def _body(name: str) -> str:
-    return _SIGNER.sub("", plain(name)).replace("uy ban nhan dan", "ubnd")
-
-
-def _begins(name: str, words: str) -> bool:
-    return f"{name} ".startswith(f"{words} ")

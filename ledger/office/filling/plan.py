@@ -34,6 +34,8 @@ Row = Mapping[str, object]
 
 ANSWER, REASON = "paper", "correct"
 """The names of the plan's two questions."""
+SEVERAL = "_several"
+"""Marks a reason that was given for several files at once."""
 CORRECT, AGAIN, NEW, PART, KEEP = "correct", "again", "new", "part", "keep"
 ANSWERS = {
     CORRECT: "Lần trước ghi nhầm: sửa sai theo tệp này",
@@ -42,12 +44,13 @@ ANSWERS = {
     PART: "Tệp chỉ là một phần của văn bản: không bỏ gì",
     KEEP: "Sổ đúng: giữ như sổ, chỉ ghi dòng mới",
 }
-PAPER, DAY_LABEL = "văn bản", "ngày"
-"""The labels of a row's document and day."""
+PAPER, DAY_LABEL, ISSUER = "văn bản", "ngày", "nơi ban hành"
+"""The labels of a row's document, day and issuer."""
 HEAD = ""
 """Begins the key of the row that stands for an entry's heading."""
 UNSTATED = "không ghi"
-_THERE, _ABSENT, _NAMED = "có", "không có", 10
+_TO_DROP = "; ghi nhầm thì bỏ bằng «Sửa sai» ở trang của việc đó"
+_THERE, _ABSENT, _NUMBER, _NAMED = "có", "không có", "số", 10
 
 
 class PlannedAct(NamedTuple):
@@ -71,11 +74,15 @@ class FilePlan:
         self.reason = stated.get(REASON, "").strip()
         self.same, self.added, self.changed = set[Key](), set[Key](), set[Key]()
         self.gone, self.replaced = set[Key](), set[Key]()
+        self._is_doubtful = False
+        """Whether a reason alone does not say what is meant."""
         self.options: list[str] = []
         self.answer = ""
         self.differences: list[FileDifference] = []
         self.notes: list[str] = []
         self.acts: list[PlannedAct] = []
+        self.goes_on = False
+        """Whether the file may have more to record once these are."""
 
     def compare(
         self,
@@ -87,10 +94,12 @@ class FilePlan:
         omitted: Collection[Key] = (),
         may_go: Collection[Key] = (),
         may_be_part: bool = False,
+        barred: Callable[[Collection[Key]], str] = lambda _: "",
     ) -> None:
         """Sort a file's rows by those that stand, and by the `former` ones, which are void.
 
         The entered rows that it lacks are gone if they `may_go`; `omitted` ones are only named.
+        `barred` says what to do instead, if some rows cannot be corrected from a file.
         """
         versions, found = defaultdict[Key, list[Row]](list), dict[Key, list[FileDifference]]()
         for key, row in former if entered else ():  # a file of which nothing stands is new
@@ -113,7 +122,12 @@ class FilePlan:
             PART: self.gone or may_be_part,
             KEEP: self.changed or self.replaced,
         }
+        if instead := barred(self.changed | self.gone):
+            offered |= {CORRECT: False, AGAIN: False, PART: False, KEEP: True}
+            self.notes.append(instead)
         self.options = [answer for answer, is_offered in offered.items() if is_offered]
+        renumbered = {k for k in self.changed if any(d.what.endswith(_NUMBER) for d in found[k])}
+        self._is_doubtful = any(self._doubts(rows, entered, renumbered))
         self._take_answer(entered)
         if self.answer == NEW:
             return
@@ -122,28 +136,36 @@ class FilePlan:
         self.differences += (FileDifference(name(k), _THERE, _ABSENT) for k in sorted(self.gone))
         self._note("tệp còn ghi như trước lần sửa sai, nên giữ như sổ", self.replaced, name)
         left = {*omitted} - rows.keys() - self.gone
-        self._note("tệp không nêu, sổ vẫn giữ như đã ghi", left, name)
+        self._note("tệp không nêu, sổ vẫn giữ như đã ghi", left, name, _TO_DROP)
+
+    def _doubts(
+        self, rows: Collection[Key], entered: Collection[Key], renumbered: set[Key]
+    ) -> Iterator[object]:
+        """Yield something true for each sign that a correction may not be what is meant."""
+        yield self.replaced and not (self.changed or self.added)  # an older file
+        yield self.gone and self.replaced.difference(entered)  # it would lose both of two rows
+        yield self.gone and all(key[0] == HEAD for key in {*rows}.intersection(entered))  # an annex
+        yield SEVERAL in self.stated and (renumbered or self.gone)
+        is_other = any(key[0] == HEAD for key in renumbered)
+        yield is_other and (self.changed - renumbered or self.gone)
 
     def _take_answer(self, entered: Collection[Key]) -> None:
         """Take the answer, if it is among the options. A reason alone asks for a correction."""
         if (said := self.stated.get(ANSWER, "")) in self.options:
             self.answer = said
-        elif self.reason and CORRECT in self.options and not self._would_undo:
+        elif self.reason and CORRECT in self.options and not self._is_doubtful:
             self.answer = CORRECT
         if self.answer == AGAIN:
             self.changed |= {key for key in self.replaced if key in entered}
             self.added |= self.replaced - self.changed
             self.replaced = set()
 
-    def _note(self, says: str, keys: Collection[Key], name: Callable[[Key], str]) -> None:
+    def _note(
+        self, says: str, keys: Collection[Key], name: Callable[[Key], str], then: str = ""
+    ) -> None:
         if names := [*dict.fromkeys(map(name, sorted(keys)))]:
             more = f" và {len(names) - _NAMED} dòng khác" if names[_NAMED:] else ""
-            self.notes.append(f"{says}: {'; '.join(names[:_NAMED])}{more}")
-
-    @property
-    def _would_undo(self) -> bool:
-        """Tell whether the file has nothing new, but what earlier corrections have replaced."""
-        return bool(self.replaced) and not (self.changed or self.added)
+            self.notes.append(f"{says}: {'; '.join(names[:_NAMED])}{more}{then}")
 
     @property
     def dropped(self) -> set[Key]:
@@ -164,7 +186,7 @@ class FilePlan:
         """Return the question without whose answer nothing of the file is recorded."""
         if self.answer:
             return self.questions[1:] if self._needs_reason and not self.reason else []
-        is_open = self.changed or (self.gone and self.added) or (self.reason and self._would_undo)
+        is_open = self.changed or (self.gone and self.added) or (self.reason and self._is_doubtful)
         return self.questions[:1] if is_open else []
 
     @property
@@ -252,13 +274,13 @@ def _parts(label: str, was: object, now: object) -> Iterator[tuple[str, object, 
         return
     if number_of(now) not in {"", number_of(was)}:
         old, new = (f"{p.number}/{p.symbol}" if p.number else p.printed for p in (was, now))
-        yield "số", old, new
+        yield _NUMBER, old, new
     if day := day_of(now):
         yield DAY_LABEL, day_of(was) or UNSTATED, day
     if now.issuer and not same_paper(
         *(DocumentRef(printed="?", issuer=p.issuer) for p in (was, now))
     ):
-        yield "nơi ban hành", was.issuer, now.issuer
+        yield ISSUER, was.issuer, now.issuer
     if now.subject:
         yield "trích yếu", was.subject, now.subject
 

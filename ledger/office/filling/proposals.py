@@ -131,12 +131,8 @@ def fill_decision(
     units = {one.unit for one in listed}
     if plan:
         keys = [(one.unit, one.level) for one in listed]
-        taken = decisions.compare(plan, choices, keys, is_whole=not table.faults)
-        listed = [
-            one
-            for one in listed
-            if (one.unit, one.level) in taken or (one.unit, one.level) in plan.same
-        ]
+        taken = decisions.compare(plan, choices, keys, is_whole=not table.faults) | plan.same
+        listed = [one for one in listed if (one.unit, one.level) in taken]
     new = [one for one in listed if not choices.is_granted(one.unit, one.level)]
     new = [one for one in new if not (plan and (one.unit, one.level) in plan.same)]
     present, fields = Filled(typed), dict[str, str]()

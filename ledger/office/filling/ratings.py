@@ -102,6 +102,13 @@ def fill(
         named = {of[code]: known[code] for code in levels} | choices.names("organisation")
         taken = resent.compare(plan, rated, named, is_whole=not table.faults)
         same = sum((of[code],) in plan.same for code in levels if of[code] not in taken)
+        plan.notes += (
+            f"{known[code]} nay được xếp loại «{PARTY_LEVELS[held.level]}», theo văn bản sau"
+            for code, level in levels.items()
+            if (of[code],) in plan.same
+            and (held := choices.ratings.get(of[code]))
+            and held.level != level
+        )
         levels = {code: level for code, level in levels.items() if of[code] in taken}
     rows = {filled.value(f"ratings.{n}.{by}"): n for n in filled.rows("ratings")}
     new = {f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows}

@@ -60,7 +60,10 @@ LETTERS = {
     proposals.BALLOT: ("kết quả bỏ phiếu", "hoi dong.* bien ban .*phieu"),
     proposals.DECISION: (
         "quyết định khen thưởng",
-        "^quyet dinh .* (?:tang (?:.{4} khen|danh hieu|co thi dua)|dieu 1 khen thuong)",
+        (
+            r"(?:^|\bso qd .*)quyet dinh .* "  # a draft has no number yet
+            "(?:tang (?:bo sung )?(?:.{4} khen|danh hieu|co thi dua)|dieu 1 khen thuong)"
+        ),
     ),
     proposals.ACT: ("tờ trình khen thưởng", "^to trinh .* (?:de nghi khen|tang .{4} khen)"),
     verifications.ACT: (

@@ -11,8 +11,9 @@ from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed
+from ledger.office.filling.authorship import is_of_another
 from ledger.office.filling.filled_form import KINDS, STOPPED, FileKind, FilledForm
-from ledger.office.filling.forwarding import as_forwarded, is_of_another, titled
+from ledger.office.filling.forwarding import as_forwarded, titled
 from ledger.office.filling.plan import FilePlan
 from ledger.office.filling.resent import reprimands as resent
 from ledger.office.filling.stated_days import heads_of
@@ -120,7 +121,7 @@ def fill(
         filled += _fields(f"documents.{n}.", printed, paper, code)
     form.typed = filled
     form.cite_as_listing(table)
-    form.read.append(f"{len(papers)} văn bản")
+    form.read += [f"{len(papers)} văn bản"] if papers or not (plan and plan.differences) else []
     as_forwarded(form, table, [paper.row for paper in papers.values()], choices)
     if again:
         form.read.append(f"{len(again)} văn bản đã có trong sổ, không ghi lại: {', '.join(again)}")

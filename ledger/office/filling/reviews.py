@@ -206,7 +206,7 @@ class _Review:
     ) -> set[str]:
         """Compare the table with its paper's entries; return the units that are done with.
 
-        An open card that still has the table's figures is not: the paper may now agree it.
+        An open card that still has the table's figures is left out: the paper may now agree it.
         """
         if plan is None:
             return set()
@@ -227,6 +227,7 @@ class _Review:
         kind = paper if paper in {_AGREEMENT, _CONFERENCE} else ""
         units = again.compare(rows, kind, is_whole=is_whole, listed={*cards, *totals})
         again.correct(MendedTable(read, repeated, partial(self._before, plan)))
+        plan.goes_on = bool(kind) and any(choices.card_of(unit).stage in TAKES for unit in units)
         differing = {key[0] for key in rows.keys() - plan.same}
         return {
             unit
@@ -249,6 +250,13 @@ class _Review:
         """Ask which criterion takes a card from `now` to `total`; empty until one is chosen."""
         return self._totals.changed_line(unit, now, total)
 
+    def reason_for(self, unit: str, code: str) -> str:
+        """Ask why a line was changed, where its table does not say; empty until answered."""
+        asks = f"Lý do đổi điểm ({self._names[unit]}, {code}); bảng không ghi"
+        if not (why := self.ask(f"ly-do-{unit}-{code}", asks, kind="line")):
+            self.form.unanswered.append(self.form.defaults[-1])
+        return why
+
     def request(
         self, unit: str, lines: Mapping[str, ReadLine], now: Mapping[str, Decimal]
     ) -> Known:
@@ -259,7 +267,7 @@ class _Review:
         return body_of(ACTIONS[ACT].body, Filled([*self.fields.items()]))
 
     def take_again(self, unit: str, card: ReadCard | None, own: ReadCard | None) -> None:
-        """Leave a unit that the paper has entered, but for a disagreement that the ledger lacks."""
+        """Skip a unit that the paper has entered; only add a disagreement that the ledger lacks."""
         self.replaced += (self._rows[unit],)
         if own and (both := self._own_differences(unit, own)[1]):
             self.form.read.append(f"điểm tự chấm của {self._names[unit]} khác với sổ: {both}")

@@ -2,7 +2,6 @@
 
 import json
 import re
-from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
@@ -34,7 +33,6 @@ from ledger.office.filling import (
     reviews,
 )
 from ledger.office.filling.authorship import AUTHOR, party_kind
-from ledger.office.filling.filled_form import DEFAULT
 from ledger.office.filling.inbox import GLANCE, as_one_file
 from ledger.office.filling.plan import FilePlan
 from ledger.office.filling.recognising import FileGlance
@@ -65,7 +63,6 @@ _OF_CLUSTER = re.compile(r"\b(?:cum|khoi)\b")
 _RATINGS = ratings.OF_UNITS, ratings.ACT
 ISSUED = reprimands.ACT, reviews.ACT, *_RATINGS, proposals.DECISION
 """The acts whose files are other bodies' papers; what those do not say is shown or asked."""
-_CHOSEN = {f"{DEFAULT}bang": "bảng này là", f"{DEFAULT}con-lai": "phần biên bản không nêu"}
 
 
 class UnderstoodTable:
@@ -107,16 +104,16 @@ class UnderstoodTable:
 
     @property
     def _draft_word(self) -> str:
-        """Return the word by which a title, or the heading of a column that is read, says so."""
+        """Return «dự thảo» or «dự kiến» if a title or a column heading has it."""
         parts = self.table.parts if self.heads else ()
         heads = [*self.heads, *(paper_head(part.sheet, part.header) for part in parts)]
         headings = (part.header.heading(at) for part in parts for at in part.places.values())
         return draft_word([*(line for head in heads for line in head.lines), *headings])
 
     def _ask_about_draft(self) -> None:
-        """Ask before a draft grants awards or agrees scores, neither of which can be redone."""
+        """Ask before a draft grants awards, agrees scores or reprimands anybody."""
         agrees = self.form and any(name.endswith(".agreed") for name, _ in self.form.typed)
-        is_final = bool(agrees) or self.file.act == proposals.DECISION
+        is_final = bool(agrees) or self.file.act in {proposals.DECISION, reprimands.ACT}
         is_final |= bool(self.plan.changed) and self.file.act == reviews.ACT
         if is_final and (word := self._draft_word):
             at = FileFault(self.table.file, 0, "", "văn bản chưa ban hành thì chưa ghi vào sổ")
@@ -166,7 +163,7 @@ class UnderstoodTable:
         elif self.table.parts and (self.kind.has_layouts or not self.table.missing):
             planned = {"plan": plan} if self.kind.is_planned else {}
             self.form = self.kind.fill(self.table, self.choices, self.before.typed, **planned)
-            self.form.read += plan.notes
+            self.form.read += () if self.table.faults else plan.notes  # a row may be unread yet
             self.form.is_known &= not (plan.acts or plan.unanswered)
             check_row_limits(self.table, self.form, self.action)
             self.table.name_left_out()
@@ -185,7 +182,7 @@ class UnderstoodTable:
         """Return the fields for what no table has: its paper, its day, and what else is needed."""
         ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
         files = uploads.listed(ledger, self.holder)
-        read, doubts = self.stated, self._doubts()
+        read, doubts = self.stated, self.doubted()
         blanks = dict.fromkeys(doubts, "")
         typed = dict(self.before.typed) | read | blanks | dict(self.file.answers)
         reason = FormField("reason", "area", "Lý do thay đổi", required=True)
@@ -230,7 +227,7 @@ class UnderstoodTable:
             for one in with_day_explained(found, act, self.missed_day())
         ]
 
-    def _doubts(self) -> dict[str, str]:
+    def doubted(self) -> dict[str, str]:
         """Return the fields whose likely value the file speaks against, each with the reason."""
         act, behalf, doubts = self.file.act, self.choices.behalf, dict[str, str]()
         issuer, read = issuer_of(self.heads, names_now(self.ledger)), self.stated
@@ -238,7 +235,9 @@ class UnderstoodTable:
             if issuer and not (self._is_clusters_review or self._is_on_organisers_form(issuer)):
                 doubts[AUTHOR] = f"đầu tệp ghi «{issuer}»"
             if body := self.unregistered:
-                lacks = f"sổ chưa có {BodyKind(body['kind']).viet}"
+                lacks = (
+                    f"sổ chưa có {'cơ quan này' if body['name'] else BodyKind(body['kind']).viet}"
+                )
                 doubts[AUTHOR] = "; ".join(filter(None, (doubts.get(AUTHOR), lacks)))
         if act in _RATINGS and issuer and "rated_by" not in read:
             doubts["rated_by"] = f"«{issuer}» không phải cơ quan đảng; chỉ ghi xếp loại của Đảng"
@@ -260,41 +259,13 @@ class UnderstoodTable:
             kinds = tuple(BodyKind.__members__.get(one, BodyKind.OTHER) for one in sorted(grantors))
         elif act in _RATINGS:
             kinds = (kind,) if (kind := party_kind(issuer)) else kinds[::-1]
-        if not kinds or bodies_of_kinds(self.ledger, kinds):
+        is_new_rater = act in _RATINGS and party_kind(issuer) and issuer not in names.values()
+        if not kinds or (bodies_of_kinds(self.ledger, kinds) and not is_new_rater):
             return {}
         is_other = issuer in names.values() or (act in _RATINGS and not party_kind(issuer))
         name, first = "" if is_other else issuer, self._starts_on or self.choices.today
         code = code_from_name(name or kinds[0].viet, names)
         return {"code": code, "name": name, "kind": kinds[0].value, "from_day": first.isoformat()}
-
-    def supposed(self, asked: Sequence[FormField]) -> list[str]:
-        """Return the notice on what is recorded though the file does not say it, if anything is."""
-        if self.file.act not in ISSUED or self.form is None or self.is_typed:
-            return []
-        form, choices, taken = self.form, self.choices, list[str]()
-        if not any(head.years for head in self.heads):
-            taken.append(choices.names("season").get(choices.season, choices.season))
-        # A symbol such as «QĐ-UBND» only suggests an author; a letterhead states it.
-        author = self.stated.get(AUTHOR) if any(h.issuer for h in self.heads) else None
-        for one in (*asked, *form.defaults):
-            name = one.choices.get(one.value)
-            if name and one.name == AUTHOR and one.value != author:
-                taken.append(f"ghi thay cho {name}")
-            elif name and one.name in _CHOSEN:
-                taken.append(f"{_CHOSEN[one.name]} «{name}»")
-        filled = [name for name, value in form.typed if value]
-        counts = Counter(name.rpartition(".")[2] for name in filled)
-        if counts["at_preparatory"] or counts["at_conference"]:
-            taken.append("ngày họp là ngày của biên bản, không ghi Thường trực hay khách nào dự")
-        if (counts["agreed"] or counts["at_conference"]) and not counts["nominated"]:
-            taken.append("không ghi đơn vị nào được suy tôn")
-        if "covered_from" in form.asks:
-            taken.append("tổ chức đảng mới là của riêng một đơn vị, do nơi gửi xếp loại quản lý")
-        if self.file.act == reprimands.ACT and counts["issuer"] < counts["code"]:
-            taken.append(
-                f"văn bản không ghi nơi ban hành là của {choices.rules.name_of('DISTRICT')}"
-            )
-        return [f"tệp không ghi rõ, sổ tạm lấy: {'; '.join(taken)}"] if taken else []
 
     def papers(self, typed: Mapping[str, str], asked: Sequence[FormField]) -> list[SentFile]:
         """Return for each paper of the form the file that it was read from."""

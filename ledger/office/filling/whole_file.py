@@ -13,6 +13,7 @@ from typing import NamedTuple
 from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.in_place import agreements_moved
 from ledger.acts.days import out_of_order
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
@@ -33,21 +34,22 @@ from ledger.office.desk.office_files import OfficeFile, known_meanings
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.desk.paper_lines import with_details_read
 from ledger.office.desk.wrong_entry import wrong_entry
-from ledger.office.filling import proposals, ratings, reprimands, reviews
+from ledger.office.filling import reprimands
+from ledger.office.filling.assumptions import assumptions
 from ledger.office.filling.filled_form import DEFAULT, FilledForm
 from ledger.office.filling.inbox import DroppedFile, placed_files, sheets_or_fault
-from ledger.office.filling.plan import ANSWER, ANSWERS, REASON
+from ledger.office.filling.plan import AGAIN, ANSWER, ANSWERS, CORRECT, REASON, SEVERAL
 from ledger.office.filling.recognising import HOLDS, glance_at
 from ledger.office.filling.table_papers import KEEPS, as_paper
-from ledger.office.filling.understanding import UnderstoodTable, with_reason
+from ledger.office.filling.understanding import ISSUED, UnderstoodTable, with_reason
 from ledger.questions.organising.directory import names_now
-from ledger.questions.supposing.foreseen import totals_moved
+from ledger.questions.scoring.standings import standings_in
+from ledger.questions.supposing.foreseen import before_and_after, totals_moved
 from ledger.tables.answers import Preview, answered
 from ledger.tables.candidates import YES
 from ledger.tables.overruling import rulings_said
 from ledger.tables.questions import CHOICE, QUESTIONS
 
-_ACTS = (reprimands.ACT, reviews.ACT, ratings.OF_UNITS, ratings.ACT, proposals.DECISION)
 _PLACE = {"season": "Năm thi đua", "cluster": "Cụm, khối"}
 _KIND, _ANYWAY = "kind", "anyway"
 
@@ -76,7 +78,7 @@ class WholeFile(UnderstoodTable):
         glance = glance_at(sheets, "")
         kind = answers.get(_KIND, glance.kind)
         chosen = {part: answers[part] for part in _PLACE if part in answers}
-        self.glance = glance._replace(kind=kind if kind in _ACTS else "", chosen=chosen)
+        self.glance = glance._replace(kind=kind if kind in ISSUED else "", chosen=chosen)
         self.remarks: list[str] = []
         """What was read, and what was left out."""
         self.differences: list[str] = []
@@ -91,7 +93,8 @@ class WholeFile(UnderstoodTable):
     ) -> Receipt | None:
         """Record the file, with its `signed` copy; None if the ledger has all that it says.
 
-        Nothing is stored if it is `dry`, or after a LedgerError.
+        Nothing is stored if it is `dry`. All steps are rehearsed first; if a later one still fails,
+        the earlier ones stay.
         """
         act, place = self.glance.kind, self._place(ledger, by)
         digest = sha256(json.dumps([act, place]).encode() + self._content).hexdigest()
@@ -104,7 +107,7 @@ class WholeFile(UnderstoodTable):
         self.ledger, self.files, self.holder = ledger, [self.file], self.file.holder(act)
         self.read(answered(self._answers, preview := Preview()))
         plan, self.differences = self.plan, self.plan.lines
-        if events and not (plan.answer or plan.reason):  # it may have had other answers then
+        if events and not (plan.answer or plan.reason):  # a retry; its answers may be missing
             self._expect_stored(ledger, signed)
             self.remarks += plan.notes
             return Receipt(events, again=True)
@@ -116,11 +119,13 @@ class WholeFile(UnderstoodTable):
         seen = [*map(self._rehearsed, steps)]  # all of them, before the first is recorded
         later = (e for one in seen for e in out_of_order(ledger, one.events))
         doubts = [*form.doubts, *(f"đề ngày trước sự kiện số {e.position}" for e in later)]
+        doubts += (moved := [says for one in seen for says in agreements_moved(ledger, one.events)])
         if doubts and self._answers.get(_ANYWAY) != YES:
             self._refuse((), [_question(_ANYWAY, "; ".join(doubts), {YES: "vẫn ghi"})])
-        supposed = [] if form.is_empty else self.supposed(self.asked())
+        notices = [*(says for one in seen for says in self._results_moved(one.events)), *moved]
+        notices += [] if form.is_empty else assumptions(self, self.asked())
         if dry:
-            return self._receipt(seen, supposed)
+            return _receipt(seen, notices)
         receipts, noted = list[Receipt](), noting_rulings(by, rulings_said(preview))
         while steps:  # each has its transaction; after a crash, the next run plans what is left
             step, *steps = steps
@@ -132,10 +137,21 @@ class WholeFile(UnderstoodTable):
                     beside=[p.storing for p in step.papers], along=() if receipts else noted,
                 )
             )  # fmt: skip
-            if steps and vars(step.body).get("corrects"):  # the entries have other positions now
-                self.read(answered(self._answers, Preview()))
-                steps = self._steps(self.form or form, signed)[: len(steps)]
-        return self._receipt(receipts, supposed)
+            if vars(step.body).get("corrects") and (steps or self.plan.goes_on):
+                steps = self._steps_left(signed, receipts)  # the entries have other positions now
+        return _receipt(receipts, notices)
+
+    def _steps_left(self, signed: SentFile | None, done: Sequence[Receipt]) -> list[_Step]:
+        """Plan the file anew after a correction. Invalid: it cannot go on."""
+        planned, remarks = len(self.plan.acts), [*self.remarks]
+        self.read(answered(self._answers, Preview()))
+        self.remarks = [f"đã sửa một phần, từ sự kiện số {done[0].events[0].position}"]
+        form = self._whole_form()
+        if len(self.plan.acts) >= planned:
+            raise Invalid("sổ vẫn khác với tệp; hãy dùng «Sửa sai» ở trang của việc này")
+        steps = [] if form.is_known else self._steps(form, signed)
+        self.remarks = remarks
+        return steps
 
     def _steps(self, form: FilledForm, signed: SentFile | None) -> list[_Step]:
         """Return the acts that the plan has, then the one that the file's own form makes."""
@@ -170,20 +186,27 @@ class WholeFile(UnderstoodTable):
             wrong = {fault.path[0] for fault in refusal.errors if fault.path}
             self.unanswered = [f for f in self.asked() if f.name.removesuffix(".printed") in wrong]
             if vars(step.body).get("corrects"):
-                self.unanswered = self.plan.questions[:1]
+                others = {a: ANSWERS[a] for a in self.plan.options if a not in {CORRECT, AGAIN}}
+                asked = _question(ANSWER, "Không sửa sai được theo tệp; có thể chọn", others)
+                self.unanswered = [asked] if others else []
             raise
 
-    def _receipt(self, parts: Sequence[Receipt | Rehearsal], supposed: Sequence[str]) -> Receipt:
-        """Return one receipt for all steps, which names the totals that corrections move."""
-        names, notices = names_now(self.ledger), [says for one in parts for says in one.notices]
-        notices += (
-            f"tổng điểm của {names[unit]}: {viet(before)} thành {viet(after)}"
-            for one in parts
-            if any(r.corrects for r in one.events)
-            for _, unit, before, after in totals_moved(self.ledger, one.events)
-            if before != after
+    def _results_moved(self, events: Sequence[AnyRecorded]) -> Iterator[str]:
+        """Yield the totals and the ranks that the correction of a review would change."""
+        if "cluster" not in self.file.place or not any(r.corrects for r in events):
+            return
+        ledger, place, names = self.ledger, self.file.place, names_now(self.ledger)
+        for _, unit, before, after in totals_moved(ledger, events):
+            if before != after:
+                yield f"tổng điểm của {names[unit]}: {viet(before)} thành {viet(after)}"
+        old, new = (
+            standings_in(ledger, read, ledger.cut(None)[1], place["season"], place["cluster"]).rows
+            for read in before_and_after(ledger, events)
         )
-        return Receipt(tuple(r for one in parts for r in one.events), notices=(*notices, *supposed))
+        ranks = {row.unit: row.rank for row in old}
+        for row in (r for r in new if r.rank and ranks.get(r.unit) not in {None, r.rank}):
+            then = f"; {row.place.says}" if row.place else ""
+            yield f"{row.name}: hạng {ranks[row.unit]} thành hạng {row.rank}{then}"
 
     def _expect_stored(self, ledger: Ledger, signed: SentFile | None) -> None:
         if signed and not _is_stored(ledger, signed.body):
@@ -198,7 +221,7 @@ class WholeFile(UnderstoodTable):
     def _place(self, ledger: Ledger, by: Actor) -> dict[str, str]:
         """Return the season and cluster that were chosen, or else that the file names."""
         if not self.glance.kind:
-            self._refuse((), [_question(_KIND, "Tệp này là", {a: HOLDS[a] for a in _ACTS})])
+            self._refuse((), [_question(_KIND, "Tệp này là", {a: HOLDS[a] for a in ISSUED})])
         action, place = ACTIONS[self.glance.kind], dict[str, str]()
         ((file,),) = placed_files(ledger, by, [DroppedFile("", self.name, self.glance)])
         self._refuse([f"sổ chưa có {file.waits}"] if file.waits else [])
@@ -259,7 +282,7 @@ class WholeFile(UnderstoodTable):
         taken = {one.name: one.value for one in self.assumed} | self._of_act
         for name, value in self._answers.items():
             is_of_table = name.startswith(CHOICE) and not name.startswith(DEFAULT)
-            is_general = name in {_KIND, _ANYWAY, KEEPS, REASON, *_PLACE, *QUESTIONS}
+            is_general = name in {_KIND, _ANYWAY, KEEPS, REASON, SEVERAL, *_PLACE, *QUESTIONS}
             is_general |= name == ANSWER and value in ANSWERS
             if name == KEEPS and value not in {"1", "0", ""}:
                 yield f"{KEEPS} chỉ nhận 1 (lưu tệp) hoặc 0 (không lưu), không nhận «{value}»"
@@ -288,6 +311,12 @@ class WholeFile(UnderstoodTable):
         faults = faults_of_form(model, given, json.dumps(given))
         self._refuse((), (_question(name_of(f["loc"], filled), in_vietnamese(f)) for f in faults))
         return (wrong.dated if wrong else with_paper_day)(act, model.model_validate(given))
+
+
+def _receipt(parts: Sequence[Receipt | Rehearsal], notices: Sequence[str]) -> Receipt:
+    """Return one receipt for all steps, with further notices."""
+    own = (says for one in parts for says in one.notices)
+    return Receipt(tuple(r for one in parts for r in one.events), notices=(*own, *notices))
 
 
 def _entered(ledger: Ledger, by: Actor, digest: str) -> tuple[str, tuple[AnyRecorded, ...]]:

@@ -36,7 +36,7 @@ STAND_IN = "CHUA-RO"
 EARLIEST, LATEST = date(2000, 1, 1), date(2100, 12, 31)
 """Placeholders for the season's first and last day; every valid date lies between them."""
 
-NO_DAY = ("on",)
+DAY_ASSUMED = ("on",)
 """The mark of an event whose day no file states."""
 
 _COLUMNS = {"from_day": "from", "to_day": "to", "document": "decision"}

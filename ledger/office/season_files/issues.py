@@ -20,7 +20,7 @@ from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet_day
 from ledger.office.season_files.check import (
-    NO_DAY,
+    DAY_ASSUMED,
     At,
     Check,
     by_act,
@@ -77,7 +77,7 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
     places = {u["unit"]: u for u in check.files.units.rows_by("cluster").get(cluster, ())}
     if _elsewhere(check, tables, group, draft.units, places):
         return None
-    assumed = None if _issued_on(check, cluster)[0] else NO_DAY
+    assumed = None if _issued_on(check, cluster)[0] else DAY_ASSUMED
     if assumed:
         says = f"không tệp nào ghi ngày ban hành tiêu chí (criteria_on), nên tạm lấy {viet_day(on)}"
         check.remark(check.files.criteria.file, says)
@@ -253,7 +253,7 @@ def _replace(check: Check, row: FileRow, draft: CriteriaDraft, held: CriteriaSet
     is_stated = on == _issued_on(check, row["cluster"])[0] or (
         issued and on == issued.on and not issued.facts.assumed
     )
-    assumed = None if is_stated else NO_DAY
+    assumed = None if is_stated else DAY_ASSUMED
     planned = check.put(
         at,
         CriteriaSet,
@@ -317,7 +317,7 @@ def _joined(
         at,
         CriteriaSet,
         held.stream,
-        lambda s: s.issue(draft, regulation=check.regulation, reason=reason, assumed=NO_DAY),
+        lambda s: s.issue(draft, regulation=check.regulation, reason=reason, assumed=DAY_ASSUMED),
         on=on,
         behalf=head or None,
     ):

@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.acts.act import ACTIONS, Desk
+from ledger.acts.correcting.in_place import agreements_moved
 from ledger.acts.judging import Rehearsing
 from ledger.acts.notices import notices_on
 from ledger.acts.overrulings import noting_rulings
@@ -27,7 +28,7 @@ from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.scorecard import Scorecard, ScoresAgreed, SelfScoreSubmitted
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import RegulationAdopted, Season
 from ledger.journal.journal import Act, Mandate
@@ -35,7 +36,7 @@ from ledger.journal.mapper import canonical
 from ledger.kernel.actors import CITY, Actor
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
-from ledger.kernel.values import viet, viet_day
+from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.office.season_files.check import CODED, Check, KnownElsewhere
 from ledger.office.season_files.computing import cards_about, cards_compared
@@ -73,7 +74,7 @@ _COUNTED = {
 
 Totals = tuple[tuple[str, Decimal | None], ...]
 InPlace = Sequence[tuple[dict[str, str], dict[str, Any]]]
-_SUBMIT = "cluster.submit-scores"
+_SUBMIT, _ANYWAY = "cluster.submit-scores", ("chon-doi-tong", "co")
 
 
 class Loaded(NamedTuple):
@@ -141,8 +142,8 @@ def season_load(
     are errors. A self-score that was reviewed since is corrected first, in its own transaction.
 
     FaultyFiles: the files have errors, and all are reported. NotAllowed: the person does not belong
-    to the council's standing body on that day. Conflict: the ledger changed meanwhile. In all these
-    cases nothing was recorded.
+    to the council's standing body on that day. Conflict: the ledger changed meanwhile. Nothing was
+    recorded then, except corrections of reviewed self-scores.
     """
     if says := damage_typed(correcting or ""):
         raise FaultyFiles((FileFault("lý do thay", 0, "", says, correcting),))
@@ -182,7 +183,7 @@ def season_load(
     if isinstance(ledger.journal, Rehearsing) and len(in_place) + bool(acts) > 1:
         says = "trang này mỗi lần chỉ thay một phiếu đã rà soát; dùng lệnh thidua season load"
         raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),))
-    corrected, said = _correct(ledger, by, in_place)
+    corrected, said = _correct(ledger, by, in_place, answers)
     remarks += said
     if not acts:
         ledger.journal.wait_replicated()  # «nothing new» vouches for what was read
@@ -195,7 +196,7 @@ def season_load(
 
 
 def _correct(
-    ledger: Ledger, by: Actor, requests: InPlace
+    ledger: Ledger, by: Actor, requests: InPlace, answers: Answers
 ) -> tuple[tuple[AnyRecorded, ...], tuple[str, ...]]:
     """Correct reviewed self-scores; return the events, and remarks on the agreed totals that move.
 
@@ -203,28 +204,25 @@ def _correct(
     """
     model = ACTIONS[_SUBMIT].body
     bodies = [(path, model.model_validate(body)) for path, body in requests]
+    moved = list[str]()
     for path, body in bodies:
         try:
-            rehearse(ledger, _SUBMIT, path, body, by=by)
+            moved += agreements_moved(ledger, rehearse(ledger, _SUBMIT, path, body, by=by).events)
         except (Refused, NotAllowed) as refusal:
             says = f"chưa thay được điểm của {dict(body)['lines'][0].unit}: {refusal.says}"
             raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),)) from None
-    events, remarks = list[AnyRecorded](), list[str]()
-    for path, body in bodies:
-        receipt = put(ledger, _SUBMIT, path, body, by=by)
-        events += receipt.events
-        for new in receipt.events:
-            if not (isinstance(new.facts, ScoresAgreed) and new.corrects):
-                continue
-            old = ledger.journal.at(new.corrects.replaced[-1]).facts
-            if isinstance(old, ScoresAgreed) and old.total != new.facts.total:
-                remarks.append(
-                    f"{Scorecard.part(new.stream, 'unit')}: tổng đã thống nhất ngày "
-                    f"{viet_day(new.on)} đổi từ {viet(old.total)} thành {viet(new.facts.total)} "
-                    f"điểm; {LOOK_AGAIN}"
-                )
-        remarks += receipt.notices
-    return tuple(events), tuple(remarks)
+    is_previewed = isinstance(ledger.journal, Rehearsing) or answers.preview
+    if moved and not (is_previewed or _ANYWAY in answers.chosen):
+        way = f"vẫn sửa thì thêm --choose {'='.join(_ANYWAY)}"
+        raise FaultyFiles(
+            tuple(FileFault(SELF_SCORES.file, 0, "", f"{s}. Nếu {way}") for s in moved)
+        )
+    receipts = [put(ledger, _SUBMIT, path, body, by=by) for path, body in bodies]
+    remarks = (
+        *(f"{says}; {LOOK_AGAIN}" for says in moved),
+        *(n for r in receipts for n in r.notices),
+    )
+    return tuple(event for receipt in receipts for event in receipt.events), remarks
 
 
 def _planned(

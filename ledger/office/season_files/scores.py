@@ -26,7 +26,7 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.office.season_files.check import (
-    NO_DAY,
+    DAY_ASSUMED,
     At,
     Check,
     by_act,
@@ -45,12 +45,15 @@ from ledger.office.season_files.rules import is_measure
 from ledger.rulebook.formulas import SCALE, Lookup, Measured, PassFail
 from ledger.rulebook.leaf import Leaf, compares
 from ledger.rulebook.tariffs import TARIFF_LINE
+from ledger.tables.candidates import YES
 from ledger.tables.cells import MEASURED
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileRow
 from ledger.tables.printed_sums import LOOK_AGAIN
 
 _WITH_REASON = "nạp lại kèm lý do thay (--correct)"
+_AS_FILE = "chon-theo-tep"
+_BY_FILE = f"dùng «Sửa sai», hoặc nạp lại kèm --correct và --choose {_AS_FILE}={YES}"
 _BULLET = re.compile(r"^\s*[-+•*]\s+")
 
 
@@ -75,11 +78,15 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
         if home is None:
             where = f"{unit} được chấm theo bảng tiêu chí nào"
             check.waits(table.file, f"{where}, vì dòng của đơn vị này còn lỗi")
-        elif has_standing and (taken_back := _taken_back(check, unit, rows)):
+        elif (
+            has_standing
+            and not _goes_by_file(check)
+            and (taken_back := _taken_back(check, unit, rows))
+        ):
             says = (
                 f"{unit}: giống sự kiện số {taken_back.position} đã bỏ hoặc đã sửa, nên không ghi"
             )
-            check.remark(table.file, f"{says} lại; {LOOK_AGAIN}, muốn lấy lại thì dùng «Sửa sai»")
+            check.remark(table.file, f"{says} lại; {LOOK_AGAIN}; muốn lấy lại thì {_BY_FILE}")
             void.add(unit)
         elif tabled:
             _card(check, unit, rows, on, tabled)
@@ -88,6 +95,11 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
     for unit, rows in of_unit.items():
         if unit not in void:
             _computed_points(check, unit, rows)
+
+
+def _goes_by_file(check: Check) -> bool:
+    """Tell whether a correction is to drop omitted units, and to bring back void self-scores."""
+    return bool(check.correcting) and (_AS_FILE, YES) in check.files.answers.chosen
 
 
 def _standing(check: Check, unit: str) -> AnyRecorded | None:
@@ -121,7 +133,7 @@ def _taken_back(check: Check, unit: str, rows: Sequence[FileRow]) -> AnyRecorded
 
 
 def _gone(check: Check, loads: AbstractSet[str], listed: Container[str]) -> None:
-    """Name the self-scores that came in with those of the files, which no longer have them."""
+    """Name the self-scores of the same load that the files now omit; drop them if that is asked."""
     table = check.files.self_scores
     for stream in filter(Scorecard.owns, check.plan.histories) if table.knows_all("unit") else ():
         unit = Scorecard.part(stream, "unit")
@@ -129,11 +141,11 @@ def _gone(check: Check, loads: AbstractSet[str], listed: Container[str]) -> None
         if sent is None or sent.command not in loads:
             continue
         says = f"không còn điểm tự chấm của {unit} (sự kiện số {sent.position})"
-        if _corrects(check, check.held(Scorecard, stream)):
+        if _goes_by_file(check) and _corrects(check, check.held(Scorecard, stream)):
             check.remark(table.file, f"{says}, nên đã bỏ khỏi sổ; {LOOK_AGAIN}")
             continue
         is_open = check.held(Scorecard, stream).stage is CardStage.SUBMITTED
-        way = f"{_WITH_REASON} thì sổ bỏ phiếu này" if is_open else "muốn bỏ thì dùng «Sửa sai»"
+        way = f"muốn bỏ thì {_BY_FILE if is_open else 'dùng «Sửa sai»'}"
         check.remark(table.file, says := f"{says}, sổ vẫn giữ; {LOOK_AGAIN}; {way}")
         check.unjudged.append(FileFault(table.file, 0, "", says))  # shown beside any errors
 
@@ -216,7 +228,7 @@ def _send(
     """Compare a unit's rows with its scorecard; plan them, or a correction, if they are `sound`."""
     card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
     stated, sent = _stated_day(check, rows), _standing(check, unit)
-    assumed = None if stated else NO_DAY
+    assumed = None if stated else DAY_ASSUMED
     if sent and card.leaves and card.stage is not CardStage.RETURNED:
         differ = len(check.faults)
         _same_card(check, card, rows, on)

@@ -11,6 +11,8 @@ from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.kernel.events import standing
 from ledger.office.filling.whole_file import WholeFile
 from ledger.office.season_files import season_load
+from ledger.tables.answers import answered
+from ledger.tables.faults import FaultyFiles
 from tests.office.season_files.office import (
     CRITERIA,
     OFFICER,
@@ -28,8 +30,10 @@ UBND phường Mẫu 01,I.2,430,Lấn vỉa hè
 """
 
 
-def load(stand, files, correcting=None):
-    return season_load(stand.ledger, files, by=OFFICER, on=date(2024, 12, 5), correcting=correcting)
+def load(stand, files, correcting=None, *, by_file=False, anyway=False):
+    answers = answered({"chon-theo-tep": "co" * by_file, "chon-doi-tong": "co" * anyway})
+    more = {"on": date(2024, 12, 5), "correcting": correcting, "answers": answers}
+    return season_load(stand.ledger, files, by=OFFICER, **more)
 
 
 def self_scores(stand, unit):
@@ -60,15 +64,20 @@ def test_an_old_file_does_not_undo_a_correction(founded, directory):
     load(founded, directory(self_scores=SELF_SCORES.replace("440", "430")), REASON)
     assert load(founded, directory(self_scores=SELF_SCORES + "\n"), REASON).doubts
     assert points(founded, "PX01", "I.2") == 430
+    load(founded, directory(self_scores=SELF_SCORES + "\n"), REASON, by_file=True)
+    assert points(founded, "PX01", "I.2") == 440
 
 
-def test_a_unit_that_the_file_has_lost_is_named_and_dropped_only_with_a_reason(founded, directory):
+def test_a_unit_that_the_file_has_lost_is_named_and_dropped_only_if_asked(founded, directory):
     load(founded, directory())
     files = directory(self_scores=SELF_SCORES.partition("TH01")[0])
     assert "không còn điểm tự chấm của TH01" in load(founded, files).words()
+    assert "--choose chon-theo-tep=co" in load(founded, files, REASON).words()
     assert self_scores(founded, "TH01")
-    assert "nên đã bỏ khỏi sổ" in load(founded, files, REASON).words()
+    assert "nên đã bỏ khỏi sổ" in load(founded, files, REASON, by_file=True).words()
     assert not self_scores(founded, "TH01")
+    load(founded, directory(self_scores=SELF_SCORES + "\n"), REASON, by_file=True)
+    assert self_scores(founded, "TH01")
 
 
 def test_a_file_of_other_units_drops_nothing(founded, directory):
@@ -115,8 +124,10 @@ def test_a_correction_shows_the_agreed_total_that_it_moves(founded, directory):
     WholeFile("bien-ban.csv", MINUTES.encode(), {"cluster": "C1"}).record(founded.ledger, OFFICER)
     files = directory(self_scores=scores.replace("480.5", "470.5"), criteria=criteria)
     assert "--correct" in faults(founded.ledger, files)[0]
-    said = load(founded, files, REASON).words()
-    assert "PX01: tổng đã thống nhất ngày 13/12/2024 đổi từ 915,50 thành 905,50" in said
+    with pytest.raises(FaultyFiles, match="--choose chon-doi-tong=co"):
+        load(founded, files, REASON)
+    said = load(founded, files, REASON, anyway=True).words()
+    assert "Mẫu 01 đã thống nhất ngày 13/12/2024 đổi từ 915,50 thành 905,50" in said
     assert points(founded, "PX01", "I.1") == 470.5
     assert self_scores(founded, "PX01")[0].facts.assumed == ("on",)
     assert load(founded, files, REASON).events == ()

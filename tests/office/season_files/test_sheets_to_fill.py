@@ -5,7 +5,7 @@ from io import BytesIO
 import openpyxl
 import pytest
 
-from ledger.demo import write, write_workbooks
+from ledger.demo.directory import EXAMPLE, write_example
 from ledger.office.season_files.files import LAYOUTS, read_files
 from ledger.office.season_files.sheets_to_fill import HELP, TITLES, to_fill
 from ledger.tables.table import read_table
@@ -22,11 +22,12 @@ def content(table):
 
 @pytest.fixture(scope="module")
 def sample(tmp_path_factory):
-    return write_workbooks(tmp_path_factory.mktemp("excel"))
+    write_example(folder := tmp_path_factory.mktemp("excel"), excel=True)
+    return folder
 
 
-def test_the_sample_says_the_same_in_excel_as_in_csv(sample, tmp_path):
-    plain, excel = read_files(write(tmp_path)), read_files(sample)
+def test_the_sample_says_the_same_in_excel_as_in_csv(sample):
+    plain, excel = read_files(EXAMPLE), read_files(sample)
     assert excel.faults == ()
     for name in FILES:
         assert content(getattr(excel, name)) == content(getattr(plain, name))

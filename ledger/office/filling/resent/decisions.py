@@ -30,7 +30,7 @@ def compare(plan: FilePlan, choices: Choices, listed: Sequence[Key], *, is_whole
     own = of_paper(
         plan,
         entries_in(histories, (AwardDecided,)),
-        shares_a_row=lambda entry: any(key in rows for key in _rows(entry.void)),
+        shares_a_row=lambda events: any(key in rows for key in _rows(events)),
         is_probable=lambda entry: any(
             rows.get(key) == row and choices.is_granted(*key)
             for key, row in _rows(entry.events).items()
@@ -39,6 +39,8 @@ def compare(plan: FilePlan, choices: Choices, listed: Sequence[Key], *, is_whole
     entered = {entry: _rows(entry.events) for entry in own}
     stated, standing, former = headings(plan, own)
     sharing = [entry for entry in own if not rows.keys().isdisjoint(entered[entry])]
+    if plan.reason and len(own) == 1 and len(entered[own[0]]) > 1:
+        sharing = own  # every row may have been wrong
     granted = [key for one in sharing for key, row in entered[one].items() if row == _row(_GRANTED)]
     plan.compare(
         stated | rows,

@@ -84,22 +84,32 @@ def of_paper(
     plan: FilePlan,
     entries: Sequence[PaperEntry],
     *,
-    shares_a_row: Callable[[PaperEntry], bool],
+    shares_a_row: Callable[[Sequence[AnyRecorded]], bool],
     is_probable: Callable[[PaperEntry], bool],
 ) -> list[PaperEntry]:
     """Return the entries that have or had the file's number; else those that are probably its."""
 
-    def cites(events: Iterable[AnyRecorded]) -> bool:
-        return any(is_one_paper(plan.paper, one) for one in {*map(paper_of, events)})
+    def cite(events: Iterable[AnyRecorded], paper: DocumentRef | None) -> bool:
+        return any(is_one_paper(paper, one) for one in {*map(paper_of, events)})
 
-    own = [
+    standing = [entry for entry in entries if entry.events]
+    own = {entry for entry in standing if cite([entry.lead], plan.paper)}
+    former = {paper_of(r) for entry in own for r in entry.void}
+    own |= {e for e in entries if cite(e.void, plan.paper) and shares_a_row(e.void)}
+    # A paper's entries get its mended number one after the other.
+    own |= {
+        e for e in standing if any(cite([e.lead], p) for p in former) and shares_a_row(e.events)
+    }
+    if any(entry.events for entry in own):
+        return [entry for entry in entries if entry in own]
+    number = plan.paper and number_of(plan.paper)
+    return [
         entry
-        for entry in entries
-        if cites([entry.lead] if entry.events else ())
-        or (cites(entry.void) and shares_a_row(entry))
+        for entry in standing
+        for paper in [paper_of(entry.lead)]
+        if is_probable(entry)
+        or (paper and number == number_of(paper) != "" and shares_a_row(entry.events))
     ]
-    is_known = any(entry.events for entry in own)
-    return own if is_known else [entry for entry in entries if entry.events and is_probable(entry)]
 
 
 def headings(
@@ -118,7 +128,7 @@ def headings(
         return row(paper_of(r), r.on if r.dated else None, r.on_behalf_of) | {**entered(events)}
 
     def former(entry: PaperEntry) -> Iterator[Row]:
-        for act in {r.act for r in entry.void}:  # what a correction left as it was stands in both
+        for act in {r.act for r in entry.void}:  # what a correction kept is in both versions
             events = [*(r for r in entry.void if r.act == act), *entry.events]
             yield of(PaperEntry(events).lead, events)
 

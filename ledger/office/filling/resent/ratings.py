@@ -38,24 +38,25 @@ def compare(
 
     def is_probable(entry: PaperEntry) -> bool:
         e = entry.lead.facts
-        is_alike = plain(stated.get("rated_by") or e.rated_by) == plain(e.rated_by)
+        rater = stated.get("rated_by") or stated.get("document.issuer") or e.rated_by
+        is_alike = plain(rater) == plain(e.rated_by)
         is_alike &= stated.get("status", e.status) == e.status and plan.day == entry.lead.on
         return is_alike and any(key in rows for key in _rows(entry.events))
 
     own = of_paper(
         plan,
         entries_in(histories, (PartyRatingRecorded, PartyRatingRevised)),
-        shares_a_row=lambda entry: any(key in rows for key in _rows(entry.void)),
+        shares_a_row=lambda events: any(key in rows for key in _rows(events)),
         is_probable=is_probable,
     )
-    entered, as_of = (
-        {entry: _rows(entry.events) for entry in own},
-        typed_day(stated.get("as_of", "")),
-    )
+    entered = {entry: _rows(entry.events) for entry in own}
+    as_of = typed_day(stated.get("as_of", ""))
     status = _STATUSES.get(stated.get("status", ""))
     head = {_STATUS: status, _RATER: stated.get("rated_by"), _AS_OF: as_of}
     heads, standing, former = headings(plan, own, head, _heading)
     sharing = [entry for entry in own if not rows.keys().isdisjoint(entered[entry])]
+    if any(map(_is_revision, sharing)):  # each revision is an entry of its own
+        sharing += filter(_is_revision, own)
     plan.compare(
         heads | rows,
         standing | {key: row for of in entered.values() for key, row in of.items()},
@@ -66,9 +67,24 @@ def compare(
     )
     for entry in own if plan.corrects else ():
         if entry.events and {entry.head, *entered[entry]} & (plan.changed | plan.dropped):
-            act = REVISE if isinstance(entry.lead.facts, PartyRatingRevised) else _RECORD
-            plan.acts.append(correction(plan, entry, act, partial(_patch, plan, entry, levels)))
+            plan.acts.append(_mending(plan, entry, levels))
     return {code for code in levels if plan.takes((code,))}
+
+
+def _is_revision(entry: PaperEntry) -> bool:
+    return bool(entry.events) and isinstance(entry.lead.facts, PartyRatingRevised)
+
+
+def _mending(plan: FilePlan, entry: PaperEntry, levels: Mapping[str, PartyLevel]) -> PlannedAct:
+    """Return an entry's correction; a revision that the file does not bear out is taken back."""
+    patch, lead = partial(_patch, plan, entry, levels), entry.lead
+    if not _is_revision(entry):
+        return correction(plan, entry, _RECORD, patch)
+    code = PartyRating.part(lead.stream, "organisation")
+    if (code,) in plan.dropped or ((code,) in plan.changed and levels[code] == lead.facts.before):
+        place = {"position": str(lead.position)}
+        return PlannedAct("event.declare-error", place, [("reason", plan.reason)], "")
+    return correction(plan, entry, REVISE, patch)
 
 
 def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Row]:

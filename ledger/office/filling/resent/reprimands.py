@@ -20,6 +20,7 @@ from ledger.kernel.values import DocumentRef
 from ledger.office.filling.plan import (
     ANSWER,
     HEAD,
+    ISSUER,
     PAPER,
     PART,
     UNSTATED,
@@ -32,7 +33,7 @@ from ledger.office.filling.resent.entries import PaperEntry, correction, mended
 from ledger.questions.inspecting.corrected import first_acts
 from ledger.tables.headings import plain
 
-_ACT, _SENT, _MONTH = "reprimand.forward", "ngày gửi", "đợt"
+_ACT, _SENT, _MONTH, _LIST = "reprimand.forward", "ngày gửi", "đợt", "số của công văn gửi"
 _KINDS = names_of(ReprimandDocument.model_fields["kind"].annotation)
 
 
@@ -59,7 +60,8 @@ def compare(
 ) -> dict[str, tuple[str, ...]]:
     """Plan a file's documents, by title; return the units of those for the act's own form.
 
-    `month` is the one that its title names. A list with further documents is another list.
+    `month` is the one that its title names. With further documents and another month, it is
+    another list.
     """
     standing, void = list[_Copy](), list[_Copy]()
     prefix = ReprimandBatch.stream_prefix(plan.place["season"])
@@ -76,7 +78,7 @@ def compare(
     more = {t: tuple(u for u in listed[t].units if u not in units[t]) for t in copies}
     is_part = plan.stated.get(ANSWER) == PART  # the list names only some of a document's units
 
-    def row(one: ListedReprimand | ReprimandDocument, units: Iterable[str]) -> Row:
+    def row(one: ListedReprimand | ReprimandDocument, units: Iterable[str]) -> dict[str, object]:
         named = "; ".join(sorted(names.get(unit, unit) for unit in units))
         return {PAPER: one.document, "loại": _KINDS.get(one.kind or ""), "đơn vị": named or None}
 
@@ -84,20 +86,32 @@ def compare(
     matched = {(copy.batch.position, copy.paper.code) for of in copies.values() for copy in of}
     others = [c for c in standing if (c.batch.position, c.paper.code) not in matched]
     omitted = [(c.paper.document.printed,) for c in others if c.batch.position in batches]
-    is_again = len({*map(first_acts(events), batches.values())}) == 1 and len(copies) == len(listed)
+    is_again = len({*map(first_acts(events), batches.values())}) == 1
+    is_again &= len(copies) == len(listed) or all(r.facts.month == month for r in batches.values())
+    number = number_of(plan.paper) if plan.paper else ""
+    is_again &= not any(_is_other_list(r, number, plan.day) for r in batches.values())
     heads = {(HEAD, str(at)): r for at, r in batches.items() if is_again and not omitted}
-    stated: Row = {_SENT: plan.day, _MONTH: month and batch_named(month)}
+    stated: Row = {_SENT: plan.day, _MONTH: month and batch_named(month), _LIST: number or None}
+    foreign = {  # an issuer that the ledger lacks matters only if it is another body
+        title: {ISSUER: listed[title].document.issuer}
+        for title, (first, *_) in copies.items()
+        if first.paper.issued_by_district and not first.paper.document.issuer
+        if listed[title].document.issuer and listed[title].is_of_another()
+    }
     former = [(t, c) for t, of in _matched(listed, void).items() for c in of]
     plan.compare(
         dict.fromkeys(heads, stated)
         | {
-            (t,): row(one, () if is_part and t in copies else one.units)
+            (t,): row(one, () if is_part and t in copies else one.units) | foreign.get(t, {})
             for t, one in listed.items()
         },
         {key: _heading(r) for key, r in heads.items()}
-        | {(title,): row(of[0].paper, units[title]) for title, of in copies.items()},
+        | {
+            (title,): row(of[0].paper, units[title]) | {ISSUER: UNSTATED}
+            for title, of in copies.items()
+        },
         [
-            *(((title,), row(c.paper, c.paper.units)) for title, c in former),
+            *(((title,), row(c.paper, c.paper.units) | {ISSUER: UNSTATED}) for title, c in former),
             *((key, _heading(c.batch)) for key in heads for _, c in former),
         ],
         lambda key: f"Văn bản {key[0]}" if key[0] != HEAD else "Danh sách",
@@ -116,8 +130,9 @@ def compare(
                 )
             by_batch[copy.batch.position][copy.paper.code] = listed[title]._replace(units=own)
     for position, batch in sorted(batches.items()) if plan.corrects else ():
-        head = (plan.day, month) if (HEAD, str(position)) in plan.changed else (None, None)
-        if any(head) or by_batch[position]:
+        is_changed = (HEAD, str(position)) in plan.changed
+        if is_changed or by_batch[position]:
+            head = (plan.paper, plan.day, month) if is_changed else (None, None, None)
             patch = partial(_patch, by_batch[position], *head)
             plan.acts.append(correction(plan, PaperEntry([batch]), _ACT, patch, whole=False))
     taken = {
@@ -130,7 +145,20 @@ def _heading(batch: AnyRecorded) -> Row:
     e = batch.facts
     said = {"sent_on": e.sent_on, "month": batch_named(e.month)}
     said |= dict.fromkeys(e.stand_ins, UNSTATED)
-    return {_SENT: None if e.direct else said["sent_on"], _MONTH: said["month"]}
+    return {
+        _SENT: None if e.direct else said["sent_on"],
+        _MONTH: said["month"],
+        _LIST: _number(batch) or None,
+    }
+
+
+def _number(batch: AnyRecorded) -> str:
+    return number_of(batch.facts.listing) if batch.facts.listing else ""
+
+
+def _is_other_list(batch: AnyRecorded, number: str, day: date | None) -> bool:
+    """Tell whether a list, such as an erratum, has neither the number nor the day of a batch."""
+    return bool(number) and _number(batch) not in {"", number} and day != batch.facts.sent_on
 
 
 def _units(copies: Iterable[_Copy]) -> tuple[str, ...]:
@@ -140,7 +168,7 @@ def _units(copies: Iterable[_Copy]) -> tuple[str, ...]:
 def _matched(
     listed: Mapping[str, ListedReprimand], copies: Sequence[_Copy]
 ) -> dict[str, list[_Copy]]:
-    """Return each document's copies: those with its number, or else one that is all else alike."""
+    """Return each document's copies: those with its number, or one alike but for number or day."""
     named, alike = defaultdict[str, list[_Copy]](list), defaultdict[object, list[_Copy]](list)
     for copy in copies:
         named[_name(copy.paper.document)].append(copy)
@@ -174,7 +202,11 @@ def _likenesses(one: ListedReprimand | ReprimandDocument) -> Iterator[object]:
 
 
 def _patch(
-    papers: Mapping[str, ListedReprimand], sent: date | None, month: str | None, known: Known
+    papers: Mapping[str, ListedReprimand],
+    listing: DocumentRef | None,
+    sent: date | None,
+    month: str | None,
+    known: Known,
 ) -> None:
     """Mend a batch's documents and heading. A day that was taken from the last of them follows."""
     last = max(row["document"].date for row in known["documents"])
@@ -190,4 +222,6 @@ def _patch(
         known["on"] = max(row["document"].date for row in known["documents"])
         known["sent_on"] = known.get("sent_on") and known["on"]
     known |= {"month": month or known["month"], "assumed": (*sorted(marks),)}
+    if listing and number_of(listing) and known.get("listing"):
+        known["listing"] = mended(known["listing"], listing)
     known |= {"on": sent, "sent_on": sent} if sent else {}

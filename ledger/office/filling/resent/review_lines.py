@@ -1,4 +1,4 @@
-"""Put the changed lines of a review into its request, read as in the ledger before its entry."""
+"""Patch a review's request with its changed lines, read against the ledger before that entry."""
 
 from collections.abc import Callable, Mapping, Sequence
 from decimal import Decimal
@@ -17,6 +17,7 @@ from ledger.office.filling.plan import FilePlan, Key
 from ledger.office.filling.resent.entries import PaperEntry
 from ledger.rulebook.total_line import TOTAL_LINE
 
+_NO_CUT, _BY_PAPER = "Văn bản không đổi điểm ở chỗ này", "Theo văn bản"
 _STEPS_ON_LINES = ("scores", "reprimands")
 
 
@@ -25,6 +26,10 @@ class LineReader(Protocol):
 
     def changed_line(self, unit: str, now: Decimal, total: Decimal) -> dict[str, ReadLine]:
         """Return the line that takes a card to a total; nothing while that is asked."""
+        ...
+
+    def reason_for(self, unit: str, code: str) -> str:
+        """Ask why a line was changed, where its table does not say; empty until answered."""
         ...
 
     def request(
@@ -83,20 +88,33 @@ def with_lines(
         for code in wanted:
             old = lines.get((unit, code), {})
             if code in adjusted:
-                lines[unit, code] = {"reason": old.get("reason") or plan.reason} | adjusted[code]
+                lines[unit, code] = _with_reason(adjusted[code], old.get("reason"), unit, reader)
             elif old and is_locked:  # a locked cut cannot go, so it comes to nothing
-                old |= {"points": before[code], "seen": before[code], "reason": plan.reason}
+                old |= {"points": before[code], "seen": before[code], "reason": _NO_CUT}
             else:
                 lines.pop((unit, code), None)
+        cited = {one["code"] for of in new.get("table", ()) for one in of.get("reprimands", ())}
+        nothing = {"amount": Decimal(0), "points": None, "seen": None, "reason": _NO_CUT}
+        spent = [
+            one | nothing
+            for one in row.get("reprimands", ())
+            if is_locked and one["criterion"] in wanted and one["code"] not in cited
+        ]
+        new["table"] = [*new.get("table", ()), {"reprimands": spent}]
         for step in _STEPS_ON_LINES:
             kept = (one for one in row.get(step, ()) if one["criterion"] not in wanted)
             made = (
-                {"reason": plan.reason} | one
+                {"reason": _BY_PAPER} | one
                 for of in new.get("table", ())
                 for one in of.get(step, ())
             )
             row |= {step: steps} if (steps := [*kept, *made]) or step in row else {}
     known["lines"], known["table"] = [*lines.values()], [r for r in rows.values() if len(r) > 1]
+
+
+def _with_reason(line: Known, earlier: str | None, unit: str, reader: LineReader) -> Known:
+    why = line.get("reason") or earlier or reader.reason_for(unit, line["criterion"])
+    return line | {"reason": why}
 
 
 def _with_first(row: Known, read: ReadCard | None, codes: Sequence[str]) -> dict[str, Decimal]:

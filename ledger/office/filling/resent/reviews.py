@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.errors import ABOVE_THE_LOCK
 from ledger.acts.correcting.requests import Known, acts_that_record
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.paper import same_paper
@@ -24,6 +25,7 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.stages import TAKES
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.attendance import MeetingRows
@@ -58,6 +60,7 @@ class ResentReview:
         self._came = {u for u, row in meeting.items() if row.keys() & _AT and _ASSUMED not in row}
         self._chair = next((unit for unit, row in meeting.items() if "chaired" in row), None)
         self._plan, self._names, season = plan, choices.names_of_units, choices.season
+        self._card_of = choices.card_of
         journal, cluster = plan.ledger.journal, plan.place["cluster"]
         self._streams = {unit: Scorecard.stream_id(season, unit) for unit in self._names}
         self._histories = journal.histories([*self._streams.values()], whole=True)
@@ -77,7 +80,7 @@ class ResentReview:
     ) -> set[str]:
         """Plan a file's rows; return the units that its paper has entered already.
 
-        `kind` is as `kind_of` gives it. A file that `is_whole` does not list only changed lines.
+        `kind` is as `kind_of` gives it. `is_whole`: the file lists every line, not only changes.
         """
         plan = self._plan
 
@@ -90,17 +93,21 @@ class ResentReview:
                 bool(kind) and is_alike
             )
 
-        self.own = own = of_paper(
-            plan, self._entries, shares_a_row=lambda _: True, is_probable=is_probable
-        )
+        def shares(events: Sequence[AnyRecorded]) -> bool:
+            return not {r.stream for r in events}.isdisjoint(map(self._streams.get, listed))
+
+        self.own = own = of_paper(plan, self._entries, shares_a_row=shares, is_probable=is_probable)
         entered = dict[Key, Row]()
         for entry in own:
             entered |= (its := self._rows(entry))
             self._of_unit |= {unit: entry for unit, _ in its}
         stated, standing_, former = headings(plan, own, self._roll, self._roll_of)
         moved = [key for entry in own for key, _ in self._moves(entry.events)]
+        known = {key: row for key, row in rows.items() if key[0] in self._of_unit}
+        added: dict[Key, Row] = {(unit,): {} for unit in sorted({*listed} - {*self._of_unit})}
+        sharing = {entry for entry in own if is_whole and shares(entry.events)}
         plan.compare(
-            {**stated, **{key: row for key, row in rows.items() if key[0] in self._of_unit}},
+            stated | known | added,
             standing_ | entered,
             [*former, *(row for entry in own for row in self._former(entry))],
             self._name,
@@ -109,11 +116,26 @@ class ResentReview:
                 for key in moved
                 if (key[0], TOTAL_LINE) not in rows and (key[0] in listed or not is_whole)
             ],
-            may_go=[(unit,) for unit in self._of_unit if is_whole and unit not in listed],
+            may_go=[
+                (u,) for u, entry in self._of_unit.items() if entry in sharing and u not in listed
+            ],
+            barred=self._barred,
         )
         if plan.answer == NEW:
             self.own, self._of_unit = [], {}
         return {*self._of_unit}
+
+    def _barred(self, keys: Collection[Key]) -> str:
+        """Return the way on for figures that a head has recorded and locked; else nothing."""
+        for unit in sorted({key[0] for key in keys} & self._of_unit.keys()):
+            lead = self._of_unit[unit].lead
+            if lead.by.role not in ABOVE_THE_LOCK and self._card_of(unit).stage not in TAKES:
+                return (
+                    "phiếu đã khóa, nên cụm, khối không tự sửa điểm được. Nếu đã ghi nhầm tệp, nhờ "
+                    f"Thường trực Hội đồng mở sự kiện số {lead.position}, chọn «Sửa sai» và bỏ cả "
+                    "lần ghi, rồi gửi lại tệp này"
+                )
+        return ""
 
     def correct(self, table: MendedTable) -> None:
         """Plan the corrections. On a locked card, number and figures cannot change in one."""
@@ -182,7 +204,7 @@ class ResentReview:
             yield key, {_POINTS: r.facts.after, _REASON: vars(r.facts).get("reason")}
 
     def _former(self, entry: PaperEntry) -> Iterator[tuple[Key, Row]]:
-        """Yield the lines and totals that corrections have replaced, or have first cut."""
+        """Yield the lines and totals as they were before each correction."""
         versions = dict[tuple[object, Key], Row]()
         for r in (r for r in entry.void if Scorecard.owns(r.stream)):
             unit = Scorecard.part(r.stream, "unit")

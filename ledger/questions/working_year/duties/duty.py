@@ -152,7 +152,7 @@ def duty(  # noqa: PLR0913 — each is a fact of the duty
 
 
 def _day_removed(of: Dossier, step: AnyRecorded) -> date | None:
-    """Return the day that the last version of a step with a stated day had."""
+    """Return the day that a step stated before a correction removed it."""
     replaced = step.corrects.replaced if step.corrects else ()
     for old in (r for history in of.with_errors.values() for r in history if replaced):
         if old.position in replaced and old.topic == step.topic:
