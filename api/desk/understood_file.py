@@ -64,7 +64,8 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         waiting = shared.waiting(ledger, owner, file.act, file.place) if owner else None
         form = waiting._replace(by=file.by) if waiting else super().begun()._replace(owner=owner)
         own = file.answers.get(_CHANGED) if form.id == file.answers.get(FORM) else None
-        self._taken_back = dict(form.typed).get(_LAST) or own or "{}"
+        last = None if self.is_typed else dict(form.typed).get(_LAST)
+        self._taken_back = last or own or "{}"
         typed = without_changes(form.typed, self._taken_back)
         return form._replace(typed=[field for field in typed if field[0] != _LAST])
 

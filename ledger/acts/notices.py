@@ -81,8 +81,9 @@ def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
 
 
 def _unstated(events: Sequence[AnyRecorded]) -> Iterator[str]:
-    """Yield what events mark as assumed; a correction tells its marks among its changes."""
-    unstated = dict.fromkeys(what for r in events if not r.corrects for what in r.facts.unstated)
+    """Yield what events mark as assumed. Corrections and a season's load name their own marks."""
+    own = (r for r in events if not r.corrects and "on" not in r.facts.stand_ins)
+    unstated = dict.fromkeys(what for r in own for what in r.facts.unstated)
     if unstated:
         yield f"Văn bản không ghi {', '.join(unstated)}; sổ chỉ tạm lấy và ghi rõ như vậy"
 

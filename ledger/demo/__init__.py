@@ -8,7 +8,7 @@ running_rules -> running -> running_end, running_signs.
 `example/` is a smaller season in an office's files, also reached as `examples/season`.
 """
 
-from ledger.demo.directory import write, write_example
+from ledger.demo.directory import write, write_example, write_workbooks
 from ledger.demo.persons import PERSONS, Person
 from ledger.demo.seeding import DemoSummary, demo_only, seed, seed_state, summary
 
@@ -22,4 +22,5 @@ __all__ = [
     "summary",
     "write",
     "write_example",
+    "write_workbooks",
 ]

@@ -4,6 +4,7 @@ import csv
 import shutil
 from collections.abc import Iterable, Sequence
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from ledger.demo.figures import self_scored
 from ledger.demo.places import ALL, CLUSTERS, COUNCIL, DECISION, SEASON
@@ -65,17 +66,29 @@ def write(directory: Path, *, self_scores: bool = True) -> Path:
     return directory
 
 
+def write_workbooks(directory: Path) -> Path:
+    """Write the same files with the tables as workbooks, in which an office goes on writing."""
+    with TemporaryDirectory() as plain:
+        return _as_workbooks(write(Path(plain)), directory)
+
+
 def write_example(directory: Path, *, excel: bool = False) -> None:
     """Write the example season with its papers; `excel`: the season's tables as workbooks."""
     if excel:
-        directory.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(EXAMPLE / SEASON_TOML, directory / SEASON_TOML)
-        files = read_files(EXAMPLE)
-        for table in files.units, files.clusters, files.leaders, files.criteria, files.self_scores:
-            (directory / table.layout.file).with_suffix(".xlsx").write_bytes(to_fill(table))
+        _as_workbooks(EXAMPLE, directory)
     for file in EXAMPLE.glob("papers/**/*.*" if excel else "**/*.*"):
         (copy := directory / file.relative_to(EXAMPLE)).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(file, copy)
+
+
+def _as_workbooks(plain: Path, directory: Path) -> Path:
+    directory.mkdir(parents=True, exist_ok=True)
+    files = read_files(plain)
+    shutil.copyfile(plain / SEASON_TOML, directory / SEASON_TOML)
+    tables = (files.units, files.clusters, files.leaders, files.criteria, files.self_scores)
+    for table in tables:
+        (directory / table.layout.file).with_suffix(".xlsx").write_bytes(to_fill(table))
+    return directory
 
 
 def _self_scores() -> Iterable[Sequence[object]]:

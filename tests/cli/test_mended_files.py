@@ -2,13 +2,13 @@
 
 import re
 from collections import Counter
-from contextlib import closing, suppress
+from contextlib import closing, nullcontext, suppress
 from types import SimpleNamespace
 
 import pytest
 
 from bench.calls import counting
-from ledger.kernel.refusals import Invalid, NotAllowed
+from ledger.kernel.refusals import Invalid, NotAllowed, Refused
 from ledger.office.desk import shared
 from ledger.office.filling import KINDS
 from ledger.office.filling.whole_file import WholeFile
@@ -38,6 +38,8 @@ from tests.conftest import built, standing
 from tests.opening import open_ledger
 
 REASON = "Gõ nhầm khi lập bảng"
+REFUSED = "khen-award", "ra-soat-head-source.issuer"
+"""The district grants no other award, and a deputy agrees no scores."""
 CORRECTING = {"paper": "correct", "correct": REASON}
 
 
@@ -126,8 +128,10 @@ def test_a_mended_file_leaves_what_the_right_one_would(
 ):
     sent = [wrong if paper is right else paper for paper in PAPERS]
     late = [DECISION] if when == "before-awards" and right is not DECISION else []
-    with suppress(NotAllowed):  # the district grants no other award
-        enter(stand.ledger, *sent[: len(sent) - len(late)])
+    for paper in sent[: len(sent) - len(late)]:
+        is_refused = paper is wrong and request.node.callspec.id.startswith(REFUSED)
+        with pytest.raises((NotAllowed, Refused)) if is_refused else nullcontext():
+            enter(stand.ledger, paper)
     before = entries(stand.ledger)
     shown = way(request, stand, right)
     after = entries(stand.ledger)

@@ -73,12 +73,13 @@ def test_every_row_of_a_list_of_reprimands_is_taken_refused_or_named(at_desk):
     assert "Bỏ qua dòng 6 «NGƯỜI LẬP BIỂU»" in says
     confirm(clerk, into_form(clerk, reprimands(clerk, first)))
     again = reprimands(clerk, first, (None, None, None, "PX02"), batch="2024-12").main.text
-    assert "45/UBND-VP đã có trong sổ, nhưng không nêu Phường PX02" in again
+    assert "45/UBND-VP, đơn vị Phường PX01 Phường PX01; Phường PX02" in again
     retyped = ("CV số 045/UBND-VP", *first[1:]), ("Số 45/UBND-VP", *first[1:3], "PX03")
     again = reprimands(clerk, *retyped, batch="2024-12").main.text
-    assert "CV số 045/UBND-VP đã có trong sổ, nhưng không nêu Phường PX03" in again
+    assert "CV số 045/UBND-VP, đơn vị Phường PX01 Phường PX01; Phường PX03" in again
     of_another_day = reprimands(clerk, ("CV 45/UBND-VP", "02/12/2024", *first[2:]), batch="2024-12")
-    assert "đã có trong sổ" not in of_another_day.main.text
+    assert "ngày 05/11/2024 02/12/2024" in of_another_day.main.text
+    assert "Đây là văn bản khác" in of_another_day.main.text
 
 
 def compared(office, *rows):

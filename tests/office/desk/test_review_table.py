@@ -261,9 +261,9 @@ def test_minutes_lock_no_card_that_has_moved_and_none_under_the_next_paper(ward,
     seen = shown(at_desk, **{C: (50, 50, 20, 20)})
     seen.press("Đưa vào phiếu", MINUTES | {seen.named("bang")[0]: "tong-ket"})
     seen = shown(at_desk, **{B: (50, 50, 20, 20)})
-    assert "Bản nháp còn phần của" in seen.page.main.text
+    assert "Bản nháp còn phần của" not in seen.page.main.text
     record(seen, MINUTES)
-    assert "agreed" not in steps(ward, C)
+    assert steps(ward, C) == "submitted opened"
 
     seen = shown(at_desk, **{A: (50, 50, 20, 20)})
     seen.press("Đưa vào phiếu", MINUTES | {seen.named("bang")[0]: "tong-ket"})
@@ -750,7 +750,7 @@ def test_minutes_ask_for_a_reason_leave_the_list_and_do_not_undo_the_council(war
     ward.put(
         "dispute.decide", COUNCIL, date(2026, 12, 14), season=SEASON, dispute="YK-01", **decided
     )
-    assert f"{TWO}: 67,00 điểm, khớp với sổ" in seen.open(preview)
+    assert "Sổ đã có đúng như tệp này" in seen.open(preview)
 
 
 def test_a_dissent_in_the_minutes_is_asked_about_and_goes_on_to_the_council(ward, at_desk):
