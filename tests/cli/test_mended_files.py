@@ -353,15 +353,18 @@ def test_a_review_that_had_the_wrong_unit_is_asked_about_and_an_annex_is_not(sta
 
 
 @pytest.mark.parametrize("rows", [slice(None), slice(2)], ids=["whole-list", "changes-only"])
-def test_a_revision_that_had_the_wrong_row_is_taken_back(stand, run, rows):
+@pytest.mark.parametrize("way", [by_command, by_page])
+def test_a_revision_that_had_the_wrong_row_is_taken_back(request, stand, rows, way):
     def later(*changed):
         paper = reworded(RATINGS, "số 88", "số 91", "16/12", "18/12")
         for n in changed:
             paper = with_cell(paper, n, level="Không hoàn thành nhiệm vụ")
         return paper._replace(rows=sorted(paper.rows, key=lambda r: r in RATINGS.rows)[rows])
 
-    enter(stand.ledger, RATINGS, later(1, 2))
-    run(later(0, 2), "--correct", REASON)
+    enter(stand.ledger, RATINGS)
+    way(request, stand, later(1, 2))
+    assert levels(stand)["SEN"] == levels(stand)["CUC"] == "NOT_COMPLETED"
+    way(request, stand, later(0, 2))
     assert [levels(stand)[u] for u in ("MAI", "SEN")] == ["NOT_COMPLETED", "EXCELLENT"]
 
 
@@ -463,3 +466,13 @@ def test_a_paper_with_the_symbol_of_a_department_is_asked_about(run):
     assert "có tính là của" in run(
         with_cell(REPRIMANDS, 1, printed="215/STNMT-TTr", issuer=""), status=1
     )
+
+
+def test_a_locked_line_that_returned_a_reprimands_points_can_be_mended(stand, run):
+    review = REVIEW._replace(
+        head=[DAO, "BẢNG RÀ SOÁT ĐIỂM", "Số: 07/BC-CTĐ", "Mẫu, ngày 10 tháng 12 năm 2024"]
+    )
+    note = "Bị phê bình tại văn bản 45/UBND-VP (trừ 3 điểm)"
+    enter(stand.ledger, REPRIMANDS, review, with_cell(REVIEW, 10, points=407, note=note))
+    run(with_cell(REVIEW, 10, points=410, note=""), "--correct", REASON)
+    assert totals(stand)["CUC"] == 860

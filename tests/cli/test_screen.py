@@ -105,7 +105,8 @@ def test_the_command_after_a_copy_runs_though_its_path_has_spaces(
     _, printed, _ = thidua(
         reviewed, "regulation", "copy", "vi-du-phuong-2026", tmp_path / "quy che.toml"
     )
-    status, printed, _ = thidua(reviewed, *shlex.split(printed.splitlines()[-1])[1:])
+    words = shlex.split(printed.splitlines()[-1])  # they begin with the ledger's settings
+    status, printed, _ = thidua(reviewed, *words[words.index("thidua") + 1 :])
     assert status == 0
     assert printed.startswith("Tệp không có lỗi")
 

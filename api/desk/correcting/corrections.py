@@ -49,7 +49,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk.corrected import replacement
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed, new_id
-from ledger.office.desk.office_files import file_at_hand
+from ledger.office.desk.office_files import file_at_hand, unfinished_file
 from ledger.office.desk.wrong_entry import POSITION, REASON, WHOLE
 from ledger.questions.answer import event_view, voiders
 from ledger.questions.organising.directory import NamesView, names_now, names_over_time
@@ -223,6 +223,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
         net=net_described(ledger, events, names) if in_place else None,
         card=next((named_by_stream(e.stream) for e in events if Scorecard.owns(e.stream)), {}),
         file=file_at_hand(ledger, hat.actor),
+        unfinished=unfinished_file(ledger, hat.actor),
         misspelt=_still_misspelt(ledger, events[0]),
     )
 

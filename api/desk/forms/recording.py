@@ -62,12 +62,13 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.corrected import net_effect
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, with_values
-from ledger.office.desk.office_files import office_file, supposed_in
+from ledger.office.desk.office_files import supposed_in, unfinished_file
 from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.paper_lines import details_read, lines_read
 from ledger.office.desk.papers import departures, outdated_among
 from ledger.office.desk.rows import DROP, list_of, with_rows
 from ledger.office.desk.wrong_entry import KEEP_SIZE, is_correction, left_as_typed
+from ledger.office.filling.resent.ratings import STEPS
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.awarding.empty_places import places_left
@@ -382,9 +383,10 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     if positions := still_to_erase(form.notices):
         order, council = action_of("erasure.order"), form.place["council"]
         onward = [(order.says, hat.form_of(order.name, council=council, positions=positions))]
-    mark = dict(form.typed).get(ON_PAGE, "")
-    if mark.isalnum() and (file := office_file(ledger, mark, hat.actor)) and file.goes_on:
-        onward = [(f"Ghi tiếp bảng {file.name}", hat.link(f"/loads/{file.act}/{file.id}"))]
+    if form.act in STEPS and (file := unfinished_file(ledger, hat.actor)):
+        onward = [
+            (f"Ghi tiếp bảng {file.name}: chưa ghi hết", hat.link(f"/loads/{file.act}/{file.id}"))
+        ]
     onward = onward or next_preparation(ledger, hat.actor.person)
     waiting = up_next(ledger, hat, form.place.get("season"), form.place.get("cluster"))
     work = (one for items in waiting.values() for one in items)

@@ -76,11 +76,6 @@ class OfficeFile:
     """Columns by the plain words of their headings."""
     sent: datetime
 
-    @property
-    def goes_on(self) -> bool:
-        """Tell whether it has more to record after the act that its plan needed last."""
-        return PLANNED in self.answers and not self.answers.get(TAKEN_BY)
-
     def holder(self, act: str) -> Form:
         """Return the form that holds the signed papers of an act while the file is previewed."""
         return Form(self.id, self.by, act, {BESIDE_TABLE: self.id}, (), 0, self.sent, None)
@@ -149,6 +144,12 @@ def file_at_hand(ledger: Ledger, by: Actor) -> OfficeFile | None:
         row = connection.execute(_LAST, (by.person,)).fetchone()
     file = office_file(ledger, row[0], by) if row else None
     return file if file and not file.answers.get(TAKEN_BY) else None
+
+
+def unfinished_file(ledger: Ledger, by: Actor) -> OfficeFile | None:
+    """Return somebody's last file that has more to record after a correction or a revision."""
+    files = (office_file(ledger, id_, by) for id_, *_ in reversed(files_with(ledger, by, PLANNED)))
+    return next((file for file in files if file and not file.answers.get(TAKEN_BY)), None)
 
 
 def take_file_as(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -> None:

@@ -196,10 +196,11 @@ class FilePlan:
             return []
         options = (ChoiceGroup("", {answer: ANSWERS[answer] for answer in self.options}),)
         asks, hint = "Tệp khác với lần đã ghi. Vì sao?", "Cần ghi khi sửa sai."
-        return [
+        fields = [
             FormField(ANSWER, "radio", asks, sometimes=True, value=self.answer, groups=options),
             FormField(REASON, "line", "Nhầm ở chỗ nào?", hint, sometimes=True, value=self.reason),
         ]
+        return fields[:1] if self.options == [KEEP] else fields
 
     @property
     def lines(self) -> list[str]:

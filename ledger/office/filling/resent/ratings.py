@@ -24,6 +24,9 @@ from ledger.tables.cells import typed_day
 from ledger.tables.headings import plain
 
 _RECORD, REVISE = "party-rating.record-all", "party-rating.revise"
+_VOID = "event.declare-error"
+STEPS = REVISE, _VOID
+"""The planned acts that are no corrections in place."""
 _STATUSES = names_of(PartyRatingRecorded.model_fields["status"].annotation)
 _STATUS, _RATER, _AS_OF = "tình trạng", "nơi xếp loại", "tính đến"
 
@@ -83,7 +86,7 @@ def _mending(plan: FilePlan, entry: PaperEntry, levels: Mapping[str, PartyLevel]
     code = PartyRating.part(lead.stream, "organisation")
     if (code,) in plan.dropped or ((code,) in plan.changed and levels[code] == lead.facts.before):
         place = {"position": str(lead.position)}
-        return PlannedAct("event.declare-error", place, [("reason", plan.reason)], "")
+        return PlannedAct(_VOID, place, [("reason", plan.reason)], "")
     return correction(plan, entry, REVISE, patch)
 
 

@@ -89,6 +89,8 @@ def with_lines(
             old = lines.get((unit, code), {})
             if code in adjusted:
                 lines[unit, code] = _with_reason(adjusted[code], old.get("reason"), unit, reader)
+                if is_locked and old.get("documents"):  # a locked line keeps citing its papers
+                    lines[unit, code]["documents"] = old["documents"]
             elif old and is_locked:  # a locked cut cannot go, so it comes to nothing
                 old |= {"points": before[code], "seen": before[code], "reason": _NO_CUT}
             else:
