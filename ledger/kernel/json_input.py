@@ -42,6 +42,7 @@ VALUES = 100_000
 
 _TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|[{}\[\],:]|[^\s{}\[\],:"]+')
 _WITH_COMMA = re.compile(r'"(-?[0-9.]+,[0-9]{1,2})"')
+_WITH_MINUS = re.compile(r'"(?:[−–]|\\u2212|\\u2013)(?=[0-9.,]+")')
 _PLACE = re.compile(r"\[(\d+)\](\.?)")
 _PLAIN_KEY = re.compile(r"[A-Za-z_][A-Za-z0-9_-]{0,39}")
 _SHOWN = 40
@@ -311,12 +312,12 @@ def judged(model: type[M], text: str) -> M:
 
 
 def typed(text: str) -> str:
-    """Return JSON for checking types, with decimal points instead of commas.
+    """Return JSON for checking types, with decimal points and hyphens in its numbers.
 
     >>> typed('{"points": "380,5", "reason": "1,2 và 3"}')
     '{"points": "380.5", "reason": "1,2 và 3"}'
     """
-    return _WITH_COMMA.sub(lambda found: f'"{with_point(found[1])}"', text)
+    return _WITH_COMMA.sub(lambda found: f'"{with_point(found[1])}"', _WITH_MINUS.sub('"-', text))
 
 
 def whole_number(written: str) -> WholeNumber | JsonNumber:

@@ -42,6 +42,7 @@ LAST_POSITION = 2**63 - 1
 
 _COMMA_DECIMAL = re.compile(r"-?(\d{1,9}|\d{1,3}(\.\d{3})+),\d{1,2}")
 """Points with a decimal comma. With three digits after it, the comma could separate thousands."""
+_THOUSANDS = re.compile(r"-?[1-9][0-9]{0,2}\.[0-9]{3}")
 _PLAIN_DECIMAL = re.compile(r"-?\d{1,9}(\.\d+)?")
 _TWO_PLACES = re.compile(r"-?\d+(\.\d{1,2})?")
 _CODE = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}")
@@ -180,14 +181,28 @@ def points(given: object) -> Decimal:
 
 
 def with_point(written: str) -> str:
-    """Return a number with a decimal point instead of an unambiguous decimal comma.
+    """Return a number with a hyphen for its minus sign, and a point for a sure decimal comma.
 
     >>> with_point("1.000,50"), with_point("380,5"), with_point("380,500")
     ('1000.50', '380.5', '380,500')
     """
+    if written.startswith(("−", "–")):
+        written = f"-{written[1:]}"
     if not written.isascii() or not _COMMA_DECIMAL.fullmatch(written):
         return written
     return written.replace(".", "").replace(",", ".")
+
+
+def typed_points(written: str) -> str:
+    """Return a form's points as programs write them; the inverse of `viet` and `viet_whole`.
+
+    Points have at most two decimals, so a dot before three digits separates thousands.
+
+    >>> typed_points("1.000"), typed_points("− 2,5"), typed_points("0.125")
+    ('1000', '-2.5', '0.125')
+    """
+    close = with_point(written.strip().replace(" ", ""))
+    return close.replace(".", "") if _THOUSANDS.fullmatch(close) else close
 
 
 def text(given: object) -> str:
@@ -387,6 +402,11 @@ class DocumentRef(Value):
 PRINTED_DAY = re.compile(
     r"ngày (\d{1,2})(?:[/.-]| tháng )(\d{1,2})(?:[/.-]| năm )(\d{4})\b", re.IGNORECASE
 )
+TYPED_DAY = re.compile(
+    r"(?:ngày\s*)?([0-9]{1,2})\s*(?:[/.-]|tháng)\s*([0-9]{1,2})\s*(?:[/.-]|năm)\s*([0-9]{4})",
+    re.IGNORECASE,
+)
+"""A day in a form's field, as pages or papers print it: day, month, year."""
 PRINTED_SUBJECT = re.compile(r"\b(?:về việc|v/v)\b.+", re.IGNORECASE)
 """The subject in a document's title; it may name other documents and days."""
 _PRINTED_NUMBER = re.compile(

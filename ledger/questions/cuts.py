@@ -4,18 +4,25 @@ Addresses, request bodies and the command line share this parser and its error m
 """
 
 import re
-from datetime import date, datetime
+from datetime import date, datetime, time
 from typing import Annotated, Any
 
 from pydantic import AfterValidator, BeforeValidator, WithJsonSchema
 from pydantic_core import PydanticCustomError
 
 from ledger.kernel.refusals import Invalid
-from ledger.kernel.values import LAST_POSITION, day, end_of_day, position_written
+from ledger.kernel.values import (
+    LAST_POSITION,
+    TYPED_DAY,
+    VIETNAM,
+    day,
+    end_of_day,
+    position_written,
+)
 
 _INSTANT = re.compile(r"\d{4}-\d\d-\d\d[Tt]\d\d:\d\d:\d\d(\.\d{1,6})?([Zz]|[+ -]\d\d:\d\d)")
 _DAY = re.compile(r"\d{4}-\d\d-\d\d")
-_VIET_DAY = re.compile(r"(\d\d?)([/.-])(\d\d?)\2(\d{4})")
+_VIET_MOMENT = re.compile(r"(\d\d:\d\d:\d\d) (.+)")
 _ACCEPTED = (
     "chỉ nhận một vị trí như 125, hoặc một thời điểm RFC 3339 có múi giờ "
     "như 2024-12-20T08:00:00+07:00, hoặc một ngày như 20/12/2024 (đến hết ngày đó)"
@@ -37,13 +44,11 @@ def moment(given: str) -> int | datetime:
     given = given.strip()
     if (position := position_written(given)) is not None:
         return position
-    if given.isascii():
-        at = _instant(given)
-        if at is not None and at.year not in _YEARS:
-            raise Invalid(f"ngày {at.date().isoformat()} nằm ngoài các năm 2000–2100")
-        if at is not None:
-            return at
-    raise Invalid(_ACCEPTED)
+    if (at := _instant(given)) is None:
+        raise Invalid(_ACCEPTED)
+    if at.year not in _YEARS:
+        raise Invalid(f"ngày {at.date().isoformat()} nằm ngoài các năm 2000–2100")
+    return at
 
 
 def _instant(given: str) -> datetime | None:
@@ -53,6 +58,9 @@ def _instant(given: str) -> datetime | None:
             return datetime.fromisoformat(given.replace(" ", "+").upper())
         if (written := day_written(given)) is not None:
             return end_of_day(written)
+        if (viet := _VIET_MOMENT.fullmatch(given)) and (written := day_written(viet[2])):
+            # What was recorded within the printed second is included.
+            return datetime.combine(written, time.fromisoformat(f"{viet[1]}.999999"), VIETNAM)
     except ValueError:
         pass
     return None
@@ -68,8 +76,8 @@ def day_written(given: str) -> date | None:
     """
     if _DAY.fullmatch(given):
         return date.fromisoformat(given)
-    if viet := _VIET_DAY.fullmatch(given):
-        of_month, _, month, year = viet.groups()
+    if viet := TYPED_DAY.fullmatch(given):
+        of_month, month, year = viet.groups()
         return date(int(year), int(month), int(of_month))
     return None
 

@@ -302,7 +302,7 @@ def a_day(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> date:
         says = "là số, không phải là ngày; trong Excel hãy đặt kiểu ô là «Date»"
         raise BadCell(says, DAY)
     _expect_value(cell)
-    cell = unicodedata.normalize("NFC", cell)
+    cell = re.sub(r"(?i)^ngày\s+", "", unicodedata.normalize("NFC", cell))
     if found := _YEAR_FIRST.fullmatch(cell):
         return _date(int(found[1]), int(found[3]), int(found[4]))
     if found := _YEAR_LAST.fullmatch(cell):

@@ -4,7 +4,7 @@ from contextlib import suppress
 
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.kernel.refusals import Invalid
-from ledger.kernel.values import points
+from ledger.kernel.values import points, typed_points
 from ledger.office.desk.forms import Typed
 
 ENDING = "ending"
@@ -25,7 +25,7 @@ def two_motions(typed: Typed) -> dict[str, list[str]]:
     """Return the fault, by field, of a figure that is typed while another button is ticked."""
     ending, figure = (dict(typed).get(name, "").strip() for name in (ENDING, "motion.points"))
     with suppress(Invalid):
-        if not (ending and figure) or points(ending) == points(figure):
+        if not (ending and figure) or points(typed_points(ending)) == points(typed_points(figure)):
             return {}
     named = dict[str, str]([*OUTCOMES.items(), (BACK, "trả lại để làm rõ")])
     ticked = named.get(ending, f"{ending} điểm")

@@ -9,7 +9,7 @@ from itertools import pairwise
 from typing import Any, Literal
 
 from ledger.kernel.refusals import Invalid
-from ledger.kernel.values import text, viet_day, with_point
+from ledger.kernel.values import TYPED_DAY, text, typed_points, viet_day
 
 Table = dict[str, Any]
 Path = tuple[str | int, ...]
@@ -20,7 +20,6 @@ Kind = Literal[
 NOBODY = "không"
 """Is typed where a case expects that no unit gets an award."""
 
-_DAY = re.compile(r"(\d{1,2})[/.-](\d{1,2})[/.-](\d{4})")
 _PAIR = re.compile(r"(\d{1,3})[/.-](\d{1,3})")
 _UNIT = re.compile(r"(.+?)[\s:]+([\d.,]+)")
 
@@ -160,14 +159,14 @@ def _comma(number: object) -> str:
 
 
 def _points(typed: str) -> Decimal:
-    plain = with_point(typed)
+    plain = typed_points(typed)
     if not re.fullmatch(r"[0-9]{1,6}(\.[0-9]{1,2})?", plain):
         raise Invalid(f"«{typed[:40]}» không phải là số viết như 1000 hoặc 92,5 (đến hai số lẻ)")
     return Decimal(plain).quantize(Decimal("0.01"))
 
 
 def _day(typed: str) -> date:
-    found = _DAY.fullmatch(typed)
+    found = TYPED_DAY.fullmatch(typed)
     if found is None:
         raise Invalid(f"«{typed[:40]}» không phải là ngày/tháng/năm, như 05/01/2026")
     try:

@@ -20,7 +20,7 @@ from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import VIET_REWARDED, Criterion
 from ledger.kernel.actors import Role
-from ledger.kernel.values import Code, viet, with_point
+from ledger.kernel.values import Code, typed_points, viet
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
@@ -190,7 +190,7 @@ def _apart(filled: Filled) -> frozenset[str]:
 
 def _points(typed: str) -> Decimal | None:
     try:
-        number = Decimal(with_point(typed.strip().replace(" ", "")))
+        number = Decimal(typed_points(typed))
     except InvalidOperation:
         return None
     return number if number.is_finite() else None

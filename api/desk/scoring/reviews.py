@@ -23,7 +23,7 @@ from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import CardStage
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import Code, with_point
+from ledger.kernel.values import Code, typed_points
 from ledger.ledger import Ledger
 from ledger.office.desk import reissues, shared
 from ledger.office.desk.choices import Choices
@@ -138,7 +138,7 @@ def cleaned(typed: Typed) -> Typed:
 
 def _figure(written: str) -> Decimal | str:
     try:
-        return Decimal(with_point(written.strip()))
+        return Decimal(typed_points(written))
     except InvalidOperation:
         return written.strip()
 

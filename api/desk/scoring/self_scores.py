@@ -18,7 +18,7 @@ from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import Criterion
 from ledger.exports.workbooks.self_score_form import TypedLine, self_score_form
 from ledger.kernel.refusals import Refused
-from ledger.kernel.values import Code, with_point
+from ledger.kernel.values import Code, typed_points, with_point
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
@@ -231,7 +231,7 @@ def _counted(
     if leaf.compares:
         return None  # it depends on what the other units achieved
     try:
-        points = Decimal(with_point(typed["points"])) if typed.get("points") else None
+        points = Decimal(typed_points(typed["points"])) if typed.get("points") else None
         return leaf.settled(criterion, points, Measured(unit, entered, ()))[0]
     except (InvalidOperation, Refused):
         return None

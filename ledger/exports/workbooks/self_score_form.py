@@ -25,7 +25,7 @@ from ledger.exports.workbooks.book import (
 )
 from ledger.exports.workbooks.rule_formulas import points_formula, total_formula
 from ledger.kernel.refusals import Refused
-from ledger.kernel.values import viet, viet_day, with_point
+from ledger.kernel.values import typed_points, viet, viet_day, with_point
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_in_season, season_called
 from ledger.questions.scoring.unit_criteria import UnitCriteria, unit_criteria
@@ -404,7 +404,7 @@ def _applying(criteria: Sequence[Criterion], leaves: Mapping[str, Leaf]) -> Iter
 def _number(typed: str) -> Decimal | None:
     """Return a typed number; None if the text is none."""
     try:
-        number = Decimal(with_point(typed.strip()))
+        number = Decimal(typed_points(typed))
     except InvalidOperation:
         return None
     return number if number.is_finite() else None

@@ -14,11 +14,10 @@ from ledger.aggregates.scorecard import SelfScored
 from ledger.kernel.code_names import names_of
 from ledger.kernel.fields import NUMBER, blank_counts, marks_of, plain, words_of
 from ledger.kernel.refusals import Path
-from ledger.kernel.values import DayMark, viet_day, with_point
+from ledger.kernel.values import TYPED_DAY, DayMark, typed_points, viet_day, with_point
 from ledger.office.desk.fields import variants
 from ledger.office.desk.form_fields import GIVEN, Filled
 
-_DAY = re.compile(r"(\d{1,2})\s*[/.-]\s*(\d{1,2})\s*[/.-]\s*(\d{4})")
 _MONTH = re.compile(r"(\d{1,2})\s*[/.-]\s*(\d{4})")
 
 
@@ -103,8 +102,8 @@ def _typed(bare: Any, text: str) -> Any:  # noqa: ANN401 — any JSON value
     if bare is int and re.fullmatch(r"\d{1,18}", text):
         return int(text)
     if bare is Decimal:
-        return with_point(re.sub("^[−–]", "-", text).replace(" ", ""))
-    if _is_day(bare) and (found := _DAY.fullmatch(text)):
+        return typed_points(text)
+    if _is_day(bare) and (found := TYPED_DAY.fullmatch(text)):
         day, month, year = found.groups()
         return f"{year}-{int(month):02d}-{int(day):02d}"
     return text

@@ -11,7 +11,7 @@ from typing import Any
 
 from ledger.aggregates.criteria import VIET_REWARDED, Criterion, LeafType
 from ledger.kernel.code_names import names_of
-from ledger.kernel.values import viet
+from ledger.kernel.values import typed_points, viet
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed
@@ -129,7 +129,7 @@ def _differences(
     for code in dict.fromkeys((*now, *rows)):
         before, after = now.get(code), rows.get(code)
         was = f"{before.name} ({viet(before.max)})" if before else "không có"
-        most = after.max.replace(",", ".") if after else ""
+        most = typed_points(after.max) if after else ""
         value = Decimal(most) if re.fullmatch(r"[0-9]+(\.[0-9]+)?", most) else None
         will = f"{after.name} ({viet(value)})" if after else "không có"
         was += _REWARDS.get(before.rewards or "", "") if before else ""

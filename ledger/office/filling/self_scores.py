@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from decimal import Decimal, InvalidOperation
 
-from ledger.kernel.values import viet, viet_day, with_point
+from ledger.kernel.values import typed_points, viet, viet_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
@@ -183,7 +183,7 @@ def _put(fields: _Fields, code: str, line: ReadLine, leaf: Leaf) -> None:
 
 def _figure(typed: str) -> Decimal | None:
     try:
-        return Decimal(with_point(typed.strip())) if typed.strip() else None
+        return Decimal(typed_points(typed)) if typed.strip() else None
     except InvalidOperation:
         return None
 
