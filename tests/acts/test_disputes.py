@@ -199,3 +199,15 @@ def test_a_decision_is_corrected_in_place_together_with_its_line(office, named):
     decide("12", corrects={"position": wrong, "reason": "gõ nhầm"})
     decision, (line,) = dispute(office).past[-1], office.card(A).past[steps - 1 :]
     assert (decision.facts.effects[0].after, line.facts.lines[0].after) == (12, 12)
+
+
+@pytest.mark.clause("B.II.4")
+def test_a_claim_is_rejected_before_the_lock_by_keeping_its_line(office):
+    office.reviewed(A)
+    escalated(office)
+    stale = {**EFFECT, "points": "73", "seen": "73"}
+    office.refused(Refused, "dispute.decide", COUNCIL, effects=[stale], **DECISION, **OF)
+    kept = {**EFFECT, "points": "75"}
+    receipt = office.put("dispute.decide", COUNCIL, effects=[kept], **DECISION, **OF)
+    assert (dispute(office).outcome, len(receipt.events)) == ("STANDS", 1)
+    assert "chưa bị khóa" in receipt.notices[-1]

@@ -7,7 +7,7 @@ from typing import Any
 from tests.season.oracle_cards import fact as on_card
 from tests.season.oracle_council import council_lines
 from tests.season.oracle_facts import SEASON, Fact, day_of_season, held, of, of_year, roster
-from tests.season.oracle_figures import card_of, in_range, point
+from tests.season.oracle_figures import LOCKED, card_of, in_range, point
 from tests.season.oracle_rights import stead
 
 A_I_3 = "A.I.3"
@@ -203,6 +203,11 @@ def decide(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
     )
     granted = figure is not None and figure == d.claimed
     outcome = told or ("STANDS" if not moves else "ACCEPTED" if granted else "OTHERWISE")
+    if named == [line] and not moves:  # before the lock, keeping the line sets nothing
+        c = card_of(known, line[0])
+        is_open = c.stage not in LOCKED and c.closed_from not in LOCKED
+        if is_open and line[1] in c.leaves and point(c, line[1], "COUNCIL") == figure:
+            named, figure = [], None
     made = [fact(code, "decided", d.matter, outcome=outcome, figure=figure)]
     for unit in dict.fromkeys(unit for unit, _ in named):
         mine = [(e["criterion"], e["points"], e.get("seen")) for e in effects if e["unit"] == unit]

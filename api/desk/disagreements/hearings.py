@@ -31,7 +31,7 @@ from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Invalid
-from ledger.kernel.values import TEXT_LENGTH, Code, DocumentRef, points
+from ledger.kernel.values import TEXT_LENGTH, Code, DocumentRef, points, typed_points
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.fields import drawn, with_file_needed
@@ -42,6 +42,7 @@ from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
+from ledger.questions.disagreements.hindrances import vote_awaits_card
 from ledger.questions.disagreements.roll_call import member_names
 from ledger.questions.disagreements.stake_words import answer_of, at_figure, question_of
 from ledger.questions.inspecting.attribution import objections_at
@@ -91,9 +92,10 @@ def hearing_page(
     answer = hearing_sheet(ledger, season, dispute, tried=figure, **cut._asdict())
     now = cut.as_of is None and cut.valid_on is None
     path = f"/seasons/{season}/disputes"
+    decidable = answer.decidable and not (now and vote_awaits_card(ledger, season, dispute))
     hats = {
         act: _hat(ledger, caller.person, act, answer.council) if now and possible else None
-        for act, possible in ((BALLOT, answer.votable), (DECISION, answer.decidable))
+        for act, possible in ((BALLOT, answer.votable), (DECISION, decidable))
     }
     vote, decision = (reopened(ledger, hats[act], act, request) for act in (BALLOT, DECISION))
     motion = motion_of(answer, figure)
@@ -236,7 +238,7 @@ def _read(typed: str) -> tuple[Decimal | None, str | None]:
     if not typed.strip():
         return None, None
     try:
-        return points(typed.strip()), None
+        return points(typed_points(typed)), None
     except Invalid as answer:
         return None, answer.says
 

@@ -15,6 +15,7 @@ from ledger.aggregates.scorecard.stages import CardStage
 from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import takes
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.disagreements.hindrances import vote_awaits_card
 from ledger.questions.disagreements.stake import agenda_order, stake_of
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.working_year.turns import council_ballots
@@ -49,7 +50,9 @@ def after_act(
             form = hat.offer(ledger, SEND_BACK, season=season, dispute=heard, meeting=meeting)
             steps += [("Ghi điều cần làm rõ và hạn", form)] if form else []
         elif hat.may(DECISION) or hat.enters(DECISION):
-            steps.append(("Ghi quyết định về ý kiến này", f"{_sheet(season, heard)}#decide"))
+            decide = ("Ghi quyết định về ý kiến này", f"{_sheet(season, heard)}#decide")
+            waits = vote_awaits_card(ledger, season, heard)
+            steps += before_decision(ledger, hat, place) if waits else [decide]
     if act == DECISION and not ballot and hat.enters(DECISION):  # typed from the minutes
         rows = disputes(ledger, season, state="OPEN").disputes
         waiting = [r for r in rows if takes(ledger, act, {"season": season, "dispute": r.dispute})]

@@ -648,7 +648,7 @@ class Decided(Value):
         meetings=IN_SESSION,
     ),
 )
-def decide(  # noqa: PLR0913 — each is a field of the body
+def decide(  # noqa: PLR0913, PLR0915 — each is a field of the body
     desk: Desk,
     season: SeasonCode,
     dispute: Code,
@@ -684,8 +684,9 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     Our reading of A.I.3 with B.II.4 (R-04, R-14): a disagreement about points comes to the council
     when the preparatory meeting could not settle it. That meeting agrees the card and leaves the
     line unsettled, so the card is locked and the council sets the line itself. If the card is not
-    agreed yet, a decision that names lines is refused, because the cluster can still change them.
+    agreed yet, a decision that changes lines is refused, because the cluster can still change them.
     Lines that the council leaves unchanged may be named too; they are then determined as they are.
+    Before the agreement, the disputed line alone and unchanged rejects the claim; it is not locked.
 
     `order` breaks the tie that a disagreement on a ranking is about, as `guidance.decide-tie` does.
     """
@@ -694,6 +695,8 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     stream = DISPUTE.format(season=season, dispute=dispute)
     known = desk.state(Dispute, stream)
     held = _session(desk, season, meeting, known)
+    is_early = not (reprimands or withdrawals) and _keeps_unagreed(desk, season, known, effects)
+    effects = () if is_early else effects
     lines = [
         Effect(unit=e.unit, criterion=e.criterion, before=e.seen, after=e.points) for e in effects
     ]
@@ -762,7 +765,10 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     )
 
     receipt = desk.record([decided, *cards, *ties], relies_on=read)
-    if tied and not (order or effects):
+    if is_early:
+        says = "Hội đồng giữ nguyên điểm; phiếu chưa thống nhất nên điểm này chưa bị khóa"
+        receipt = receipt._replace(notices=(*receipt.notices, says))
+    elif tied and not (order or effects):
         says = "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi"
         receipt = receipt._replace(notices=(*receipt.notices, says))
     elif outcome not in {None, "STANDS"} and not (effects or fact or order):
@@ -778,6 +784,17 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         if paper.state == "UNAPPLIED" and paper.belongs_to == season
     )
     return _compared(receipt._replace(notices=(*receipt.notices, *unapplied)), known)
+
+
+def _keeps_unagreed(desk: Desk, season: str, dispute: Dispute, effects: Sequence[Decided]) -> bool:
+    """Tell whether a decision only keeps the disputed line of a card that is not agreed yet."""
+    matter = dispute.matter
+    if not matter or [(e.unit, e.criterion) for e in effects] != [(matter.unit, matter.criterion)]:
+        return False
+    [line] = effects
+    card = desk.ledger.state(Scorecard, season, line.unit)
+    is_kept = line.points == line.seen == card.figure(line.criterion, Layer.COUNCIL)
+    return is_kept and not card.is_determinable(desk.scope.rules)
 
 
 @act(

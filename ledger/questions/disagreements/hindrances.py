@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
 from ledger.aggregates.scorecard.stages import before_agreement
 from ledger.aggregates.season import Season
@@ -9,6 +10,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute_list import DisputeRow, Leaders
+from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.owed.terms import OwedBy
 from ledger.rulebook.steps import agrees_at_conference, asks_for_report, has_meeting
 
@@ -36,6 +38,19 @@ def hindrances(
     if row.turn.role != Role.COUNCIL and asks_for_report(leaders.rules):
         steps.append(Hindrance(says="báo cáo Hội đồng", owed_by=row.turn, act="dispute.escalate"))
     return tuple(steps)
+
+
+def vote_awaits_card(ledger: Ledger, season: str, dispute: str) -> bool:
+    """Tell whether the council has voted for other points than it can set on the card yet."""
+    state = ledger.state(Dispute, season, dispute)
+    matter, vote = state.matter, state.ballot if state.is_with_council else None
+    points = vote.motion.points if vote and vote.motion and vote.ballot.carried else None
+    if points is None or not (matter and matter.unit and matter.criterion):
+        return False
+    card = ledger.state(Scorecard, season, matter.unit)
+    if card.is_determinable(rules_at_hand(ledger, season)) or matter.criterion not in card.leaves:
+        return False
+    return points != card.figure(matter.criterion, Layer.COUNCIL)
 
 
 def card_hindrances(leaders: Leaders, cluster: str | None, card: Scorecard) -> list[Hindrance]:

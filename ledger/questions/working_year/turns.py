@@ -42,6 +42,7 @@ from ledger.questions.awarding.award_register import (
     award_register,
 )
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.disagreements.hindrances import vote_awaits_card
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import is_former_standing_body
@@ -319,12 +320,15 @@ def _of_role(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Sequenc
 def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the disagreements in which a role has a step, the longest waiting first."""
     for row in disputes(ledger, season).disputes:
+        signs = row.voted and by.role in {Role.COUNCIL, Role.STANDING_BODY}
+        if signs and vote_awaits_card(ledger, season, row.dispute):
+            continue  # the card's next step is somebody's debt
         if step := _step_of(row, by):
             says = f"Ý kiến khác nhau về {_MATTERS[row.kind].format(row.criterion)}: {step}"
             yield Turn(
                 says=says, cluster=row.cluster, dispute=row.dispute,
                 units=tuple(dict.fromkeys((row.raised_by, row.unit or row.raised_by))),
-                voted=row.voted and by.role in {Role.COUNCIL, Role.STANDING_BODY},
+                voted=signs,
                 due=row.due if row.sent_back and _has_turn(row, by) else None,
             )  # fmt: skip
 
