@@ -10,6 +10,7 @@ from datetime import date
 from typing import Any
 
 from ledger.acts.policy import (
+    Credentials,
     PolicyRow,
     councils_served,
     fitting,
@@ -104,6 +105,14 @@ def authorised(
                 under=row.clause,
                 field="on_behalf_of",
             ) from refusal
+        is_theirs = entered and not named and all(right.role is not by.role for right in may)
+        if is_theirs and Credentials.of(ledger, by, ledger.today()).right((REGISTRY,), scope):
+            raise NotAllowed(
+                f"{refusal.says}; để ghi theo văn bản của nơi đã làm, hãy nêu nơi đó ở «Ghi thay»"
+                + _for_example(ledger, entered, mandate, scope),
+                under=refusal.under,
+                field="on_behalf_of",
+            ) from refusal
         raise
     if named is None or by.role is not Role.STANDING_BODY:
         for name in ("represented", "source"):
@@ -114,6 +123,18 @@ def authorised(
     if not mandate.represented and len(theirs) != 1:
         return mandate
     return replace(mandate, represented=_role(mandate, theirs, scope))
+
+
+def _for_example(ledger: Ledger, may: tuple[Right, ...], mandate: Mandate, scope: Scope) -> str:
+    """Return in Vietnamese those of an act's unit, head and council that may submit it."""
+    person, on, cluster = mandate.by.person, mandate.on, scope.cluster_state
+    near = (
+        scope.unit,
+        cluster.holder("HEAD", on, scope.season) if cluster else None,
+        scope.council,
+    )
+    able = [b for b in dict.fromkeys(near) if b and rights_of(ledger, may, person, b, on, scope)]
+    return f", như {' hoặc '.join(able)}" if able else ""
 
 
 def _own_stead(

@@ -113,6 +113,20 @@ def test_what_needed_no_paper_needs_none_and_gets_its_role(office):
     assert (event.represented, event.source) == (Role.OFFICE, None)
 
 
+def test_a_clerk_who_names_nobody_is_told_for_whom_the_act_can_be_entered(office):
+    office.reviewing(A)
+    refusal = office.refused(NotAllowed, "scorecard.adjust", STANDING, **CHANGE, **office.of(A))
+    assert refusal.field == "on_behalf_of"
+    assert refusal.says.endswith(f"ở «Ghi thay», như {HEAD_UNIT}")
+
+
+def test_a_card_that_can_no_longer_be_returned_names_the_acts_that_are_left(office):
+    office.reviewing(A)
+    says = office.refused(Refused, "scorecard.return", HEAD, reason="thiếu", **office.of(A)).says
+    for act in ("scorecard.request-explanation", "scorecard.adjust"):
+        assert f"«{ACTIONS[act].says}»" in says
+
+
 @pytest.mark.parametrize("body", [A, "VP", "HD", "KHONG-CO"])
 def test_nothing_is_entered_for_a_body_that_has_no_such_right(office, body):
     office.reviewing(A)

@@ -99,9 +99,13 @@ class Review(Computing):
     def send_back(self, *, reason: str | None, no_head: bool = False) -> ScorecardReturned:
         """Return the card to the unit, before the review opens, with the reason."""
         if self.stage is not CardStage.SUBMITTED:
-            raise WrongStage(
-                f"chỉ trả lại được phiếu đã gửi và chưa mở rà soát; {self.stands()}", under=REVIEW
-            )
+            says = f"chỉ trả lại được phiếu đã gửi và chưa mở rà soát; {self.stands()}"
+            if self.stage in OPEN_FOR_HEAD:
+                says += (
+                    "; hãy ghi «Yêu cầu giải trình» để đơn vị bổ sung, hoặc «Điều chỉnh điểm»; "
+                    "nếu mở rà soát nhầm thì bỏ việc đó ở «Sửa sai»"
+                )
+            raise WrongStage(says, under=REVIEW)
         must(reason, "trả lại phiếu phải nêu lý do", REVIEW)
         return ScorecardReturned(submission=self.submission, no_head=no_head or None, reason=reason)
 
