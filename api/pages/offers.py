@@ -15,11 +15,15 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.guard import REGISTERS, allows
 from ledger.acts.rights import STANDING_BODY
 from ledger.acts.scope import Scope, scope_of
+from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
 from ledger.ledger import Ledger
+from ledger.office.desk.meetings import offered
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.coming_season import a_year_later
 from ledger.questions.organising.directory import standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
 from ledger.questions.owed.terms import Debt
@@ -74,6 +78,27 @@ def open_turns(ledger: Ledger, season: str, by: Actor, clerk: Actor | None = Non
         elif turn.debt and not ledger.state(Season, season).closed:
             waiting.append(replace(turn, act=None))
     return waiting
+
+
+def duty_step(
+    ledger: Ledger, season: str, cluster: str | None, duty: str, act: str | None
+) -> tuple[str | None, dict[str, str]]:
+    """Return the act that can meet a duty now, and what the duty says of its form.
+
+    `act` is the usual one. None if its form would have no meeting to choose.
+    """
+    code, _, part = duty.partition("/")[0].partition("_")
+    if act == "year.adopt-document":
+        return act, {"kind": part or code}
+    later = "cluster.introduce-leadership" if code == "NEXT" else act
+    if later not in {"cluster.introduce-leadership", "year.report-agreed-scores"}:
+        return act, {}
+    rules, meetings = rules_at_hand(ledger, season), ledger.reckoning().states(Meeting, season)
+    held = [m for m in meetings.values() if m.cluster == cluster and offered(later, m, rules)]
+    if not held:
+        return (act if code == "NEXT" else None), {}
+    asked = {"role": part, "for_season": a_year_later(season) or ""} if code == "NEXT" else {}
+    return later, asked | ({} if held[1:] else {"meeting": held[0].code(2)})
 
 
 def debt_forms(

@@ -20,6 +20,7 @@ from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
+from ledger.aggregates.body import Body
 from ledger.exports.documents.upward_proposal import granted_above
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import plain, words_of
@@ -164,6 +165,10 @@ def draw(
     register = award_register(ledger, season)
     found = candidates(ledger, season, cluster, register)
     rows = list(_rows(step, hat, form, found, choices, filled))
+    if not (step.chooses_level or form.id) and (body := filled.value(_FOR)):
+        kind = ledger.state(Body, body).kind  # a new sheet for one authority has only its awards
+        if kind and kind.value in _AUTHORITIES.values():
+            rows = [row for row in rows if row.award and row.award.granted_by == kind.value]
     by_place = step.act == "award.propose-all" and has_places(choices.rules)
     fields = drawn(
         action.body, filled, choices=choices, only=action.body.model_fields.keys() - {"lines"}

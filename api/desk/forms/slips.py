@@ -139,6 +139,11 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     }
     if wrong := wrong_entry(ledger, form.typed):
         return correcting_slip(request, ledger, hat, form, filled, wrong)
+    if "source" in filled.faults and not filled.is_filled("source."):
+        entered = {**entered_at(dict(form.typed)), **form.place}
+        if paper := Choices(ledger, hat.actor, action, entered).paper_needed:  # it may be its own
+            says = filled.faults.pop("source")
+            filled.faults.setdefault(paper, says)
     if sheet := SHEETS.get(form.act):
         return sheet.draw(request, ledger, hat, form, filled)
     besides = about_one(action, filled)

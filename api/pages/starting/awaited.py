@@ -1,5 +1,6 @@
 """What waits for others (đang chờ nơi khác), and where the clerk enters their papers."""
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from functools import partial
@@ -7,7 +8,7 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from api.pages.hat import Hat
-from api.pages.offers import debt_forms, open_turns
+from api.pages.offers import debt_forms, duty_step, open_turns
 from api.pages.rendering import address
 from api.pages.starting.tasks import page_of_debt
 from ledger.acts.act import ACTIONS
@@ -28,6 +29,7 @@ from ledger.questions.organising.directory import bodies_of_kinds, names_now
 from ledger.questions.organising.present_roles import leader_title
 from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.awaited_scores import stages_in
+from ledger.questions.scoring.cluster_review import days_to_send
 from ledger.questions.working_year.board import LEADS, boards
 from ledger.questions.working_year.calendar import clusters_of
 from ledger.questions.working_year.turns import UPWARD, Turn, before_council
@@ -72,9 +74,10 @@ def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awai
         found: dict[str | None, dict[str, Awaiting]] = {}
         parts = (_self_scores, _ratings, _of_others)
         for one in (one for part in parts for one in part(ledger, hat, season)):
-            known = found.setdefault(one.cluster, {}).get(one.path)
+            form = re.sub(r"&(kind|role)=\w+", "", one.path)  # of one form, only the next duty
+            known = found.setdefault(one.cluster, {}).get(form)
             if known is None or known.due is None:  # a turn that is a duty too keeps its place
-                found[one.cluster][one.path] = one
+                found[one.cluster][form] = one
         return {
             of: [*found[of].values()] for of in (*clusters_of(ledger, season), None) if of in found
         }
@@ -137,7 +140,8 @@ def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
         if form := next(filter(None, (offer("scorecard.submit", unit=u) for u in units)), None):
             load = _from_file(hat, "cluster.submit-scores", season=season, cluster=cluster)
             is_left = {*stages.values()} - _UNSENT and stages[units[0]] is CardStage.EMPTY
-            miss = offer("scorecard.miss", unit=units[0]) if is_left else None
+            is_late = is_left and units[0] not in days_to_send(ledger, season, cluster)
+            miss = offer("scorecard.miss", unit=units[0]) if is_late else None
             ways = (*load, ("không gửi", miss)) if miss else load
             yield Awaiting("đơn vị", "Gửi điểm tự chấm", form, cluster, units, ways=ways)
 
@@ -197,10 +201,11 @@ def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
                     ways = (("đã có quyết định", decide),) if decide else ()
                 yield Awaiting(who, turn.says, form, turn.cluster, turn.units, ways=ways)
         for work in owed.own if by.role is not Role.DEPUTY else ():
-            asked = {"cluster": work.cluster, "batch": work.batch}
-            form = _form(ledger, hat, by, season, work.act, asked)
+            act, known = duty_step(ledger, season, work.cluster, work.urges, work.act)
+            asked = {"cluster": work.cluster, "batch": work.batch, **known}
+            form = _form(ledger, hat, by, season, act, asked)
             place = {"season": season, "units": work.units, **asked}
-            if form and work.act and is_open(ledger, work.act, place):
+            if form and act and is_open(ledger, act, place):
                 yield Awaiting(
                     who, work.name, form, work.cluster, work.units, work.due, work.days,
                     before_ledger=work.before_ledger,

@@ -7,7 +7,7 @@ from urllib.parse import urlencode
 
 from api.pages.hat import Hat
 from api.pages.menu import CASES, NEXT_SEASON, READERS, MenuLink, board_of, desk
-from api.pages.offers import open_turns
+from api.pages.offers import duty_step, open_turns
 from api.pages.rendering import address
 from api.pages.starting.awaited import Awaiting, awaited, papers_to_enter
 from api.pages.starting.guide import TITLE as GUIDE
@@ -173,10 +173,11 @@ def waits_for(duty: DutyView, role: PresentRole) -> bool:
 
 def _form(ledger: Ledger, by: Actor, role: PresentRole, season: str | None, duty: DutyView) -> str:
     """Return the address of the form that meets a duty; empty if the role cannot do that now."""
-    act, place = act_for(duty.duty), {"season": season, "cluster": role.cluster}
+    act, known = duty_step(ledger, season or "", role.cluster, duty.duty, act_for(duty.duty))
+    place = {"season": season, "cluster": role.cluster}
     if act is None or not allows(ledger, by, act, place):
         return ""
-    return f"{address(f'{desk(role)}/acts/{act}')}?{urlencode(place)}"
+    return f"{address(f'{desk(role)}/acts/{act}')}?{urlencode(place | known)}"
 
 
 def next_season_link(ledger: Ledger, role: PresentRole, season: str) -> MenuLink | None:

@@ -6,6 +6,7 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from api.pages.hat import Hat
+from api.pages.offers import duty_step
 from api.pages.rendering import address
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows
@@ -197,8 +198,9 @@ def of_duties(ledger: Ledger, hat: Hat, season: str, own: Iterable[WorkView]) ->
 def _form(ledger: Ledger, hat: Hat, season: str, work: WorkView) -> str | None:
     """Return the address of the form that meets a duty; None if the role cannot do that now."""
     given = {"season": season, "cluster": work.cluster, "batch": work.batch}
-    if work.act is None or not allows(ledger, hat.actor, work.act, {"units": work.units, **given}):
+    act, known = duty_step(ledger, season, work.cluster, work.urges, work.act)
+    if act is None or not allows(ledger, hat.actor, act, {"units": work.units, **given}):
         return None
-    action = ACTIONS[work.act]
+    action = ACTIONS[act]
     asked = {*action.parameters, *action.body.model_fields}
-    return hat.form_of(work.act, **{name: given[name] for name in given if name in asked})
+    return hat.form_of(act, **{name: given[name] for name in given if name in asked}, **known)

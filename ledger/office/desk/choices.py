@@ -33,7 +33,9 @@ from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.aggregates.scorecard.stages import WITH_RESULT
 from ledger.aggregates.season import Season
+from ledger.aggregates.year import ClusterYear
 from ledger.aggregates.year.terms import VIET_DUTY
 from ledger.audit.signals.override_list import overrides_of_body
 from ledger.audit.signals.overriding import override_said
@@ -315,10 +317,12 @@ class Choices(KnownPlace):
         What their authors wrote is quoted. Where they can be about several units, each is named.
         """
         units = {} if self._place.get("unit") else self.names("unit")
+        cluster = self._place.get("cluster")
         found = [
             recorded.position
             for stream, history in self._ledger.journal.below(*self._prefixes(topics)).items()
             if not units or not stream.startswith(_OF_UNITS) or stream.split("/")[2] in units
+            if not (cluster and ClusterYear.owns(stream)) or stream.split("/")[2] == cluster
             for recorded in standing(history)
             if recorded.topic.startswith(topics)
         ]
@@ -507,6 +511,13 @@ class Choices(KnownPlace):
     def reviewed(self) -> list[str]:
         """Return the units whose review is complete and whose scores are not agreed yet."""
         return [unit for unit in self.names("unit") if self._stages.get(unit) == "REVIEWED"]
+
+    @property
+    def first_with_result(self) -> list[str]:
+        """Return the units that have a result of the review, as long as others still lack one."""
+        stages = {unit: self._stages.get(unit) for unit in self.names("unit")}
+        ready = [unit for unit, stage in stages.items() if stage in WITH_RESULT]
+        return ready if {*stages.values()} - {*WITH_RESULT, "MISSING"} else []
 
     def bodies_of(self, kind: BodyKind) -> list[str]:
         """Return the names of the registered bodies of a kind."""

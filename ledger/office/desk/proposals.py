@@ -68,6 +68,8 @@ def proposed(action: Action, choices: Choices, asked: Mapping[str, str]) -> Type
     held = returned(choices, asked) if {"withdrawal", "amount"} <= fields.keys() else ()
     found += [(name, value) for name, value in held if name not in given]
     found += _of_table(fields, choices)
+    notifies = action.name == "cluster.notify-results" and "units" not in given
+    found += [("units", unit) for unit in (choices.first_with_result if notifies else ())]
     opens = action.name == "season.open" and "on" not in given
     found += _first_day(asked, choices.today) if opens else ()
     if OWN_ADDRESS in fields and names_something(fields[OWN_ADDRESS]) is None:

@@ -244,16 +244,22 @@ def _awaited(
     yield from _ready(cards)
 
 
+def days_to_send(ledger: Ledger, season: str, cluster: str) -> dict[str | None, date]:
+    """Return by unit the last day for its self-score, if that has not passed."""
+    duties = (
+        d for d in duties_of_cluster(ledger, season, cluster) if d.duty.startswith("SELF_SCORE")
+    )
+    return {duty.unit: duty.due for duty in duties if duty.due and duty.due >= ledger.today()}
+
+
 def _not_sent(
     ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard]
 ) -> Iterator[Awaited]:
     """Yield the units without a self-score; only after the last day is it recorded as missing."""
-    duties = duties_of_cluster(ledger, season, cluster)
-    last_days = {duty.unit: duty.due for duty in duties if duty.duty.startswith("SELF_SCORE")}
+    last_days = days_to_send(ledger, season, cluster)
     for unit, card in cards.items():
         if card.stage in _NOT_SENT:
-            due = last_days.get(unit)
-            if due is not None and due >= ledger.today():
+            if due := last_days.get(unit):
                 yield Awaited(says=f"chưa gửi điểm tự chấm, hạn {due:%d/%m/%Y}", unit=unit)
             else:
                 says = "chưa gửi điểm tự chấm; ghi nhận là không gửi"
