@@ -189,6 +189,8 @@ def decide(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
         no(422, A_I_3)
     if {unit for unit, _ in named} - set(of_year(known, scope.cluster)):
         no(422, "A.I.1")
+    if d.matter and named == [d.matter[2:]] and keeps_before_lock(known, effects[0]):
+        effects, named = [], []
     moves = any(
         e.get("seen") is None or Decimal(str(e["seen"])) != Decimal(str(e["points"]))
         for e in effects
@@ -203,11 +205,6 @@ def decide(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
     )
     granted = figure is not None and figure == d.claimed
     outcome = told or ("STANDS" if not moves else "ACCEPTED" if granted else "OTHERWISE")
-    if named == [line] and not moves:  # before the lock, keeping the line sets nothing
-        c = card_of(known, line[0])
-        is_open = c.stage not in LOCKED and c.closed_from not in LOCKED
-        if is_open and line[1] in c.leaves and point(c, line[1], "COUNCIL") == figure:
-            named, figure = [], None
     made = [fact(code, "decided", d.matter, outcome=outcome, figure=figure)]
     for unit in dict.fromkeys(unit for unit, _ in named):
         mine = [(e["criterion"], e["points"], e.get("seen")) for e in effects if e["unit"] == unit]
@@ -218,6 +215,15 @@ def decide(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
         set_ = {"lines": lines, "seen": {k: seen for k, _, seen in mine}, "by_dispute": code}
         made.append(on_card(act, "determined", unit=unit, papers=[], answers=[], **set_))
     return made
+
+
+def keeps_before_lock(known: list[Fact], effect: Any) -> bool:
+    """Tell whether a line stays as it is, on a card that the cluster has not locked."""
+    c, criterion = card_of(known, effect["unit"]), effect["criterion"]
+    if c.stage in LOCKED or c.closed_from in LOCKED or criterion not in c.leaves:
+        return False
+    told = {Decimal(str(effect[n])) for n in ("points", "seen") if effect.get(n) is not None}
+    return told == {point(c, criterion, "COUNCIL")}
 
 
 def departs(decided: Fact, voted: Fact) -> bool:

@@ -165,10 +165,11 @@ def draw(
     register = award_register(ledger, season)
     found = candidates(ledger, season, cluster, register)
     rows = list(_rows(step, hat, form, found, choices, filled))
-    if not (step.chooses_level or form.id) and (body := filled.value(_FOR)):
-        kind = ledger.state(Body, body).kind  # a new sheet for one authority has only its awards
+    if not step.chooses_level and (body := filled.value(_FOR)):
+        kind = ledger.state(Body, body).kind  # a sheet for one authority has only its awards
         if kind and kind.value in _AUTHORITIES.values():
-            rows = [row for row in rows if row.award and row.award.granted_by == kind.value]
+            own = {row.name for row in rows if row.award and row.award.granted_by == kind.value}
+            rows = [row for row in rows if row.name in own or filled.is_filled(row.name)]
     by_place = step.act == "award.propose-all" and has_places(choices.rules)
     fields = drawn(
         action.body, filled, choices=choices, only=action.body.model_fields.keys() - {"lines"}

@@ -793,7 +793,8 @@ def _keeps_unagreed(desk: Desk, season: str, dispute: Dispute, effects: Sequence
         return False
     [line] = effects
     card = desk.ledger.state(Scorecard, season, line.unit)
-    is_kept = line.points == line.seen == card.figure(line.criterion, Layer.COUNCIL)
+    figure = card.figure(line.criterion, Layer.COUNCIL)
+    is_kept = line.points == figure and line.seen in {None, figure}
     return is_kept and not card.is_determinable(desk.scope.rules)
 
 
