@@ -241,6 +241,12 @@ class ClusterResult:
         return any(one.award.decisions for one in self.staying)
 
     @cached_property
+    def went_unverified(self) -> bool:
+        """Whether an office decided on awards without verifying any card; none is then awaited."""
+        stages = (one.score.stage for one in self.staying)
+        return not self.rules.is_shipped and self.is_decided and "VERIFIED" not in stages
+
+    @cached_property
     def votes(self) -> Mapping[str, Mapping[str, Fraction]]:
         """By unit and award, the share in favour: of the cluster's ballot, else the council's."""
         ballots = [

@@ -81,14 +81,14 @@ def heading(
 ) -> str:
     """Return in one sentence how far the scoring of a season has come."""
     rows = [row for cluster in clusters for row in cluster.rows]
-    scored = [cluster for cluster in clusters if cluster.progress["COUNCIL"][1]]
+    scored = [cluster for cluster in clusters if cluster.progress["SELF"][1]]
     if not scored:
         return "Chưa có đơn vị nào được chấm điểm" if rows else "Chưa có đơn vị nào dự thi đua"
     done = [cluster for cluster in scored if not step_reached([cluster], steps)]
     verified, of = progress(clusters, "COUNCIL")
     step = step_reached(clusters, steps)
     if step is None:
-        who = _counted(done) if len(done) > 1 else f"{of} đơn vị"
+        who = _counted(done) if len(done) > 1 else f"{progress(clusters, 'SELF')[1]} đơn vị"
         return f"Cả {who} đã có kết quả"
     if closed:
         return f"Năm thi đua đã kết thúc; {of - verified} đơn vị chưa được thẩm định"

@@ -36,12 +36,18 @@ class ClusterOverview:
     head: str | None = None
     deputy: str | None = None
     rows: tuple[Standing, ...]
+    unverified: frozenset[str] = frozenset()
+    """The units whose points were taken for the awards without a verification."""
 
     @cached_property
     def progress(self) -> Mapping[str, tuple[int, int]]:
         """By layer, how many units have it behind them, and of how many it is awaited."""
         awaited = [row for row in self.rows if not is_left_out(row)]
-        return {at: (sum(is_past(row, at) for row in awaited), len(awaited)) for at in _PAST}
+        counts = {at: (sum(is_past(row, at) for row in awaited), len(awaited)) for at in _PAST}
+        verified, of = counts["COUNCIL"]
+        return counts | {
+            "COUNCIL": (verified, of - sum(r.unit in self.unverified for r in awaited))
+        }
 
 
 class SeasonOverview(Answer):
@@ -106,6 +112,11 @@ def cluster_overview(read: Reckoning, season: str, code: str) -> ClusterOverview
         kind=str(cluster.kind),
         head=cluster.holder("HEAD", day, season),
         deputy=cluster.holder("DEPUTY", day, season),
+        unverified=frozenset(
+            one.unit
+            for one in result.staying
+            if result.went_unverified and one.card.waits_for_council(rules)
+        ),
         rows=ranked(
             result.members, result.scores, {}, rules, result.as_asked.placing if by_place else None
         ),

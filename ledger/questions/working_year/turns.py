@@ -428,12 +428,13 @@ def _open_cards(
 ) -> tuple[tuple[str, ...], list[Scorecard], set[str]]:
     """Return the units that wait for the council, the cards that take points, and their scorers."""
     rules, stages = read.regulations.by_id(regulation), stages_in(read, season, cluster)
-    members = cluster_result(read, season, cluster).units
+    result = cluster_result(read, season, cluster)
+    members = result.units
     cards = {unit: members[unit].card for unit in stages if stages[unit] in TAKES}
     ahead = (unit for unit in stages if unit in cards or stages[unit] is CardStage.AGREED)
     agreed = tuple(unit for unit in ahead if members[unit].card.waits_for_council(rules))
     scorers = {leaf.scored_by for card in cards.values() for leaf in card.leaves.values()}
-    return agreed, [*cards.values()], scorers
+    return () if result.went_unverified else agreed, [*cards.values()], scorers
 
 
 def _conditions(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
