@@ -14,6 +14,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
+from api.desk.awarding.unproposed import with_reasons_moved
 from api.desk.disagreements.ending_form import with_motion
 from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
@@ -166,6 +167,8 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
     typed = (
         with_attendance(typed) if act == HOLD else with_motion(typed) if act == BALLOT else typed
     )
+    if act == "award.propose-all" and sent.own.get("_do", "check") in {"check", "draft"}:
+        typed = with_reasons_moved(ledger, place["season"], typed)
     opened = _number(sent.own.get("_opened", ""))
     if any(name.endswith(".file") and value for name, value in typed):
         begun = forms.form(
