@@ -1,24 +1,29 @@
 """The clerk's one place for files: dropping them, opening one, and saying what it is."""
 
+from collections.abc import Mapping
+
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.desk.file_flow import Id, expect_clerk, upload_address
-from api.desk.forms.beside_tables import hand_form
+from api.desk.forms.beside_tables import ballot_form, hand_form, paper_of
 from api.desk.forms.places import chosen
 from api.desk.forms.sent import SentForm
+from api.desk.forms.sheets import SHEETS
 from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import is_open
+from ledger.aggregates.season import Season
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
 from ledger.office.desk.represented import represented
 from ledger.office.filling import proposals
+from ledger.office.filling.council_minutes import is_minutes, vote_on_ruling
 from ledger.office.filling.inbox import GLANCE, DroppedFile, drop_files, waiting_files
 from ledger.office.filling.letter_fields import suggested_fields
 from ledger.office.filling.letters import disagreement_begun
@@ -54,10 +59,10 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     """Lead to a file's preview; ask what it is if that is unclear, or with `choose`."""
     waiting = waiting_files(ledger, hat.actor)
     file, bundle = next(((f, of) for of in waiting for f in of if f.id == id), (None, []))
-    if file is None or file.glance.fault:
+    if file is None or (file.glance.fault and not file.glance.digest):
         raise Unknown(_GONE)
-    if ruled := request.query_params.get("dispute"):
-        return RedirectResponse(_ruling(ledger, hat, file, ruled), 303)
+    if form := _form_asked(ledger, hat, file, request.query_params):
+        return RedirectResponse(form, 303)
     names = names_now(ledger)
     by_hand = {a: hand_form(hat, a, file.place, file.glance.head, names, id) for a in LETTERS}
     by_hand[REGULATION] = hat.link("/regulations")
@@ -68,6 +73,8 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         choices = Choices(ledger, hat.actor, ACTIONS[act], file.place)
         issuer = from_heads([head], act, choices, names).get("on_behalf_of", "")
         filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
+        if act in {proposals.BALLOT, proposals.ACT} and is_minutes(head):
+            filled["on_behalf_of"] = ledger.state(Season, choices.season).council
         filled |= suggested_fields(act, head.lines, choices)
         if act == DISAGREEMENT and (begun := disagreement_begun(ledger, file.place)):
             unit = file.place["unit"]
@@ -91,15 +98,38 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     return render(
         request, "desk/taken_for.html", Page(f"Tệp {file.name}"), hat=hat, names=names,
         file=file, place=place, kinds=kinds, by_hand=by_hand, letters=LETTERS,
+        others=_acts_with_paper(hat),
     )  # fmt: skip
+
+
+def _acts_with_paper(hat: Hat) -> dict[str, str]:
+    """Return the names of the acts on whose slip a role can cite any file, in their order."""
+    return {
+        act: action.says
+        for act, action in sorted(ACTIONS.items(), key=lambda one: one[1].says)
+        if (hat.may(act) or hat.enters(act)) and paper_of(hat, act)
+        if act not in {*SHEETS, REGULATION} and "position" not in action.parameters
+    }
+
+
+def _form_asked(ledger: Ledger, hat: Hat, file: DroppedFile, asked: Mapping[str, str]) -> str:
+    """Return the form with a file that an address asks for: of a ruling, a ballot or any act."""
+    if dispute := asked.get("dispute"):
+        return _ruling(ledger, hat, file, dispute)
+    if level := asked.get("ballot"):
+        return ballot_form(ledger, hat, file, level) if level in dict(file.ballots) else _LIST
+    if (act := asked.get("act")) and act in _acts_with_paper(hat):
+        return hand_form(hat, act, file.place, file.glance.head, names_now(ledger), file.id)
+    return ""
 
 
 def _ruling(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
     """Return the form of the council's decision by its minutes, or of the report before it."""
-    if dispute not in {row.dispute for row, _ in file.undecided}:
+    if not (author := next((by for row, by in file.undecided if row.dispute == dispute), "")):
         return _LIST
     place = {"season": file.place["season"], "dispute": dispute}
     if is_open(ledger, "dispute.decide", place):
+        place |= vote_on_ruling(file.glance.head, author)
         return hand_form(hat, "dispute.decide", place, file.glance.head, names_now(ledger), file.id)
     return hat.offer(ledger, "dispute.escalate", **place) or _LIST
 

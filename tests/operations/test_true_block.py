@@ -1,7 +1,7 @@
 """A province's block agrees its scores at the conference, and the record is true to its papers.
 
 The clerk has the files of S04, and its regulation as a file. The block's own ballots and its
-leaders of the next year are not entered.
+leaders of the next year are not entered. The files are taken as the inbox offers them.
 """
 
 from collections import Counter
@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.operations.test_clerk_alone import LINE, Clerk
+from tests.operations.from_the_top import ClerkFromTheTop
+from tests.operations.test_clerk_alone import Clerk
 from tests.operations.test_office_journey import found_office, started
 from tests.pages.test_browser import browser
 
@@ -18,12 +19,14 @@ __all__ = ["browser"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
+MOST_CLICKS = 80
 FILES = Path(__file__).parents[1] / "office/season_files/kept/S04-mot-nam-cua-khoi"
 SEASON, ON = "/v1/seasons/2026", "Đưa vào phiếu"
 HEAD, OBJECTING, OFFICE = "SO-TAI-CHINH", "SO-TU-PHAP", "VAN-PHONG-UBND-TINH"
 LATE, BARRED, LAST = "SO-KHOA-HOC-VA-CONG-NGHE", "THANH-TRA-TINH", "SO-NOI-VU"
 FLAG, MERIT = "Cờ thi đua của UBND tỉnh", "Bằng khen của Chủ tịch UBND tỉnh"
 MINUTES = "Biên bản số 09/BB-KTĐ ngày 15/12/2026"
+NOT_PROPOSED = "Không đề nghị Sở Khoa học và Công nghệ: xếp sau Sở Tư pháp"
 TOTALS = {
     HEAD: [976, 973, 973], BARRED: [964, 964, 964], OFFICE: [955, 955, 955],
     OBJECTING: [958.5, 948.5, 953.5], LATE: [965, 952, 952], LAST: [934, 934, 934],
@@ -63,9 +66,8 @@ def fill(clerk: Clerk, fields: dict[str, str]) -> None:
         clerk.page.fill(f"[name='{name}']", value)
 
 
-def choose_award(clerk: Clerk, unit: str, award: str) -> None:
-    row = clerk.page.locator("tr", has=clerk.page.locator("th", has_text=unit))
-    row.locator("select").first.select_option(label=award)
+def row_of(clerk: Clerk, unit: str):
+    return clerk.page.locator("tr", has=clerk.page.locator("th", has_text=unit))
 
 
 def prepare(clerk: Clerk) -> None:
@@ -81,23 +83,23 @@ def prepare(clerk: Clerk) -> None:
     assert "Chưa rõ là bảng gì" not in clerk.click("Nhận tệp")
     assert "ban hành quy chế, điền tay: 01-QD" in clerk.sees
     clerk.click("Đã ghi xong, bỏ tệp")
-    clerk.follow("02-QD")
+
+
+def enter_units(clerk: Clerk) -> None:
     clerk.page.select_option("[name^=sua-][name$='-8']", label="Nhóm")  # the title names the block
     clerk.click("Đọc lại", "Ghi vào sổ")
-    clerk.follow("03-bang")
+
+
+def enter_table(clerk: Clerk) -> None:
     clerk.record(ON)
 
 
-def enter_scores(clerk: Clerk) -> None:
-    clerk.follow("05-CV")
-    clerk.record()
-    clerk.follow("6 tệp")
-    clerk.record(ON)
-    clerk.follow("06-TB")
+def enter_ratings(clerk: Clerk) -> None:
     clerk.tick("chính thức")
     clerk.record(ON)
 
-    clerk.follow("07-bien-ban")
+
+def enter_conference(clerk: Clerk) -> None:
     clerk.tick("cột «Khối thống nhất»")
     clerk.click("Trả lời")
     clerk.tick("IV.2. Được")
@@ -108,43 +110,50 @@ def enter_scores(clerk: Clerk) -> None:
     clerk.click("Trả lời")
     assert "03 nhiệm vụ quá hạn" in clerk.record(ON)  # not folded behind the ledger's own steps
 
-    for task in ("Xác nhận điều kiện", "Nhận hồ sơ"):
-        clerk.home(task)
+    for task in ("Xác nhận điều kiện", "Nhận hồ sơ"):  # the minutes also state these
+        clerk.follow(task)
         fill(clerk, {"document.printed": MINUTES, "on": "16/12/2026"})
         clerk.record()
 
 
-def as_the_council(clerk: Clerk) -> None:
-    clerk.choose("Ghi thay cho", "Hội đồng")
-    clerk.pick([FILES / "09-TB-ket-luan-hoi-dong.docx"])
-    clerk.type(LINE, "Thông báo số 21/TB-HĐTĐKT ngày 24/12/2026")
-    clerk.type("Ngày của việc", "23/12/2026")
-    clerk.record()
-
-
-def decide(clerk: Clerk) -> None:
-    clerk.follow("08-CV")
+def enter_position(clerk: Clerk) -> None:
     fill(clerk, {"statement": "Sở có 02 Bằng khen của Bộ Tư pháp trong năm", "points": "20"})
     clerk.record()
-    clerk.follow("Ghi kết luận về kiến nghị")
+
+
+def enter_ruling(clerk: Clerk) -> None:
     clerk.type("Lý do", "Bằng khen thứ hai là khen chuyên đề, tính 5 điểm")
-    fill(clerk, {"effects.0.points": "15", "on": "23/12/2026"})
-    clerk.tick("Ghi thêm: biểu quyết")
-    fill(clerk, {"ballot.members": "15", "ballot.votes_for": "12", "ballot.votes_against": "1"})
+    fill(clerk, {"effects.0.points": "15"})
+    votes = (
+        f"[name='ballot.{name}']:visible" for name in ("members", "votes_for", "votes_against")
+    )
+    assert [*map(clerk.page.input_value, votes)] == ["15", "12", "1"]
     clerk.record()
 
-    clerk.home("Ghi kết quả bỏ phiếu")
-    clerk.tick("Mức khen, phiên họp")
-    clerk.tick("Ghi thay cơ quan khác")
-    fill(clerk, {"results.0.in_favour": "13", "present": "13"})
-    as_the_council(clerk)
-    clerk.click("Đề nghị khen thưởng")
-    choose_award(clerk, "Sở Tư pháp", MERIT)
-    as_the_council(clerk)
-    clerk.follow("10-QD")
+
+def enter_ballot(clerk: Clerk) -> None:
+    fill(clerk, {"results.0.in_favour": "13"})
+    assert "trên tổng số 15 thành viên (có mặt 13)" in clerk.record()
+
+
+def enter_proposals(clerk: Clerk) -> None:
+    row_of(clerk, "Sở Tư pháp").locator("select").first.select_option(label=MERIT)
+    clerk.clicks += 2
+    row_of(clerk, "Sở Khoa học").locator("[name$='.reason']").fill("xếp sau Sở Tư pháp")
+    assert NOT_PROPOSED in clerk.record()
+
+
+def enter_decision(clerk: Clerk) -> None:
     clerk.click("Chọn «tặng»")
     clerk.record()
-    assert "Tệp chờ ghi" not in clerk.sees
+
+
+STEPS = {
+    "02-QD": enter_units, "03-bang": enter_table, "6 tệp": enter_table, "05-CV": Clerk.record,
+    "06-TB": enter_ratings, "07-bien-ban": enter_conference, "08-CV": enter_position,
+    "Ghi kết luận về kiến nghị": enter_ruling, "Ghi số phiếu": enter_ballot,
+    "Biên bản họp Hội đồng: 09-TB": enter_proposals, "10-QD": enter_decision,
+}  # fmt: skip
 
 
 def check_entries(clerk: Clerk) -> None:
@@ -165,6 +174,7 @@ def check_entries(clerk: Clerk) -> None:
         assert any(number in paper["printed"] for paper in event["documents"]), event
         for unsaid in ("rà soát", "trừ bị", "không có đại diện", "không có giấy tờ"):
             assert unsaid not in event["says"]
+    assert NOT_PROPOSED in {event["reason"] for event in told if "proposed" in event["topic"]}
     (meeting,) = (event for event in told if event["topic"].startswith("meeting"))
     assert "hội nghị tổng kết" in meeting["says"]
     assert {event["reason"] for event in told if event["says"].startswith("Cuộc họp")} == {
@@ -193,7 +203,12 @@ def check_results(clerk: Clerk) -> None:
 
 def test_a_block_that_agrees_at_its_conference_is_true_to_its_papers(browser):
     with started(today=date(2026, 12, 30)) as address:
-        clerk = Clerk(browser, address)
-        for step in (prepare, enter_scores, decide, check_entries, check_results):
-            step(clerk)
+        clerk = ClerkFromTheTop(browser, address)
+        prepare(clerk)
+        clerk.work_off(STEPS)
+        print("Clicks:", clerk.clicks)  # noqa: T201 — shown with -s
+        clerk.expect_nothing_left("2026")
+        check_entries(clerk)
+        check_results(clerk)
+        assert clerk.clicks <= MOST_CLICKS
         clerk.page.context.close()

@@ -1,7 +1,8 @@
 """A commune's year leaves a record that is true to its papers, and survives its computer.
 
-The clerk has the files of S03, types the schools' minutes, and makes three typos. Clicks are counted
-as in `test_office_journey.py`. The regulation is entered without its deadlines.
+The clerk has the files of S03, types the schools' minutes, and makes three typos. Files are taken as
+the inbox offers them. Clicks are counted as in `test_office_journey.py`. The regulation is entered
+without its deadlines.
 """
 
 import os
@@ -16,6 +17,7 @@ from pathlib import Path
 import pytest
 
 from ledger.rulebook.tariffs import TARIFF_LINE
+from tests.operations.from_the_top import ClerkFromTheTop
 from tests.operations.running import PATIENCE_SECONDS
 from tests.operations.test_clerk_alone import LINE, Clerk
 from tests.operations.test_office_journey import PASSWORD, PROGRAM, found_office, started
@@ -79,7 +81,6 @@ def prepare(clerk: Clerk) -> None:
     clerk.type("Mốc điểm", "", "85")
     for n in range(2):
         click(clerk, clerk.page.get_by_label("Xét theo thứ hạng").nth(n))
-        click(clerk, clerk.page.locator("summary", has_text="Suy tôn, bỏ phiếu").nth(n))
         clerk.choose("Tổ chức đảng ít nhất", "Hoàn thành tốt", n)
     clerk.click("5. Xem lại")
     clerk.record()
@@ -88,10 +89,14 @@ def prepare(clerk: Clerk) -> None:
 
     clerk.pick(sorted(FILES.iterdir()))
     assert "Chưa rõ" not in clerk.click("Nhận tệp")
-    clerk.follow("02-danh-sach")
+
+
+def enter_units(clerk: Clerk) -> None:
     clerk.type("Văn bản chia", paper("Quyết định số 25/QĐ-UBND", "10/02"))
     clerk.click("Ghi vào sổ")
-    clerk.follow("01-quy-che")  # the criteria are its annex
+
+
+def enter_table(clerk: Clerk) -> None:
     clerk.record(ON)
 
 
@@ -103,17 +108,25 @@ def record_minutes(clerk: Clerk, block: str) -> None:
     clerk.record(ON)
 
 
-def enter_scores(clerk: Clerk) -> None:
-    assert "điền sẵn theo lời của văn bản" in clerk.follow("phe-binh-1")
+def enter_self_scores(clerk: Clerk) -> None:
+    clerk.type(LINE, paper("Bảng tổng hợp điểm tự chấm", "18/11"))
+    clerk.record(ON)
+
+
+def enter_reprimand(clerk: Clerk) -> None:
+    assert "điền sẵn theo lời của văn bản" in clerk.sees
     clerk.record()
-    clerk.follow("phe-binh-2")
+
+
+def mistype_reprimand(clerk: ClerkFromTheTop) -> None:
     clerk.type(LINE, paper("Công văn số 317/UBND-VP", "22/09"))  # the first typo
     clerk.record()
-    for file in ("tu-cham-thon", "tu-cham-truong"):
-        clerk.follow(file)
-        clerk.type(LINE, paper("Bảng tổng hợp điểm tự chấm", "18/11"))
-        clerk.record(ON)
+    clerk.mistyped = "phe-binh-2"
 
+
+def enter_minutes(clerk: Clerk) -> None:
+    """The villages' minutes are a file; the schools' are typed from the list of work."""
+    record_minutes(clerk, "THON")
     clerk.follow("ghi theo văn bản", "Rà soát", "Khối Trường học")
     clerk.type(LINE, paper("Biên bản số 03/BB-KTH", "26/11"))
     for name, _, agreed in UNITS["TRUONG"].values():
@@ -123,12 +136,9 @@ def enter_scores(clerk: Clerk) -> None:
     clerk.score(NAMES["LELOI"], "3", "13")
     clerk.click("Tiếp tục")
     record_minutes(clerk, "TRUONG")
-    clerk.follow("Biên bản", "khoi-thon")
-    record_minutes(clerk, "THON")
-    clerk.follow("xep-loai")
-    clerk.record(ON)
 
-    clerk.follow("tham-dinh")
+
+def enter_verification(clerk: Clerk) -> None:
     assert clerk.page.is_checked("[name=all_clusters]:visible")
     clerk.page.fill("[name='lines.0.points']", "1")
     clerk.type("Lý do", "Mô hình chưa được công nhận", "Bị phê bình", "Bị phê bình")
@@ -155,34 +165,53 @@ def correct_the_review(clerk: Clerk, unit: str) -> None:
         click(clerk, clerk.page.locator("main a:visible", has_text="Sửa sai").nth(1))
 
 
-def decide_and_mend(clerk: Clerk) -> None:
+def mend_reprimand(clerk: Clerk) -> None:
     search(clerk, "317/UBND-VP")
     clerk.click("sự kiện số", "Sửa sai")
     clerk.type(LINE, paper("Công văn số 371/UBND-VP", "22/09"))
     mend(clerk)
 
-    clerk.follow("Kiến nghị về điểm", "kien-nghi")
+
+def enter_complaint(clerk: Clerk) -> None:
     clerk.type("Đề nghị", "3")
     clerk.type("Lý do", "Trường có hai giải cấp tỉnh")
     clerk.record()
 
+
+def mend_a_score(clerk: Clerk) -> None:
     search(clerk, "Sơn Ca")
     correct_the_review(clerk, "SONCA")
     clerk.page.fill("[name=points]", "44")
     mend(clerk)
 
-    clerk.follow("Ghi kết luận về kiến nghị")
+
+def enter_ruling(clerk: Clerk) -> None:
     clerk.type("Lý do", "Giải còn lại thuộc năm 2025")
     clerk.page.fill("[name='effects.0.points']", "2")
     clerk.record()
-    for file, *answers in (("hoi-dong", "dùng cho năm", "cột B"), ("quyet-dinh", "cột B")):
-        clerk.follow(file)
-        for answer in answers:
-            clerk.tick(answer)
-        clerk.click("Trả lời")
-        clerk.record(ON)
-    assert "Tệp chờ ghi" not in clerk.sees
 
+
+def enter_awards(clerk: Clerk, answers: tuple[str, ...] = ("cột B",)) -> None:
+    for answer in answers:
+        clerk.tick(answer)
+    clerk.click("Trả lời")
+    clerk.record(ON)
+
+
+BEFORE_COUNCIL = {
+    "02-danh-sach": enter_units, "01-quy-che": enter_table,  # the criteria are its annex
+    "tu-cham-thon": enter_self_scores, "tu-cham-truong": enter_self_scores,
+    "phe-binh-1": enter_reprimand, "phe-binh-2": mistype_reprimand, "khoi-thon": enter_minutes,
+    "xep-loai": enter_table, "tham-dinh": enter_verification, "kien-nghi": enter_complaint,
+}  # fmt: skip
+FROM_COUNCIL = {
+    "Ghi kết luận về kiến nghị": enter_ruling,
+    "hoi-dong": partial(enter_awards, answers=("dùng cho năm", "cột B")),
+    "quyet-dinh": enter_awards,
+}
+
+
+def mend_a_skipped_score(clerk: Clerk) -> None:
     search(clerk, "Lê Lợi")
     correct_the_review(clerk, "LELOI")
     clerk.click("Sửa cả lần ghi")
@@ -250,10 +279,15 @@ def restore(saved: Path, settings: dict) -> None:
 
 def test_a_year_with_three_typos_is_true_to_its_papers_and_is_restored(browser, tmp_path):
     with started(today=date(YEAR, 12, 28)) as address:
-        clerk = Clerk(browser, address)
-        for step in (prepare, enter_scores, decide_and_mend):
-            step(clerk)
+        clerk = ClerkFromTheTop(browser, address)
+        prepare(clerk)
+        clerk.work_off(BEFORE_COUNCIL)
+        mend_reprimand(clerk)
+        mend_a_score(clerk)
+        clerk.work_off(FROM_COUNCIL)
+        mend_a_skipped_score(clerk)
         print("Clicks:", clerk.clicks)  # noqa: T201 — shown with -s
+        clerk.expect_nothing_left(str(YEAR))
         check_record(clerk)
         assert clerk.clicks <= MOST_CLICKS
         clerk.home("Sao lưu", "Sao lưu ngay")

@@ -104,3 +104,20 @@ def test_the_councils_proposal_without_a_table_is_entered_in_its_name(stand, at_
     clerk = dropped(at_desk(STANDING.person), a=letter.encode())
     clerk.click("Tờ trình khen thưởng, điền tay: a")
     assert 'value="HD" selected' in clerk.page.response.text
+
+
+def test_the_task_of_a_ballot_opens_with_the_councils_waiting_minutes(stand, at_desk):  # noqa: F811
+    ward = under(stand, RULES.replace('code = "GK"', 'code = "GK"\nbefore = ["BALLOT"]'))
+    scored(ward, {A: 950})
+    nominate(ward, A, "GK")
+    minutes = (
+        "sep=;\nHỘI ĐỒNG TĐKT;\nSố: 3/TB-HĐTĐKT;Mẫu, ngày 15 tháng 12 năm 2026\nTHÔNG BÁO\n"
+        "Kết luận phiên họp ngày 14/12/2026\nCó mặt 8/9 thành viên. Đề nghị tặng Giấy khen (8 phiếu)."
+    )
+    clerk = dropped(browser := at_desk(STANDING.person), **{"a.txt": minutes.encode()})
+    clerk.click("Ghi kết quả bỏ phiếu của Hội đồng")
+    clerk.press("Kiểm tra", {"results.0.in_favour": "8"})
+    clerk.press("Ghi vào sổ")
+    vote = browser.ledger.journal.at(browser.recorded)
+    assert (vote.on.day, vote.on_behalf_of, vote.facts.present) == (14, "HD", 8)
+    assert "Biên bản họp Hội đồng: a.txt" in clerk.page.main.text

@@ -16,6 +16,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
+from api.desk.forms.beside_tables import LETTER, with_letter
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
@@ -151,6 +152,14 @@ def page(
         known = {_FOR, UPWARD, "document.printed", "document.issuer", "on"}
         named = {n: v for n, v in request.query_params.items() if v and n in known}
         form = form._replace(typed=with_values(form.typed, named))
+        return draw(
+            step,
+            request,
+            ledger,
+            hat,
+            form,
+            with_letter(ledger, hat, form.typed, request.query_params),
+        )
     return draw(step, request, ledger, hat, form, as_stored(ledger, form))
 
 
@@ -180,6 +189,7 @@ def draw(
         form=form,
         action=action,
         step=step,
+        letter=request.query_params.get(LETTER),
         lead=_PICK if filled.value(UPWARD) else _BY_PLACE if by_place else step.lead,
         steps=[
             (one, _link(hat, one, form.place))

@@ -4,24 +4,39 @@ import re
 from collections.abc import Collection, Mapping
 
 from api.desk.forms.sent import Sent
+from api.desk.forms.sheets import SHEETS
 from api.desk.hats import Hat
-from ledger.kernel.values import viet_day
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.season import Season
+from ledger.kernel.fields import plain
+from ledger.kernel.values import DocumentRef, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, uploads
 from ledger.office.desk.days import DAY
+from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
 from ledger.office.desk.office_files import explain, office_file
 from ledger.office.desk.paper_files import SentFile
-from ledger.office.filling import reprimands
-from ledger.office.filling.inbox import letters_cited, letters_miscited
+from ledger.office.filling import proposals, reprimands
+from ledger.office.filling.council_minutes import attendance_in, day_held
+from ledger.office.filling.inbox import DroppedFile, letters_cited, letters_miscited
 from ledger.office.filling.recognising import DISAGREEMENT, POSITION
 from ledger.office.filling.table_papers import KEEPS, as_paper
+from ledger.questions.organising.directory import names_now
 from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.paper_head import TableHead
 
 LETTER = "_letter"
 """Names the waiting file that a new form cites, as `field:id`, until that form is stored."""
 _UPLOAD = re.compile(r"[\w.]{1,40}\.upload")
+
+
+def paper_of(hat: Hat, act: str) -> str:
+    """Return the field in which a role's form of an act cites its paper; empty if it has none."""
+    fields = ACTIONS[act].body.model_fields
+    papers = [name for name, field in fields.items() if plain(field.annotation) is DocumentRef]
+    own = sorted((name for name in papers if name != "source"), key=lambda n: n != "document")
+    return own[0] if own else "source" if papers and not hat.may(act) else ""
 
 
 def hand_form(
@@ -34,11 +49,22 @@ def hand_form(
 ) -> str:
     """Return the address of an act's own form, with the paper, day and id of a file."""
     papers = {reprimands.ACT: "documents.0.document", DISAGREEMENT: "source", POSITION: "source"}
-    paper = papers.get(act, "document")
-    given = {f"{paper}.printed": head.paper or head.document, DAY: head.day and viet_day(head.day)}
+    paper, day = (
+        papers.get(act) or (act not in SHEETS and paper_of(hat, act)) or "document",
+        day_held(head) or head.day,
+    )
+    given = {f"{paper}.printed": head.paper or head.document, DAY: day and viet_day(day)}
     given[f"{paper}.issuer"] = head.paper and issuer_name(head.issuer, names.values(), head.lines)
     given |= {LETTER: f"{paper}.upload:{file}"} if file else {}
     return hat.form_of(act, **{**place, **given})
+
+
+def ballot_form(ledger: Ledger, hat: Hat, minutes: DroppedFile, level: str) -> str:
+    """Return the address of a ballot in the council's name, filled in from its waiting minutes."""
+    head, season = minutes.glance.head, minutes.place["season"]
+    given = {"season": season, "level": level, "on_behalf_of": ledger.state(Season, season).council}
+    given |= attendance_in(head.lines)
+    return hand_form(hat, proposals.BALLOT, given, head, names_now(ledger), minutes.id)
 
 
 def letter_in(ledger: Ledger, hat: Hat, given: Mapping[str, str]) -> list[SentFile]:
@@ -47,6 +73,14 @@ def letter_in(ledger: Ledger, hat: Hat, given: Mapping[str, str]) -> list[SentFi
     is_named = _UPLOAD.fullmatch(field) and id_.isalnum()
     file = office_file(ledger, id_, hat.actor) if is_named else None
     return [paper] if file and (paper := as_paper(file, field)) else []
+
+
+def with_letter(ledger: Ledger, hat: Hat, typed: forms.Typed, given: Mapping[str, str]) -> Filled:
+    """Return a new form's fields with the waiting file that its address names."""
+    files = letter_in(ledger, hat, given)
+    return Filled(
+        typed, files=[uploads.Upload(f.field, f.name, f.kind, "", len(f.body)) for f in files]
+    )
 
 
 def keep_letters(ledger: Ledger, form: Form, unwanted: str) -> None:

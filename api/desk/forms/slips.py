@@ -14,7 +14,7 @@ from api.asking import Asked, page_router
 from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
 from api.desk.correcting.correcting_slip import correcting_slip
 from api.desk.disagreements.onward import DECISION, before_decision
-from api.desk.forms.beside_tables import LETTER, letter_in
+from api.desk.forms.beside_tables import LETTER, ballot_form, with_letter
 from api.desk.forms.charges import charged, with_tariff
 from api.desk.forms.made_codes import as_proposed, with_code_folded, with_row_codes_folded
 from api.desk.forms.places import about_one, chosen, concerned, entered_at
@@ -37,8 +37,9 @@ from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
 from ledger.office.desk.proposals import proposed, without_what_stands
-from ledger.office.desk.uploads import Upload, listed
+from ledger.office.desk.uploads import listed
 from ledger.office.desk.wrong_entry import wrong_entry
+from ledger.office.filling.inbox import waiting_files
 from ledger.questions.inspecting.inquiries import InquiryView, inquiries
 from ledger.questions.organising.coming_season import opened_after
 from ledger.questions.organising.directory import names_now, names_over_time
@@ -91,10 +92,8 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
             },
         )
     where = {name: place.codes[name] for name in action.parameters}
-    if sheet := SHEETS.get(act):
-        besides = {n: v for n, v in asked.items() if n not in where}
-        query = f"?{urlencode(besides)}" if besides else ""
-        return RedirectResponse(hat.link(sheet.path.format(**where)) + query, 303)
+    if page := _other_page(ledger, hat, act, where, asked):
+        return RedirectResponse(page, 303)
     owner = shared.owner(ledger, hat.actor, act, where)
     if owner and (begun := shared.waiting(ledger, owner, act, where)):
         form = begun._replace(by=hat.actor)
@@ -117,10 +116,21 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     typed = [*as_proposed(ledger, act, choices.season, typed, asked)]
     cut, at = ledger.cut(None)
     form = Form("", hat.actor, act, where, typed, 0, at.recorded_at, None, cut.position)
-    files = [
-        Upload(f.field, f.name, f.kind, "", len(f.body)) for f in letter_in(ledger, hat, asked)
-    ]
-    return slip(request, ledger, hat, form, Filled(typed, files=files))
+    return slip(request, ledger, hat, form, with_letter(ledger, hat, typed, asked))
+
+
+def _other_page(
+    ledger: Ledger, hat: Hat, act: str, where: Mapping[str, str], asked: Mapping[str, str]
+) -> str:
+    """Return the address of an act's sheet, or of a ballot whose minutes wait; else nothing."""
+    besides = {n: v for n, v in asked.items() if n not in where}
+    if sheet := SHEETS.get(act):
+        return hat.link(sheet.path.format(**where)) + (f"?{urlencode(besides)}" if besides else "")
+    if act != AWARD_BALLOT or besides.keys() != {"level"}:
+        return ""
+    files = (file for bundle in waiting_files(ledger, hat.actor) for file in bundle)
+    minutes = [f for f in files if f.place == where and besides["level"] in dict(f.ballots)]
+    return ballot_form(ledger, hat, minutes[0], besides["level"]) if len(minutes) == 1 else ""
 
 
 def _to_correction(hat: Hat, place: Mapping[str, str]) -> Response:

@@ -223,10 +223,7 @@ AWARDS = _rule(
         blank="Cơ quan mình", means={"": "DISTRICT"},
     ),
     RuleEntry("by_place", "Xét theo thứ hạng, từ đơn vị cao điểm nhất trở xuống", "check"),
-    _one_of(
-        "party_least", "Tổ chức đảng ít nhất phải", PARTY_LEVELS, blank="Không đòi hỏi",
-        seldom=True,
-    ),
+    _one_of("party_least", "Tổ chức đảng ít nhất phải", PARTY_LEVELS, blank="Không đòi hỏi"),
     RuleEntry("ballot_percent", "Tỷ lệ phiếu", "share", "Như 80% hoặc 2/3.", seldom=True),
     _THRESHOLDS[1],
     RuleEntry(

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from ledger.acts.act import ACTIONS
 from ledger.acts.scoring.criteria import without_criteria
 from ledger.acts.scoring.verification import VERIFY
+from ledger.aggregates.award import Award
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor
 from ledger.kernel.values import printed_number
@@ -28,8 +29,10 @@ from ledger.office.desk.office_files import (
     keep_file,
     office_file,
 )
+from ledger.office.desk.paper_files import SentFile
 from ledger.office.desk.uploads import Upload
-from ledger.office.filling import criteria, reviews
+from ledger.office.filling import criteria, proposals, ratings, reviews
+from ledger.office.filling.council_minutes import is_minutes
 from ledger.office.filling.letters import is_cited, recorded_letters
 from ledger.office.filling.recognising import (
     DISAGREEMENT,
@@ -42,8 +45,10 @@ from ledger.office.filling.recognising import (
 )
 from ledger.office.filling.self_scores import MANY, ONE
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_now, units_in_season
 from ledger.questions.organising.season_names import season_names
+from ledger.questions.working_year.turns import council_ballots
 from ledger.tables.limits import MOST_ROWS_SHOWN
 from ledger.tables.names import unit_named, units_mentioned
 from ledger.tables.opening import open_sheets
@@ -67,12 +72,15 @@ class DroppedFile(NamedTuple):
     """Its table is recorded; it stays for the `undecided`."""
     undecided: Sequence[tuple[DisputeRow, str]] = ()
     """The disagreements without a result on which it may rule, each with its author's name."""
+    ballots: Sequence[tuple[str, str]] = ()
+    """The awards that lack a ballot which its prose may have, each with its name."""
 
     @property
     def holds(self) -> str:
         """Return in Vietnamese what it is taken for; empty if for nothing."""
         by_hand = self.glance.by_hand
-        if self.glance.has_rulings and not (by_hand or self.glance.kind):
+        is_prose = not self.glance.kind and is_minutes(self.glance.head)
+        if is_prose and (by_hand == proposals.ACT or (self.glance.has_rulings and not by_hand)):
             return "biên bản họp Hội đồng"
         return f"{LETTERS[by_hand][0]}, điền tay" if by_hand else HOLDS.get(self.glance.kind, "")
 
@@ -99,12 +107,13 @@ def drop_files(ledger: Ledger, by: Actor, files: Iterable[tuple[str, bytes]]) ->
             continue
         namesakes[name] += 1
         if isinstance(sheets := sheets_or_fault(name, content), str):
-            glance = FileGlance(fault=sheets)
+            is_paper = not SentFile("", name, content).fault  # a scan can still be attached
+            glance = FileGlance(fault=sheets, digest=digest if is_paper else "")
         else:  # a bundle has distinct names, and one issue of our own form
             alike = namesakes[name], repr([sheet.rows for sheet in _marks(sheets)])
             glance = glance_at(sheets, drops.setdefault(alike, new_id()))._replace(digest=digest)
-            waiting.add(digest)
-        kept, said = b"" if glance.fault else content, {GLANCE: glance.written}
+        waiting.add(glance.digest)
+        kept, said = content if glance.digest else b"", {GLANCE: glance.written}
         keep_file(ledger, by=by, act="", place={}, name=name, content=kept, answers=said)
 
 
@@ -158,7 +167,7 @@ def placed_files(
     seasons = {code: ledger.state(Season, code) for code in choices.names("season")}
     years = {c: {day.year for day in (s.starts_on, s.ends_on) if day} for c, s in seasons.items()}
     bundles: dict[str, list[DroppedFile]] = {}
-    for file in sorted(files, key=lambda file: file.glance.turn):
+    for file in sorted(files, key=_turn):
         named = (code for code in years if years[code] == {*file.glance.head.years})
         season = (file.glance.chosen or {}).get("season", "")
         if season not in seasons:
@@ -176,9 +185,33 @@ def placed_files(
             placed = placed._replace(
                 undecided=[(r, names.get(r.raised_by, r.raised_by)) for r in left]
             )
+        if season and not (placed.is_recorded or placed.waits):
+            placed = _before_awards(ledger, season, placed)
         if placed.undecided or not placed.is_recorded:
             bundles.setdefault(file.glance.bundle or file.id, []).append(placed)
     return [*bundles.values()]
+
+
+def _turn(file: DroppedFile) -> tuple[int, date, bool]:
+    """Return a file's `turn`; dated ratings and verifications go by day among the minutes.
+
+    A meeting nominates by the ratings that it has, and a complaint may follow a verification.
+    """
+    glance = file.glance
+    is_among = (glance.kind or glance.by_hand) in {ratings.OF_UNITS, ratings.ACT, VERIFY}
+    return (glance._replace(kind=reviews.ACT) if is_among and glance.day else glance).turn
+
+
+def _before_awards(ledger: Ledger, season: str, file: DroppedFile) -> DroppedFile:
+    """Return a letter on awards with what comes before its own act: ballots, or any proposal."""
+    act, head = file.glance.by_hand, file.glance.head
+    if act == proposals.ACT and is_minutes(head) and "phiếu" in " ".join(head.lines).lower():
+        levels = [str(one.asked["level"]) for one in council_ballots(ledger, season)]
+        named = rules_at_hand(ledger, season).award_name
+        return file._replace(ballots=[(level, named(level)) for level in levels])
+    awards = ledger.states(Award, season).values() if act == proposals.DECISION else None
+    is_early = awards is not None and not any(award.proposals for award in awards)
+    return file._replace(waits=HOLDS[proposals.ACT]) if is_early else file
 
 
 def _season_by_day(glance: FileGlance, seasons: Mapping[str, Season], running: str) -> str:

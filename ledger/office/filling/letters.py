@@ -22,11 +22,19 @@ from ledger.tables.headings import plain
 def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance]) -> set[str]:
     """Return the ids of the letters among some files that were recorded since they were dropped.
 
-    One without a number is known by its day, unless another of its kind has the same day.
+    One without a number is known by its day, unless another of its kind has the same day. One of
+    no known kind is recorded once any act has it as its file.
     """
     letters = {id_: glance for id_, glance in files.items() if not (glance.kind or glance.fault)}
     alike = Counter((glance.by_hand, glance.day) for glance in letters.values())
-    recorded = set()
+    recorded = {
+        id_
+        for id_, glance in files.items()
+        if glance.digest and not (glance.kind or glance.by_hand)
+        for form in forms_recorded_since(ledger, by, [*ACTIONS], id_)
+        for event in ledger.journal.of_command(by.person, form.command)
+        if any(paper.file == glance.digest for paper in every_paper(event.facts, event.source))
+    }
     for id_, letter in letters.items():
         number = printed_number(letter.head.paper or letter.head.document)
         if not (number or (letter.by_hand and alike[letter.by_hand, letter.day] == 1)):

@@ -1,10 +1,9 @@
 """Fill in a ballot, proposals or decisions on awards from the list in their paper."""
 
-import re
-
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed, with_values
+from ledger.office.filling.council_minutes import RULING, attendance_in, is_minutes
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.office.filling.plan import FilePlan
 from ledger.office.filling.resent import decisions
@@ -23,18 +22,12 @@ from ledger.tables.sheets import Sheet
 from ledger.tables.table import TableReading
 
 BALLOT, ACT, DECISION = "award.record-ballot", "award.propose-all", "award.decide-all"
-_CAME = re.compile(r"\bco mat (\d{1,3}) (?:tren )?(?:tong so )?(\d{1,3}) (?:thanh|uy) vien")
-_RULING = re.compile(r"\b(?:kien nghi|khieu nai|y kien khac nhau|khong (?:nhat tri|dong y) voi)\b")
 
 
 def has_rulings(sheet: Sheet) -> bool:
     """Tell whether a sheet is the council's minutes or conclusions, and speaks of disagreements."""
-    head = paper_head(sheet)
-    titles = "bien ban", "ket luan phien hop", "ket luan cuoc hop", "thong bao ket luan"
-    is_minutes = any(plain(line).startswith(titles) for line in (head.paper, *head.lines))
-    if not (is_minutes and plain(head.issuer).startswith("hoi dong")):
-        return False
-    return any(_RULING.search(plain(words(c))) for row in sheet.rows for c in row.cells or ())
+    cells = (plain(words(cell)) for row in sheet.rows for cell in row.cells or ())
+    return is_minutes(paper_head(sheet)) and any(map(RULING.search, cells))
 
 
 def _read(table: TableReading, choices: Choices) -> tuple[ProposalList, list[Proposal]]:
@@ -110,9 +103,9 @@ def fill_ballot(table: TableReading, choices: Choices, typed: Typed) -> FilledFo
     form.read.append(f"{len(counted)} đơn vị được bỏ phiếu {choices.names('award')[new[0].level]}")
     above = (line for part in table.parts for line in paper_head(part.sheet, part.header).lines)
     voters = {one.voters for one in counted if one.voters}
-    if came := _CAME.search(plain(" ".join(above))):
-        fields |= {"present": came[1], "members": came[2]}
-        form.read.append(f"có mặt {came[1]} trên {came[2]} thành viên")
+    if came := attendance_in(above):
+        fields |= came
+        form.read.append(f"có mặt {came['present']} trên {came['members']} thành viên")
     elif len(voters) == 1 and not dict(typed).get("members"):
         fields["members"] = str(*voters)
         form.doubts.append(f"lấy số sau dấu «/», {fields['members']}, làm tổng số thành viên")

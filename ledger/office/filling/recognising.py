@@ -17,6 +17,7 @@ from ledger.office.filling import (
     reviews,
     verifications,
 )
+from ledger.office.filling.council_minutes import is_minutes
 from ledger.office.filling.filled_form import KINDS
 from ledger.office.filling.self_scores import MANY, ONE
 from ledger.rulebook.regulation import PARTY_LEVELS
@@ -104,7 +105,9 @@ class FileGlance(NamedTuple):
     def by_hand(self) -> str:
         """Return the act whose form is filled in by hand for it; empty if none is known."""
         says = "" if self.kind else plain(" ".join([self.head.paper, *self.head.lines]))
-        return next((act for act, (_, told) in LETTERS.items() if re.search(told, says)), "")
+        proposes = re.search("(?<!khong )de nghi (?:tang|khen)", says) and is_minutes(self.head)
+        known = (act for act, (_, told) in LETTERS.items() if re.search(told, says))
+        return next(known, proposals.ACT if proposes else "")
 
     @property
     def turn(self) -> tuple[int, date, bool]:
@@ -112,7 +115,7 @@ class FileGlance(NamedTuple):
 
         Papers of a kind go by their days. A disagreement follows the reviews of its day and before.
         """
-        act = self.kind or self.by_hand
+        act = self.kind or self.by_hand or (proposals.BALLOT if self.has_rulings else "")
         step = (REGULATION, *ORDER, "").index(reviews.ACT if act == DISAGREEMENT else act)
         if self.by_hand:
             return step, self.day or date.max, True

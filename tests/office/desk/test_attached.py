@@ -168,6 +168,39 @@ def test_every_kind_of_letter(office, at_desk, act):
     expect_attached(browser, recorded(browser, clerk, typed), content)
 
 
+UNKNOWN = {"a.pdf": b"%PDF-1.7 scan", "a.txt": "sep=;\nGIẤY MỜI".encode()}
+
+
+@pytest.mark.parametrize("name", UNKNOWN)
+def test_a_file_that_no_reader_knows_is_attached_to_the_chosen_act(office, at_desk, name):
+    office.agreed(A)
+    clerk = opened(browser := at_desk(STANDING.person), name, UNKNOWN[name])
+    assert f"Đã nhận: {name}" in clerk.press("Mở phiếu kèm tệp", {"act": "cluster.verify-scores"})
+    events = recorded(browser, clerk, {"document.printed": "Báo cáo thẩm định"})
+    expect_attached(browser, events, UNKNOWN[name])
+
+
+def test_a_scan_is_attached_on_a_sheet_of_awards(office, at_desk):
+    office.verified(A)
+    clerk = opened(browser := at_desk(STANDING.person), "a.pdf", UNKNOWN["a.pdf"])
+    assert "Đã nhận: a.pdf" in clerk.click("tờ trình khen thưởng")
+    typed = {".level": "Giấy khen", "document.printed": "Tờ trình", "on_behalf_of": "HD"}
+    expect_attached(browser, recorded(browser, clerk, typed), UNKNOWN["a.pdf"])
+
+
+def test_every_form_that_is_offered_for_a_file_has_a_field_for_it(office, at_desk):
+    office.agreed(A)
+    clerk = opened(at_desk(STANDING.person), "a.pdf", UNKNOWN["a.pdf"])
+    address, options = clerk.page.response.url.path, clerk.page.main.all("option")
+    without = []
+    for act in filter(None, (one.attributes["value"] for one in options)):
+        clerk.open(f"{address}?act={act}")
+        is_form = bool(clerk.named("_opened"))  # else it first asks what the act concerns
+        if is_form and "Đã nhận: a.pdf" not in clerk.page.main.text:
+            without.append(act)
+    assert without == []
+
+
 @pytest.mark.parametrize("number", ["031", "32"])
 def test_a_letter_is_attached_to_a_form_that_only_cites_it(office, at_desk, number):
     text, typed, _ = BY_HAND["reprimand.forward"]

@@ -447,7 +447,9 @@ def test_the_councils_minutes_wait_until_their_disagreements_are_decided(office,
     assert "còn nói về kiến nghị" in clerk.click("Kết quả bỏ phiếu: b.txt")
     clerk.press("Đưa vào phiếu")
     clerk.press("Ghi vào sổ")
-    assert "đã ghi số phiếu" in waiting(clerk)[0]
+    ruling, recorded = waiting(clerk)
+    assert "Nếu b.txt có kết luận" in ruling
+    assert "đã ghi số phiếu" in recorded
     clerk.click("Ghi kết luận về kiến nghị của Phường PX01")
     assert "dispute.escalate" in clerk.page.response.url.path
     place = dict(clerk.page.response.url.params)
@@ -471,9 +473,13 @@ def test_the_councils_minutes_wait_until_their_disagreements_are_decided(office,
 def test_a_decision_that_issues_rules_is_no_decision_on_awards(office, at_desk, subject, act):
     text = f"sep=;\nSố: 15/QĐ-UBND;\nQUYẾT ĐỊNH\n{subject}".encode()
     assert glance_at(open_sheets("a.csv", text), "1").by_hand == act
-    page = dropped(at_desk(STANDING.person), a=text).click(
-        f"{LETTERS[act][0].capitalize()}, điền tay: a"
-    )
+    clerk = dropped(at_desk(STANDING.person), a=text)
+    assert ("chờ có đề nghị khen thưởng" in waiting(clerk)[0]) is (act == "award.decide-all")
+    office.verified(A)
+    level = regulation().awards[-1].code
+    office.put("award.propose", COUNCIL, **office.of(A), level=level, document=PAPER)
+    clerk.open("/")
+    page = clerk.click(f"{LETTERS[act][0].capitalize()}, điền tay: a")
     assert ("Soạn quy định" in page) is (act == "regulation.issue")
 
 
