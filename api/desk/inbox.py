@@ -36,7 +36,7 @@ from ledger.office.filling.recognising import (
     UNITS,
     FileGlance,
 )
-from ledger.office.filling.table_papers import from_heads
+from ledger.office.filling.table_papers import as_paper, from_heads
 from ledger.questions.organising.directory import names_now
 
 router = page_router("/desk/{hat}")
@@ -73,7 +73,9 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         choices = Choices(ledger, hat.actor, ACTIONS[act], file.place)
         issuer = from_heads([head], act, choices, names).get("on_behalf_of", "")
         filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
-        if act in {proposals.BALLOT, proposals.ACT} and is_minutes(head):
+        is_councils = act in {proposals.BALLOT, proposals.ACT} and is_minutes(head)
+        kept = office_file(ledger, id, hat.actor) if is_councils else None
+        if kept and as_paper(kept):  # an act in the council's name needs its paper's file
             filled["on_behalf_of"] = ledger.state(Season, choices.season).council
         filled |= suggested_fields(act, head.lines, choices)
         if act == DISAGREEMENT and (begun := disagreement_begun(ledger, file.place)):

@@ -175,7 +175,9 @@ UNKNOWN = {"a.pdf": b"%PDF-1.7 scan", "a.txt": "sep=;\nGIẤY MỜI".encode()}
 def test_a_file_that_no_reader_knows_is_attached_to_the_chosen_act(office, at_desk, name):
     office.agreed(A)
     clerk = opened(browser := at_desk(STANDING.person), name, UNKNOWN[name])
-    assert f"Đã nhận: {name}" in clerk.press("Mở phiếu kèm tệp", {"act": "cluster.verify-scores"})
+    assert f"Đã nhận: {name}" in clerk.press(
+        "Mở phiếu kèm tệp", {"act": "Thẩm định điểm của nhiều"}
+    )
     events = recorded(browser, clerk, {"document.printed": "Báo cáo thẩm định"})
     expect_attached(browser, events, UNKNOWN[name])
 
@@ -184,7 +186,7 @@ def test_a_scan_is_attached_on_a_sheet_of_awards(office, at_desk):
     office.verified(A)
     clerk = opened(browser := at_desk(STANDING.person), "a.pdf", UNKNOWN["a.pdf"])
     assert "Đã nhận: a.pdf" in clerk.click("tờ trình khen thưởng")
-    typed = {".level": "Giấy khen", "document.printed": "Tờ trình", "on_behalf_of": "HD"}
+    typed = {".level": "Giấy khen", "document.printed": "Tờ trình", "on_behalf_of": "Hội đồng"}
     expect_attached(browser, recorded(browser, clerk, typed), UNKNOWN["a.pdf"])
 
 
