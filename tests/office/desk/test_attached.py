@@ -178,7 +178,7 @@ def test_a_file_that_no_reader_knows_is_attached_to_the_chosen_act(office, at_de
     assert f"Đã nhận: {name}" in clerk.press(
         "Mở phiếu kèm tệp", {"act": "Thẩm định điểm của nhiều"}
     )
-    events = recorded(browser, clerk, {"document.printed": "Báo cáo thẩm định"})
+    events = recorded(browser, clerk, {"document.printed": "Báo cáo ngày 21/12/2024"})
     expect_attached(browser, events, UNKNOWN[name])
 
 
