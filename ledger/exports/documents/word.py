@@ -64,6 +64,7 @@ def written(paper: PrintedPaper) -> bytes:
         "place": paper.place,
         "title": paper.title.upper(),
         "about": paper.about,
+        "under": paper.under,
         "to": "; ".join(paper.to),
         "proof": paper.proof,
     }
@@ -232,6 +233,9 @@ def _add_receivers(cell: _Cell, receivers: Sequence[str]) -> None:
 def _add_signature(cell: _Cell, sign: Signature) -> None:
     cell.paragraphs[0].style = "Signature"
     cell.paragraphs[0].add_run("\n".join(line.upper() for line in sign.lines))
+    if sign.how:
+        how = cell.add_paragraph(style="Signature").add_run(sign.how)
+        how.bold, how.italic, how.font.size = False, True, Pt(11)
     cell.add_paragraph("\n\n\n", style="Signature")
     cell.add_paragraph(sign.name, style="Signature")
 

@@ -8,9 +8,10 @@ from io import BytesIO
 
 import docx
 import pytest
+from docx.oxml.ns import qn
 from pypdf import PdfReader
 
-from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
 from ledger.exports.documents.office import OfficeSettings, Particulars
 from ledger.exports.documents.parts import Closing
@@ -215,6 +216,46 @@ def test_each_paper_is_offered_and_comes_as_pdf_and_word(ended, at_desk):  # noq
         assert not re.search(r"TVHD|CO-TP|GK-PHUONG|meeting/|[A-Z]{3,}_", " ".join(texts(paper)))
         assert f"{at}?format=docx" in links
         assert f"STANDING_BODY{at}" in links
+
+
+def in_pdf(file: bytes) -> str:
+    """Return the text of a PDF without its artifacts: page numbers, footers, repeated heads."""
+    marks = []
+
+    def blank_artifacts(operator, operands, *_):
+        if operator in {b"BMC", b"BDC"}:
+            marks.append(operands[0])
+        elif operator == b"EMC":
+            marks.pop()
+        elif operator in {b"Tj", b"TJ"} and "/Artifact" in marks:
+            operands[0] = b""
+
+    pages = PdfReader(BytesIO(file)).pages
+    return "".join(page.extract_text(visitor_operand_before=blank_artifacts) for page in pages)
+
+
+def test_word_and_pdf_have_the_same_words_for_every_kind_of_paper(ended):
+    ledger, typed = ended.stand.ledger, Particulars(number="01", date=date(2026, 12, 26))
+    own = OfficeSettings(symbol="M", place="Mẫu", signer="Lê Văn Ký", maker="Đỗ Thị Lập")
+    drawing, differing = Drawing(ledger, SEASON, lambda _: own), {}
+    subjects = {
+        "unit": A, "cluster": "C1", "dispute": "YK", "council": "HD", "meeting": "PH",
+        "level": "CO-TP",
+    }  # fmt: skip
+    for kind in (kind for kind in PaperKind if kind.trait.word):  # the others come only as PDF
+        paper = drawing.paper(WantedPaper(kind, subjects[kind.trait.about]), typed)
+        file, word = printed(paper, drawing.at), docx.Document(BytesIO(written(paper)))
+        in_word = "".join(run.text or "" for run in word.element.body.iter(qn("w:t")))
+        # The formats break lines in different places, so only the letters are compared.
+        ours, theirs = ("".join(text.split()) for text in (in_word, in_pdf(file)))
+        if ours != theirs:
+            at = next(n for n in range(len(ours) + 1) if ours[n : n + 1] != theirs[n : n + 1])
+            differing[kind.value] = ours[at : at + 40], theirs[at : at + 40]
+        feet = word.sections[0].footer, word.sections[0].first_page_footer
+        assert [foot.paragraphs[-1].text for foot in feet] == [paper.proof] * 2
+        first_page = PdfReader(BytesIO(file)).pages[0].extract_text()
+        assert "".join(paper.proof.split()) in "".join(first_page.split())
+    assert differing == {}
 
 
 def test_minutes_have_attendance_motion_votes_and_reservations(ended):
