@@ -23,6 +23,8 @@ class Overruled(NamedTuple):
     is_grant: bool
     is_amended: bool
     says: str
+    paper: str = ""
+    """The ruling's document, as it is printed."""
 
     @property
     def may_stay(self) -> bool:
@@ -52,7 +54,8 @@ def overruled_by(complaint: Complaint, award: Award) -> Overruled | None:
         return None
     says = f"phải {'sửa đổi' if is_amended else 'hủy'} theo kết quả giải quyết khiếu nại"
     says += ", đang bị khiếu nại lần hai" if complaint.is_undecided else ""
-    return Overruled(code, against, level, ruling.position, is_grant, is_amended, says)
+    paper = ruled.document.printed
+    return Overruled(code, against, level, ruling.position, is_grant, is_amended, says, paper)
 
 
 @reckoned
@@ -73,7 +76,10 @@ def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
     for one in overruled(leaders.read, award):
         asked, name = {"unit": unit, "level": one.level}, recorded_names(award.past)[one.level]
         grantor, stead = _grantor(leaders, one.decision)
-        ways = [OwedAct("award.cancel" if one.is_grant else "award.decide", asked | stead)]
+        # Only the paper's line: its number, day and file would stay if another line were typed.
+        cited = {"document.printed": one.paper, "reason": "Theo kết quả giải quyết khiếu nại"}
+        cancel = OwedAct("award.cancel", asked | stead | cited)
+        ways = [cancel if one.is_grant else OwedAct("award.decide", asked | stead)]
         step = "hủy quyết định tặng" if one.is_grant else "quyết định lại"
         if one.may_stay:
             ways.append(OwedAct("award.close-review", asked | {"complaint": one.complaint}))
