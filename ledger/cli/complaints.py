@@ -5,9 +5,10 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import end_with_json, say
-from ledger.cli.event_lines import say_event
+from ledger.cli.event_lines import say_corrections, say_event
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.kernel.values import viet_day
+from ledger.office.desk.corrected import corrections_of
 from ledger.questions.disagreements.complaint import complaint
 from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.clauses import event_clauses
@@ -29,6 +30,7 @@ def complaint_command(
     with opened() as ledger:
         answer = complaint(ledger, season, code, as_of=moment(as_of), valid_on=day(valid_on))
         clauses = event_clauses(ledger, answer.events)
+        mended = corrections_of(ledger, answer.events)
         answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     say(f"{answer.complaint}: {answer.says}: {answer.stage_name}")
@@ -41,3 +43,4 @@ def complaint_command(
         say(f"    chưa xong: {debt.says}: {debt.waits}")
     for event in answer.events:
         say_event(event, clauses)
+        say_corrections(mended.get(event.position, ()))

@@ -7,9 +7,10 @@ import typer
 from ledger.aggregates.dispute import ProcedureHeard, figures_in_words
 from ledger.aggregates.meeting.terms import NO_ATTENDANCE
 from ledger.cli.console import end_with_json, say
-from ledger.cli.event_lines import say_event
+from ledger.cli.event_lines import say_corrections, say_event
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.kernel.values import viet, viet_day
+from ledger.office.desk.corrected import corrections_of
 from ledger.questions.disagreements.dispute import dispute, hearing_file
 from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
@@ -31,7 +32,8 @@ def dispute_command(
     """Một ý kiến khác nhau qua từng vòng: các bên, biểu quyết, quyết định, thông báo."""
     with opened() as ledger:
         answer = dispute(ledger, season, dispute_code, as_of=moment(as_of), valid_on=day(valid_on))
-        clauses = event_clauses(ledger, [event for part in answer.rounds for event in part.events])
+        events = [event for part in answer.rounds for event in part.events]
+        clauses, mended = event_clauses(ledger, events), corrections_of(ledger, events)
         answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     say(f"{answer.dispute}: {answer.says}")
@@ -41,8 +43,11 @@ def dispute_command(
         say(f"\nVòng {part.round}: {part.stage_name}")
         for event in part.events:
             say_event(event, clauses)
+            say_corrections(mended.get(event.position, ()))
         for flaw in part.flaws:
             say(f"    lưu ý: {flaw}")
+    if answer.declined:
+        say(f"\nHội đồng đã quyết định, {answer.declined}")
 
 
 def hearing_file_command(
@@ -59,6 +64,7 @@ def hearing_file_command(
             ledger, season, dispute_code, round_, as_of=moment(as_of), valid_on=day(valid_on)
         )
         clauses, rules = event_clauses(ledger, answer.referred), rules_at_hand(ledger, season)
+        mended = corrections_of(ledger, answer.referred)
         answer = with_objections(ledger, answer)
     end_with_json(answer, wanted=json)
     say(f"Hồ sơ giải quyết ý kiến {answer.dispute}, vòng {answer.round}. {answer.says}")
@@ -82,6 +88,7 @@ def hearing_file_command(
     _say_procedure(file.procedure, rules)
     for event in answer.referred:
         say_event(event, clauses)
+        say_corrections(mended.get(event.position, ()))
 
 
 def _say_procedure(part: ProcedureHeard | None, rules: Regulation) -> None:

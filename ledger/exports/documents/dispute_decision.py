@@ -24,10 +24,15 @@ _RULINGS = {
 
 
 def dispute_decision(
-    sheet: HearingSheet, known: ClusterNames, year: CouncilYear, letter: Letterhead
+    sheet: HearingSheet,
+    known: ClusterNames,
+    year: CouncilYear,
+    letter: Letterhead,
+    referral: tuple[str, str] | None = None,
 ) -> PrintedPaper:
     """Return the decision as it was recorded, or before that as the council voted.
 
+    `referral` is the body that must carry it out, and what it is asked to do.
     Refused: the council has neither decided nor carried a motion.
     """
     row, voted = sheet.matter, sheet.ballot
@@ -58,6 +63,14 @@ def dispute_decision(
             *([Paragraph(f"3. Lý do: {sentence(reasons)}")] if reasons else []),
         ]
     ]
+    concerned = [row.raised_by, row.unit, *(effect.unit for effect in sheet.effects)]
+    if referral:
+        body, asked = referral
+        concerned.append(body)
+        asks = f"Đề nghị {year.name(body)} {known.within(asked)} và trả lời Hội đồng."
+        articles.append([Paragraph(asks)])
+    names = (year.name(code) for code in concerned if code)
+    *bound, last = dict.fromkeys((year.standing_body, short_name(known.cluster), *names))
     reopened = [r for r in year.proceedings.of(DisagreementReopened) if subject(r) == sheet.dispute]
     if past and reopened:
         articles.append([Paragraph(f"Quyết định này thay thế {past[-1].facts.document.printed}.")])
@@ -73,7 +86,7 @@ def dispute_decision(
             *_vote(sheet, decided, year),
         ],
         articles=articles,
-        bound=f"{year.standing_body}, {short_name(known.cluster)} và {unit}",
+        bound=f"{', '.join(bound)} và {last}",
     )
 
 

@@ -7,7 +7,12 @@ from functools import cached_property
 from typing import NamedTuple, TypedDict
 
 from ledger.aggregates.award import AwardProposed
-from ledger.aggregates.dispute import CouncilBallotRecorded, CouncilDecisionIssued, DisputeStage
+from ledger.aggregates.dispute import (
+    CouncilBallotRecorded,
+    CouncilDecisionIssued,
+    Dispute,
+    DisputeStage,
+)
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.exports.documents.award_decision import award_decision
@@ -44,7 +49,7 @@ from ledger.questions.awarding.award_register import homes, register_in
 from ledger.questions.awarding.proceedings import Proceedings, subject
 from ledger.questions.awarding.unit_result import UnitResult, result_on_card
 from ledger.questions.disagreements.dispute import hearing_file
-from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows
+from ledger.questions.disagreements.dispute_list import DisputeRow, Leaders, dispute_rows
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, sheet_in
 from ledger.questions.disagreements.roll_call import RollCall, roll_call
 from ledger.questions.inspecting.attribution import concerning, objections_at, positions_in
@@ -59,6 +64,7 @@ from ledger.questions.organising.directory import (
 )
 from ledger.questions.organising.districts import districts
 from ledger.questions.organising.persons import NOBODY, Seer
+from ledger.questions.owed.on_disputes import referral_of
 from ledger.questions.scoring.explanation import Explanation, explained
 from ledger.questions.scoring.scorecard import card_in
 from ledger.questions.working_year.year import meetings_in
@@ -222,7 +228,10 @@ class Drawing:
                 return ballot_record(ballots, roll, year, letter)
             case PaperKind.DISPUTE_DECISION:
                 sheet = self._sheet(about)
-                return dispute_decision(sheet, self._known(sheet.matter.cluster), year, letter)
+                cluster, state = sheet.matter.cluster, self._read.state(Dispute, self._code, about)
+                leaders = Leaders(self._read, self._season, self.valid_on or self._ledger.today())
+                referral = referral_of(leaders, cluster, state)
+                return dispute_decision(sheet, self._known(cluster), year, letter, referral)
             case PaperKind.GRADE_DECISION:
                 own = self.office(wanted) == self._season.council
                 return grade_decision(year, about, letter, of_council=own)

@@ -54,7 +54,7 @@ def hearing_paper(
             Notes((count, *(f"{note}." for note in voted.notes))),
         ]
     if sheet.decision:
-        decided = f"{_decided(sheet, sheet.decision)}{known.attributed(sheet.decision)}"
+        decided = f"{_decided(sheet, sheet.decision, known)}{known.attributed(sheet.decision)}"
         lines = (
             f"Tiêu chí {e.criterion} của {known.names.get(e.unit, e.unit)}: {viet(e.after)} điểm."
             for e in sheet.other_effects
@@ -158,12 +158,13 @@ def _earlier(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
     return [Heading("Các lần xét"), Notes(said)] if said else []
 
 
-def _decided(sheet: HearingSheet, decision: EventView) -> str:
+def _decided(sheet: HearingSheet, decision: EventView, known: ClusterNames) -> str:
     """Return what the council decided, when, on which document and why."""
     points = sheet.matter.decided
     result = f"tính {viet(points)} điểm" if points is not None else sheet.matter.outcome_name or ""
     papers = "; ".join(document.printed for document in decision.documents)
-    says = f"Ngày {viet_day(decision.on)}: {result}{f', theo {papers}' if papers else ''}."
+    result += f", theo {papers}" if papers else ""
+    says = f"Ngày {viet_day(decision.on)}: {result}{known.within(sheet.matter.but_declined)}."
     return f"{says} {sentence(decision.reason)}" if decision.reason else says
 
 

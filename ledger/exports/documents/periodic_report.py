@@ -319,7 +319,10 @@ def _disputes(facts: ReportFacts) -> Iterator[Part]:
             (
                 sentence(for_officials(row.says, facts.known.names)),
                 viet_day(row.raised_on),
-                sentence(row.outcome_name or row.settlement or row.stage_name),
+                sentence(
+                    (row.outcome_name or row.settlement or row.stage_name)
+                    + facts.known.within(row.but_declined)
+                ),
             )
             for row in sorted(rows, key=lambda row: row.raised_on)
         ],

@@ -141,7 +141,7 @@ class ReportBasis:
                     raised_by=row.raised_by,
                     raised_by_name=self.names.get(row.raised_by, row.raised_by),
                     ending=ending,
-                    ending_name=ENDINGS[ending],
+                    ending_name=ENDINGS[ending] + self.names.within(row.but_declined),
                     raised_on=row.raised_on,
                     ended_on=ended_on,
                     days=max(((ended_on or until) - row.raised_on).days, 0),

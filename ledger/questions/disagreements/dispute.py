@@ -32,6 +32,7 @@ from ledger.questions.answer import (
     version_view,
     views_at,
 )
+from ledger.questions.disagreements.disputed import declined_referral
 from ledger.questions.disagreements.ending import ending_of
 from ledger.questions.disagreements.hearing import as_frozen, papers, prepared, reproduced
 from ledger.questions.working_year.dossier import Upto
@@ -69,7 +70,8 @@ class RoundView(Value):
 class DisputeView(Answer):
     """A disagreement with all its rounds, the first first.
 
-    `points` are the disputed line's at the ending; while there is none, now.
+    `points` are the disputed line's at the ending; while there is none, now. `declined` says that
+    the body to which the decision was referred has answered, and kept its fact.
     """
 
     season: str
@@ -82,6 +84,7 @@ class DisputeView(Answer):
     stage: str
     stage_name: str
     rounds: tuple[RoundView, ...]
+    declined: str | None = None
 
 
 class HearingFileView(Answer):
@@ -116,7 +119,8 @@ def dispute(
     state = Dispute.folded(stream, history)
     if state.matter is None:
         raise Unknown(f"không có ý kiến khác nhau {code} trong năm thi đua {season}")
-    ending = ending_of(ledger.reckoning(cut), state)
+    read = ledger.reckoning(cut)
+    ending = ending_of(read, state)
     return DisputeView(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -130,6 +134,7 @@ def dispute(
         stage=state.stage.value,
         stage_name=state.stage.viet,
         rounds=_rounds(ledger, stream, FactVersions(history, ledger.journal)),
+        declined=declined_referral(read, state),
     )
 
 

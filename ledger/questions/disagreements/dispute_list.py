@@ -35,6 +35,7 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import result_around
 from ledger.questions.answer import Answer, Moment, cut_view, event_view, unknown_season
 from ledger.questions.disagreements.disputed import (
+    declined_referral,
     disputed_event,
     is_referred,
     outside_fact,
@@ -112,9 +113,16 @@ class DisputeRow:
     """The disputed rating or document of another body."""
     referred_to: OwedBy | None = None
     """The body that has yet to answer the council's decision, or to change its fact."""
+    declined: str | None = None
+    """That this body answered and kept its fact; it continues `outcome_name`."""
     sent_back: bool = False
     unapplied: Points | None = None
     """The points that were agreed or decided, while the card does not have them."""
+
+    @property
+    def but_declined(self) -> str:
+        """Return `declined` after a comma, to follow whatever tells the decision; or nothing."""
+        return f", {self.declined}" if self.declined else ""
 
     @property
     def is_unresolved(self) -> bool:
@@ -325,6 +333,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
         unheard=tuple(one for one in parties if one.code not in heard and not state.is_closed),
         fact_at=fact.position if fact else None,
         referred_to=referred_to(clusters, cluster, state, fact),
+        declined=declined_referral(read, state),
         sent_back=state.sent_back is not None,
         unapplied=next((named for *_, named in unapplied_lines(read, state)), None),
     )

@@ -100,6 +100,29 @@ def returned_papers(
                 yield paper
 
 
+def declined_referral(read: Reckoning, dispute: Dispute) -> str | None:
+    """Return in words that a body answered the decision and left its fact as it was.
+
+    It continues the outcome's name. Where no fact is named, an answer may as well say that the
+    decision was carried out, so nothing is said.
+    """
+    decision = dispute.decision
+    if not (decision and (body := decision.referred_to)) or dispute.awaits:
+        return None
+    if fact := outside_fact(dispute, read.below):
+        kept = [fact] if is_referred(read, dispute.but(awaits=body), fact) else []
+    else:
+        papers = returned_papers(read, dispute, decision.effects)
+        kept = [r for r in read.chosen([one.forwarded for one in papers]) if r.whose == body]
+    if not kept:
+        return None
+    what = _KEPT_FACTS.get(kept[0].topic.partition(".")[0], "việc đã ghi")
+    return f"nhưng {body} đã trả lời và giữ nguyên {what}"
+
+
+_KEPT_FACTS = {"party-rating": "xếp loại", "reprimand": "văn bản phê bình, nhắc nhở"}
+
+
 def unapplied_lines(read: Reckoning, dispute: Dispute) -> Iterator[tuple[Scorecard, str, Decimal]]:
     """Yield the points that were agreed or decided, unless their line has them or was set anew."""
     for ending in (r for r in dispute.past if dispute.is_closed and r.position == dispute.result):

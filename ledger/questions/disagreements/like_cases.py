@@ -11,6 +11,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.events import standing
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
+from ledger.questions.disagreements.disputed import declined_referral
 from ledger.questions.disagreements.ending import ending_of
 
 
@@ -28,6 +29,7 @@ class LikeCase:
     figure: Points | None = None
     claimed: Points | None = None
     outcome_name: str | None = None
+    declined: str | None = None
     decided: Points | None = None
     reasons: str | None = None
     position: int
@@ -70,6 +72,7 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
                 figure=state.figure,
                 claimed=state.claimed,
                 outcome_name=OUTCOMES[decision.outcome] if decision else None,
+                declined=declined_referral(read, state),
                 decided=ending_of(read, state).points if decision else None,
                 reasons=decision.reasons if decision else None,
                 position=state.positions[0],

@@ -65,6 +65,25 @@ def referee(
     return clerk if matter.kind == "ELIGIBILITY" else leaders.reviewer(cluster).code or clerk
 
 
+def referral_of(leaders: Leaders, cluster: str | None, state: Dispute) -> tuple[str, str] | None:
+    """Return the body to which the decision is referred, and in words what it is asked to do.
+
+    Before the decision is recorded, that follows from a motion that names no points.
+    """
+    motion, matter = state.ballot and state.ballot.motion, state.matter
+    body = state.decision.referred_to if state.decision else None
+    is_upheld = motion and motion.points is None and motion.outcome in {"ACCEPTED", "OTHERWISE"}
+    if is_upheld and not state.decision:
+        body = referee(leaders, cluster, state, (), leaders.read)
+    if not (body and matter):
+        return None
+    if fact := outside_fact(state, leaders.read.below):
+        return body, f"xem xét lại {_called(fact, matter)} đối với {matter.unit}"
+    if matter.kind == "SCORE":
+        return body, "xem xét lại văn bản phê bình, nhắc nhở đã làm căn cứ trừ điểm"
+    return body, "thực hiện kết luận tại Điều 1"
+
+
 def dispute_debts(
     leaders: Leaders, cluster: str | None, state: Dispute, matter: Matter
 ) -> Iterator[Debt]:

@@ -9,6 +9,7 @@ from functools import partial
 from typing import NamedTuple, get_args
 
 import pytest
+from starlette.testclient import TestClient
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.award.terms import Outcome
@@ -16,10 +17,15 @@ from ledger.aggregates.complaint import ComplaintStage, Effect
 from ledger.aggregates.dispute import Dispute, Kind
 from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
 from ledger.aggregates.scorecard import Layer
+from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.kinds import PaperKind
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import Refused
+from ledger.office.desk import papers, sessions
+from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.disagreements.ending import ENDINGS, ending_of
 from ledger.questions.inspecting.overrides import overrides_in
+from ledger.questions.organising.directory import names_now
 from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import (
     CITY,
@@ -39,8 +45,11 @@ from tests.acts.conftest import (
     member,
     with_office,
 )
+from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.conftest import built, standing
-from tests.office.desk.debtors import Debtors
+from tests.exports.documents.test_papers import texts
+from tests.office.desk.debtors import TYPED, Debtors
+from tests.pages.clerk import Clerk
 from tests.season.turns import somebody_has_the_turn
 
 pytestmark = pytest.mark.slow
@@ -270,6 +279,7 @@ def test_every_ending_of_a_disagreement(office, matter, start):
             step(office, "decide", code, outcome=code)
             somebody_has_the_turn("2024", office.stand)
             office.pay(row.debtor, acts, way, None if way else row.typed, dispute=code)
+            assert bool(declined(office, code)) == bool(way)
         else:
             office.pay_all()  # an open card is agreed first
             with pytest.raises(Refused):
@@ -314,6 +324,75 @@ def test_a_reprimand_whose_whole_deduction_is_returned(office, way):
     office.pay(OFFICE, ("reprimand.withdraw", POSITION), way, dispute="YK")
     office.pay_all()
     assert points(office, "II.4") == 20
+    assert bool(declined(office)) == bool(way)
+    asks = "xem xét lại văn bản phê bình, nhắc nhở đã làm căn cứ trừ điểm và trả lời Hội đồng."
+    assert asks in on_paper(office, PaperKind.DISPUTE_DECISION)
+
+
+def declined(office, code="YK"):
+    return disputes(office.stand.ledger, "2024", code=code).disputes[0].declined
+
+
+def on_paper(office, kind, about="YK"):
+    paper = papers.drawing(office.stand.ledger, "2024").paper(WantedPaper(kind, about))
+    return " ".join(texts(paper.parts))
+
+
+@pytest.mark.parametrize("start", ["locked"])
+def test_a_refusal_stands_beside_the_decision_until_the_fact_is_changed(office, thidua):  # noqa: F811
+    def told():
+        clerk = Clerk(TestClient(office.app))
+        session = sessions.begin(office.stand.ledger, STANDING.person)
+        clerk.client.cookies.set("thidua-session", session)
+        pages = ("disputes", "disputes/YK/hearing", f"units/{A}/scorecard", "reports")
+        said = {page: clerk.client.get(f"/seasons/2024/{page}").text for page in pages}
+        said["hearing paper"] = on_paper(office, PaperKind.HEARING_PAPER)
+        said["year's report"] = on_paper(office, PaperKind.YEAR_REPORT, "C1")
+        said["command"] = thidua(office, "dispute", "2024", "YK")[1]
+        return {name: "đã trả lời và giữ nguyên xếp loại" in text for name, text in said.items()}
+
+    disagree(office, **subject(office, "party-rating.recorded"))
+    step(office, "escalate")
+    step(office, "decide", outcome="ACCEPTED")
+    assert not declined(office)
+    office.put(POSITION, PARTY, season="2024", dispute="YK", statement="Xin giữ nguyên")
+    assert all((places := told()).values()), places
+    lower_rating(office)
+    assert not any((places := told()).values()), places
+
+
+@pytest.mark.parametrize("start", ["locked"])
+def test_the_paper_of_a_decision_has_its_referral_from_the_vote_on(office):
+    disagree(office, **subject(office, "party-rating.recorded"))
+    step(office, "escalate")
+    office.put(
+        "dispute.record-ballot", COUNCIL, season="2024", dispute="YK", document=PAPER,
+        ballot={"members": 5, "votes_for": 5}, motion={"outcome": "ACCEPTED"},
+    )  # fmt: skip
+    voted = on_paper(office, PaperKind.DISPUTE_DECISION)
+    step(office, "decide", outcome="ACCEPTED")
+    body = names_now(office.stand.ledger)[PARTY.body]
+    for said in (voted, on_paper(office, PaperKind.DISPUTE_DECISION)):
+        assert f"Đề nghị {body} xem xét lại việc" in said
+        assert f"Phường {A} và {body} chịu trách nhiệm thi hành" in said
+
+
+@pytest.mark.parametrize("start", ["locked"])
+def test_paper_and_command_tell_a_corrected_cut_of_another_unit(office, thidua):  # noqa: F811
+    office.put(
+        "dispute.raise", member(RIVAL), code="YK", kind="SCORE", claimed="70", cluster="C1",
+        reason="chấm cao", **LINE, **OF_A,
+    )  # fmt: skip
+    step(office, "escalate")
+    wrong = decide_points(office, 71, outcome="OTHERWISE").events[0].position
+    step(
+        office, "decide", outcome="OTHERWISE", corrects={"position": wrong, "reason": "gõ nhầm"},
+        effects=[{"unit": A, **LINE, "points": 72, "seen": 75}],
+    )  # fmt: skip
+    bound = f"Phường {RIVAL} và Phường {A} chịu trách nhiệm thi hành"
+    assert bound in on_paper(office, PaperKind.DISPUTE_DECISION)
+    said = thidua(office, "dispute", "2024", "YK")[1]
+    assert any("71" in line and "gõ nhầm" in line for line in said.splitlines()), said
 
 
 # Points
@@ -541,6 +620,19 @@ def test_every_ending_of_a_complaint(office, decision):
                 office.pay(CITY, DECIDE_AGAIN[end], complaint=f"KN{n}")
             against = None
         assert office.owed() == []
+
+
+@pytest.mark.parametrize("start", ["granted"])
+def test_a_cancellation_is_prefilled_with_the_ruling_on_the_complaint(office, monkeypatch):
+    monkeypatch.setitem(TYPED, "award.cancel", {"ground": "UNLAWFUL_APPRAISAL"})
+    complain(office, decided(office, "GRANTED"))
+    put = partial(office.put, season="2024", complaint="KN")
+    put("complaint.accept", CITY, document=PAPER)
+    ruling = {"printed": "Quyết định số 91/QĐ-UBND ngày 27/12/2024"}
+    put("complaint.decide", CITY, found="RIGHT", effect="CANCELLED", reasons="x", document=ruling)
+    office.pay(CITY, ("award.cancel",))
+    cancelled = office.stand.journal.history(Award.stream_id("2024", A))[-1].facts
+    assert (cancelled.document.printed, cancelled.document.number) == (ruling["printed"], "91")
 
 
 @pytest.mark.parametrize("start", ["granted"])
