@@ -42,7 +42,7 @@ LAST_POSITION = 2**63 - 1
 
 _COMMA_DECIMAL = re.compile(r"-?(\d{1,9}|\d{1,3}(\.\d{3})+),\d{1,2}")
 """Points with a decimal comma. With three digits after it, the comma could separate thousands."""
-_THOUSANDS = re.compile(r"-?[1-9][0-9]{0,2}\.[0-9]{3}")
+_THOUSANDS = re.compile(r"-?[1-9]\.[0-9]{3}")
 _PLAIN_DECIMAL = re.compile(r"-?\d{1,9}(\.\d+)?")
 _TWO_PLACES = re.compile(r"-?\d+(\.\d{1,2})?")
 _CODE = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}")

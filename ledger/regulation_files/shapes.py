@@ -151,7 +151,8 @@ def _number_fault(value: object) -> str | None:
     if _NUMBER.fullmatch(str(value)):
         return None
     if _NUMBER.fullmatch(pointed := with_point(str(value))):
-        return f'{quoted(value)} có dấu phẩy; viết với dấu chấm thập phân: "{pointed}"'
+        how = " có dấu phẩy; viết với dấu chấm thập phân:" if "," in str(value) else ": hãy viết"
+        return f'{quoted(value)}{how} "{pointed}"'
     if re.fullmatch(r"[0-9]{1,3}\.[0-9]{3}", str(value)):
         return f'{quoted(value)}: dấu chấm là dấu thập phân; một nghìn thì viết "1000.00"'
     return f"ghi {quoted(value)}; cần {_KINDS[Decimal]}"

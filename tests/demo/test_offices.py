@@ -63,6 +63,8 @@ def test_a_paper_on_ratings_has_a_row_for_each_party_organisation_without_one(op
     page.locator(".known-row", has_text="UBND phường Mẫu G").locator("select").select_option("GOOD")
     page.check("[name=status][value=OFFICIAL]")
     page.fill("[id='document.printed']", "Thông báo mẫu số 12-TB/QU ngày 10/12/2024")
+    assert not page.input_value("[name=rated_by]")  # nothing is taken from the last rating
+    page.fill("[name=rated_by]", "Ban Thường vụ Quận ủy")
     before = ledger.journal.head()[0]
     record(page)
     found = [(r.facts.covers, r.facts.level) for r in ledger.journal.since(before)]

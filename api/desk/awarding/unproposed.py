@@ -1,6 +1,7 @@
 """Reasons for not proposing a unit (lý do không đề nghị), as typed on the sheet of proposals.
 
-Only proposals are recorded, so such a reason goes with the last proposal of the unit's cluster.
+Only proposals are recorded, so such a reason goes with the last proposal of the unit's cluster,
+or else with the sheet's last.
 """
 
 from ledger.ledger import Ledger
@@ -11,7 +12,7 @@ from ledger.questions.organising.directory import names_now
 
 
 def with_reasons_moved(ledger: Ledger, season: str, typed: Typed) -> Typed:
-    """Return a sheet in which no row has a reason without an award, unless none has an award."""
+    """Move each reason without an award to a proposal; change nothing if there is none."""
     filled, moved = Filled(typed), dict[str, str]()
     units = {f"lines.{n}.": filled.value(f"lines.{n}.unit") for n in filled.rows("lines")}
     proposed = [row for row in units if filled.value(f"{row}level")]
@@ -22,6 +23,7 @@ def with_reasons_moved(ledger: Ledger, season: str, typed: Typed) -> Typed:
             rivals = [one for one in proposed if home.get(units[one]) == home.get(unit)]
             field = f"{(rivals or proposed)[-1]}reason"
             before = moved.get(field, filled.value(field)).strip(" .")
-            says = f"Không đề nghị {names_now(ledger).get(unit, unit)}: {reason}"
+            more = "thêm cho " if any(units[one] == unit for one in proposed) else ""
+            says = f"Không đề nghị {more}{names_now(ledger).get(unit, unit)}: {reason}"
             moved |= {field: f"{before}. {says}" if before else says, f"{row}reason": ""}
     return with_values(typed, moved)

@@ -1,7 +1,7 @@
 """Entries: the fields of the regulation form, and how each is typed and stands in the file."""
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
 from decimal import Decimal
@@ -9,7 +9,7 @@ from itertools import pairwise
 from typing import Any, Literal
 
 from ledger.kernel.refusals import Invalid
-from ledger.kernel.values import TYPED_DAY, text, typed_points, viet_day
+from ledger.kernel.values import TYPED_DAY, text, typed_points, viet_day, with_point
 
 Table = dict[str, Any]
 Path = tuple[str | int, ...]
@@ -126,7 +126,7 @@ class RuleEntry:
             case "points":
                 return [_points(close)]
             case "minus":
-                return [-_points(close.lstrip("-−"))]
+                return [-_points(close.lstrip("-−"), with_point)]
             case "share" if "/" in close:
                 return [close]
             case "count" | "share":
@@ -158,8 +158,8 @@ def _comma(number: object) -> str:
     return str(number).removesuffix(".00").replace(".", ",")
 
 
-def _points(typed: str) -> Decimal:
-    plain = typed_points(typed)
+def _points(typed: str, read: Callable[[str], str] = typed_points) -> Decimal:
+    plain = read(typed)
     if not re.fullmatch(r"[0-9]{1,6}(\.[0-9]{1,2})?", plain):
         raise Invalid(f"«{typed[:40]}» không phải là số viết như 1000 hoặc 92,5 (đến hai số lẻ)")
     return Decimal(plain).quantize(Decimal("0.01"))

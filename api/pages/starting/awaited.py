@@ -74,7 +74,7 @@ def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awai
         found: dict[str | None, dict[str, Awaiting]] = {}
         parts = (_self_scores, _ratings, _of_others)
         for one in (one for part in parts for one in part(ledger, hat, season)):
-            form = re.sub(r"&(kind|role)=\w+", "", one.path)  # of one form, only the next duty
+            form = re.sub(r"&(kind|role)=\w+", "", one.path)  # only each form's first duty
             known = found.setdefault(one.cluster, {}).get(form)
             if known is None or known.due is None:  # a turn that is a duty too keeps its place
                 found[one.cluster][form] = one

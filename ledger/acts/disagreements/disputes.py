@@ -639,8 +639,8 @@ class Decided(Value):
     may=(COUNCIL,),
     stream=DISPUTE,
     locks=(
-        "Điểm Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa được; chỉ một quyết "
-        "định khác của Hội đồng thay được."
+        "Trên phiếu đã thống nhất, điểm Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa "
+        "được; chỉ một quyết định khác của Hội đồng thay được."
     ),
     then=("dispute.notify",),
     offer=Offering(
@@ -686,7 +686,8 @@ def decide(  # noqa: PLR0913, PLR0915 — each is a field of the body
     line unsettled, so the card is locked and the council sets the line itself. If the card is not
     agreed yet, a decision that changes lines is refused, because the cluster can still change them.
     Lines that the council leaves unchanged may be named too; they are then determined as they are.
-    Before the agreement, the disputed line alone and unchanged rejects the claim; it is not locked.
+    Before the card is agreed, a decision may name only the disputed line, unchanged. That rejects
+    the claim and does not lock the line.
 
     `order` breaks the tie that a disagreement on a ranking is about, as `guidance.decide-tie` does.
     """

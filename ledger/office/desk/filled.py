@@ -92,7 +92,10 @@ def _value(bare: Any, name: str, filled: Filled) -> Any:  # noqa: ANN401 — any
         return [_typed(item, line) for line in typed if line]
     if isinstance(bare, type) and issubclass(bare, BaseModel):
         return body_of(bare, filled, f"{name}.")
-    return _typed(bare, filled.value(name).replace("\r\n", "\n").strip())
+    text = filled.value(name).replace("\r\n", "\n").strip()
+    if bare is Decimal and name.endswith("amount"):  # no maximum would catch «1.500» as thousands
+        return with_point(text.replace(" ", ""))
+    return _typed(bare, text)
 
 
 def _typed(bare: Any, text: str) -> Any:  # noqa: ANN401 — any JSON value

@@ -38,7 +38,7 @@ _NOBODY = re.compile(r"(?i)\W*(?:không(?: có| ai)?(?: đơn vị nào)?|0+)\W*
 _UNNAMED = re.compile(r"(?i)\bcác (?:cơ quan|đơn vị|thành viên)|\b(?:trong|thuộc) (?:cụm|khối)")
 _AWAY = re.compile(r"(?i)\bvắng\b|\bkhông (?:tham )?dự\b")
 _NONE_AWAY = re.compile(
-    r"(?i)\b(?:không (?:có )?(?:ai |đơn vị nào |thành viên nào )?|do |vì )vắng\b"
+    r"(?i)\b(?:không (?:có )?(?:ai |đơn vị nào |thành viên nào )?|(?:trừ|điểm) (?:do|vì) )vắng\b"
 )
 _BUT = re.compile(r"(?i)\b(?:trừ|thiếu)\b")
 _OTHER = re.compile(r"(?i)điểm|suy tôn|đề nghị|chủ trì|nội dung")

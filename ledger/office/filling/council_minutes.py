@@ -10,10 +10,12 @@ from ledger.tables.paper_head import TableHead
 
 _CONCLUSIONS = "ket luan phien hop", "ket luan cuoc hop", "thong bao ket luan"
 _CAME = re.compile(r"\bco mat (\d{1,3}) (?:tren )?(?:tong so )?(\d{1,3}) (?:thanh|uy) vien")
-_FOR = re.compile(r"(?i)(?<![\d/,.])(\d{1,3})(?:/\d{1,3})? (?:phiếu )?(?:tán thành|đồng ý)")
-_AGAINST = re.compile(
-    r"(?i)(?<![\d/,.])(\d{1,3})(?:/\d{1,3})? (?:phiếu )?không (?:tán thành|đồng ý)"
+_VOTES = (
+    r"(?i)(?:(?<=[,;:] )|(?<=có )|(?=\d+(?:/| phiếu)))"
+    r"(?<![\d/,.])(\d{1,3})(?:/\d{1,3})? (?:phiếu )?"
 )
+"""A count of votes; not the number in a name, as in «Thôn 2 không đồng ý»."""
+_FOR, _AGAINST = (re.compile(f"{_VOTES}{no}(?:tán thành|đồng ý)") for no in ("", "không "))
 RULING = re.compile(r"\b(?:kien nghi|khieu nai|y kien khac nhau|khong (?:nhat tri|dong y) voi)\b")
 
 

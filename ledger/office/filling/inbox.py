@@ -203,7 +203,7 @@ def _turn(file: DroppedFile) -> tuple[int, date, bool]:
 
 
 def _before_awards(ledger: Ledger, season: str, file: DroppedFile) -> DroppedFile:
-    """Return a letter on awards with what comes before its own act: ballots, or any proposal."""
+    """Add the ballots that minutes may hold; make a decision wait for a proposal."""
     act, head = file.glance.by_hand, file.glance.head
     if act == proposals.ACT and is_minutes(head) and "phiếu" in " ".join(head.lines).lower():
         levels = [str(one.asked["level"]) for one in council_ballots(ledger, season)]

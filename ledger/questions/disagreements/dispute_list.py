@@ -114,7 +114,7 @@ class DisputeRow:
     referred_to: OwedBy | None = None
     """The body that has yet to answer the council's decision, or to change its fact."""
     declined: str | None = None
-    """That this body answered and kept its fact; it continues `outcome_name`."""
+    """A clause that follows `outcome_name`: the body answered and kept its fact."""
     sent_back: bool = False
     unapplied: Points | None = None
     """The points that were agreed or decided, while the card does not have them."""

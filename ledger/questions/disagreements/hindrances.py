@@ -41,7 +41,7 @@ def hindrances(
 
 
 def vote_awaits_card(ledger: Ledger, season: str, dispute: str) -> bool:
-    """Tell whether the council has voted for other points than it can set on the card yet."""
+    """Tell whether the council voted to change points on a card that is not agreed yet."""
     state = ledger.state(Dispute, season, dispute)
     matter, vote = state.matter, state.ballot if state.is_with_council else None
     points = vote.motion.points if vote and vote.motion and vote.ballot.carried else None

@@ -76,7 +76,7 @@ def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
     for one in overruled(leaders.read, award):
         asked, name = {"unit": unit, "level": one.level}, recorded_names(award.past)[one.level]
         grantor, stead = _grantor(leaders, one.decision)
-        # Only the paper's line: its number, day and file would stay if another line were typed.
+        # Only the printed line: a number, day or file would remain if another paper were cited.
         cited = {"document.printed": one.paper, "reason": "Theo kết quả giải quyết khiếu nại"}
         cancel = OwedAct("award.cancel", asked | stead | cited)
         ways = [cancel if one.is_grant else OwedAct("award.decide", asked | stead)]

@@ -7,7 +7,7 @@ from decimal import Decimal
 import pytest
 
 from api.desk.regulation_form import entries
-from ledger.kernel.json_input import judged
+from ledger.kernel.json_input import FaultyInput, judged
 from ledger.kernel.values import Day, Points, Value, viet, viet_day, viet_moment, viet_whole
 from ledger.office.desk.filled import body_of
 from ledger.office.desk.form_fields import Filled
@@ -20,6 +20,7 @@ DAY = date(2025, 2, 5)
 
 class Line(Value):
     points: Points | None = None
+    amount: Points | None = None
     on: Day | None = None
 
 
@@ -35,6 +36,12 @@ def test_points_are_read_as_they_are_printed(printer, figure):
     assert cells.points(printed, Answers(decimal=",")) == number
     if number >= 0:
         assert entries._points(printed) == number
+
+
+@pytest.mark.parametrize("typed", [{"amount": "1.500"}, {"points": "432.500"}])
+def test_three_digits_after_a_dot_are_no_thousands_where_no_points_are_so_many(typed):
+    with pytest.raises(FaultyInput):
+        from_form(**typed)
 
 
 @pytest.mark.parametrize("escaped", [True, False])

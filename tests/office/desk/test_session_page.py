@@ -111,7 +111,7 @@ def test_the_agenda_says_what_a_matter_waits_for_and_from_whom(office, clerk):
     disagree(office)
     office.put("dispute.escalate", HEAD, season="2024", dispute="YK-01", reason="Chưa thống nhất")
     agenda = clerk.read(SESSION).main.one("ol", class_="agenda").text
-    assert "Chưa quyết định được: chờ" in agenda
+    assert "Chưa đổi điểm được: chờ" in agenda
     assert "thống nhất điểm của đơn vị tại họp trừ bị" in agenda
 
 
