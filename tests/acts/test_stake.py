@@ -157,3 +157,14 @@ def test_the_stake_agrees_with_recording_the_points_on_both_sides_of_each_tip(of
                     inside = {u for u, h in outcomes.items() if held.award in h.outcome.inside}
                     tied = {u for u, h in outcomes.items() if held.award in h.outcome.tied}
                     assert ({*held.units}, {*held.tied}) == (inside, tied), (supposed.case, points)
+
+
+def test_without_a_quota_or_a_rating_the_stake_names_no_contest_and_is_provisional(office):
+    for unit in (A, B):
+        office.agreed(unit, I_1="370")
+    claim(office, "YK", A, "250")
+    claim(office, "RIVAL", B, "250")
+    heard = sheet(office)
+    assert question_of(heard).startswith(f"{A} có được xét")
+    assert answer_of(heard).endswith("Tạm tính: đơn vị chưa có xếp loại tổ chức đảng.")
+    assert not any(" về " in says for _, bands in told(heard) for _, says in bands)

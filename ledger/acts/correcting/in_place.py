@@ -33,6 +33,7 @@ from ledger.acts.correcting.replaying import (
     decided_again,
     differing,
     is_near,
+    mark_kept,
     renumbered,
     reproduced,
     stood_before,
@@ -320,7 +321,7 @@ class _Rewriting:
             kept = {"implied": True} if old and is_implied else _verdict_kept(old, made)
             if old and not kept and self._is_unreviewed(old):
                 self._rejudged.add(old.position)
-            kept = {**kept, **_mark_kept(old, made)}
+            kept = {**kept, **mark_kept(old, made)}
             facts = renumbered(made.facts, numbers).model_copy(update=kept)
             own = {
                 "position": numbers[made.position],
@@ -569,14 +570,6 @@ def _paired(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], Steps]:
             if old := next((r for r in left if key(r) == key(new)), None):
                 pairs[new.position] = left.pop(left.index(old))
     return pairs, left
-
-
-def _mark_kept(old: AnyRecorded | None, made: AnyRecorded) -> dict[str, object]:
-    """Keep `assumed` on a self-score or criteria set whose day the correction does not change."""
-    if old is None or old.on != made.on or type(old.facts) is not type(made.facts):
-        return {}
-    is_marked = isinstance(old.facts, SelfScoreSubmitted | CriteriaSetIssued)
-    return {"assumed": old.facts.assumed} if is_marked else {}
 
 
 def _verdict_kept(wrong: AnyRecorded | None, right: AnyRecorded) -> dict[str, Any]:

@@ -35,6 +35,7 @@ from ledger.acts.steps import holders
 from ledger.aggregates.body import Body
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
+from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.organisation import Dissolved, Divided, Inherited
@@ -45,6 +46,7 @@ from ledger.aggregates.scorecard import (
     ReprimandApplied,
     ReprimandReversed,
     Scorecard,
+    SelfScoreSubmitted,
 )
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
@@ -344,7 +346,20 @@ def _beside(own: AnyRecorded, made: Sequence[AnyRecorded]) -> list[object]:
 def _run(action: Action, step: AnyRecorded, past: Past) -> Sequence[AnyRecorded]:
     """Return what an act records with a step's request, in that step's place."""
     desk, where, fields = _request(action, step, past)
-    return carry_out(action, desk, where, fields).events
+    return [
+        made.model_copy(update={"facts": made.facts.model_copy(update=mark)})
+        if made.subject == step.subject and (mark := mark_kept(step, made))
+        else made
+        for made in carry_out(action, desk, where, fields).events
+    ]
+
+
+def mark_kept(old: AnyRecorded | None, made: AnyRecorded) -> dict[str, object]:
+    """Keep `assumed` on a self-score or criteria set whose day the correction does not change."""
+    if old is None or old.on != made.on or type(old.facts) is not type(made.facts):
+        return {}
+    is_marked = isinstance(old.facts, SelfScoreSubmitted | CriteriaSetIssued)
+    return {"assumed": old.facts.assumed} if is_marked else {}
 
 
 def _request(

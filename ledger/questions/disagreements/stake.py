@@ -17,6 +17,7 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import Points, Value, viet
+from ledger.projections.eligibility import case as case_of
 from ledger.questions.disagreements.disputed import RATED, outside_fact
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
 from ledger.questions.supposing.what_if import imagined
@@ -35,6 +36,8 @@ class Holding:
     number: int | None = None
     units: tuple[str, ...] = ()
     tied: tuple[str, ...] = ()
+    unlimited: bool = False
+    """Whether it is an award without a number of places, for which no units compete."""
 
     def has(self, unit: str) -> tuple[bool, bool]:
         """Return whether a unit gets it, and whether it is in the tie."""
@@ -91,6 +94,8 @@ class DisputeStake(Value):
     awards: tuple[str, ...] = ()
     units: tuple[str, ...] = ()
     tips: tuple[Points, ...] = ()
+    unrated: bool = False
+    """Whether the regulation asks for a party rating, and the disputed unit has none yet."""
 
     @property
     def distinct(self) -> tuple[StakeSupposition, ...]:
@@ -199,7 +204,11 @@ def stake_of(
         StakeSupposition(case=case, says=_supposed(cluster, cases, case), bands=found)
         for case, found in zip(_CASES, by_case, strict=True)
     ]
-    return _with_differences(suppositions, claims, unit)
+    member = cluster.result.units.get(unit)
+    unrated = bool(
+        cluster.rules.party_levels and member and not case_of(member.known).facts.party_rating
+    )
+    return _with_differences(suppositions, claims, unit).model_copy(update={"unrated": unrated})
 
 
 def holdings(cluster: SupposedCluster, lines: Lines) -> tuple[Holding, ...]:
@@ -219,6 +228,7 @@ def _held(cluster: SupposedCluster, placing: Placing) -> tuple[Holding, ...]:
         Holding(
             award=code, name=rules.award_name(code), number=places.number,
             units=(*sorted(places.inside),), tied=(*sorted(places.contending),),
+            unlimited=places.number is None,
         )
         for code, places in placing.awards.items()
     )  # fmt: skip
@@ -353,7 +363,11 @@ def _with_differences(
             return ", ".join(one for one in units if (n, one) in differing)
 
         parts = [
-            f"{held.name} về {inside}" if inside else f"{tied} bằng điểm ở suất {held.name}"
+            f"{tied} bằng điểm ở suất {held.name}"
+            if tied
+            else f"{inside} được xét {held.name}"
+            if held.unlimited
+            else f"{held.name} về {inside}"
             for n, held in enumerate(band.holdings)
             for inside, tied in ((whose(n, held.units), ""), ("", whose(n, held.tied)))
             if inside or tied

@@ -17,7 +17,8 @@ def top_award(stake: DisputeStake, band: StakeBand) -> Holding:
 def rivals(stake: DisputeStake) -> list[str]:
     """Return the units that get that award in only some bands, the disputed one first."""
     held = [top_award(stake, band) for one in stake.suppositions for band in one.bands]
-    return [unit for unit in stake.units if len({one.has(unit) for one in held}) > 1]
+    units = [unit for unit in stake.units if len({one.has(unit) for one in held}) > 1]
+    return units[:1] if held[0].unlimited else units
 
 
 def question_of(sheet: HearingSheet) -> str | None:
@@ -34,6 +35,8 @@ def question_of(sheet: HearingSheet) -> str | None:
 def answer_of(sheet: HearingSheet) -> str:
     """Return where that question tips, and how many claims without a figure it leaves out."""
     says = _tipping(sheet.stake) if sheet.stake.suppositions else ""
+    if sheet.stake.awards and sheet.stake.unrated:
+        says = f"{says} Tạm tính: đơn vị chưa có xếp loại tổ chức đảng.".lstrip()
     unknown = sum(claim.best is None for claim in sheet.stake.claims)
     return f"{says} Chưa tính {unknown} ý kiến không nêu điểm." if says and unknown else says
 
@@ -71,4 +74,6 @@ def winner(stake: DisputeStake, band: StakeBand) -> str:
     if any(unit in held.tied for unit in units):
         return "bằng điểm"
     named = [unit for unit in units if unit in held.units]
+    if named and held.unlimited:
+        return "được xét"
     return f"về {', '.join(named)}" if named else "không ai được" if units[1:] else "không được"

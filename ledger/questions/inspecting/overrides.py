@@ -340,6 +340,14 @@ def _same_source(one: AnyRecorded, other: AnyRecorded) -> bool:
     return one.source is other.source
 
 
+def _from_one_paper(one: AnyRecorded, other: AnyRecorded) -> bool:
+    """Tell whether two events were typed from one paper: their source, or their own document."""
+    if one.source or not one.entered_for:
+        return bool(one.source) and _same_source(one, other)
+    own, others = ([*documents_of(r.facts)] for r in (one, other))
+    return bool(own) and own == others and one.entered_for == other.entered_for
+
+
 def _is_first_entry(act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> bool:
     """Tell whether an act only brings a paper in, soon after the decision was entered."""
     has_paper = any(r.source or documents_of(r.facts) or vars(r.facts).get("meeting") for r in act)
@@ -393,7 +401,7 @@ class _Settled:
         for r in act:
             for declared in [*self.dropped.get(r.topic, ())]:
                 void = self.at[declared.facts.position]
-                is_same = r.subject == void.subject or (r.source and _same_source(r, void))
+                is_same = r.subject == void.subject or _from_one_paper(r, void)
                 if is_same and r.by.body == declared.by.body and is_soon(r, declared):
                     self.dropped[r.topic].remove(declared)
                     if {one.act for one in self._rested(void, declared.position)} <= self.retyping:

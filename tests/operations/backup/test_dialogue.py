@@ -62,5 +62,6 @@ def test_a_script_needs_the_right_keys_and_gets_the_next_command(lost, stored, t
     said = thidua(place, *restoring)[1]
     assert not records(thidua, place)
     [command] = [line for line in said.splitlines() if "văn thư:PNV:ADMIN" in line]
-    assert thidua(place, *shlex.split(command)[1:])[0] == 0
+    words = shlex.split(command)  # they begin with the ledger's settings
+    assert thidua(place, *words[words.index("thidua") + 1 :])[0] == 0
     assert records(thidua, place)
