@@ -10,6 +10,7 @@ from ledger.cli.event_lines import layer_said, why_erased
 from ledger.cli.screen import ShortAnswer
 from ledger.exports.documents.result_statement import result_sentences
 from ledger.kernel.code_names import names_of
+from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import corrections_said
@@ -41,7 +42,12 @@ def short_explanation(
     total = "chưa có tổng điểm" if answer.figure is None else f"tổng {viet(answer.figure)} điểm"
     head, foot = [f"{whose}: {total}{layer}"], [f"{proof_line(answer.proof)}."]
     cut, valid = answer.as_of.position, answer.valid_on
-    papers = reprimands(ledger, answer.season, unit=answer.unit, as_of=cut, valid_on=valid).papers
+    try:
+        papers = reprimands(
+            ledger, answer.season, unit=answer.unit, as_of=cut, valid_on=valid
+        ).papers
+    except Unknown:  # the season's opening is void, but the card can still be read
+        papers = ()
     if of_criterion:
         code = answer.lines[0].criterion
         papers = tuple(p for p in papers if any(line.criterion == code for line in p.lines))
