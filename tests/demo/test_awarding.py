@@ -137,8 +137,9 @@ def test_a_sheet_is_filled_in_and_checked_by_keyboard_alone(open_page):
     page.keyboard.type("Theo biên bản")
     page.focus(".bar button[value=check]")
     page.keyboard.press("Enter")
-    page.wait_for_selector(".faults >> text=Mức khen thưởng")
-    assert page.locator("table.asked td[data-label] input").first.input_value() == "Theo biên bản"
+    page.wait_for_url("**/forms/*")
+    assert "Theo biên bản" in page.content()
+    assert not page.locator(".faults >> text=Mức khen thưởng").count()  # it is no proposal
 
 
 def test_on_paper_a_sheet_has_its_rows_and_no_buttons(open_page):
