@@ -45,6 +45,10 @@ OWN_DRAFT = "/desk/PNV:STANDING_BODY/forms/15a2f3aed56c31d6"
 SHARED_DRAFT = "/desk/PX06:MEMBER/forms/8d7c6ea29ca2eddd"
 PASS = "thidua_d0dbbb4537bbd2e91a5fe9d77730073dddf04389e2539aafca50157c9f7c1aa0"
 INVITATION = "IDnA-_Sbevnlq4o0wLTXguMtTlg_2UWukV-apTSjFB8"
+_CORRECTED = {
+    "Cuộc họp, chủ trì là cụm trưởng, Khối trưởng": "Cuộc họp, đứng tên cụm trưởng, Khối trưởng"
+}
+"""Wrong answers of earlier releases, with the right ones. The changelog has a line for each."""
 _SENT_AGAIN = {
     "/v1/feeds/eligibility": ("requested", "conflicts"),
     "/v1/feeds/awards": ("level", "unit"),
@@ -76,7 +80,7 @@ def differences(then, now, place=""):
     elif isinstance(then, list) and isinstance(now, list) and len(then) == len(now):
         for n, value in enumerate(then):
             yield from differences(value, now[n], f"{place} {n}")
-    elif then != now:
+    elif _CORRECTED.get(str(then), then) != now:
         yield f"{place} was {then!r}, is {now!r}"
 
 

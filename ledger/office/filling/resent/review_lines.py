@@ -19,6 +19,7 @@ from ledger.rulebook.total_line import TOTAL_LINE
 
 _NO_CUT, _BY_PAPER = "Văn bản không đổi điểm ở chỗ này", "Theo văn bản"
 _STEPS_ON_LINES = ("scores", "reprimands")
+_PAPER = itemgetter("batch", "document")
 
 
 class LineReader(Protocol):
@@ -95,12 +96,12 @@ def with_lines(
                 old |= {"points": before[code], "seen": before[code], "reason": _NO_CUT}
             else:
                 lines.pop((unit, code), None)
-        cited = {one["code"] for of in new.get("table", ()) for one in of.get("reprimands", ())}
+        cited = {_PAPER(one) for of in new.get("table", ()) for one in of.get("reprimands", ())}
         nothing = {"amount": Decimal(0), "points": None, "seen": None, "reason": _NO_CUT}
         spent = [
             one | nothing
             for one in row.get("reprimands", ())
-            if is_locked and one["criterion"] in wanted and one["code"] not in cited
+            if is_locked and one["criterion"] in wanted and _PAPER(one) not in cited
         ]
         new["table"] = [*new.get("table", ()), {"reprimands": spent}]
         for step in _STEPS_ON_LINES:
