@@ -319,7 +319,9 @@ def _suggested(
     if step.act == "award.propose-all":  # the council does not propose what it voted down
         done |= {award.level for award in one.awards if award.ballot_met is False}
     if not title:
-        level = one.suggested(choices.rules)
+        is_open = one.verdict and one.verdict.headline == "PENDING"
+        early = one.nominated if is_open and step.act != "award.propose-all" else None
+        level = one.suggested(choices.rules) or early  # a file may come before the rating
     elif title in one.by_place:
         level = title
     else:

@@ -288,7 +288,8 @@ def _whose_points(
         others["withdrawals"], value="", values=tuple(filled.typed.get("withdrawals", ()))
     )
     ticks = whose_points(papers, filled, criterion=line, with_unit=True, likely=likely)
-    return asked_together([*ticks, *of_raise(others, papers, line)])
+    raised = [*of_raise(others, papers, line)]
+    return asked_together([*ticks, *raised, *([others["unreferred"]] if raised else ())])
 
 
 def _asked_to_deduct(answer: HearingSheet, papers: Sequence[ReprimandView]) -> list[ReprimandView]:

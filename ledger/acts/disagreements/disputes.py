@@ -57,6 +57,7 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.dispute.terms import (
     OUTSIDE_FACTS,
+    UNREFERRED,
     ClaimedPoints,
     Clarification,
     CouncilOutcome,
@@ -68,6 +69,7 @@ from ledger.aggregates.dispute.terms import (
     SettledPoints,
     Settlement,
     Statement,
+    Unreferred,
 )
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import Meeting, MeetingKind
@@ -678,6 +680,7 @@ def decide(  # noqa: PLR0913, PLR0915 — each is a field of the body
     ] = (),
     withdrawals: Withdrawals = (),
     for_other: ForOther = False,
+    unreferred: Unreferred = False,
 ) -> Receipt:
     """Decide the disagreement and determine every line that it names, in one transaction.
 
@@ -762,19 +765,19 @@ def decide(  # noqa: PLR0913, PLR0915 — each is a field of the body
             voters_from=voters_from,
             needs_report=asks_for_report(desk.scope.rules),
             fact_of=referred,
+            unreferred=unreferred,
         ),
     )
 
     receipt = desk.record([decided, *cards, *ties], relies_on=read)
     if is_early:
         says = "Hội đồng giữ nguyên điểm; phiếu chưa thống nhất nên điểm này chưa bị khóa"
-        receipt = receipt._replace(notices=(*receipt.notices, says))
     elif tied and not (order or effects):
         says = "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi"
-        receipt = receipt._replace(notices=(*receipt.notices, says))
     elif outcome not in {None, "STANDS"} and not (effects or fact or order):
         says = "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi"
-        receipt = receipt._replace(notices=(*receipt.notices, says))
+    else:
+        says = _taken_as(receipt.events[0].facts, order, is_named=outcome is not None)
     cut = {e.unit for e in lines if e.before is not None and e.after < e.before} - {
         c.unit for c in reprimands
     }
@@ -784,7 +787,23 @@ def decide(  # noqa: PLR0913, PLR0915 — each is a field of the body
         for paper in (reprimands_in(after, season, cut) if cut else ())
         if paper.state == "UNAPPLIED" and paper.belongs_to == season
     )
-    return _compared(receipt._replace(notices=(*receipt.notices, *unapplied)), known)
+    notices = filter(None, (*receipt.notices, says, *unapplied))
+    return _compared(receipt._replace(notices=tuple(notices)), known)
+
+
+def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named: bool) -> str:
+    """Return what the ledger made of a decision that its paper may not say; else nothing."""
+    unit, is_score = decision.matter.raised_by, decision.matter.kind == "SCORE"
+    if is_score and not (decision.effects or is_named):
+        return "chưa ghi mức điểm, nên sổ ghi là Hội đồng giữ nguyên điểm"
+    if is_score and decision.referred_to:
+        return (
+            f"sổ ghi là Hội đồng đề nghị {decision.referred_to} xem xét lại văn bản của nơi đó; "
+            f"nếu không phải vậy, hãy đánh dấu «{UNREFERRED}»"
+        )
+    if decision.outcome == "ACCEPTED" and unit in order[-1:]:
+        return f"quyết định chấp nhận ý kiến của {unit}, mà xếp đơn vị đó sau cùng"
+    return ""
 
 
 def _keeps_unagreed(desk: Desk, season: str, dispute: Dispute, effects: Sequence[Decided]) -> bool:

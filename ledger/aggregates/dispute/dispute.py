@@ -372,12 +372,14 @@ class Dispute(
         voters_from: Sequence[str] = (),
         needs_report: bool = True,
         fact_of: str | None = None,
+        unreferred: bool = False,
     ) -> CouncilDecisionIssued:
         """Decide the disagreement with the effect on each line; without effects, the figure stays.
 
         Without `outcome`, it is derived from the effects. `voters_from` are the units and bodies
         whose members voted; it is shown if a party is among them. Unless the matter stands, it is
-        referred to `fact_of`, the body that must carry it out.
+        referred to `fact_of`, the body that must carry it out. A decision on points is complete in
+        itself, so it can be `unreferred`.
         """
         if self.matter is None or not self.is_decidable(needs_report=needs_report):
             which = "đã được báo cáo" if needs_report else "chưa thống nhất"
@@ -399,6 +401,8 @@ class Dispute(
         faults.check(reasons, "quyết định của Hội đồng phải nêu lý do", field="reasons")
         faults.refuse()
         interested = tuple(u for u in self.matter.parties if u in voters_from)
+        fact_of = None if outcome == "STANDS" else fact_of
+        unreferred = bool(unreferred and fact_of and self.matter.kind == "SCORE")
         return CouncilDecisionIssued(
             matter=self.matter,
             outcome=outcome,
@@ -408,7 +412,8 @@ class Dispute(
             meeting=meeting,
             interested=interested,
             conflict="OWN_UNIT" if interested else None,
-            referred_to=None if outcome == "STANDS" else fact_of,
+            referred_to=None if unreferred else fact_of,
+            unreferred=unreferred or None,
             reasons=reasons,
             dissent=dissent,
         )

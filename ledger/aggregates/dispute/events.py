@@ -4,12 +4,13 @@ The order in which they can happen and the decisions are in `ledger.aggregates.d
 repeats the matter, so that it can be read alone and is in the history of each unit it concerns.
 """
 
-from typing import Annotated
+from typing import Annotated, Literal
 
 from pydantic import Field
 
 from ledger.aggregates.dispute.terms import (
     OUTCOMES,
+    UNREFERRED,
     ClaimedPoints,
     Clarification,
     CouncilOutcome,
@@ -355,7 +356,8 @@ class CouncilDecisionIssued(
 
     `outcome`: the disputed matter STANDS, the claim was ACCEPTED, or the council decided OTHERWISE.
     `interested` are the parties that had a member among those who voted. `referred_to` is the body
-    that is to look again at its own fact, which the council cannot change.
+    that is to look again at its own fact, which the council cannot change. `unreferred`: the
+    council gave back a reprimand's points and did not ask its issuer to look at it again.
     """
 
     follows = (DisagreementRaised, DisagreementEscalated)
@@ -378,6 +380,7 @@ class CouncilDecisionIssued(
     interested: InterestedUnits = ()
     conflict: Conflicted = None
     referred_to: Annotated[Code | None, Called("Nơi cần xem xét lại")] = None
+    unreferred: Annotated[Literal[True] | None, Called(UNREFERRED)] = None
     reasons: StatedText = None
     dissent: Annotated[Dissent | None, ERASABLE] = None
 

@@ -98,3 +98,13 @@ InWriting = Annotated[
     Called("Gửi ý kiến bằng văn bản", "Số thành viên vắng mặt gửi ý kiến bằng văn bản.", 2),
     Field(ge=0),
 ]
+
+
+UNREFERRED = "Không đề nghị xem lại văn bản"
+Unreferred = Annotated[
+    bool,
+    Called(
+        UNREFERRED,
+        "Đánh dấu nếu Hội đồng chỉ trả lại điểm, không đề nghị xem xét lại văn bản phê bình.",
+    ),
+]

@@ -40,6 +40,9 @@ Asked = Mapping[str, str]
 def proposed(action: Action, choices: Choices, asked: Mapping[str, str]) -> Typed:
     """Return the fields of a new form that are filled in; `asked` are those the address names."""
     fields = action.body.model_fields
+    body, in_role, _ = asked.get("on_behalf_of", "").partition(":")
+    has_one_role = in_role and body in choices.entered  # then the choice is the body alone
+    asked = {**asked, "on_behalf_of": body} if has_one_role else asked
     found: Typed = [
         (name, value) for name, value in asked.items() if name.partition(".")[0] in fields and value
     ]

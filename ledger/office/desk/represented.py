@@ -14,6 +14,7 @@ from ledger.acts.scope import Scope, resolve
 from ledger.acts.standing_in import OWN_PAPERS, entered_rights, rights_of
 from ledger.acts.steps import rights_in
 from ledger.aggregates.body import BodyKind
+from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import ReviewCompleted
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import DocumentRef
@@ -66,7 +67,7 @@ def last_source(ledger: Ledger, by: Actor, body: str, act: Action) -> DocumentRe
     """Return the paper from which somebody has just entered a step that has no paper of its own.
 
     One set of minutes usually stands for several steps of a review. Points that change after the
-    review was completed are on another paper.
+    review was completed are on another paper. A member's letter on a disagreement is only that.
     """
     with ledger.glancing() as connection:
         [(position,)] = connection.execute(_LAST, (body, by.person))
@@ -76,5 +77,6 @@ def last_source(ledger: Ledger, by: Actor, body: str, act: Action) -> DocumentRe
     is_own = any(last.source == getattr(r.facts, n, None) for r in events for n in OWN_PAPERS)
     is_recent = abs(datetime.now(UTC) - last.recorded_at) < _AT_ONE_SITTING
     is_over = any(isinstance(r.facts, ReviewCompleted) for r in events)
-    is_spent = is_own or (is_over and not _CHANGES.isdisjoint(act.records))
+    is_letter = Dispute.owns(last.stream) and last.author.role is Role.MEMBER
+    is_spent = is_own or is_letter or (is_over and not _CHANGES.isdisjoint(act.records))
     return last.source if is_recent and not is_spent else None

@@ -16,7 +16,6 @@ from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.office.desk import letterheads, papers
 from ledger.office.desk.paper_drafts import STAND_IN, drafted, paper_field
-from ledger.rulebook.regulation import regulation
 from tests.acts.conftest import CITY, COUNCIL, DISTRICT, HEAD, OWN, STANDING, UNITS, A, member
 from tests.cli.conftest import thidua
 from tests.exports.documents.test_papers import texts
@@ -331,8 +330,8 @@ def test_awards_of_two_authorities_are_granted_and_passed_on_apart(heard, at_des
     heard.agreed(B)
     lines = [{"unit": A, "level": FLAG}, {"unit": B, "level": MERIT}]
     record(heard, "award.propose-all", COUNCIL, {"lines": lines})
-    clerk, district = at_desk(STANDING.person), regulation().grantor_name("DISTRICT")
-    assert units(pressed(DECIDING, "", f"trống do {district}"), "outcome", "GRANTED") == [B]
+    clerk = at_desk(STANDING.person)
+    assert clerk.read(f"{DECIDING}?season=2024").main.text.count("mọi dòng còn trống do") == 2
     granted = pressed(DECIDING, f"&on_behalf_of={DISTRICT.body}", "Chọn «tặng»")
     assert (units(granted, "outcome", "GRANTED"), granted["on_behalf_of"]) == ([B], DISTRICT.body)
     assert units(pressed(PROPOSING, "", "trình cấp trên"), "level", FLAG) == [A]

@@ -45,6 +45,7 @@ from tests.acts.conftest import (
 )
 from tests.exports.documents.test_papers import texts
 from tests.office.desk.test_recording import confirm
+from tests.office.desk.test_taking_back import as_shown
 
 B = UNITS[3]
 YK = {"season": "2024", "dispute": "YK-01"}
@@ -604,3 +605,23 @@ def test_an_order_is_corrected_and_voided_with_its_decision(tied):
     tied.put("event.declare-error", COUNCIL, along="DEPENDENT", **void)
     assert ledger.state(Guidance, "2024").ties == {}
     assert "không nêu thứ tự" in decide(tied, None).notices[0]
+
+
+def test_a_link_for_a_party_opens_its_form_for_that_party(office, at_desk):
+    disagree(office)
+    clerk = at_desk(STANDING.person)
+    links = clerk.read("/seasons/2024/disputes/YK-01/hearing").main.all("a")
+    [link] = [a.attributes["href"] for a in links if "dispute.withdraw" in a.attributes["href"]]
+    assert as_shown(clerk.read(link))["on_behalf_of"] == A
+
+
+def test_a_members_letter_is_not_proposed_as_the_paper_of_the_next_step(office, at_desk):
+    office.agreed(A)
+    office.put(
+        "dispute.raise", STANDING, season="2024", cluster="C1", code="YK-01", kind="RANKING",
+        reason="Xếp hạng chưa đúng", on_behalf_of=HEAD.body, source={"printed": "Công văn số 11"},
+    )  # fmt: skip
+    form = f"/desk/{STANDING.body}:STANDING_BODY/acts/dispute.settle?season=2024&dispute=YK-01"
+    shown = as_shown(at_desk(STANDING.person).read(form))
+    assert shown["on_behalf_of"].startswith(HEAD.body)
+    assert not shown.get("source.printed")

@@ -15,7 +15,7 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.award.terms import Outcome
 from ledger.aggregates.complaint import ComplaintStage, Effect
 from ledger.aggregates.dispute import Dispute, Kind
-from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
+from ledger.aggregates.dispute.terms import OUTSIDE_FACTS, UNREFERRED
 from ledger.aggregates.scorecard import Layer
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import PaperKind
@@ -327,6 +327,39 @@ def test_a_reprimand_whose_whole_deduction_is_returned(office, way):
     assert bool(declined(office)) == bool(way)
     asks = "xem xét lại văn bản phê bình, nhắc nhở đã làm căn cứ trừ điểm và trả lời Hội đồng."
     assert asks in on_paper(office, PaperKind.DISPUTE_DECISION)
+
+
+@pytest.mark.parametrize("start", ["locked"])
+def test_a_referral_that_the_council_did_not_make_is_shown_and_can_be_left_out(office):
+    disagree(office, kind="SCORE", criterion="II.4", claimed="20")
+    step(office, "escalate")
+    made = decide_points(office, 20, "II.4")
+    assert any("xem xét lại văn bản" in says and UNREFERRED in says for says in made.notices)
+    [effect], corrects = made.events[0].facts.effects, {"position": made.events[0].position}
+    step(
+        office, "decide", outcome="ACCEPTED", unreferred=True,
+        corrects=corrects | {"reason": "Hội đồng không đề nghị"},
+        effects=[{"unit": A, "criterion": "II.4", "points": 20, "seen": effect.before}],
+    )  # fmt: skip
+    assert (office.owed(), points(office, "II.4")) == ([], 20)
+    assert "xem xét lại" not in on_paper(office, PaperKind.DISPUTE_DECISION)
+
+
+@pytest.mark.parametrize("start", ["locked"])
+def test_a_decision_without_points_says_that_it_keeps_them(office):
+    disagree(office, kind="SCORE", criterion="II.4", claimed="20")
+    step(office, "escalate")
+    made = step(office, "decide", outcome=None)
+    assert any("Hội đồng giữ nguyên điểm" in says for says in made.notices)
+
+
+@pytest.mark.parametrize("start", ["locked"])
+def test_an_accepted_claim_to_a_tie_that_comes_last_is_pointed_out(office):
+    tie(office)
+    disagree(office, kind="RANKING")
+    step(office, "escalate")
+    made = step(office, "decide", outcome="ACCEPTED", order=[RIVAL, A])
+    assert any("xếp đơn vị đó sau cùng" in says for says in made.notices)
 
 
 def declined(office, code="YK"):
