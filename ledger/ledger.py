@@ -1,6 +1,6 @@
 """The ledger's main class: the journal, and read access to the read models."""
 
-from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from copy import copy
 from datetime import date, datetime
@@ -23,6 +23,7 @@ from ledger.journal.journal import Cut, Journal, fingerprint
 from ledger.journal.kept import Kept
 from ledger.journal.mapper import Mandate, canonical
 from ledger.journal.names import StoredName, names
+from ledger.journal.reads import all_under, note
 from ledger.journal.reckoning import Reckoning
 from ledger.journal.recorder import DATABASE_AWAY, CommandTaken, LedgerRecorder
 from ledger.journal.regulations import Regulations
@@ -159,11 +160,9 @@ class Ledger:
                 histories[recorded.stream].append(recorded)
         return {s: tuple(h) for s, h in histories.items()}, cut, AsOf(cut.position, at)
 
-    def remembered(
-        self, kinds: Collection[str], key: Hashable, ask: Callable[[], T], at: int | None = None
-    ) -> T:
+    def remembered(self, key: Hashable, ask: Callable[[], T], at: int | None = None) -> T:
         """Return `Kept.answer`, but ask anew in a rehearsal or a correction."""
-        return self.kept.answer(kinds, key, ask, at=at) if type(self.journal) is Journal else ask()
+        return self.kept.answer(key, ask, at=at) if type(self.journal) is Journal else ask()
 
     def state(self, kind: type[S], *codes: str | None, until: Cut | None = None) -> S:
         """Return the state of the stream with these codes, now or at a point in time."""
@@ -209,13 +208,14 @@ class Ledger:
         One reading serves all earlier cuts, as in `issued`. In a request it also serves later
         ones, until these kinds get an event.
         """
-        names, prefixes = [k.stream_kind for k in kinds], [k.stream_prefix() for k in kinds]
+        prefixes = [kind.stream_prefix() for kind in kinds]
+        note(map(all_under, prefixes))
         known = self._read.now() if type(self.journal) is Journal else {}
         key = " ".join(prefixes)
         kept = known.get(key)
         if kept is None or kept.upto < cut.position:
             read = partial(self.journal.below, *prefixes, until=Cut(cut.position))
-            histories = self.remembered(names, key, read, cut.position).values()
+            histories = self.remembered(key, read, cut.position).values()
             kept = known[key] = _Read(cut.position, [r for some in histories for r in some])
         return [*filter(cut.keeps, kept.history)]
 
@@ -249,7 +249,7 @@ class Ledger:
 
     def file(self, address: str) -> tuple[str, bytes]:
         """Return a stored file's media type and content. Unknown: none has this SHA-256."""
-        with self._recorder.connection() as connection:
+        with self._recorder.connection(["ledger.files"]) as connection:
             found = document_files.file_content(connection, address)
         if found is None:
             raise Unknown(f"không có tệp {address}")

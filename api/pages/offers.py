@@ -12,11 +12,10 @@ from urllib.parse import urlencode
 
 from api.pages.menu import READERS, desk
 from ledger.acts.act import ACTIONS, Action
-from ledger.acts.guard import REGISTERS, allows
+from ledger.acts.guard import allows
 from ledger.acts.rights import STANDING_BODY
 from ledger.acts.scope import Scope, scope_of
 from ledger.aggregates.meeting import Meeting
-from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
@@ -51,9 +50,7 @@ def offers(
     del stage  # older programs give it
     about = {name: str(code) for name, code in shown.items() if name in THINGS}
     key = ("offers", person, ledger.today(), *sorted(about.items()))
-    card = Scorecard.stream_id(about.get("season"), about["unit"]) if "unit" in about else None
-    kinds = {*REGISTERS, *THINGS, "award", "criteria", card or Scorecard.stream_kind}
-    return ledger.kept.answer(kinds, key, lambda: _offers(ledger, person, about))
+    return ledger.kept.answer(key, lambda: _offers(ledger, person, about))
 
 
 def desks_for(ledger: Ledger, person: str, act: str, **place: str) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""A cache of answers; each is valid until a stream that it depends on gets a new event.
+"""A cache of answers; each is valid until something that it has read gets a new event (ADR 70).
 
 Every page asks who its reader is, what things are called, and which acts may come next. All that
 depends on streams that change rarely, such as roles and clusters, while on the last day of a season
@@ -16,11 +16,12 @@ from dataclasses import dataclass, field
 from itertools import repeat
 from threading import Lock
 from time import monotonic
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
+from warnings import warn
 
-from ledger.journal.reckoning import ReckonedMemory, changed_by
+from ledger.journal.reads import ANY, changed_by, note, traced
+from ledger.journal.reckoning import ReckonedMemory
 from ledger.journal.recorder import LedgerRecorder
-from ledger.kernel.events import STREAMS
 
 T = TypeVar("T")
 
@@ -28,8 +29,17 @@ MOST = 20_000
 """The most answers that are cached: a ledger has many pages and may not change for months."""
 _FAR = 1_000
 """After more new events than this, the whole cache is cleared."""
-_ERASES = "erasure"
-"""The kind of stream whose events take words out of any other, so they clear the whole cache."""
+_ERASES = "erasure/*"
+"""The streams whose events take words out of any other, so they clear the whole cache."""
+_TABLES: dict[str, Collection[str]] = {
+    "ledger.head": (),  # an answer may name another position with the same content
+    "ledger.reading_lock": (),
+    "ledger.events": (ANY,),
+    "ledger.erasable": (),
+    "ledger.names": ("name-register/*",),
+    "ledger.files": (),  # they are found by their content's hash
+}
+"""For the tables that are no read models, the streams whose events change them."""
 _SINCE = (
     "select notification_id, originator_id, salt, originator_version from ledger.events"
     " where notification_id between (select %s::bigint) and (select position from ledger.head)"
@@ -41,6 +51,15 @@ its hash does, without a second table. With both ends in subqueries the server p
 _LOOKED: ContextVar["Kept | None"] = ContextVar("looked", default=None)
 
 
+class _Answer(NamedTuple):
+    """An answer that was right at a position, with what it read and what it was given."""
+
+    since: int
+    value: Any
+    reads: Collection[str]
+    source: object
+
+
 @dataclass(slots=True)
 class _Cache:
     """Answers from one history. It is replaced, never emptied: other threads still write to it."""
@@ -50,11 +69,15 @@ class _Cache:
     head: tuple[int, bytes | None]
     """The last position that was seen, and the salt of its event."""
     changed: dict[str, int] = field(default_factory=dict)
-    answers: dict[Hashable, tuple[int, Any]] = field(default_factory=dict)
+    answers: dict[Hashable, _Answer] = field(default_factory=dict)
     memory: ReckonedMemory = field(init=False)
 
     def __post_init__(self) -> None:
         self.memory = ReckonedMemory(self.begun)
+
+    def last_change(self, reads: Collection[str]) -> int:
+        """Return the position from which on these reads give what they give now."""
+        return max([*map(self.changed.get, reads, repeat(0)), self.begun])
 
 
 class Kept:
@@ -85,8 +108,12 @@ class Kept:
                 rows = connection.execute(_SINCE, (0,), prepare=True).fetchall()
         upto, _, salt, _ = rows[0] if rows else (0, "", None, 0)
         is_other = known > 0 and not (rows and rows[-1][2] == mark)  # or too far back to tell
-        streams = {stream for position, stream, *_ in rows if position > known}
-        changed = {*streams, *(stream.partition("/")[0] for stream in streams)}
+        changes = {
+            position: changed_by(stream, is_first=version == 1)
+            for position, stream, _, version in reversed(rows)
+            if position > known > -1
+        }
+        changed = set[str]().union(*changes.values())
         with self._lock:
             if is_other and seen.history == history == recorder.history():
                 recorder.history_changed()
@@ -100,11 +127,7 @@ class Kept:
                     self._cache = _Cache(history, upto, (upto, salt))
                 else:  # the head last: other threads read without the lock
                     cache.changed |= dict.fromkeys(changed, upto)
-                    cache.memory.changes += [
-                        changed_by(stream, is_first=version == 1)
-                        for position, stream, _, version in reversed(rows)
-                        if position > cache.head[0]
-                    ]
+                    cache.memory.changes += [of for at, of in changes.items() if at > cache.head[0]]
                     cache.head = upto, salt
             self._looked = max(self._looked, looked)
         self.go_on()
@@ -118,7 +141,7 @@ class Kept:
         if _LOOKED.get() is not self:
             return None
         if position > self._cache.head[0]:
-            self.look()
+            traced(self.look)  # it is no read of the answer that is being worked out
         with self._lock:
             cache = self._cache
             if cache.memory.is_full:
@@ -128,37 +151,47 @@ class Kept:
             return cache.memory if is_ours and is_known else None
 
     def answer(
-        self, kinds: Collection[str], key: Hashable, ask: Callable[[], T], *, at: int | None = None
+        self, key: Hashable, ask: Callable[[], T], *, at: int | None = None, source: object = None
     ) -> T:
-        """Return the answer to a question that depends on some kinds of streams only.
+        """Return the answer to a question; it is asked again when something it read has changed.
 
-        `kinds` may name single streams too. `at` is the position that it is asked for, if not the
-        present one.
+        `at` is the position that it is asked for, if not the present one. What `ask` is given and
+        does not read belongs in `key`, or else in `source`, of which only the last is kept. An
+        answer that reads what no event changes, such as a draft, is not cached and warns.
         """
         cache = self._cache
         if _LOOKED.get() is not self or cache.history != self._recorder.history():
             return ask()
-        now = cache.head[0]
-        last = max([*map(cache.changed.get, kinds, repeat(0)), cache.begun])
-        if at is not None and not last <= at <= now:
+        now, known = cache.head[0], cache.answers.get(key)
+        if at is not None and not cache.begun <= at <= now:
             return ask()
-        since, answer = cache.answers.get(key, (-1, None))
-        if since < last:
-            answer = ask()
+        at = now if at is None else at
+        if (
+            known
+            and (known.since == at or cache.last_change(known.reads) <= min(known.since, at))
+            and known.source == source
+        ):
+            value: T = known.value
+            note(known.reads)
+            if known.source is not source:  # the same objects compare quicker than equal ones
+                cache.answers[key] = known._replace(source=source)
+            return value
+        value, reads = traced(ask)
+        note(reads)
+        if (streams := self._streams(reads, key)) is not None and cache.last_change(streams) <= at:
             if len(cache.answers) >= MOST:
                 cache.answers = {}
-            cache.answers[key] = now, answer
-        kept: T = answer
-        return kept
+            cache.answers[key] = _Answer(now, value, streams, source)
+        return value
 
-    def made_from(self, source: object, key: Hashable, make: Callable[[], T]) -> T:
-        """Return what is made of a source alone; it is made again when the source differs."""
-        last: dict[None, tuple[object, T]] = self.answer((), key, dict)
-        known = last.get(None)
-        made = known[1] if known and known[0] == source else make()
-        last[None] = source, made  # the same objects compare quicker than equal ones
-        return made
-
-    def until_any_event(self, key: Hashable, ask: Callable[[], T], *, at: int | None = None) -> T:
-        """Return the answer to a question that an event of any kind can change."""
-        return self.answer(STREAMS.keys(), key, ask, at=at)
+    def _streams(self, reads: set[str], key: Hashable) -> Collection[str] | None:
+        """Return reads with each table replaced by the streams behind it; None if one has none."""
+        tables = {name for name in reads if "/" not in name and "." in name}
+        known = {**_TABLES, **self._recorder.read_models.sources} if tables else {}
+        if untraced := tables - known.keys():
+            warn(
+                f"the answer {key!r} read {sorted(untraced)}, which no event changes", stacklevel=3
+            )
+            return None
+        streams = (reads - tables).union(*map(known.__getitem__, tables))
+        return (ANY,) if ANY in streams else streams

@@ -15,6 +15,7 @@ from functools import wraps
 from typing import Any, Concatenate, Literal, NamedTuple, ParamSpec, TypeVar, cast
 
 from ledger.journal.journal import Cut, Journal
+from ledger.journal.reads import ANY, READS, changed_by, note
 from ledger.journal.regulations import Regulations
 from ledger.kernel.events import AnyRecorded, State, standing
 from ledger.kernel.refusals import LedgerError
@@ -60,15 +61,6 @@ class ReckonedMemory:
         return held > MOST_EVENTS or len(self.results) > MOST_RESULTS
 
 
-def changed_by(stream: str, *, is_first: bool) -> list[str]:
-    """Return what an event changes: its stream, and if it begins that, the lists of streams.
-
-    >>> changed_by("award/2024/PA", is_first=True)
-    ['award/2024/PA', 'award/', 'award/2024/']
-    """
-    return [stream, *(stream[: n + 1] for n, sign in enumerate(stream) if is_first and sign == "/")]
-
-
 class Reckoning:
     """The journal at a point in time, for one thread. Of `regulations` use `by_id` and `of`."""
 
@@ -92,6 +84,7 @@ class Reckoning:
         self._current: dict[_Call, _Result] = {}
         self._names: set[str] = set()
         self._calls: dict[_Call, object] = {}
+        self._depth = 0
 
     def supposing(
         self, coming: Iterable[AnyRecorded] = (), without: Iterable[AnyRecorded] = ()
@@ -196,6 +189,7 @@ class Reckoning:
     ) -> dict[str, tuple[T, ...]]:
         """Return what the journal has under some names; only what has changed is loaded."""
         self._names.update(names)
+        note(names)
         memory, at = self._memory, self.cut.position
         known = {name: memory.stored.get((name, form), _NOTHING) for name in names}
         found = {name: result.value for name, result in known.items()}
@@ -222,7 +216,21 @@ class Reckoning:
         self._calls[call] = None  # if it raises, a caller that goes on is not reused
         result = self._result(call)
         self._calls[call] = result.mark
+        if not self._depth and (reads := READS.get()) is not None and ANY not in reads:
+            self._tell(result, reads)
         return result.value
+
+    def _tell(self, result: _Result, reads: set[str]) -> None:
+        """Add all that a result came from to the reads of a cached answer."""
+        results, seen = [result], set[_Call]()
+        while results:
+            reads.update((result := results.pop()).names)
+            for call, mark in result.calls:
+                if mark is None:  # it raised, after reads that nobody kept
+                    reads.add(ANY)
+                elif call not in seen:
+                    seen.add(call)
+                    results.append(self._result(call))
 
     def _result(self, call: _Call) -> _Result:
         if call in self._current:
@@ -265,13 +273,13 @@ class Reckoning:
 
     def _run(self, call: _Call) -> _Result:
         function, arguments = call
-        outer = self._names, self._calls
-        self._names, self._calls = set(), {}
+        outer = self._names, self._calls, self._depth
+        self._names, self._calls, self._depth = set(), {}, self._depth + 1
         try:
             value = function(self, *arguments)
             return _Result(self.cut.position, value, self._names, (*self._calls.items(),), object())
         finally:
-            self._names, self._calls = outer
+            self._names, self._calls, self._depth = outer
 
     def _changed_since(self, position: int) -> set[str]:
         """Return the streams and prefixes that differ between a position and this one."""

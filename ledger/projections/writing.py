@@ -8,6 +8,7 @@ from typing import Any
 from psycopg import Cursor
 from psycopg.sql import SQL, Identifier
 
+from ledger.journal.reads import ANY
 from ledger.journal.statements import Write, columns, write_together
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.projection import (
@@ -20,7 +21,7 @@ from ledger.projections.projection import (
     kind_of,
 )
 from ledger.projections.row_text import as_array, supported
-from ledger.projections.tables import LIVE, TableSet
+from ledger.projections.tables import LIVE, SCHEMA, TableSet
 
 
 class Difference:
@@ -99,9 +100,12 @@ class ReadModelsInStep:
     def __init__(self, projections: Sequence[Projection]) -> None:
         """Take the projections."""
         self._drafts: dict[str, list[tuple[Projection, type[RowBuilder]]]] = defaultdict(list)
+        self.sources: dict[str, set[str]] = {}
         for projection in projections:
             for kind, draft in projection.drafts.items():
                 self._drafts[kind].append((projection, draft))
+                for table in draft.tables:
+                    self.sources.setdefault(f"{SCHEMA}.{table.name}", set()).add(f"{kind}/{ANY}")
 
     def write(
         self,

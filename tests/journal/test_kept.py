@@ -30,7 +30,7 @@ def asked(stand):
                 stand.ledger.kept.look()
                 read = stand.ledger.reckoning()
                 assert read.streams("unit/") == stand.journal.streams("unit/", read.cut)
-            return stand.ledger.kept.answer({"unit"}, "units", count, at=at)
+            return stand.ledger.kept.answer("units", count, at=at)
 
         return copy_context().run(request), len(counted)
 
@@ -64,7 +64,7 @@ def test_who_came_before_somebody_else_looked_need_not_look(stand, asked):
 
     def request(since):
         kept.look(since)
-        return kept.answer({"unit"}, "units", lambda: -1)
+        return kept.answer("units", lambda: -1)
 
     assert copy_context().run(request, came) == 0  # it may not know of what came after it
     assert copy_context().run(request, time.monotonic()) == -1
@@ -92,7 +92,7 @@ def test_a_crowd_is_never_told_less_than_was_recorded_before_it_asked(stand, ask
 def test_an_answer_that_rests_on_one_stream_outlasts_changes_of_the_others(stand):
     def request(answer):
         stand.ledger.kept.look()
-        return stand.ledger.kept.answer({"unit/PA"}, "name", lambda: answer)
+        return stand.ledger.kept.answer("name", lambda: (answer, stand.ledger.state(Unit, "PA")))[0]
 
     assert copy_context().run(request, "first") == "first"
     add_unit(stand, "PB")
@@ -124,7 +124,7 @@ def test_nothing_is_kept_when_the_head_went_back_or_its_hash_differs(stand, aske
 def test_an_answer_about_everything_is_asked_anew_after_an_event_of_any_kind(stand):
     def request(answer):
         stand.ledger.kept.look()
-        return stand.ledger.kept.until_any_event("all", lambda: answer)
+        return stand.ledger.kept.answer("all", lambda: (answer, stand.journal.since(0)))[0]
 
     add_unit(stand, "PA")
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]

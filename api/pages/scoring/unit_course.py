@@ -7,6 +7,7 @@ from collections.abc import Callable, Hashable, Sequence
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple, TypeVar
+from zlib import crc32
 
 from api.pages.mending import undone_by
 from api.pages.rendering import PageCut
@@ -20,10 +21,8 @@ from api.pages.scoring.timeline import (
     months_of,
     rows_of,
 )
-from ledger.aggregates import KINDS
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import Meeting, MeetingHeld
-from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Cut
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import SCALE
@@ -42,10 +41,10 @@ from ledger.rulebook.steps import layer_names
 
 T = TypeVar("T")
 
-_BUT_CARDS = frozenset(KINDS.keys() - {"scorecard"})
 Drawn = Callable[[str, Callable[[], str]], str]
 
-_MOST_PARTS = 128
+_DRAWN_PAGES = 64
+"""For how many pages the drawn parts are cached; they are large."""
 
 
 class Rank(NamedTuple):
@@ -81,10 +80,9 @@ class UnitCourse(NamedTuple):
 
 
 def kept_for(ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T]) -> T:
-    """Return an answer about a unit that no other unit's card changes."""
-    rests_on = (*_BUT_CARDS, Scorecard.stream_id(card.season, card.unit))
+    """Return a cached answer about a unit, at the position of its card."""
     asked = (key, card.season, card.unit, card.valid_on, ledger.today())
-    return ledger.kept.answer(rests_on, asked, ask, at=card.as_of.position)
+    return ledger.kept.answer(asked, ask, at=card.as_of.position)
 
 
 def drawn_once(
@@ -93,23 +91,16 @@ def drawn_once(
     """Return what a template calls to draw a named part of a unit's page once for like readers.
 
     Most of such a page is folded, and drawing it takes longer than reading the card. Only parts
-    about the present are kept, until an event that is not a card's, or until the card or what is
-    `around` it reads otherwise: what was removed behind the ledger's back must not be shown.
+    about the present are kept, until the next event, or until the card or what is `around` it reads
+    otherwise: what was removed behind the ledger's back must not be shown.
     """
-    read = (card.lines, card.postings, card.other, around)
-    parts: dict[Hashable, tuple[object, str]] = {}
-    if cut == (None, None):
-        parts = ledger.kept.answer(_BUT_CARDS, "drawn parts", dict, at=card.as_of.position)
+    page = card.season, card.unit, reader, ledger.today()
+    slot, source = crc32(repr(page).encode()) % _DRAWN_PAGES, (page, card, around)
 
     def part(name: str, caller: Callable[[], str]) -> str:
-        key = (name, card.season, card.unit, reader, ledger.today())
-        source, drawn = parts.get(key, (None, ""))
-        if source != read:
-            if len(parts) >= _MOST_PARTS:
-                parts.clear()
-            drawn = caller()
-            parts[key] = read, drawn
-        return drawn
+        if cut != (None, None):
+            return caller()
+        return ledger.kept.answer(("drawn part", name, slot), caller, source=source)
 
     return part
 

@@ -151,10 +151,11 @@ def scorecard_page(
     given = {at for line in drawn.values() for _, at, _ in line.cells if at}
     course = course_of(ledger, whole, cut)
     inspects = bool(inspecting_as(ledger, caller_of(request).person))
-    result, matters = ledger.kept.until_any_event(
+    result, matters = ledger.kept.answer(
         ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
         partial(_result_and_matters, ledger, explained, cut, inspects=inspects),
         at=explained.as_of.position,
+        source=explained.as_of.position,
     )
     own = _own_desk(request, ledger, whole, course) if cut == (None, None) else None
     forms = own and (own.disagreeing, own.explaining, own.replies)

@@ -162,10 +162,10 @@ def matters_of(
     matters: list[SeasonMatter] = []
     for cluster, items in said.items():
         events = _events(read, record.season, cluster)
-        matters += ledger.kept.made_from(
-            (len(events), record.on, read.valid_on, outcomes.rules, items),
+        matters += ledger.kept.answer(
             ("matters", record.season, cluster, len(outcomes.clusters), since),
             partial(_of_cluster, checks, cluster, items, events),
+            source=(len(events), record.on, read.valid_on, outcomes.rules, items),
         )
     return sorted(matters, key=lambda matter: matter.order)
 

@@ -5,7 +5,7 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import NamedTuple
 
-from api.pages.starting.tours import RESTS_ON, TOURS, Cast, Tour, cast_for, steps_of
+from api.pages.starting.tours import TOURS, Cast, Tour, cast_for, steps_of
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.directory import SeasonListed, directory, people
@@ -57,7 +57,7 @@ class Showcase(NamedTuple):
 
 def showcase(ledger: Ledger) -> Showcase | None:
     """Return what the first page shows; None while the council has decided on no card."""
-    return ledger.kept.answer(RESTS_ON, ("showcase", ledger.today()), lambda: _showcase(ledger))
+    return ledger.kept.answer(("showcase", ledger.today()), lambda: _showcase(ledger))
 
 
 def _showcase(ledger: Ledger) -> Showcase | None:

@@ -27,13 +27,6 @@ from ledger.questions.scoring.explanation import explanation
 from ledger.questions.working_year.turns import turns
 
 COOKIE = "thidua_tour"
-RESTS_ON = frozenset(
-    {
-        "scorecard", "criteria", "dispute", "award", "role", "season", "cluster", "unit",
-        "reprimand", "meeting",
-    }
-)  # fmt: skip
-"""The kinds of streams from which it follows what the tours are about."""
 
 Cast = Mapping[str, str]
 """What a tour is about: the values of the names in braces in its steps."""
@@ -194,7 +187,7 @@ def cast_for(ledger: Ledger, name: str, person: str) -> Cast | None:
                 return tour.cast(ledger, Actor(person=person, body=role.body, role=role.role), role)
         return None
 
-    return ledger.kept.answer(RESTS_ON, ("tour", name, person, today), ask)
+    return ledger.kept.answer(("tour", name, person, today), ask)
 
 
 def steps_of(name: str, cast: Cast) -> tuple[TourStep, ...]:

@@ -63,19 +63,23 @@ class ReportBasis:
     @cached_property
     def _years(self) -> list[tuple[ClusterYears, list[UnitYears]]]:
         """Each cluster's means and units; they are made again when its standings have changed."""
-        made_from, earlier = self._ledger.kept.made_from, list[UnitYears]()
+        cached, earlier = self._ledger.kept.answer, list[UnitYears]()
         if self.previous:
             names = names_in_season(self._ledger, self.previous, self._asked, self.valid_on)
             before = self._overview(self.previous), names
-            earlier = made_from(before, ("ranked", self.previous), lambda: ranked_units(*before))
+            earlier = cached(
+                ("ranked", self.previous), lambda: ranked_units(*before), source=before
+            )
 
         def years(of: ClusterOverview) -> tuple[ClusterYears, list[UnitYears]]:
             units = compared(ranked_units([of], self.names), earlier)
             return means(units, of.cluster, self._name(of.cluster)), units
 
         return [
-            made_from(
-                (of, self.names, earlier), ("years", self.season, of.cluster), partial(years, of)
+            cached(
+                ("years", self.season, of.cluster),
+                partial(years, of),
+                source=(of, self.names, earlier),
             )
             for of in self._overview(self.season)
         ]

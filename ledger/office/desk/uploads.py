@@ -7,6 +7,7 @@ from functools import partial
 from hashlib import sha256
 from typing import NamedTuple
 
+from ledger.journal.reads import unchanging
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
 from ledger.tables.limits import MOST_ROWS_SHOWN
@@ -84,8 +85,8 @@ def listed(ledger: Ledger, form: Form) -> list[Upload]:
     lines = {file: report.head.line for file, report in reports.items()}
     for file in files:
         if file.name.lower().endswith(".docx"):
-            read = partial(_word_line, ledger, form, file)
-            lines[file.sha256] = ledger.kept.answer(set(), ("paper line", file.sha256), read)
+            read = partial(unchanging, partial(_word_line, ledger, form, file))
+            lines[file.sha256] = ledger.kept.answer(("paper line", file.sha256), read)
     return [file._replace(line=lines.get(file.sha256, "")) for file in files]
 
 

@@ -98,7 +98,6 @@ def admitted(
         return None
     today = ledger.today()
     valid = ledger.kept.answer(
-        {STREAM, "erasure"},
         ("valid passes", today),
         lambda: {r.facts.pass_sha256: r for r in passes_of(ledger).valid(today)},
     )

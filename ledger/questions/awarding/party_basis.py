@@ -16,9 +16,6 @@ ACCEPTED = (
 )
 
 
-_RESTS_ON = frozenset({"season", "party-organisation"})
-
-
 class PartyBases:
     """The party organisations of a season at a point in time, read once for any number of units."""
 
@@ -51,7 +48,7 @@ class PartyBases:
         if self.cut.valid_on:
             return self._read()
         key = ("party organisations", self._season)
-        return self._ledger.kept.answer(_RESTS_ON, key, self._read, at=self.cut.position)
+        return self._ledger.kept.answer(key, self._read, at=self.cut.position)
 
     def _read(self) -> tuple[Season, list[PartyOrganisation]]:
         of_season = Season.stream_id(self._season)

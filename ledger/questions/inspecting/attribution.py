@@ -57,22 +57,15 @@ def attribution(
 
 def objections_at(ledger: Ledger, cut: Cut | None = None) -> list[ObjectionView]:
     """Return the objections that stand now or at a point in time, in recorded order."""
-    # A correction writes to the stream of what it replaces, so only such streams outdate the cache.
-    watched: dict[str, None] = ledger.kept.answer((), objections_at, dict)
-    streams = frozenset({"objection", *watched})
-    history, views = ledger.kept.answer(
-        streams, (_raised, streams), lambda: _raised(ledger, watched)
-    )
+    history, views = ledger.kept.answer(_raised, lambda: _raised(ledger))
     return [views[r.position] for r in standing([*filter((cut or _NOW).keeps, history)])]
 
 
 _NOW = Cut(LAST_POSITION)
 
 
-def _raised(
-    ledger: Ledger, watched: dict[str, None]
-) -> tuple[list[AnyRecorded], dict[int, ObjectionView]]:
-    """Return all events on objections, and each objection's view; note the contested streams."""
+def _raised(ledger: Ledger) -> tuple[list[AnyRecorded], dict[int, ObjectionView]]:
+    """Return all events on objections, and each objection's view."""
     journal, views = ledger.journal, {}
     histories = journal.below(Objections.stream_prefix()).values()
     history = journal.chosen([r.position for one in histories for r in one]) if histories else []
@@ -85,7 +78,6 @@ def _raised(
         for copy in copies:
             if copy.corrects and streams.keys() & copy.corrects.replaced:
                 streams[copy.position] = copy.stream
-        watched |= dict.fromkeys(streams.values())
         views[r.position] = ObjectionView(
             position=r.position, body=body, on=r.on, reason=r.facts.reason, entry=entry.position,
             about=_called(ledger, entry), events=(*streams,),
@@ -112,7 +104,7 @@ def respelt_since(
         return {s: h for s, h in units if any(r.topic == NameCorrected.topic for r in h)}
 
     stream = Unit.stream_id(unit)
-    if not (history := ledger.kept.answer(("unit",), respelt_since, ask).get(stream)):
+    if not (history := ledger.kept.answer(respelt_since, ask).get(stream)):
         return None
     event, cut = ledger.journal.at(position), ledger.cut(as_of, valid_on)[0]
     known = [*filter(cut.keeps, history)]

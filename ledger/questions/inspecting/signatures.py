@@ -9,6 +9,7 @@ from typing import Literal, NamedTuple
 from psycopg.errors import UndefinedTable
 
 from ledger.journal.journal import PAGE, Cut
+from ledger.journal.reads import unchanging
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_day
@@ -85,11 +86,11 @@ def signatures_of(ledger: Ledger, files: Iterable[str | None]) -> dict[str, Sign
     reports = ledger.certificates.reports([*wanted, *drafts.values()])
 
     def named(file: str) -> FileSignatures:
-        return verdict_on(ledger.certificates.pdf(file), reports[file])
+        return verdict_on(unchanging(partial(ledger.certificates.pdf, file)), reports[file])
 
     return {
         file: SignaturesView(
-            **dict(ledger.kept.answer((), (file, reports[file]), partial(named, file))),
+            **dict(ledger.kept.answer((file, reports[file]), partial(named, file))),
             as_issued=_compared(reports[file], reports[drafts[file]]) if file in drafts else None,
         )
         for file in wanted
@@ -114,7 +115,7 @@ def cited_pdfs(
     if cut.valid_on:
         return _cited(ledger, season, cut, streams)
     key = cited_pdfs, season, ledger.certificates.version(), frozenset(streams)
-    last: dict[None, tuple[int, list[CitedPdf]]] = ledger.kept.answer((), key, dict)
+    last: dict[None, tuple[int, list[CitedPdf]]] = ledger.kept.answer(key, dict)
     at, cited = last.get(None, (0, []))
     if not (at and 0 <= cut.position - at <= PAGE) or any(
         type(event.facts) is EnteredInError or papers_with_files([event])

@@ -13,10 +13,6 @@ from ledger.questions.organising.directory import roles_of
 STREAM = Accounts.stream_template
 STARTED = "ledger.start"
 """The command that founded a ledger from its first page."""
-_EVER = (
-    "select from ledger.events where originator_id >= 'account/' and originator_id < 'account0'"
-    " limit 1"
-)
 
 
 def person_behind(ledger: Ledger, issuer: str, subject: str) -> str | None:
@@ -26,7 +22,7 @@ def person_behind(ledger: Ledger, issuer: str, subject: str) -> str | None:
     that person and has linked no account at this issuer to them. On a ledger that began with its
     first page it is nobody.
     """
-    if not ledger.kept.answer({"account"}, "ever linked", lambda: ever_linked(ledger)):
+    if not ledger.kept.answer("ever linked", lambda: ever_linked(ledger)):
         return subject if is_known(ledger, subject) else None
     with ledger.glancing() as connection:
         found = accounts_about(connection, issuer, subject)
@@ -82,8 +78,7 @@ def linked_accounts(ledger: Ledger) -> list[IssuerAccount]:
 
 def ever_linked(ledger: Ledger) -> bool:
     """Return whether any account was ever linked; once true, that stays so."""
-    with ledger.glancing() as connection:
-        return connection.execute(_EVER).rowcount > 0
+    return bool(ledger.journal.streams("account/"))
 
 
 def started_by_page(ledger: Ledger) -> bool:

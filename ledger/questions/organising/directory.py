@@ -15,6 +15,7 @@ from ledger.aggregates.role_binding import ALSO_OF_UNITS, LEADS, Held, RoleBindi
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
+from ledger.journal.reads import note
 from ledger.kernel.actors import CITY, PASS_IN_USE, Actor, Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value, viet_day
@@ -62,7 +63,7 @@ def directory(ledger: Ledger) -> Directory:
     """Return every season with its present clusters."""
     _, at = ledger.cut(None)
     ask = partial(_listed, ledger)
-    seasons = ledger.kept.answer({"season", "cluster"}, "directory", ask, at=at.position)
+    seasons = ledger.kept.answer("directory", ask, at=at.position)
     return Directory(as_of=cut_view(at), seasons=seasons)
 
 
@@ -142,7 +143,7 @@ def season_in_words(ledger: Ledger, season: str, word: str = "năm") -> str:
             if not ledger.regulations.by_id(under).is_shipped
         }
 
-    school, years = ledger.kept.answer({"season"}, "years", by_years).get(season, (False, season))
+    school, years = ledger.kept.answer("years", by_years).get(season, (False, season))
     return f"{word.partition(' ')[0]} học {years}" if school else f"{word} {years}"
 
 
@@ -318,7 +319,6 @@ def names_in_season(
     """
     if as_of is None and valid_on is None:
         return ledger.kept.answer(
-            _RESTS_ON,
             ("names", season),
             lambda: _in_season(ledger, season, None, None, known),
         )
@@ -330,6 +330,7 @@ def _in_season(
 ) -> NamesView:
     found = names_over_time(ledger, as_of, valid_on)
     of = known or _season(ledger, season, as_of)
+    note([of.stream])  # the caller may have read it
     if of.ends_on is None:
         return found
     day = min(of.ends_on, valid_on or of.ends_on)
@@ -344,9 +345,6 @@ def _season(ledger: Ledger, season: str, as_of: Moment) -> Season:
 _NAMED: Mapping[str, type[Unit | Cluster | Body | Council]] = {
     "unit": Unit, "cluster": Cluster, "body": Body, "council": Council,
 }  # fmt: skip
-
-
-_RESTS_ON = frozenset({*_NAMED, "season", "meeting"})
 
 
 class RoleListed(Value):
@@ -408,7 +406,7 @@ def body_above(ledger: Ledger) -> str:
 def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
     """Return the names of the units at which somebody was given the role of such an office."""
     roles = {role for role in ALSO_OF_UNITS if role.value in kinds}
-    persons = ledger.remembered({"role"}, "people", lambda: people(ledger)) if roles else ()
+    persons = ledger.remembered("people", lambda: people(ledger)) if roles else ()
     places = {r.body for one in persons for r in one.roles if r.role in roles}
     if not places:
         return {}
@@ -422,7 +420,7 @@ def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, s
 def roles_of(ledger: Ledger, person: str) -> RoleBinding:
     """Return every role that a person was ever given."""
     key = RoleBinding.stream_id(person)
-    return ledger.kept.answer({"role"}, key, lambda: ledger.state(RoleBinding, person))
+    return ledger.kept.answer(key, lambda: ledger.state(RoleBinding, person))
 
 
 def usable_roles(ledger: Ledger, person: str, on: date) -> tuple[Held, ...]:

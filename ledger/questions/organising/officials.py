@@ -37,7 +37,7 @@ def official_names(ledger: Ledger) -> Mapping[str, OfficialName]:
             rows = connection.execute(_NAMED).fetchall()
         return {person: OfficialName(council, on_one_line(name)) for person, council, name in rows}
 
-    return ledger.kept.answer({"name-register", "role"}, "names of officials", ask)
+    return ledger.kept.answer("names of officials", ask)
 
 
 def official_called(ledger: Ledger, person: str, reader: str) -> str:
@@ -59,9 +59,7 @@ def official_called(ledger: Ledger, person: str, reader: str) -> str:
     near = person == reader or (near and person not in _in_conduct(ledger))
     if near or seer(ledger, reader, today).sees(stored.council):
         return stored.name
-    names = ledger.kept.answer(
-        {"unit", "body", "council", "cluster"}, "places", lambda: {**names_now(ledger)}
-    )
+    names = ledger.kept.answer("places", lambda: {**names_now(ledger)})
     return " ".join(["Cán bộ", *(names.get(place, place) for place in places[-1:])])
 
 
@@ -70,7 +68,7 @@ def _in_conduct(ledger: Ledger) -> frozenset[str]:
         with ledger.glancing() as connection:
             return persons_in_conduct(connection)
 
-    return ledger.kept.answer({"conduct"}, "persons in conduct", ask)
+    return ledger.kept.answer("persons in conduct", ask)
 
 
 def _by_role(ledger: Ledger) -> Mapping[str, str]:
@@ -91,8 +89,7 @@ def _by_role(ledger: Ledger) -> Mapping[str, str]:
             for n, (_, person) in enumerate(sorted(persons), start=1)
         }
 
-    kinds = {"name-register", "role", "unit", "body", "council"}
-    return ledger.kept.answer(kinds, "officials by role", ask)
+    return ledger.kept.answer("officials by role", ask)
 
 
 def official_apart(ledger: Ledger, person: str, reader: str) -> str:

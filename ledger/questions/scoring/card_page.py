@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import NamedTuple, cast
 
-from ledger.aggregates import KINDS
 from ledger.aggregates.award import (
     Award,
     AwardCancelled,
@@ -83,12 +82,6 @@ class AwardOnCard:
         return self.corrected.points if self.corrected else self.points
 
 
-_AROUND = frozenset({"season", "dispute", "reprimand"})
-"""The kinds of streams that all cards of a season have around them, and that change seldom."""
-_BUT_CARDS = KINDS.keys() - {"scorecard"}
-"""A unit's verdicts may depend on any kind of stream, but only its place on other cards."""
-
-
 class CardPage(NamedTuple):
     """Everything the page of a scorecard shows, apart from eligibility."""
 
@@ -110,7 +103,6 @@ def card_page(
     of_season, of_award = Season.stream_id(season), Award.stream_id(season, unit)
     until = Cut(of.cut.position)
     around = ledger.kept.answer(
-        _AROUND,
         ("around cards", season),
         lambda: ledger.journal.below(
             Season.stream_prefix(),
@@ -121,20 +113,18 @@ def card_page(
         at=until.position,
     )
     awards = ledger.kept.answer(
-        {"award"},
         of_award,
         lambda: ledger.journal.histories([of_award], until)[of_award],
         at=until.position,
     )
-    seasons = [stream.partition("/")[2] for stream in around if Season.owns(stream)]
     papers, disagreements = ledger.kept.answer(
-        {*_AROUND, *(Scorecard.stream_id(code, unit) for code in seasons)},
         ("around a card", season, unit, valid_on),
         lambda: (
             reprimands_of_card(ledger, season, unit, of.history, around, of.cut),
             _disagreements(around, unit, of.cut),
         ),
         at=until.position,
+        source=(len(of.history), around),
     )
     year = Season.folded(of_season, around.get(of_season, ()))
     rules = ledger.regulations.of(year, valid_on or ledger.today())
@@ -163,8 +153,7 @@ def verdicts_on_card(
         found = eligibilities_at(ledger, season, [unit], at, as_of=as_of, valid_on=valid_on)
         return found[0] if found else None
 
-    rest_on = (*_BUT_CARDS, Scorecard.stream_id(season, unit))
-    found = ledger.kept.answer(rest_on, ("verdicts", season, unit, valid_on), ask, at=at)
+    found = ledger.kept.answer(("verdicts", season, unit, valid_on), ask, at=at)
     if found and depends_on_cluster(ledger.regulations.by_id(found.regulation)):
         return ask()
     return found

@@ -31,7 +31,9 @@ def of_signed_papers(
     )
     cited = cited_pdfs(ledger, dossiers[0].code, cut, streams)
     key = of_signed_papers, dossiers[0].code
-    faulty = ledger.kept.made_from(cited, key, lambda: [(c, *f) for c in cited for f in _faults(c)])
+    faulty = ledger.kept.answer(
+        key, lambda: [(c, *f) for c in cited for f in _faults(c)], source=cited
+    )
     for of in dossiers if faulty else ():
         members, citing = {member.unit for member in of.members}, defaultdict(list)
         for one, code, says in faulty:

@@ -1,0 +1,81 @@
+"""What an answer reads while it is worked out, so that the cache knows what outdates it (ADR 70).
+
+A read has one of these names:
+
+    award/2024/PA   the events of this stream
+    award/2024/     which streams begin so
+    award/2024/*    the events of all those streams
+    reading.award   a table
+
+The recorder notes them whenever it lends a connection, so no read can go past it.
+"""
+
+import re
+from collections.abc import Callable, Iterable
+from contextvars import ContextVar
+from typing import Any, Self, TypeVar
+
+from psycopg import Cursor
+
+T = TypeVar("T")
+
+ANY = "*"
+"""The events of all streams."""
+UNNAMED = "connection.unnamed"
+"""Stands for the table of a connection whose borrower did not say what it reads."""
+READS: ContextVar[set[str] | None] = ContextVar("reads", default=None)
+_TABLE = re.compile(r"\b(?:ledger|reading|desk|reports)\.\w+")
+
+
+def note(names: Iterable[str]) -> None:
+    """Add to the reads of the answer that is being worked out, if there is one."""
+    if (reads := READS.get()) is not None:
+        reads.update(names)
+
+
+def traced(ask: Callable[[], T]) -> tuple[T, set[str]]:
+    """Return an answer and what it read. An answer around it is told only if this one raises."""
+    reads = set[str]()
+    outer = READS.set(reads)
+    try:
+        return ask(), reads
+    except BaseException:
+        if isinstance(outer.old_value, set):
+            outer.old_value.update(reads)
+        raise
+    finally:
+        READS.reset(outer)
+
+
+def unchanging(ask: Callable[[], T]) -> T:
+    """Return what never changes, such as the content of a file that is found by its hash."""
+    return traced(ask)[0]
+
+
+def all_under(prefix: str) -> str:
+    """Return the name for the events of all streams that begin with a prefix.
+
+    >>> all_under("award/2024/"), all_under("award/2024/P")
+    ('award/2024/*', 'award/2024/*')
+    """
+    return prefix[: prefix.rfind("/") + 1] + ANY
+
+
+def changed_by(stream: str, *, is_first: bool) -> list[str]:
+    """Return the names of the reads that an event outdates.
+
+    >>> changed_by("unit/PA", is_first=True)
+    ['unit/PA', '*', 'unit/*', 'unit/']
+    """
+    prefixes = [stream[: n + 1] for n, sign in enumerate(stream) if sign == "/"] or [stream + "/"]
+    return [stream, ANY, *(prefix + ANY for prefix in prefixes), *(prefixes if is_first else ())]
+
+
+class NotingCursor(Cursor[Any]):
+    """A cursor that notes the tables that its statements name."""
+
+    def execute(self, query: Any, *params: Any, **options: Any) -> Self:  # noqa: ANN401 — psycopg's
+        """Note the tables, and run the statement. One that names none cannot be traced."""
+        text = query if isinstance(query, str) else query.as_string().replace('"', "")
+        note(_TABLE.findall(text) or ([] if text == "rollback" else [UNNAMED]))
+        return super().execute(query, *params, **options)
