@@ -94,9 +94,11 @@ class Readers:
         """Ask anew for each cached answer that is used after a later event, and compare."""
         kept, wrong = self.ledger.kept, []
 
-        def answer(kinds: Any, key: Any, ask: Any, **at: Any) -> Any:
-            since, cached = kept._cache.answers.get(key, (None, object()))
-            given, now = Kept.answer(kept, kinds, key, ask, **at), kept._cache.head[0]
+        def answer(key: Any, ask: Any, **at: Any) -> Any:
+            since, cached, *_ = kept._cache.answers.get(key, (None, object()))
+            given, now = Kept.answer(kept, key, ask, **at), kept._cache.head[0]
+            if "source" in at and isinstance(given, str):  # a template cannot draw a part twice
+                return given
             if given is cached and since < now and self.checked.get(key) != now:
                 self.checked[key] = now
                 if ask is not dict and _timeless(given) != _timeless(fresh := Context().run(ask)):

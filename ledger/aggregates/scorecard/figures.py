@@ -84,6 +84,7 @@ _BEGUN_BY: Mapping[CardStage, tuple[str, tuple[type[Event], ...]]] = {
     CardStage.CLOSED: ("phiếu của đơn vị {} đã đóng", (ScorecardClosed,)),
 }
 """The words for each stage of a card, and the kinds of events that begin the stage."""
+BEGIN_A_STAGE = frozenset(kind for _, kinds in _BEGUN_BY.values() for kind in kinds)
 _WITHOUT_MEETING: Mapping[CardStage, str] = {
     CardStage.REVIEWED: "phiếu của đơn vị {} đã hoàn thành rà soát",
     CardStage.AGREED: "phiếu của đơn vị {} đã được thống nhất điểm",
