@@ -107,9 +107,12 @@ class Ledger:
             finally:
                 connection.execute("rollback")  # nothing was written; it may have failed
 
-    def glancing(self) -> AbstractContextManager[Connection[Any]]:
-        """Lend a connection for one statement, which is consistent by itself."""
-        return self._recorder.reading()
+    def glancing(self, *, unchanging: bool = False) -> AbstractContextManager[Connection[Any]]:
+        """Lend a connection for one statement, which is consistent by itself.
+
+        `unchanging`: what it reads outdates no cached answer, as a file that is found by its hash.
+        """
+        return self._recorder.reading(() if unchanging else None)
 
     def cut(self, as_of: int | datetime | None, valid_on: date | None = None) -> tuple[Cut, AsOf]:
         """Return the point in time that was asked for: a position, an instant, or now.

@@ -10,6 +10,7 @@ from typing import NamedTuple
 import psycopg
 from msgspec import msgpack
 
+from ledger.journal.reads import ANY
 from ledger.journal.recorder import LedgerRecorder
 from ledger.proofs.paper_signatures.reader import pdf_reader
 from ledger.proofs.paper_signatures.report import REPORT_VERSION, PdfReport
@@ -40,6 +41,8 @@ _CACHE = (
     "insert into desk.pdf_reports values (%s, %s, %s) on conflict (file)"
     " do update set trust = excluded.trust, report = excluded.report"
 )
+_READS = (ANY,)
+"""Certificates change without an event. An answer that must follow them at once names `version`."""
 _AT_ONCE = 25
 _READING = BoundedSemaphore(2)
 """So many reading processes run at a time, for all ledgers of this process."""
@@ -63,19 +66,19 @@ class Certificates:
     def version(self) -> str:
         """Return a text that changes with the certificates, for the keys of caches."""
         self.copy_folder()
-        with self._recorder.reading() as connection:
+        with self._recorder.reading(_READS) as connection:
             return f"{REPORT_VERSION}:{connection.execute(_VERSION).fetchall()[0][0]}"
 
     def stored(self) -> list[StoredTrustItem]:
         """Return all certificates and lists, the oldest first."""
         self.copy_folder()
-        with self._recorder.reading() as connection:
+        with self._recorder.reading(_READS) as connection:
             rows = connection.execute(_STORED, binary=True).fetchall()
         return [StoredTrustItem(TrustItem(*row[:3]), *row[3:]) for row in rows]
 
     def add(self, items: Iterable[TrustItem], person: str | None) -> None:
         """Store items; a root that is stored already can become confirmed."""
-        with self._recorder.reading() as connection, connection.transaction():
+        with self._recorder.reading(_READS) as connection, connection.transaction():
             if person is None:
                 connection.execute("set local synchronous_commit = local")  # it is copied again
             for item in sorted(items):
@@ -83,7 +86,7 @@ class Certificates:
 
     def remove(self, fingerprint: str) -> None:
         """Remove an item."""
-        with self._recorder.reading() as connection:
+        with self._recorder.reading(_READS) as connection:
             connection.execute("delete from desk.certificates where sha256 = %s", (fingerprint,))
 
     def copy_folder(self) -> None:
@@ -112,19 +115,19 @@ class Certificates:
 
     def read_again(self) -> None:
         """Read the signed files again after a change of certificates, before a page needs them."""
-        with self._recorder.reading() as connection:
+        with self._recorder.reading(_READS) as connection:
             files = connection.execute("select file from desk.pdf_reports").fetchall()
         for first in range(0, len(files), _AT_ONCE):  # pages get their turns in between
             self.reports(file for (file,) in files[first : first + _AT_ONCE])
 
     def pdf(self, file: str) -> bytes:
         """Return a file that is stored or waits in a form; nothing if there is none."""
-        with self._recorder.reading() as connection:
+        with self._recorder.reading(()) as connection:
             asked = f"select body from {_PDFS} where sha256 = %s limit 1"
             return b"".join(body for (body,) in connection.execute(asked, (file,), binary=True))
 
     def _cached(self, files: list[str], version: str) -> dict[str, PdfReport | None]:
-        with self._recorder.reading() as connection:
+        with self._recorder.reading(_READS) as connection:
             rows = connection.execute(_CACHED, ([version, _ANY_TRUST], files)).fetchall()
         return {file: report and msgpack.decode(report, type=PdfReport) for file, report in rows}
 
@@ -132,7 +135,7 @@ class Certificates:
         """Store a report. Pages must open with a full disk too, and never wait for a standby."""
         with (
             suppress(psycopg.DatabaseError),
-            self._recorder.reading() as connection,
+            self._recorder.reading(_READS) as connection,
             connection.transaction(),
         ):
             connection.execute("set local synchronous_commit = off")

@@ -100,7 +100,7 @@ class Kept:
             self.go_on()
             return
         looked, recorder = monotonic(), self._recorder
-        with recorder.reading() as connection:
+        with recorder.reading(()) as connection:
             history, seen = recorder.history(), self._cache
             known, mark = seen.head
             rows = connection.execute(_SINCE, (known,), prepare=True).fetchall()
@@ -141,7 +141,7 @@ class Kept:
         if _LOOKED.get() is not self:
             return None
         if position > self._cache.head[0]:
-            traced(self.look)  # it is no read of the answer that is being worked out
+            self.look()
         with self._lock:
             cache = self._cache
             if cache.memory.is_full:

@@ -47,11 +47,6 @@ def traced(ask: Callable[[], T]) -> tuple[T, set[str]]:
         READS.reset(outer)
 
 
-def unchanging(ask: Callable[[], T]) -> T:
-    """Return what never changes, such as the content of a file that is found by its hash."""
-    return traced(ask)[0]
-
-
 def all_under(prefix: str) -> str:
     """Return the name for the events of all streams that begin with a prefix.
 

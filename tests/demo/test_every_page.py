@@ -2,11 +2,16 @@
 
 import re
 from collections.abc import Iterator
+from gc import get_referents
+from types import FunctionType, ModuleType
 
 import pytest
 
 from ledger.demo.persons import INSPECTOR
 from ledger.demo.places import RUNNING, STORY
+from ledger.journal.journal import Journal
+from ledger.journal.reckoning import Reckoning
+from ledger.ledger import Ledger
 from ledger.office.case_files import cases, pinning, questioning, remarks
 from tests.demo.every_page import Crawl, Seen, every_page
 from tests.demo.whole import demo_application, whole_demo
@@ -82,6 +87,22 @@ def test_the_pages_read_are_of_every_kind(pages):
     assert any("inquiry" in seen.page.response.url.params for seen in pages)
     assert sum(bool(seen.page.main.all("button", value="record")) for seen in pages) > 20
     assert [seen.where for seen in pages if seen.page.response.is_server_error] == []
+
+
+def test_no_cached_answer_can_read_the_ledger_later_unseen(pages, ledger):
+    """What it read after it was cached would not be recorded. Meetings' names say so beforehand."""
+    assert len(pages) > 100
+    held, seen, readers = [one.value for one in ledger.kept._cache.answers.values()], set(), set()
+    while held:
+        if id(one := held.pop()) not in seen and not isinstance(one, type | ModuleType):
+            seen.add(id(one))
+            parts = one.__closure__ or () if isinstance(one, FunctionType) else get_referents(one)
+            parts = [*parts, *getattr(one, "__dict__", {}).values()]
+            if any(isinstance(part, Ledger | Journal | Reckoning) for part in parts):
+                readers.add(type(one).__name__)
+            else:
+                held += parts
+    assert readers == {"MeetingNames"}
 
 
 def test_no_page_has_a_code_or_says_a_word_twice(pages, proofreader):

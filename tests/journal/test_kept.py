@@ -10,6 +10,7 @@ import pytest
 
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
+from ledger.journal.reckoning import reckoned
 from ledger.projections.shipped import PROJECTIONS
 from tests.journal.putting import CARD, UNDER, rename, submit
 from tests.opening import open_ledger
@@ -99,6 +100,78 @@ def test_an_answer_that_rests_on_one_stream_outlasts_changes_of_the_others(stand
     assert copy_context().run(request, "second") == "first"
     add_unit(stand, "PA")
     assert copy_context().run(request, "third") == "third"
+
+
+def through_a_reckoning(ledger):
+    inner = reckoned(lambda read: read.state(Unit, "PA").version)
+    outer = reckoned(lambda read: (inner(read),))
+    outer(ledger.reckoning())  # from here on it is answered from the memory
+    return lambda: outer(ledger.reckoning())
+
+
+def through_an_answer(ledger):
+    def inner():
+        return ledger.kept.answer("inner", lambda: ledger.state(Unit, "PA").version)
+
+    inner()
+    return inner
+
+
+def select(ledger, query):
+    with ledger.glancing() as connection:
+        return connection.execute(query).fetchall()
+
+
+WAYS_TO_READ = {
+    "a stream": lambda ledger: lambda: ledger.journal.histories(["unit/PA"]),
+    "streams by prefix": lambda ledger: lambda: ledger.journal.below("unit/"),
+    "a list of streams": lambda ledger: lambda: ledger.journal.streams("unit/"),
+    "streams at a moment": lambda ledger: lambda: ledger.histories(["unit/PA"], None)[0],
+    "a kind": lambda ledger: lambda: ledger.of_kinds(ledger.cut(None)[0], Unit),
+    "a read model": lambda ledger: lambda: select(ledger, "select unit from reading.unit"),
+    "a reckoning": through_a_reckoning,
+    "another answer": through_an_answer,
+}
+
+
+@pytest.mark.parametrize("way", WAYS_TO_READ)
+def test_an_answer_is_outdated_by_what_it_has_read_and_by_nothing_else(stand, way):
+    def request(n):
+        stand.ledger.kept.look()
+        ask = WAYS_TO_READ[way](stand.ledger)
+        return stand.ledger.kept.answer("asked", lambda: (n, ask()))[0]
+
+    add_unit(stand, "PB")
+    assert copy_context().run(request, 1) == 1
+    stand.journal.decide(Scorecard, CARD, submit, under=UNDER)
+    assert copy_context().run(request, 2) == 1
+    add_unit(stand, "PA")
+    assert copy_context().run(request, 3) == 3
+
+
+@pytest.mark.parametrize(
+    "read",
+    [
+        lambda ledger: select(ledger, "select from desk.forms"),
+        lambda ledger: select(ledger, "select now()"),
+        lambda ledger: ledger.clocks(),
+    ],
+)
+def test_an_answer_that_reads_what_no_event_changes_is_not_kept_and_warns(stand, read):
+    def request(n):
+        stand.ledger.kept.look()
+        with pytest.warns(UserWarning, match="which no event changes"):
+            return stand.ledger.kept.answer("asked", lambda: (n, read(stand.ledger)))[0]
+
+    assert [copy_context().run(request, n) for n in (1, 2)] == [1, 2]
+
+
+def test_an_answer_is_made_again_from_another_source(stand):
+    def request(n, source):
+        stand.ledger.kept.look()
+        return stand.ledger.kept.answer("made", lambda: n, source=[source])
+
+    assert [copy_context().run(request, *one) for one in enumerate("aab")] == [0, 0, 2]
 
 
 @pytest.mark.parametrize("instead", [0, 1, 2, 3])

@@ -1,6 +1,7 @@
 """A season whose regulation changes or is replaced, and the words of one with fewer steps."""
 
 import json
+from contextvars import copy_context
 from datetime import date
 
 from api.desk.forms.recording import acts_after
@@ -12,6 +13,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.organising.directory import directory
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import calendar, findings_of_cluster
@@ -63,6 +65,19 @@ def test_a_season_that_stays_under_a_replaced_regulation_is_told_so(stand):
     assert told(as_of=before) == ("", [])
     ward.put("season.adopt-regulation", STANDING, season=SEASON, regulation="moi", from_day=JULY)
     assert told() == ("", [])
+
+
+def test_the_cached_list_of_seasons_tells_at_once_that_a_regulation_is_replaced(stand):
+    def status():
+        stand.ledger.kept.look()
+        [season] = [one for one in directory(stand.ledger).seasons if one.season == SEASON]
+        return season.regulation_status
+
+    ward = under(stand, BY_PLACE)
+    assert "không còn áp dụng" not in copy_context().run(status)
+    newer = BY_PLACE.replace('"theo-hang"', '"moi"\nreplaces = "theo-hang"')
+    ward.put("regulation.issue", ADMIN, text=newer.replace("2026-01", "2026-07"), document=PAPER)
+    assert "không còn áp dụng" in copy_context().run(status)
 
 
 def test_the_feed_deletes_the_awards_that_an_adoption_takes_away(office):

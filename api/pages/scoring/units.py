@@ -155,7 +155,7 @@ def scorecard_page(
         ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
         partial(_result_and_matters, ledger, explained, cut, inspects=inspects),
         at=explained.as_of.position,
-        source=explained.as_of.position,
+        source=(explained.as_of.position, inspects and ledger.certificates.version()),
     )
     own = _own_desk(request, ledger, whole, course) if cut == (None, None) else None
     forms = own and (own.disagreeing, own.explaining, own.replies)

@@ -7,7 +7,6 @@ from functools import partial
 from hashlib import sha256
 from typing import NamedTuple
 
-from ledger.journal.reads import unchanging
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
 from ledger.tables.limits import MOST_ROWS_SHOWN
@@ -85,14 +84,14 @@ def listed(ledger: Ledger, form: Form) -> list[Upload]:
     lines = {file: report.head.line for file, report in reports.items()}
     for file in files:
         if file.name.lower().endswith(".docx"):
-            read = partial(unchanging, partial(_word_line, ledger, form, file))
+            read = partial(_word_line, ledger, form, file)
             lines[file.sha256] = ledger.kept.answer(("paper line", file.sha256), read)
     return [file._replace(line=lines.get(file.sha256, "")) for file in files]
 
 
 def _word_line(ledger: Ledger, form: Form, file: Upload) -> str:
     """Return kind, number and day from the head of a Word file; empty if it has none."""
-    with ledger.glancing() as connection:
+    with ledger.glancing(unchanging=True) as connection:
         row = connection.execute(_BODY, (form.id, file.sha256), binary=True).fetchone()
     try:
         with READING_TURN.get()():

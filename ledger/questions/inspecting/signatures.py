@@ -9,7 +9,6 @@ from typing import Literal, NamedTuple
 from psycopg.errors import UndefinedTable
 
 from ledger.journal.journal import PAGE, Cut
-from ledger.journal.reads import unchanging
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_day
@@ -86,7 +85,7 @@ def signatures_of(ledger: Ledger, files: Iterable[str | None]) -> dict[str, Sign
     reports = ledger.certificates.reports([*wanted, *drafts.values()])
 
     def named(file: str) -> FileSignatures:
-        return verdict_on(unchanging(partial(ledger.certificates.pdf, file)), reports[file])
+        return verdict_on(ledger.certificates.pdf(file), reports[file])
 
     return {
         file: SignaturesView(

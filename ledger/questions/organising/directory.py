@@ -15,7 +15,7 @@ from ledger.aggregates.role_binding import ALSO_OF_UNITS, LEADS, Held, RoleBindi
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
-from ledger.journal.reads import note
+from ledger.journal.reads import all_under, note
 from ledger.kernel.actors import CITY, PASS_IN_USE, Actor, Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value, viet_day
@@ -192,6 +192,7 @@ class MeetingNames:
         self.ledger = ledger
         self._until = until
         self._held: dict[str, list[tuple[date, str]]] = {}
+        note([all_under(Meeting.stream_prefix())])  # it reads them later, when it may be cached
 
     def on(self, code: str, day: date | None) -> str | None:
         """Return the name of the last meeting with this code up to a day; None if none was held.
@@ -454,5 +455,6 @@ def is_former_standing_body(ledger: Ledger, by: Actor, season: str) -> bool:
 
 def standing_bodies(ledger: Ledger, on: date, until: Cut | None = None) -> dict[str, str]:
     """Return the standing body of each council on a day, as known now or at a point in time."""
-    councils = ledger.states(Council, until=until)
+    read = partial(ledger.states, Council, until=until)
+    councils = read() if until else ledger.remembered("councils", read)
     return {code: body for code, one in councils.items() if (body := one.standing_body(on))}

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from datetime import date
 from typing import NamedTuple
 
+from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.names import persons_in_conduct
 from ledger.kernel.actors import Role
 from ledger.kernel.values import on_one_line
@@ -16,9 +17,7 @@ from ledger.questions.plain_words import role_at
 
 _NUMBERED = "người thứ"
 _NAMED = (
-    "select person, council, name from ledger.names n where name is not null"
-    " and exists (select from ledger.events where originator_id = 'role/' || n.person)"
-    " order by council desc"
+    "select person, council, name from ledger.names where name is not null order by council desc"
 )
 
 
@@ -35,7 +34,12 @@ def official_names(ledger: Ledger) -> Mapping[str, OfficialName]:
     def ask() -> dict[str, OfficialName]:
         with ledger.glancing() as connection:
             rows = connection.execute(_NAMED).fetchall()
-        return {person: OfficialName(council, on_one_line(name)) for person, council, name in rows}
+        with_roles = {*ledger.journal.streams(RoleBinding.stream_prefix())} if rows else ()
+        return {
+            person: OfficialName(council, on_one_line(name))
+            for person, council, name in rows
+            if RoleBinding.stream_id(person) in with_roles
+        }
 
     return ledger.kept.answer("names of officials", ask)
 
