@@ -3,6 +3,7 @@
 import json
 from collections.abc import Callable
 from importlib.resources import files
+from inspect import cleandoc
 from itertools import starmap
 from typing import Any
 
@@ -190,7 +191,15 @@ def _named(description: dict[str, Any]) -> dict[str, Any]:
 
 
 def _complete(operation: dict[str, Any], *, freely: bool) -> None:
-    """Add to an operation what every one has: credentials, and the answers of the guard."""
+    """Add what every operation has: an English summary, credentials, and the guard's answers.
+
+    A route declares its Vietnamese name as `summary`. That name moves to the description, and the
+    first line of the route's docstring takes its place.
+    """
+    if docstring := operation.get("description"):
+        first, _, rest = cleandoc(docstring).partition("\n")
+        operation["description"] = f"«{operation['summary']}»\n{rest}".rstrip()
+        operation["summary"] = first.removesuffix(".")
     responses = operation["responses"]
     if not any(status.startswith("5") for status in responses):
         responses.update({str(k): v for k, v in errors(503).items()})

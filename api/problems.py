@@ -73,6 +73,8 @@ class Problem(Value):
     """Why a request was not carried out; nothing was recorded."""
 
     type: Annotated[str, Field(examples=["urn:thidua:problem:refused"])]
+    code: Annotated[str | None, Field(examples=["wrong-stage"])] = None
+    """The kind of refusal, in English. Codes never change, but later releases may add some."""
     title: str
     status: Annotated[int, Field(ge=400, le=599)]
     detail: str
@@ -153,6 +155,7 @@ def problem(
     says: str,
     *,
     kind: ProblemKind | None = None,
+    code: str | None = None,
     clause: ClauseCited | None = None,
     errors: Sequence[FieldProblem] = (),
     more: int = 0,
@@ -161,6 +164,7 @@ def problem(
     name, title = kind or KINDS[status]
     return Problem(
         type=f"urn:thidua:problem:{name}",
+        code=code or name,
         title=title,
         status=status,
         detail=says,
@@ -245,7 +249,9 @@ def of_answer(
     if answer.under:
         clause = _cited(answer.under, answer.rules or regulation(answer.regulation or DEFAULT))
     more = len(answer.errors[LISTED:])
-    return problem(status, answer.says, kind=kind, clause=clause, errors=errors, more=more)
+    return problem(
+        status, answer.says, kind=kind, code=answer.code, clause=clause, errors=errors, more=more
+    )
 
 
 def install(app: FastAPI) -> None:

@@ -189,7 +189,7 @@ def check_paper(
     if mandate.clerk is None:
         return
     paper: DocumentRef | None = mandate.source
-    faults.check(paper, "ghi thay thì phải dẫn văn bản của nơi đã làm việc này", field="source")
+    faults.basis(paper, "ghi thay thì phải dẫn văn bản của nơi đã làm việc này", field="source")
     confirms = row.entering == "FILE" or fields.get("with_deputy")
     if paper and (confirms or mandate.by.role is Role.COUNCIL):
         name = next((name for name in OWN_PAPERS if fields.get(name) == paper), "source")

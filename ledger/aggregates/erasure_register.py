@@ -98,7 +98,7 @@ class ErasureRegister(
             else:
                 faults.check(position in erasable, f"{event} không có phần được xóa", path=where)
         basis = faults.given(law, "xóa theo luật phải nêu căn cứ pháp luật", field="law")
-        paper = faults.given(
+        paper = faults.basis(
             document, "xóa theo luật phải dẫn văn bản quyết định", field="document"
         )
         second = faults.given(approver, "xóa theo luật phải có người phê duyệt", field="approver")

@@ -13,7 +13,7 @@ from typing import Annotated, Self
 
 from ledger.kernel.events import AnyRecorded, Event, State
 from ledger.kernel.fields import Called
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import Unjustified
 from ledger.kernel.terms import CriterionCode, Document, StatedContent, Subject
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef
@@ -67,7 +67,7 @@ class Evidence(
     ) -> EvidenceProvided:
         """Hand over a document on the unit's results (C.3-1)."""
         if document is None:
-            raise Refused(
+            raise Unjustified(
                 "cung cấp kết quả của đơn vị phải dẫn văn bản", under=GATHERING, field="document"
             )
         return EvidenceProvided(

@@ -15,7 +15,7 @@ from pydantic import Field
 
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import FOR_PROGRAMS, Called
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import Unjustified
 from ledger.kernel.terms import DisputeCode, SeasonCode, UnitCode
 from ledger.kernel.values import Code, Position, Text, Value
 
@@ -101,7 +101,7 @@ class EvidenceBundles(
     ) -> EvidenceBundleMade:
         """Record that a bundle is made of streams that end there. Refused: no purpose was given."""
         if not reason:
-            raise Refused("lập gói chứng cứ phải nêu lý do, mục đích", field="reason")
+            raise Unjustified("lập gói chứng cứ phải nêu lý do, mục đích", field="reason")
         return EvidenceBundleMade(
             season=self.code(1),
             unit=self.code(2),

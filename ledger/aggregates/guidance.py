@@ -166,7 +166,7 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
     ) -> AnnualGuidanceIssued:
         """Issue the guidance, replacing the current one."""
         faults = Faults()
-        paper = faults.given(
+        paper = faults.basis(
             document, "hướng dẫn hằng năm phải dẫn văn bản", under=STRUCTURE, field="document"
         )
         faults.once(

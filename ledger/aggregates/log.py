@@ -394,7 +394,7 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         are doubtful whether named or not, so that nothing can be dated before them unseen.
         """
         faults = Faults()
-        faults.check(reason, "phải nêu lý do", field="reason")
+        faults.basis(reason, "phải nêu lý do", field="reason")
         faults.check(first or not last, "phải nêu giờ sai từ sự kiện nào", field="first")
         says = f"sổ mới có {head} sự kiện"
         if faults.check((first or 0) <= head, says, field="first") and last:
@@ -450,8 +450,8 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
 def _grounds(document: DocumentRef | None, reason: str | None) -> DocumentRef:
     """Return the document; refuse the act if it or the reason is missing."""
     faults = Faults()
-    faults.check(reason, "phải nêu lý do", field="reason")
-    paper = faults.given(document, "phải dẫn văn bản quyết định", field="document")
+    faults.basis(reason, "phải nêu lý do", field="reason")
+    paper = faults.basis(document, "phải dẫn văn bản quyết định", field="document")
     faults.refuse()
     return paper
 

@@ -16,7 +16,7 @@ from typing import Annotated, NamedTuple, Self
 from ledger.kernel.dependence import needs
 from ledger.kernel.events import AnyRecorded, Erasable, Event, State
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
-from ledger.kernel.refusals import Refused, WrongStage
+from ledger.kernel.refusals import Refused, Unjustified, WrongStage
 from ledger.kernel.terms import BodyInWords, Conclusion, Document, Name, OpenedOn, Subject
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Day, DocumentRef, viet_day
@@ -148,7 +148,7 @@ class Matters(
         if matter.violation is not None:
             raise WrongStage(f"vụ việc {code} đã được kết luận", under=DEFERRAL, field="matter")
         if document is None:
-            raise Refused(
+            raise Unjustified(
                 "kết luận vụ việc phải dẫn văn bản kết luận", under=DEFERRAL, field="document"
             )
         return MatterConcluded(

@@ -272,7 +272,7 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         faults = Faults()
         with faults.at():
             self._in_force(document)
-        other = faults.given(
+        other = faults.basis(
             replacement, "thay thế văn bản phải dẫn văn bản thay thế", field="replacement"
         )
         if replacement and faults.check(
@@ -288,7 +288,7 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
             f"bằng {FORMS[replacement_form]} ({RULE})",
             field="replacement_form",
         )
-        faults.check(reason, _BECAUSE, field="reason")
+        faults.basis(reason, _BECAUSE, field="reason")
         faults.refuse()
         return DocumentReplaced(
             document=document,
@@ -310,8 +310,8 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         faults = Faults()
         with faults.at():
             self._in_force(document)
-        by = faults.given(letter, f"đính chính văn bản phải dẫn công văn ({RULE})", field="letter")
-        faults.check(reason, _BECAUSE, field="reason")
+        by = faults.basis(letter, f"đính chính văn bản phải dẫn công văn ({RULE})", field="letter")
+        faults.basis(reason, _BECAUSE, field="reason")
         faults.refuse()
         return DocumentCorrected(document=document, letter=by, units=tuple(units), reason=reason)
 
@@ -327,10 +327,10 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         faults = Faults()
         with faults.at():
             self._in_force(document)
-        by = faults.given(
+        by = faults.basis(
             recall, f"thu hồi văn bản phải dẫn văn bản thu hồi ({RULE})", field="recall"
         )
-        faults.check(reason, _BECAUSE, field="reason")
+        faults.basis(reason, _BECAUSE, field="reason")
         faults.refuse()
         return DocumentRecalled(document=document, recall=by, units=tuple(units), reason=reason)
 

@@ -174,7 +174,7 @@ class PartyOrganisation(
         with faults.at():
             in_order(from_day, to_day, under=PARTY_RATING)
             self._free(unit, from_day, to_day, elsewhere)
-        faults.check(
+        faults.basis(
             own or certificate,
             f"đơn vị {unit} không có tổ chức đảng riêng thì phải có văn bản xác nhận "
             "của cấp ủy có thẩm quyền",

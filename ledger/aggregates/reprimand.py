@@ -333,7 +333,7 @@ class ReprimandBatch(
                 f"văn bản {paper.document.printed} đã thu hồi", under=MONTHLY_BATCH, field="code"
             )
         faults = Faults(MONTHLY_BATCH)
-        recall = faults.given(
+        recall = faults.basis(
             document,
             "thu hồi văn bản phê bình, nhắc nhở phải dẫn văn bản thu hồi",
             field="document",

@@ -20,7 +20,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.dependence import steps
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.kernel.fields import Called, CodeOf
-from ledger.kernel.refusals import Faults, Refused, WrongStage
+from ledger.kernel.refusals import Faults, Refused, Unjustified, WrongStage
 from ledger.kernel.terms import (
     ClusterCode,
     CouncilCode,
@@ -284,7 +284,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         """End the season for good."""
         self._open()
         if not reason:
-            raise Refused("kết thúc năm thi đua phải nêu lý do", field="reason")
+            raise Unjustified("kết thúc năm thi đua phải nêu lý do", field="reason")
         return SeasonClosed(document=document, reason=reason)
 
     def report_results(
@@ -299,7 +299,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
     ) -> ResultsAggregated:
         """Report the aggregated results of clusters to the district, in or after the season."""
         faults = Faults(AGGREGATING)
-        paper = faults.given(
+        paper = faults.basis(
             document, "báo cáo tổng hợp phải dẫn văn bản báo cáo", field="document"
         )
         faults.check(clusters, "phải nêu cụm, khối được tổng hợp", field="clusters")

@@ -16,7 +16,7 @@ from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import voided
 from ledger.kernel.json_input import FaultyInput, judged
-from ledger.kernel.refusals import Invalid, Refused
+from ledger.kernel.refusals import Invalid, KeyReused, Refused
 from ledger.kernel.system_errors import is_there
 from ledger.ledger import Ledger
 from ledger.office.desk.paper_files import SentFile
@@ -63,7 +63,7 @@ class ActEntry(NamedTuple):
         except Refused:
             if not first:
                 raise
-            raise Refused(
+            raise KeyReused(
                 f"key «{self.key}» đã dùng cho sự kiện số {first[0].position}, với nội dung khác. "
                 "Là việc khác thì đặt key mới. Sổ ghi nhầm thì đặt key mới và thêm vào mục này: "
                 f'body.corrects = {{ position = {first[0].position}, reason = "lý do" }}'

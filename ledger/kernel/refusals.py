@@ -6,7 +6,7 @@ an act, so that its author sees them together.
 """
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from typing import Any, NamedTuple, TypeVar, cast
+from typing import Any, ClassVar, NamedTuple, TypeVar, cast
 
 T = TypeVar("T")
 
@@ -51,6 +51,9 @@ class Fault(NamedTuple):
 
 class LedgerError(Exception):
     """The ledger refuses an act; nothing was recorded."""
+
+    code: ClassVar[str]
+    """The kind of refusal, for programs. It never changes, and `api.md` lists it."""
 
     def __init__(
         self,
@@ -97,19 +100,45 @@ class LedgerError(Exception):
 
 
 class Refused(LedgerError):
-    """The act breaks a rule: a range, stage, quorum, or a missing reason or document (422)."""
+    """The act breaks a rule (422). The common kinds of broken rules have subclasses."""
+
+    code = "refused"
 
 
 class WrongStage(Refused):
     """The act comes too early or too late for its subject, or the regulation lacks its step."""
 
+    code = "wrong-stage"
+
+
+class OutOfRange(Refused):
+    """Points or a measured value lie outside what the criterion, card or reprimand allows."""
+
+    code = "out-of-range"
+
+
+class Unjustified(Refused):
+    """The act lacks the reason or document that it must rest on."""
+
+    code = "missing-reason-or-document"
+
+
+class KeyReused(Refused):
+    """The command's id (idempotency key) was used for other content."""
+
+    code = "key-reused"
+
 
 class Conflict(LedgerError):
     """Concurrency conflict: the figure or stream has changed since the author saw it (409)."""
 
+    code = "conflict"
+
 
 class Stale(Conflict):
     """The stream is no longer at the version that the author named (412)."""
+
+    code = "stale"
 
 
 class Moved(Conflict):
@@ -124,13 +153,19 @@ class Moved(Conflict):
 class NotAllowed(LedgerError):
     """The person may not perform this act in this role; the message says who may (403)."""
 
+    code = "not-allowed"
+
 
 class Unknown(LedgerError):
     """The season, unit, event or page does not exist (404)."""
 
+    code = "unknown"
+
 
 class Invalid(LedgerError):
     """A value is malformed, so no rule was checked (422)."""
+
+    code = "invalid"
 
 
 class Faults:
@@ -192,13 +227,27 @@ class Faults:
         self.check(value is not None and value != "", says, under=under, field=field)
         return cast("T", value)
 
+    def basis(
+        self,
+        value: T | None,
+        says: str,
+        *,
+        under: str | None = None,
+        field: str | None = None,
+        path: Path = (),
+    ) -> T:
+        """Return a required reason or document, as `given` does; the error is `Unjustified`."""
+        if not value:
+            self.add(Unjustified(says, under=under or self._under, field=field, path=path))
+        return cast("T", value)
+
     def paper(self, document: T | None, act: str, *, under: str | None = None) -> T:
         """Return the document that an act requires; add an error if there is none."""
-        return self.given(document, f"{act} phải dẫn văn bản", under=under, field="document")
+        return self.basis(document, f"{act} phải dẫn văn bản", under=under, field="document")
 
     def reason(self, reason: str | None, act: str, *, under: str | None = None) -> str:
         """Return the reason that an act requires; add an error if there is none."""
-        return self.given(reason, f"{act} phải nêu lý do", under=under, field="reason")
+        return self.basis(reason, f"{act} phải nêu lý do", under=under, field="reason")
 
     def once(
         self,
@@ -217,12 +266,12 @@ class Faults:
                 known.add(code)
 
     def refuse(self) -> None:
-        """Raise all errors as one, of the first one's class; return if there are none."""
+        """Raise all errors as one, with the first one's code; return if there are none."""
         if not self._found:
             return
         first = self._found[0]
         if len(self._found) > 1:
-            kind = next(k for k in (Conflict, WrongStage, Refused) if isinstance(first, k))
+            kind = next(k for k in type(first).__mro__ if "code" in vars(k))
             first = kind(first.says)
             first.regulation = next((a.regulation for a in self._found if a.regulation), None)
             first.tell([*dict.fromkeys(f for answer in self._found for f in answer.errors)])

@@ -69,6 +69,6 @@ def in_writing(
     last = faults.given(to_day, "ủy quyền phải có thời hạn", field="to_day")
     with faults.at():
         in_order(from_day, to_day, under=DELEGATION)
-    paper = faults.given(document, "ủy quyền phải bằng văn bản", field="document")
+    paper = faults.basis(document, "ủy quyền phải bằng văn bản", field="document")
     faults.refuse()
     return what, last, paper

@@ -17,7 +17,7 @@ from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import NUMBER, Called
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import OutOfRange, Refused
 from ledger.kernel.terms import UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Points, Value, viet
@@ -345,7 +345,7 @@ def _number(entered: str | None, what: str) -> Fraction:
             field="measured",
         )
     if (number := Fraction(entered)) < 0:
-        raise Refused(f"{what} «{entered}» nhỏ hơn 0", under=SCALE, field="measured")
+        raise OutOfRange(f"{what} «{entered}» nhỏ hơn 0", under=SCALE, field="measured")
     return number
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import OutOfRange, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet
 from ledger.rulebook.formulas import (
@@ -84,7 +84,7 @@ class Leaf(NamedTuple):
         """Refuse points outside the leaf's range."""
         low, high = self.span()
         if not low <= points <= high:
-            raise Refused(
+            raise OutOfRange(
                 f"tiêu chí {criterion}: {viet(points)} điểm "
                 f"nằm ngoài khoảng từ {viet(low)} đến {viet(high)}",
                 under=SCALE,
@@ -108,7 +108,7 @@ class Leaf(NamedTuple):
             how = computed(self.rule, (low, min(high, self.max)), of)
         except Refused as refused:
             says = f"tiêu chí {criterion}: {refused.says}"
-            raise Refused(says, under=SCALE, field=refused.field) from None
+            raise type(refused)(says, under=SCALE, field=refused.field) from None
         if points is not None and points != how.points:
             raise Refused(
                 f"tiêu chí {criterion}: theo cách tính của bộ tiêu chí là {viet(how.points)} điểm, "

@@ -17,7 +17,14 @@ from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Act, Mandate, Receipt
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.refusals import LedgerError, Refused, WrongStage
+from ledger.kernel.refusals import (
+    KeyReused,
+    LedgerError,
+    OutOfRange,
+    Refused,
+    Unjustified,
+    WrongStage,
+)
 from ledger.projections.eligibility import case, known_now, verdicts
 from ledger.projections.scores import SCORE
 from tests.conftest import Stand, built
@@ -142,7 +149,8 @@ class Office:
         head = self.stand.journal.head()[0]
         with pytest.raises(kind) as answer:
             self.put(act, by, given.pop("on", None), **given)
-        assert type(answer.value) in ({Refused, WrongStage} if kind is Refused else {kind})
+        ruled = {Refused, WrongStage, OutOfRange, Unjustified, KeyReused}
+        assert type(answer.value) in (ruled if kind is Refused else {kind})
         assert self.stand.journal.head()[0] == head
         return answer.value
 

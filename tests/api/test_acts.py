@@ -19,6 +19,7 @@ def problem(response, status, kind):
     assert (response.status_code, told["type"]) == (status, f"urn:thidua:problem:{kind}"), told
     assert response.headers["content-type"] == "application/problem+json"
     assert told["status"] == status
+    assert kind in {told["code"], "refused"}
     assert "Traceback" not in response.text
     return told
 

@@ -49,6 +49,14 @@ def test_names_that_clients_have_in_their_source_stay(told):
     assert names <= set(told["components"]["schemas"])
 
 
+def test_summaries_are_english_and_descriptions_keep_the_vietnamese_name(told):
+    operations = {o["operationId"]: o for at in told["paths"].values() for o in at.values()}
+    assert [name for name, o in operations.items() if not o["summary"].isascii()] == []
+    assert operations["scorecard.return"]["summary"].startswith("Send the card back")
+    for name, action in ACTIONS.items():
+        assert operations[name]["description"].startswith(f"«{action.says}»")
+
+
 def test_every_reference_leads_somewhere(told):
     written = json.dumps(told)
     named = {part.partition('"')[0] for part in written.split("#/components/schemas/")[1:]}

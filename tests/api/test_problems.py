@@ -1,13 +1,46 @@
 """Problems: whatever goes wrong is told as a problem, in Vietnamese, with what to do next."""
 
+import re
+
 import psycopg
 import pytest
 from psycopg.conninfo import conninfo_to_dict
 from psycopg.sql import SQL, Identifier
 
+from api import problems
+from ledger.kernel import refusals
 from tests.api.office import ADJUSTED, CARD, HEAD
 from tests.api.test_acts import problem
 from tests.opening import open_ledger
+from tests.server import CLONE
+
+
+def test_the_guide_lists_every_code_with_its_status():
+    classes = [kind for kind in vars(refusals).values() if "code" in getattr(kind, "__dict__", ())]
+    made = [
+        *(problems.of_answer(kind("")) for kind in classes),
+        *(problems.problem(status, "") for status in problems.KINDS),
+        problems.problem(503, "", kind=problems.CLOCK),
+    ]
+    guide = (CLONE / "docs/programmer/api.md").read_text("utf-8")
+    listed = re.findall(r"(?m)^\| (\d{3}) \| `([a-z-]+)` \|", guide)
+    assert sorted(listed) == sorted({(str(one.status), one.code) for one in made})
+
+
+def test_refusals_of_one_type_are_told_apart_by_their_codes(web):
+    def code(key=None, **changed):
+        headers = {"idempotency_key": key} if key else {}
+        response = web.post(f"{CARD}/adjustments", ADJUSTED | changed, HEAD, **headers)
+        return problem(response, 422, "refused")["code"]
+
+    assert code() == "wrong-stage"
+    web.in_review()
+    assert code(points="401") == code(points="401", reason=None) == "out-of-range"
+    assert code(reason=None) == code(documents=[]) == "missing-reason-or-document"
+    assert code(reason=None, documents=[]) == "missing-reason-or-document"
+    assert code(criterion="X.9") == "refused"
+    web.done(web.post(f"{CARD}/adjustments", ADJUSTED, HEAD, idempotency_key="once"))
+    assert code("once", points="380") == "key-reused"
 
 
 def test_an_unknown_path_is_a_problem(fresh):

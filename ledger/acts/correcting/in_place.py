@@ -68,7 +68,15 @@ from ledger.journal.journal import Act, Cut, Mandate, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.events import STREAMS, AnyRecorded, Chronicle, Event, InPlace, standing, voided
 from ledger.kernel.fields import values_in
-from ledger.kernel.refusals import Conflict, Faults, LedgerError, NotAllowed, Refused, Unknown
+from ledger.kernel.refusals import (
+    Conflict,
+    Faults,
+    LedgerError,
+    NotAllowed,
+    Refused,
+    Unjustified,
+    Unknown,
+)
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import LAST_POSITION, viet, viet_day
 from ledger.ledger import Ledger
@@ -182,7 +190,7 @@ def correct(
     faults = Faults()
     if action not in acts_that_record(wrong):
         raise Refused(f"«{action.says}» không ghi việc {_said(first)}", field="corrects")
-    faults.check(corrects.reason, "sửa sai phải nêu lý do", path=("corrects", "reason"))
+    faults.basis(corrects.reason, "sửa sai phải nêu lý do", path=("corrects", "reason"))
 
     gone = {r.position for r in wrong}
     later = [r for r in valid_from(ledger.journal, first.stands_at) if r.order >= first.order]
@@ -619,7 +627,7 @@ def _must_go_by_the_paper(desk: Desk, wrong: AnyRecorded, right: AnyRecorded) ->
         says = f"phiếu đã khóa, nên chỉ còn sửa được việc chép từ văn bản. {TO_THE_COUNCIL}"
         raise NotAllowed(says, under=under)
     if not has:
-        raise Refused("phiếu đã khóa, nên phải dẫn văn bản đã chép nhầm", under=under)
+        raise Unjustified("phiếu đã khóa, nên phải dẫn văn bản đã chép nhầm", under=under)
     names = differing(wrong.facts, right.facts) if wrong.topic == right.topic else []
     before, after = ((r.subject, _figures(r.facts, names)) for r in (wrong, right))
     sources = distinct_papers(r.source for r in (wrong, right) if r.source)

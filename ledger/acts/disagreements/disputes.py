@@ -80,7 +80,7 @@ from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import ORDERED, Called, blank_counts
-from ledger.kernel.refusals import Conflict, Moved, Refused
+from ledger.kernel.refusals import Conflict, Moved, OutOfRange, Refused
 from ledger.kernel.terms import (
     Addressees,
     ClusterCode,
@@ -195,12 +195,9 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
         after_what(desk, earlier)
     if criterion is not None:
         _must_be_scored(desk, season, card, unit, criterion, kind)
-    desk.faults.check(
-        claimed is None or abs(claimed) <= card.scale.top,
-        f"điểm đề nghị {viet(claimed)} vượt quá {viet(card.scale.top)} điểm của cả phiếu",
-        under=clause_about("criteria.scale"),
-        field="claimed",
-    )
+    if claimed is not None and abs(claimed) > card.scale.top:
+        says = f"điểm đề nghị {viet(claimed)} vượt quá {viet(card.scale.top)} điểm của cả phiếu"
+        desk.faults.add(OutOfRange(says, under=clause_about("criteria.scale"), field="claimed"))
     leaf = card.leaves.get(criterion or "")
     figure = card.figure(criterion, Layer.COUNCIL) if criterion and leaf else None
     at = meeting_named(desk, season, meeting)

@@ -338,7 +338,7 @@ class _Opening:
 
     def _has_document(self) -> bool:
         says = "đổi tên hoặc thành viên của cụm, khối phải dẫn quyết định của cơ quan có thẩm quyền"
-        return bool(self.desk.faults.check(self.document, says, field="document"))
+        return bool(self.desk.faults.basis(self.document, says, field="document"))
 
     def _note(self, cluster: str, says: str) -> None:
         kind = self.coming.clusters[cluster].state.kind

@@ -97,7 +97,7 @@ def name_standing_body(
     to_day: ToDay | None = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Make a body, or a unit such as the Văn phòng, the council's standing body."""
+    """Make a body, or a unit such as the district's office, the council's standing body."""
     registered(desk, [body], "body", "body", "unit")
     return desk.on(Council, council).decide(
         lambda c: c.name_standing_body(body, from_day=from_day, to_day=to_day, document=document)

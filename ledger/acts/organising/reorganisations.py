@@ -166,7 +166,7 @@ def _beginning_body(
 
 
 def _paper(desk: Desk, document: DocumentRef | None, under: str | None) -> DocumentRef:
-    return desk.faults.given(
+    return desk.faults.basis(
         document,
         "sáp nhập, chia tách phải dẫn nghị quyết hoặc quyết định của cấp có thẩm quyền",
         under=under,

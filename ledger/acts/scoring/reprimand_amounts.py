@@ -16,7 +16,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.journal import Receipt
-from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, OutOfRange, Refused
 from ledger.kernel.values import viet, viet_day
 from ledger.projections.reprimand_account import Account, Accounts, accounts, unattributed
 from ledger.rulebook.leaf import NOTHING
@@ -42,7 +42,9 @@ def check_application(card: Scorecard, applied: ReprimandApplied, others: list[A
 def check_reversal(account: Account, returned: ReprimandReversed, amount: Decimal) -> None:
     """Refuse an amount above what the document can have cost, or one that its points contradict."""
     if amount > (held := account.most_of(returned.criterion)):
-        raise Refused(_too_much(returned.withdrawn.printed, held), under=REPRIMANDS, field="amount")
+        raise OutOfRange(
+            _too_much(returned.withdrawn.printed, held), under=REPRIMANDS, field="amount"
+        )
     if returned.after - returned.before > amount:
         says = f"trả lại {viet(amount)} điểm thì tiêu chí có {viet(returned.before + amount)} điểm"
         raise Refused(says, under=REPRIMANDS, field="points")

@@ -99,7 +99,7 @@ def verify_scores(
     for n, line in enumerate(lines):
         says = f"{line.unit} không có phiếu chấm điểm trong năm này"
         faults.check(line.unit in scopes, says, path=("lines", n, "unit"))
-    faults.check(
+    faults.basis(
         document or not lines, "thẩm định có đổi điểm thì phải dẫn văn bản",
         under=clause_about("score.council"), field="document",
     )  # fmt: skip

@@ -128,7 +128,7 @@ class Procedure:
         faults = Faults(STANDARD)
         with faults.at():
             votes.check()
-        minutes = faults.given(
+        minutes = faults.basis(
             document, "kết quả bỏ phiếu phải dẫn biên bản kiểm phiếu", field="document"
         )
         faults.refuse()

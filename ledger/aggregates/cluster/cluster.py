@@ -32,7 +32,7 @@ from ledger.aggregates.cluster.events import (
 from ledger.aggregates.cluster.roster import Roster
 from ledger.aggregates.cluster.terms import ClusterKind, MemberMove
 from ledger.kernel.actors import must_not_be_the_citys
-from ledger.kernel.refusals import Faults, Refused, WrongStage
+from ledger.kernel.refusals import Faults, Refused, Unjustified, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.rulebook.binding import in_order, years_later
@@ -307,7 +307,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         """End a term early, after the unit's last day in the role, with the reason."""
         term = self.leadership.running(role, to_day, season, unit)
         if not reason:
-            raise Refused(
+            raise Unjustified(
                 f"kết thúc sớm nhiệm kỳ {VIET_LEADS[role]} phải nêu lý do",
                 under=LEADERSHIP,
                 field="reason",
@@ -412,4 +412,4 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
 def _decision(document: DocumentRef | None, act: str, faults: Faults) -> DocumentRef:
     """Return the decision of the authority that may do this to a cluster."""
     says = f"{act} phải dẫn quyết định của cơ quan có thẩm quyền"
-    return faults.given(document, says, under=CITY_DECIDES, field="document")
+    return faults.basis(document, says, under=CITY_DECIDES, field="document")

@@ -34,7 +34,7 @@ from ledger.aggregates.complaint.events import (
 )
 from ledger.aggregates.complaint.terms import ComplexGround, Effect, Finding, RefusalGround
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.refusals import Faults, Refused, WrongStage
+from ledger.kernel.refusals import Faults, Refused, Unjustified, WrongStage
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.rulebook.complaints import COMPLEXITY_DEFINED_FROM, Course, Instance
 
@@ -232,10 +232,10 @@ class Complaint(
             "phải nêu trường hợp nào của Luật Khiếu nại 2011 Đ.11",
             field="provision",
         )
-        faults.check(
+        faults.basis(
             reason, "không thụ lý phải nêu rõ lý do (Luật Khiếu nại 2011 Đ.27)", field="reason"
         )
-        notice = faults.given(document, "không thụ lý phải có văn bản thông báo", field="document")
+        notice = faults.basis(document, "không thụ lý phải có văn bản thông báo", field="document")
         faults.refuse()
         return ComplaintRefused(
             matter=matter,
@@ -260,7 +260,7 @@ class Complaint(
         if not self.may_be_complex:
             raise WrongStage("đã ghi là vụ việc phức tạp")
         faults, defined = Faults(), on >= COMPLEXITY_DEFINED_FROM
-        faults.check(reason, "ghi vụ việc phức tạp phải nêu lý do trong hồ sơ", field="reason")
+        faults.basis(reason, "ghi vụ việc phức tạp phải nêu lý do trong hồ sơ", field="reason")
         faults.check(
             not defined or ground not in {None, "JUDGEMENT"},
             "từ ngày 01/07/2026 phải nêu căn cứ vụ việc phức tạp theo NĐ 155/2026/NĐ-CP",
@@ -309,8 +309,8 @@ class Complaint(
         """Decide on the complaint, even without acceptance or dialogue, which is then shown."""
         matter = self._undecided("giải quyết")
         faults = Faults()
-        faults.check(reasons, "quyết định giải quyết khiếu nại phải nêu lý do", field="reasons")
-        paper = faults.given(
+        faults.basis(reasons, "quyết định giải quyết khiếu nại phải nêu lý do", field="reasons")
+        paper = faults.basis(
             document, "giải quyết khiếu nại phải bằng quyết định", field="document"
         )
         faults.refuse()
@@ -410,5 +410,5 @@ class Complaint(
 
 def _paper(given: DocumentRef | None, says: str, *, field: str = "document") -> DocumentRef:
     if given is None:
-        raise Refused(says, field=field)
+        raise Unjustified(says, field=field)
     return given

@@ -30,7 +30,7 @@ from ledger.aggregates.conduct.events import (
 )
 from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, Reviewed
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.refusals import Refused, WrongStage
+from ledger.kernel.refusals import Refused, Unjustified, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.regulation import (
@@ -330,12 +330,12 @@ def moved(
 def paper(document: DocumentRef | None, act: str, under: str) -> DocumentRef:
     """Return the document that an act requires; refuse the act without it."""
     if document is None:
-        raise Refused(f"{act} phải dẫn văn bản", under=under, field="document")
+        raise Unjustified(f"{act} phải dẫn văn bản", under=under, field="document")
     return document
 
 
 def stated(reason: str | None, act: str, under: str) -> str:
     """Return the reason that an act requires; refuse the act without it."""
     if not reason:
-        raise Refused(f"{act} phải nêu lý do", under=under, field="reason")
+        raise Unjustified(f"{act} phải nêu lý do", under=under, field="reason")
     return reason

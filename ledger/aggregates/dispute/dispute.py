@@ -174,7 +174,7 @@ class Dispute(
             "điểm đề nghị trùng với điểm hiện có",
             field="claimed",
         )
-        faults.check(reason, "nêu ý kiến khác phải có lý do", field="reason")
+        faults.basis(reason, "nêu ý kiến khác phải có lý do", field="reason")
         faults.refuse()
         return DisagreementRaised(
             matter=matter,
@@ -398,7 +398,7 @@ class Dispute(
         )
         with faults.at():
             outcome = self._outcome(effects, outcome)
-        faults.check(reasons, "quyết định của Hội đồng phải nêu lý do", field="reasons")
+        faults.basis(reasons, "quyết định của Hội đồng phải nêu lý do", field="reasons")
         faults.refuse()
         interested = tuple(u for u in self.matter.parties if u in voters_from)
         fact_of = None if outcome == "STANDS" else fact_of

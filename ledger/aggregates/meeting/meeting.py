@@ -35,7 +35,7 @@ from ledger.aggregates.meeting.terms import (
     Workplace,
 )
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.refusals import Faults, Refused, WrongStage
+from ledger.kernel.refusals import Faults, Refused, Unjustified, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.rulebook.binding import in_order
@@ -145,7 +145,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
                 under=CONCURRENCE,
             )
         if not reason:
-            raise Refused(
+            raise Unjustified(
                 "không thống nhất hoặc yêu cầu điều chỉnh phải nêu lý do, nội dung",
                 under=CONCURRENCE,
                 field="reason",
@@ -295,7 +295,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         faults.check(member, f"đơn vị {unit} không phải là thành viên ngày họp", field="unit")
         came = member and unit in self.present
         faults.check(not came, self._in_minutes(unit), field="unit")
-        faults.check(reason, "phải nêu lý do vắng", field="reason")
+        faults.basis(reason, "phải nêu lý do vắng", field="reason")
         faults.refuse()
         return AbsenceExplained(
             kind=kind,

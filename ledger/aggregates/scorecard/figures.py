@@ -38,7 +38,7 @@ from ledger.aggregates.scorecard.stages import (
     after_determination,
 )
 from ledger.kernel.events import AnyRecorded, Event, State
-from ledger.kernel.refusals import Conflict, Refused, WrongStage
+from ledger.kernel.refusals import Conflict, Refused, Unjustified, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet
 from ledger.rulebook.formulas import Computed
@@ -416,7 +416,7 @@ def leaf_of(leaves: Leaves, criterion: str, field: str | None = None) -> Leaf:
 def must(reason: str | None, says: str, under: str) -> None:
     """Refuse an act without its required reason."""
     if not reason:
-        raise Refused(says, under=under, field="reason")
+        raise Unjustified(says, under=under, field="reason")
 
 
 def same(criterion: str, standing: Decimal | None, seen: Decimal | None) -> None:

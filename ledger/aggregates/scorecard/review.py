@@ -253,8 +253,8 @@ class Review(Computing):
             else:
                 achieved = Measured(self.code(2), measured, others)
                 how = leaf.settled(criterion, points, achieved)[1]
-        faults.check(reason, "điều chỉnh điểm phải nêu lý do", under=REVIEW, field="reason")
-        faults.check(
+        faults.basis(reason, "điều chỉnh điểm phải nêu lý do", under=REVIEW, field="reason")
+        faults.basis(
             documents or meeting or explanation is not None,
             "điều chỉnh điểm phải dẫn văn bản, minh chứng, giải trình hoặc cuộc họp",
             under=REVIEW,
@@ -452,7 +452,7 @@ class Review(Computing):
             under=REPRIMANDS,
             field="points",
         )
-        faults.check(reason, "trả lại điểm phải nêu lý do", under=REPRIMANDS, field="reason")
+        faults.basis(reason, "trả lại điểm phải nêu lý do", under=REPRIMANDS, field="reason")
         before = faults.given(standing, f"tiêu chí {criterion} chưa có điểm", under=REPRIMANDS)
         faults.refuse()
         layer = Layer.AGREED if criterion in self.settled else Layer.REVIEW
@@ -502,7 +502,7 @@ class Review(Computing):
                 under=REVIEW,
             )
         faults = Faults(REVIEW)
-        faults.check(
+        faults.basis(
             document is not None or not needs_document,
             "cụm, khối phó tự xác nhận; người khác chỉ ghi thay khi dẫn văn bản cả hai cùng ký",
             field="document",
@@ -527,7 +527,7 @@ class Review(Computing):
         faults = Faults(REVIEW)
         with faults.at():
             self._leaf(criterion)
-        faults.check(reason, "yêu cầu giải trình phải nêu nội dung", field="reason")
+        faults.basis(reason, "yêu cầu giải trình phải nêu nội dung", field="reason")
         faults.refuse()
         return ExplanationRequested(
             criterion=criterion, figure=self.figure(criterion, Layer.REVIEW), reason=reason

@@ -346,12 +346,12 @@ class Scorecard(
             says = f"Hội đồng chỉ quyết định điểm của phiếu {_ready(rules)}; {self.stands()}"
             raise WrongStage(says, under=COUNCIL)
         faults = Faults()
-        paper = faults.given(
+        paper = faults.basis(
             document, "quyết định điểm của Hội đồng phải dẫn văn bản", under=COUNCIL,
             field="document",
         )  # fmt: skip
         what = "đổi điểm khi thẩm định" if by_standing_body else "quyết định điểm của Hội đồng"
-        faults.check(reason, f"{what} phải nêu lý do", under=COUNCIL, field="reason")
+        faults.basis(reason, f"{what} phải nêu lý do", under=COUNCIL, field="reason")
         faults.check(
             figures, "quyết định điểm phải nêu ít nhất một tiêu chí", under=COUNCIL, field="lines"
         )

@@ -18,7 +18,7 @@ from ledger.aggregates.year.events import (
 )
 from ledger.aggregates.year.terms import OpinionOn, Period
 from ledger.kernel.events import State
-from ledger.kernel.refusals import Faults, Refused
+from ledger.kernel.refusals import Faults, Refused, Unjustified
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef
 
@@ -58,7 +58,7 @@ class Work(State):
     ) -> ReportSubmitted:
         """Send the cluster's report to the council (A.II.2.1.a), or a member's to the Head."""
         if document is None:
-            raise Refused(
+            raise Unjustified(
                 "báo cáo định kỳ phải dẫn văn bản báo cáo",
                 under=REPORTING if of_cluster else TAKING_PART,
                 field="document",
@@ -85,7 +85,7 @@ class Work(State):
         """Appraise members' achievements with the council (A.II.2.1.c)."""
         faults = Faults(APPRAISING)
         faults.once(units, field="units")
-        minutes = faults.given(
+        minutes = faults.basis(
             document, "thẩm định thành tích phải dẫn biên bản, văn bản", field="document"
         )
         faults.refuse()

@@ -19,7 +19,7 @@ from ledger.exports.documents.printing import PDF, printed
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.refusals import Faults, LedgerError, Refused, Unknown
+from ledger.kernel.refusals import Faults, KeyReused, LedgerError, Refused, Unknown
 from ledger.kernel.values import Code, DocumentRef, Position, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import new_id
@@ -450,7 +450,7 @@ def _expect_free(ledger: Ledger, id_: str, office: str, document: DocumentRef) -
 
 
 def _used_for_another() -> Refused:
-    return Refused("lần gửi này đã lập một văn bản có nội dung khác; hãy lập lại")
+    return KeyReused("lần gửi này đã lập một văn bản có nội dung khác; hãy lập lại")
 
 
 def _taken(document: DocumentRef) -> Refused:

@@ -167,7 +167,7 @@ def appoint_administrator(
         )
     today, registered, faults = ledger.today(), ledger.state(Body, body), Faults()
     faults.check(registered.kind is not None, f"không có cơ quan {body}", field="body")
-    faults.check(bool(reason.strip()), "phải nêu lý do", field="reason")
+    faults.basis(reason.strip(), "phải nêu lý do", field="reason")
     faults.refuse()
     appointed = AdministratorAppointed(body=body, reason=reason, document=document)
     under = Mandate(by=Actor(person=person, body=body, role=Role.ADMIN), on=today)
