@@ -22,31 +22,31 @@ unexport PYTHONDONTWRITEBYTECODE
 .PHONY: help setup run start example example-http other-day newest rules test test-all check slow explore signals tables bench bench-province regold pictures verify lock
 .DEFAULT_GOAL := help
 
-help: ## danh sách các lệnh
+help: ## list these targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(firstword $(MAKEFILE_LIST)) | expand -t 16
 
-setup: ## cài đặt vào .venv; không làm gì nếu không có gì thay đổi
+setup: ## install into .venv; does nothing if nothing has changed
 	@scripts/setup
 
-run: setup ## chạy sổ cái tại HOST:PORT (mặc định 127.0.0.1:8000)
+run: setup ## serve the ledger at HOST:PORT (default 127.0.0.1:8000); a new one gets the demo
 	@exec $(PYTHON) scripts/run.py .venv/bin/thidua serve
 
-start: setup ## chạy sổ riêng của cơ quan, tách khỏi mùa mẫu; lần đầu in một địa chỉ để mở sổ
+start: setup ## serve an office's own ledger, apart from the demo; the first start prints a one-time address
 	@exec $(PYTHON) scripts/run.py .venv/bin/thidua start
 
-example: setup ## một câu chuyện ngắn trên sổ dùng một lần, kể bằng tiếng Anh
+example: setup ## tell a short story in English, on a throwaway ledger
 	@$(PYTHON) -m examples.in_python
 
-example-http: setup ## cùng câu chuyện đó, qua HTTP
+example-http: setup ## tell the same story over HTTP
 	@$(PYTHON) -m examples.over_http
 
-rules: setup ## phép thử các quyết định và quy tắc, không cần cơ sở dữ liệu
+rules: setup ## test the decisions and rules, without a database
 	NO_DATABASE=1 $(PYTEST) -q -m "not slow" $(foreach part,aggregates rulebook kernel,tests/$(part) ledger/$(part))
 
-test: setup ## các phép thử không cần cơ sở dữ liệu, và những việc chính trên PostgreSQL thật
+test: setup ## run the tests that need no database, and the main uses on a real PostgreSQL
 	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -n 2 --dist worksteal -m "$(QUICK)"
 
-check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệu sinh ra
+check: setup ## check format, lint, types, direction of imports and generated docs
 	.venv/bin/ruff format --check .
 	.venv/bin/ruff check .
 	.venv/bin/mypy $(CODE)
@@ -54,48 +54,48 @@ check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệ
 	$(PYTHON) -m ledger.docs --check
 
 # Many of these wait for a timeout. A file stays with one worker, which sets up its fixtures once.
-slow: setup ## phần còn lại: trên PostgreSQL, lỗi tiêm vào, sửa trộm, sao lưu, cả mùa, schemathesis, trình duyệt
+slow: setup ## run the other tests: PostgreSQL, faults, tampering, backups, whole seasons, schemathesis, browser
 	$(PYTEST) -n 4 --dist loadfile --no-loadscope-reorder -m "not ($(QUICK)) and not resting" -rsfE
 
-test-all: check ## mọi phép thử, cả những phần mà «make slow» không chạy
+test-all: check ## run the checks and every test, also those that «make slow» leaves out
 	PRELOAD=0 $(PYTEST) -n 3 --dist worksteal --every-act -rsfE
 
-explore: setup ## những phần mà «make slow» không chạy, mỗi lần một thứ tự, trong MINUTES=30 phút
+explore: setup ## run the seeds and variants that «make slow» leaves out, in a new order, for MINUTES=30
 	$(PYTEST) -q -n 2 --dist worksteal --explore=$(MINUTES) --hypothesis-seed=$(SEED) $(ONLY)
 
-other-day: setup ## chạy phép thử như vào một ngày khác: DAY=2028-02-29, thêm TARGET=slow nếu cần
+other-day: setup ## run the tests as on another day: DAY=2028-02-29, and TARGET=slow if needed
 	scripts/other-day "$(DAY)" $(MAKE) $(or $(TARGET),test)
 
 # An installed wheel gets these versions, not the locked ones.
-newest: setup ## «make test» và các phép thử thường trên PostgreSQL, với bản mới nhất của các gói mà pyproject.toml cho phép
+newest: setup ## run «make test» and the ordinary PostgreSQL tests with the newest packages that pyproject.toml allows
 	$(PYTHON) -m venv --clear --upgrade-deps .venv-newest
 	.venv-newest/bin/pip install -qq --no-compile --only-binary :all: --editable . --group dev
 	$(MAKE) test PYTEST=.venv-newest/bin/pytest QUICK="($(QUICK)) or (database and not resting)"
 
-signals: setup ## đo các dấu hiệu trên hai mươi năm thi đua đặt ra, trung thực và có cài vụ việc; dò các cách làm đổi kết quả xét; in số liệu
+signals: setup ## measure the signals on twenty invented seasons, honest and with planted cases, and search for acts that change awards
 	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -qs tests/audit/signals/test_planted.py tests/audit/signals/test_dishonest.py -k "twenty or whole"
 
-tables: setup ## đọc 2.250 bảng, soát 500 bảng tổng hợp sinh ngẫu nhiên (xlsx, docx, CSV), có bảng cài lỗi; in số liệu
+tables: setup ## read 2,250 generated tables and check 500 summaries (xlsx, docx, CSV), some with planted faults
 	$(PYTHON) -m tests.tables.generated
 
-bench: setup ## đếm câu lệnh, dòng, lời gọi so với bench/counts.toml; đo thời gian theo tỷ lệ
+bench: setup ## count statements, rows and calls against bench/counts.toml, and compare times with an earlier release
 	test -d $(AGAINST) || git clone -q --no-checkout . $(AGAINST)
 	git -C $(AGAINST) cat-file -e 96e5f9f9 || git -C $(AGAINST) fetch -q
 	git -C $(AGAINST) checkout -q 96e5f9f9
 	$(MAKE) -C $(AGAINST) setup
 	$(PYTHON) -m bench --against $(AGAINST)
 
-bench-province: setup ## đo bộ nhớ, kết nối và tốc độ của một dịch vụ có 126 sổ
+bench-province: setup ## measure memory, connections and speed of one service with 126 ledgers
 	$(PYTHON) -m bench.province
 
-regold: setup ## ghi mẫu vàng của sự kiện mới (đổi mẫu đã có thì cần ADR)
+regold: setup ## write the golden samples of new events (changing an existing one needs an ADR)
 	$(PYTHON) -m tests.golden
 
-pictures: setup ## chụp lại ảnh của hướng dẫn sử dụng và README từ mùa mẫu (cần Chromium)
+pictures: setup ## take the pictures of the guide and the README anew from the demo (needs Chromium)
 	$(PYTEST) -q tests/demo/pictures.py
 
-verify: setup ## kiểm tra toàn bộ sổ cái
+verify: setup ## verify the whole ledger
 	.venv/bin/thidua verify
 
-lock: ## khóa lại các gói phụ thuộc từ pyproject.toml (cần uv)
+lock: ## lock the dependencies of pyproject.toml again (needs uv)
 	scripts/lock

@@ -44,6 +44,26 @@ def test_every_command_in_a_guide_exists(guide):
     assert [(words, unknown) for words in named if (unknown := unknown_in(words))] == []
 
 
+def names_below(command, *words):
+    """Yield the full name of each command that can be run."""
+    if not hasattr(command, "commands"):
+        yield " ".join(words)
+    for word, below in getattr(command, "commands", {}).items():
+        yield from names_below(below, *words, word)
+
+
+def test_every_command_has_one_line_in_english():
+    page = (ROOT / "docs/programmer/commands.md").read_text("utf-8")
+    listed = re.findall(r"(?m)^\| `([a-z -]+)` \| [A-Z][ -~]+ \|$", page)
+    assert sorted(listed) == sorted(names_below(PROGRAM))
+
+
+def test_make_help_is_english():
+    lines = re.findall(r"(?m)^[a-z-]+:.*## (.*)", (ROOT / "Makefile").read_text("utf-8"))
+    assert lines
+    assert [line for line in lines if not re.fullmatch(r"[ -~«»]+", line)] == []
+
+
 def test_a_command_or_option_that_does_not_exist_is_found():
     text = "`thidua verify --since M`, `thidua verfy`\n\n    thidua log run --fast  # so\n"
     assert [unknown_in(words) for words in commands_in(text)] == [None, "verfy", {"--fast"}]
