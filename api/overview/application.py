@@ -10,13 +10,13 @@ from starlette.routing import Mount, Route
 from starlette.staticfiles import StaticFiles
 
 from api.monitoring import is_operator, set_apart
-from api.overview.needs import BACKUP_DAYS, VERIFICATION_DAYS, overview
 from api.pages.rendering import ENVIRONMENT, Page
 from api.problems import answered, problem
 from api.sign_in.guard import SAFE_HEADERS
 from ledger.kernel.system_errors import in_words
 from ledger.kernel.values import VIETNAM
 from ledger.operations.health import Hanging
+from ledger.operations.hosting.needs import BACKUP_DAYS, VERIFICATION_DAYS, overview
 from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.state import STAGES
 from ledger.operations.hosting.survey import Survey

@@ -38,7 +38,6 @@ from api.pages.mending import (
 )
 from api.pages.menu import Menu, menu_of, menu_of_error
 from api.pages.offers import Offer, debt_forms, desks_for, offers
-from api.pages.scoring.waterfall import signed
 from api.pages.short_names import short_names
 from api.pages.starting.tours import strip
 from api.sign_in.guard import SAFE
@@ -58,6 +57,7 @@ from ledger.kernel.values import (
     VIETNAM,
     counted,
     end_of_day,
+    signed,
     viet,
     viet_day,
     viet_moment,

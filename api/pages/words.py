@@ -16,13 +16,12 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.stages import CardStage, Layer
 from ledger.kernel.code_names import names_of
 from ledger.kernel.terms import Conflict
-from ledger.log.view import Proven
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import EventView
 from ledger.questions.awarding.award_register import AWARD_STATUSES
 from ledger.questions.awarding.award_words import AWARDS, RATINGS
 from ledger.questions.awarding.eligibility import fits_lowered, verdict_tone, verdict_words
-from ledger.questions.inspecting.proof import ProofView
+from ledger.questions.inspecting.proof import proof_line
 from ledger.questions.plain_words import as_nominated, is_clusters_choice
 from ledger.questions.scoring.reprimand_states import STATES, TURNS
 from ledger.rulebook.eligibility import EFFECTS, effects_under
@@ -44,6 +43,7 @@ __all__ = [
     "layer_names",
     "layers_under",
     "paper_number",
+    "proof_line",
     "verdict_tone",
     "verdict_words",
 ]
@@ -68,21 +68,6 @@ def attributed(event: EventView) -> str:
         title = by.role_name if by.role == "STANDING_BODY" else "Cụm, khối trưởng"
         return event.says.replace("Cụm trưởng", title, 1)
     return as_nominated(event)
-
-
-def proof_line(proof: ProofView) -> str:
-    """Return in one line how far an outsider can rely on what a page shows."""
-    if proof.stopped:
-        return "Việc chứng thực sổ đã dừng: cần kiểm tra"
-    if proof.state is not Proven.WITNESSED:
-        return "Số liệu mới nhất chưa được chứng thực"
-    if proof.alone:
-        return "Sổ chưa có xác nhận độc lập"
-    remote = [witness for witness in proof.witnesses if not witness.here]
-    others = [witness for witness in remote if not witness.same_operator]
-    if remote and not others:
-        return f"Sổ đã được {remote[0].called} xác nhận; đây cũng là nơi vận hành sổ"
-    return f"Sổ đã được {next((w.called for w in others if w.called), 'cơ quan khác')} xác nhận"
 
 
 def without_unit_code(text: str) -> str:

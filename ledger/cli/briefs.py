@@ -6,16 +6,20 @@ Names are looked up on the way, so the ledger must still be open.
 from collections import Counter
 from collections.abc import Iterable, Mapping
 
-from api.pages.awarding.faults import FAULT_TITLES, awards_at_fault, awards_said, open_ends
-from api.pages.scrutiny.overview import signals_said
-from api.pages.working_year.harm import findings_said, first_to_see, kind_of, topic_name
 from ledger.audit.signals.query import SignalsView
 from ledger.audit.signals.view import STRENGTHS
 from ledger.cli.score_brief import source_said
 from ledger.cli.screen import ShortAnswer
 from ledger.kernel.values import counted
 from ledger.ledger import Ledger
+from ledger.office.case_files.reading import signals_said
 from ledger.questions.answer import Moment
+from ledger.questions.awarding.award_faults import (
+    FAULT_TITLES,
+    awards_at_fault,
+    awards_said,
+    open_ends,
+)
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister
 from ledger.questions.awarding.loose_ends import loose_ends
 from ledger.questions.awarding.outcome_changes import SeasonOutcomes, moved_said
@@ -30,6 +34,7 @@ from ledger.questions.working_year.calendar import (
     unrecorded_steps,
 )
 from ledger.questions.working_year.findings.kinds import KINDS
+from ledger.questions.working_year.harm import findings_said, first_to_see, kind_of, topic_name
 
 _FEW_FINDINGS = 5
 """Up to so many findings are told one by one."""

@@ -5,7 +5,6 @@ from datetime import UTC, datetime
 
 import typer
 
-from api.overview.needs import REMEDIES, needs_of
 from ledger.cli.console import say
 from ledger.cli.each_ledger import (
     Names,
@@ -14,6 +13,7 @@ from ledger.cli.each_ledger import (
     sum_up,
 )
 from ledger.kernel.values import viet_moment
+from ledger.operations.hosting.needs import REMEDIES, needs_of
 from ledger.operations.hosting.outcomes import LastRun
 from ledger.operations.hosting.state import STAGES, LedgerState, states_of
 

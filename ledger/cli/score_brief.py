@@ -3,20 +3,19 @@
 from collections.abc import Mapping, Sequence
 from functools import partial
 
-from api.pages.scoring.waterfall import signed
-from api.pages.words import proof_line
 from ledger.aggregates.award.terms import Authority
 from ledger.cli.event_lines import layer_said, why_erased
 from ledger.cli.screen import ShortAnswer
 from ledger.exports.documents.result_statement import result_sentences
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import viet, viet_day
+from ledger.kernel.values import signed, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import corrections_said
 from ledger.questions.answer import EventView, Moment, ObjectionView
 from ledger.questions.awarding.unit_result import result_on_card
 from ledger.questions.inspecting.attribution import attribution
+from ledger.questions.inspecting.proof import proof_line
 from ledger.questions.organising.directory import NamesView, names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials, role_at, with_titles
 from ledger.questions.scoring.explanation import Explanation, PostingView

@@ -545,3 +545,12 @@ def viet_moment(at: datetime) -> str:
     """
     local = at.astimezone(VIETNAM)
     return f"{local:%H:%M:%S} ngày {viet_day(local.date())}"
+
+
+def signed(value: Decimal) -> str:
+    """Return points with their sign, in Vietnamese format.
+
+    >>> signed(Decimal("4.5")), signed(Decimal("-20")), signed(Decimal("0"))
+    ('+4,50', '−20,00', '0,00')
+    """
+    return f"+{viet(value)}" if value > 0 else viet(value)

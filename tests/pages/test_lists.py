@@ -8,7 +8,6 @@ from pathlib import Path
 from typing import get_args
 
 from api.pages.awarding.pipeline import marks_of, pipeline_of
-from api.pages.working_year.harm import TITLES, by_harm, first_to_see, serious
 from ledger.proofs.paper_signatures.verdicts import FAULTY
 from ledger.questions.awarding.award_register import AwardProgress, AwardRegister, ContradictionView
 from ledger.questions.awarding.ground_conflicts import ConflictCode
@@ -16,6 +15,7 @@ from ledger.questions.organising import council_size
 from ledger.questions.working_year import findings
 from ledger.questions.working_year.calendar import FindingView
 from ledger.questions.working_year.findings.kinds import kind_by_code
+from ledger.questions.working_year.harm import TITLES, by_harm, first_to_see, serious
 from ledger.rulebook.awarding import ContradictionCode
 from ledger.rulebook.regulation import regulation
 

@@ -7,13 +7,18 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.pages.awarding.faults import FAULT_TITLES, awards_at_fault, awards_said, open_ends
 from api.pages.awarding.pipeline import STEPS, pipeline_of
 from api.pages.rendering import CutAsked, Page, called, render
 from api.pages.scrutiny.overview import other_seasons
 from api.pages.working_year.narrowing import WHOLE, NarrowedTo, page_of
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
+from ledger.questions.awarding.award_faults import (
+    FAULT_TITLES,
+    awards_at_fault,
+    awards_said,
+    open_ends,
+)
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.loose_ends import loose_ends
 from ledger.questions.organising.directory import names_in_season

@@ -9,7 +9,6 @@ from decimal import Decimal
 from typing import NamedTuple, TypeVar
 
 from api.pages.scoring.dots import AxisLine, BarScale, brief, free_lane
-from api.pages.scoring.waterfall import signed
 from api.pages.short_names import short_names
 from ledger.exports.season_reports.rows import (
     ClusterAwards,
@@ -19,7 +18,7 @@ from ledger.exports.season_reports.rows import (
     UnitYears,
 )
 from ledger.exports.season_reports.years import rounded
-from ledger.kernel.values import viet
+from ledger.kernel.values import signed, viet
 from ledger.questions.disagreements.ending import ENDINGS
 from ledger.rulebook.total_line import before_name
 

@@ -7,7 +7,6 @@ from typing import NamedTuple
 
 from api.pages.scoring.dots import brief
 from api.pages.short_names import short_names
-from api.pages.working_year.harm import kind_of, serious
 from ledger.kernel.values import counted, viet_count, viet_day
 from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardProgress
 from ledger.questions.disagreements.dispute_list import DisputeRow
@@ -16,6 +15,7 @@ from ledger.questions.plain_words import for_officials
 from ledger.questions.scoring.season_overview import ClusterOverview, is_left_out, is_past, progress
 from ledger.questions.scoring.standings import Standing
 from ledger.questions.working_year.calendar import FindingView, unrecorded_duties_said
+from ledger.questions.working_year.harm import kind_of, serious
 from ledger.questions.working_year.season_duties import DutyOfMany
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layers_under

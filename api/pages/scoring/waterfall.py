@@ -1,6 +1,6 @@
 """Waterfall (biểu đồ thác nước): how a total came about, as bars on a cropped axis.
 
-Programs import this geometry; pages draw `step_chart` instead, and use only `signed` from here.
+Programs import this geometry; pages draw `step_chart` instead.
 
 On an axis from zero, 4.5 of a thousand points would be one pixel wide. So the axis begins near the
 lowest figure, and the bars of whole totals carry a mark that the axis is broken. Positions on the
@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from decimal import ROUND_CEILING, ROUND_FLOOR, Decimal
 from typing import Literal, NamedTuple
 
-from ledger.kernel.values import viet, viet_whole
+from ledger.kernel.values import signed, viet, viet_whole
 from ledger.questions.scoring.explanation import Explanation
 
 Kind = Literal["total", "rise", "fall", "still"]
@@ -121,15 +121,6 @@ def way_of(explained: Explanation, begun: str = "Tự chấm") -> Waterfall | No
     label = "Kết quả" if explained.figure is not None else "Tạm tính"
     figure = last.total if explained.figure is None else explained.figure
     return waterfall([*steps, WaterfallRow(label, figure, f"/events/{last.position}", whole=True)])
-
-
-def signed(value: Decimal) -> str:
-    """Return points with their sign, in Vietnamese format.
-
-    >>> signed(Decimal("4.5")), signed(Decimal("-20")), signed(Decimal("0"))
-    ('+4,50', '−20,00', '0,00')
-    """
-    return f"+{viet(value)}" if value > 0 else viet(value)
 
 
 _SHORT = {

@@ -9,7 +9,6 @@ from typing import Any, Literal, NamedTuple
 
 from api.pages.scrutiny.comparisons import UnitMoved, units_moved
 from api.pages.scrutiny.same_matters import SIGNAL_OF
-from api.pages.working_year.harm import by_harm, kind_of, topic_name, topic_of
 from ledger.aggregates.award import Award, AwardCancelled
 from ledger.audit.signals.overriding import is_harmless, is_strong
 from ledger.audit.signals.record import SeasonRecord, cluster_record
@@ -23,6 +22,7 @@ from ledger.questions.inspecting.overrides import Override
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.calendar import FindingView
+from ledger.questions.working_year.harm import by_harm, kind_of, topic_name, topic_of
 
 RemarkSource = Literal["finding", "cancellation", "override", "crossing", "signal", "outcome"]
 TAGS: dict[RemarkSource, str] = {

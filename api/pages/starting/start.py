@@ -17,7 +17,6 @@ from api.bodies import Route
 from api.pages.mending import objecting_desks
 from api.pages.menu import checking_role, desk
 from api.pages.rendering import Page, address, render
-from api.pages.scrutiny.overview import signals_said, still_open
 from api.pages.starting.places import places
 from api.pages.starting.preparations import is_under_way, preparations
 from api.pages.starting.showcase import showcase
@@ -37,7 +36,7 @@ from ledger.audit.signals.query import signals as season_signals
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import INSPECTING
-from ledger.office.case_files.reading import concluded_signals
+from ledger.office.case_files.reading import concluded_signals, signals_said, still_open
 from ledger.office.desk import shared
 from ledger.office.filling.inbox import waiting_files
 from ledger.operations.backup.last_backup import last_backup

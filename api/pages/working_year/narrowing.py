@@ -10,9 +10,9 @@ from typing import Annotated, Generic, NamedTuple, TypeVar
 from fastapi import Depends, Query
 
 from api.pages.working_year.duty_grid import subject_of
-from api.pages.working_year.harm import by_harm, kind_of
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.working_year.calendar import DutyView, FindingView
+from ledger.questions.working_year.harm import by_harm, kind_of
 from ledger.questions.working_year.season_duties import DutyOfMany
 
 T = TypeVar("T")

@@ -8,10 +8,9 @@ from collections.abc import Iterator
 
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.audit.signals.record import ClusterRecord
-from ledger.audit.signals.stake import signed
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.events import AnyRecorded, standing, voided
-from ledger.kernel.values import viet_day
+from ledger.kernel.values import signed, viet_day
 
 BACKDATED = SignalKind(
     "BACKDATED",

@@ -7,9 +7,8 @@ from collections.abc import Iterator
 from statistics import median
 
 from ledger.audit.signals.record import ClusterRecord
-from ledger.audit.signals.stake import signed
 from ledger.audit.signals.view import NO_POINTS, SignalKind, SignalView
-from ledger.kernel.values import viet
+from ledger.kernel.values import signed, viet
 
 OWN_UNIT = SignalKind(
     "OWN_UNIT",

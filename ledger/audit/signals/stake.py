@@ -195,12 +195,3 @@ def from_to(before: Decimal, after: Decimal) -> str:
     'từ 940,50 xuống 939,50'
     """
     return f"từ {viet(before)} {'lên' if after > before else 'xuống'} {viet(after)}"
-
-
-def signed(points: Decimal) -> str:
-    """Return points with their sign.
-
-    >>> signed(Decimal("7.00")), signed(Decimal("-6.00")), signed(Decimal("0.00"))
-    ('+7,00', '−6,00', '0,00')
-    """
-    return f"+{viet(points)}" if points > 0 else viet(points)

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from ledger.audit.signals.record import ClusterRecord
-from ledger.audit.signals.stake import from_to, signed
+from ledger.audit.signals.stake import from_to
 from ledger.audit.signals.view import SignalKind, SignalView
-from ledger.kernel.values import viet
+from ledger.kernel.values import signed, viet
 
 UNEXPLAINED = SignalKind(
     "UNEXPLAINED", "Thay đổi điểm không ghi lý do", "Lý do có trong biên bản giấy, chưa ghi vào sổ."

@@ -1,7 +1,7 @@
 """Query: a whole case file, with what has become of each matter since it was pinned."""
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime
@@ -195,3 +195,20 @@ def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
         id=pin.id, kind=pin.kind, position=pin.position, valid_on=pin.valid_on, person=pin.person,
         at=pin.at, says=says, units=units, events=events, signal=signal, figure=figure,
     )  # fmt: skip
+
+
+def still_open(
+    found: Sequence[SignalView], concluded: Mapping[str, ConcludedSignal]
+) -> list[SignalView]:
+    """Return the signals that the reader has not closed, or that have come back."""
+    return [s for s in found if s.key not in concluded or not concluded[s.key].outcome]
+
+
+def signals_said(found: Sequence[SignalView], concluded: Mapping[str, ConcludedSignal]) -> str:
+    """Return how many signals are left to look at, as a heading."""
+    left = still_open(found, concluded)
+    if strong := sum(signal.strength == "STRONG" for signal in left):
+        return f"{strong} dấu hiệu nên kiểm tra trước"
+    if closed := len(found) - len(left):
+        return f"Đã kết luận {closed} dấu hiệu" + (f", còn {len(left)} ở mức yếu" if left else "")
+    return f"{len(found)} dấu hiệu, đều ở mức yếu" if found else "Không thấy dấu hiệu nào"

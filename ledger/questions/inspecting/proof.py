@@ -255,3 +255,18 @@ def _said(state: ProofState) -> str:
     if state.alarm is not None:
         says = f"{says} Nhật ký minh bạch đang dừng: {state.alarm}"
     return says
+
+
+def proof_line(proof: ProofView) -> str:
+    """Return in one line how far an outsider can rely on what a page shows."""
+    if proof.stopped:
+        return "Việc chứng thực sổ đã dừng: cần kiểm tra"
+    if proof.state is not Proven.WITNESSED:
+        return "Số liệu mới nhất chưa được chứng thực"
+    if proof.alone:
+        return "Sổ chưa có xác nhận độc lập"
+    remote = [witness for witness in proof.witnesses if not witness.here]
+    others = [witness for witness in remote if not witness.same_operator]
+    if remote and not others:
+        return f"Sổ đã được {remote[0].called} xác nhận; đây cũng là nơi vận hành sổ"
+    return f"Sổ đã được {next((w.called for w in others if w.called), 'cơ quan khác')} xác nhận"

@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 import httpx2
 
-from api.overview.needs import REMEDIES
 from ledger.operations.health import ServicePart
+from ledger.operations.hosting.needs import REMEDIES
 from tests.operations.breakage.installation import LIMIT_SECONDS
 from tests.pages.reading import Read
 

@@ -8,7 +8,6 @@ from types import SimpleNamespace
 import pytest
 from starlette.testclient import TestClient
 
-from api.pages.words import proof_line
 from ledger import cli
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import Appointment
@@ -28,7 +27,7 @@ from ledger.proofs.merkle.keys import ED25519
 from ledger.proofs.merkle.note import Note, sign
 from ledger.proofs.merkle.witnessing import AddCheckpoint
 from ledger.proofs.signing.keys import SigningKey
-from ledger.questions.inspecting.proof import proof_view
+from ledger.questions.inspecting.proof import proof_line, proof_view
 from tests import server
 from tests.exports.reporting.reading import ask
 from tests.log.logged import LOG, WITNESS, roll_back

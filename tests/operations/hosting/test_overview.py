@@ -8,10 +8,10 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.overview.application import operator_app
-from api.overview.needs import overview
 from api.switchboard.application import Switchboard
 from ledger.operations.bootstrap import log_view
 from ledger.operations.hosting.listing import LISTING
+from ledger.operations.hosting.needs import overview
 from ledger.operations.hosting.outcomes import LastRun, note_outcome
 from ledger.operations.hosting.saved_keys import save_keys
 from ledger.operations.hosting.state import SILENT, LedgerState

@@ -6,8 +6,8 @@ from datetime import UTC, datetime
 
 import pytest
 
-from api.overview.needs import overview
 from ledger.operations.hosting.adding import add_ledger, drop_database
+from ledger.operations.hosting.needs import overview
 from ledger.operations.hosting.state import state_of
 from tests.operations.hosting.test_commands import (  # noqa: F401 — fixtures
     ADMIN,
