@@ -51,6 +51,7 @@ check: setup ## định dạng, lint, kiểu, hướng phụ thuộc, tài liệ
 	.venv/bin/ruff check .
 	.venv/bin/mypy $(CODE)
 	.venv/bin/lint-imports
+	$(PYTHON) scripts/api_reads.py
 	$(PYTHON) -m ledger.docs --check
 
 # Many of these wait for a timeout. A file stays with one worker, which sets up its fixtures once.

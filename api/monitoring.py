@@ -22,9 +22,8 @@ from api.sign_in.identity import Caller, Identity, NotLinked
 from api.sign_in.keys import KeysAway
 from api.sign_in.sessions import session_id
 from api.sign_in.tokens import Unauthenticated
-from ledger.aggregates.role_binding import RoleBinding
-from ledger.kernel.actors import Role
-from ledger.ledger import DATABASE_AWAY, Ledger
+from ledger.ledger import DATABASE_AWAY
+from ledger.questions.organising.accounts import administers
 
 OPEN = ("/metrics",)
 """Paths that the guard lets through, because this module asks for credentials of its own."""
@@ -55,7 +54,7 @@ def metrics(request: Request, ledger: Asked, accept: Annotated[str, Header()] = 
         caller = caller_on_open_path(request)
         if caller is None:
             raise NotServed(401, _WHO, headers={"WWW-Authenticate": 'Bearer realm="thidua"'})
-        if not _administers(ledger, caller):
+        if not administers(ledger, caller.person):
             raise NotServed(403, _WHO)
     kept: Metrics = request.app.state.metrics
     content, media_type = kept.written(accept)
@@ -93,7 +92,7 @@ def may_see_parts(request: Request) -> bool:
         return True
     try:
         caller = caller_on_open_path(request)
-        return caller is not None and _administers(ledger_of(request), caller)
+        return caller is not None and administers(ledger_of(request), caller.person)
     except DATABASE_AWAY:
         return False
 
@@ -117,8 +116,3 @@ def caller_on_open_path(request: Request) -> Caller | None:
         return None if identity.outlasted(caller, request, ledger_of(request)) else caller
     except (Unauthenticated, NotLinked, KeysAway, *DATABASE_AWAY):
         return None
-
-
-def _administers(ledger: Ledger, caller: Caller) -> bool:
-    roles = ledger.state(RoleBinding, caller.person)
-    return any(held.role is Role.ADMIN for held in roles.held(ledger.today()))

@@ -16,7 +16,6 @@ from api.desk.office_files import Received
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import is_open
-from ledger.aggregates.season import Season
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
@@ -37,7 +36,7 @@ from ledger.office.filling.recognising import (
     FileGlance,
 )
 from ledger.office.filling.table_papers import as_paper, from_heads
-from ledger.questions.organising.directory import names_now
+from ledger.questions.organising.directory import council_of, names_now
 
 router = page_router("/desk/{hat}")
 
@@ -76,7 +75,7 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         is_councils = act in {proposals.BALLOT, proposals.ACT} and is_minutes(head)
         kept = office_file(ledger, id, hat.actor) if is_councils else None
         if kept and as_paper(kept):  # an act in the council's name needs its paper's file
-            filled["on_behalf_of"] = ledger.state(Season, choices.season).council
+            filled["on_behalf_of"] = council_of(ledger, choices.season)
         filled |= suggested_fields(act, head.lines, choices)
         if act == DISAGREEMENT and (begun := disagreement_begun(ledger, file.place)):
             unit = file.place["unit"]

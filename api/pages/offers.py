@@ -5,7 +5,6 @@ that name an earlier event are offered on the page of such an event.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
 from operator import attrgetter
 from typing import NamedTuple
 from urllib.parse import urlencode
@@ -14,19 +13,15 @@ from api.pages.menu import READERS, desk
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.guard import allows
 from ledger.acts.rights import STANDING_BODY
-from ledger.acts.scope import Scope, scope_of
-from ledger.aggregates.meeting import Meeting
-from ledger.aggregates.season import Season
+from ledger.acts.scope import Scope
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
 from ledger.ledger import Ledger
-from ledger.office.desk.meetings import offered
-from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.coming_season import a_year_later
-from ledger.questions.organising.directory import standing_bodies
+from ledger.office.desk.mending import body_yet_to_object
+from ledger.office.desk.next_steps import event_subject
+from ledger.questions.organising.directory import council_of, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
 from ledger.questions.owed.terms import Debt
-from ledger.questions.working_year.turns import Turn, turns
 
 THINGS = frozenset({"season", "cluster", "unit", "dispute", "meeting", "complaint", "position"})
 """Names in the addresses of pages that say which thing a page shows."""
@@ -62,47 +57,11 @@ def desks_for(ledger: Ledger, person: str, act: str, **place: str) -> dict[str, 
     }
 
 
-def open_turns(ledger: Ledger, season: str, by: Actor, clerk: Actor | None = None) -> list[Turn]:
-    """Return what waits for a role, as far as it can do that now, or a clerk can enter it.
-
-    Until its season is closed, a debt stays all the same, and leads to its page.
-    """
-    waiting, who = [], {"season": season, "on_behalf_of": clerk and by.body}
-    for turn in turns(ledger, season, by):
-        place = {"cluster": turn.cluster, **who, **turn.asked}
-        if not turn.act or allows(ledger, clerk or by, turn.act, place):
-            waiting.append(turn)
-        elif turn.debt and not ledger.state(Season, season).closed:
-            waiting.append(replace(turn, act=None))
-    return waiting
-
-
-def duty_step(
-    ledger: Ledger, season: str, cluster: str | None, duty: str, act: str | None
-) -> tuple[str | None, dict[str, str]]:
-    """Return the act that can meet a duty now, and what the duty says of its form.
-
-    `act` is the usual one. None if its form would have no meeting to choose.
-    """
-    code, _, part = duty.partition("/")[0].partition("_")
-    if act == "year.adopt-document":
-        return act, {"kind": part or code}
-    later = "cluster.introduce-leadership" if code == "NEXT" else act
-    if later not in {"cluster.introduce-leadership", "year.report-agreed-scores"}:
-        return act, {}
-    rules, meetings = rules_at_hand(ledger, season), ledger.reckoning().states(Meeting, season)
-    held = [m for m in meetings.values() if m.cluster == cluster and offered(later, m, rules)]
-    if not held:
-        return (act if code == "NEXT" else None), {}
-    asked = {"role": part, "for_season": a_year_later(season) or ""} if code == "NEXT" else {}
-    return later, asked | ({} if held[1:] else {"meeting": held[0].code(2)})
-
-
 def debt_forms(
     ledger: Ledger, season: str, debt: Debt, roles: Sequence[Actor]
 ) -> Iterator[tuple[str, str]]:
     """Yield the name and filled form of each way that somebody can take, or enter for its body."""
-    office = standing_bodies(ledger, ledger.today()).get(ledger.state(Season, season).council)
+    office = standing_bodies(ledger, ledger.today()).get(council_of(ledger, season))
     clerk = next((by for by in roles if (by.body, by.role) == (office, Role.STANDING_BODY)), None)
     for way in debt.ways:
         owed, action, asked = (
@@ -129,12 +88,10 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
         return []
     topic, as_head = "", False
     if "position" in about:
-        recorded = ledger.journal.at(int(about["position"]))
-        scope, topic = scope_of(ledger, recorded, ledger.today()), recorded.topic
+        scope, topic, criterion, as_head = event_subject(ledger, int(about["position"]))
         named = {"season": scope.season, "cluster": scope.cluster, "unit": scope.unit}
         about |= {name: code for name, code in named.items() if code}
-        about["criterion"] = getattr(recorded.facts, "criterion", None) or ""
-        as_head = getattr(recorded.facts, "as_head", False)
+        about["criterion"] = criterion
     found, possible = [], [*_about(about, topic)]
     for role in roles:
         by = Actor(person=person, body=role.body, role=role.role)
@@ -178,3 +135,14 @@ def _naming(action: Action, topic: str) -> str:
             if all(topics.begin) and topic.startswith(topics.begin):
                 return name
     return ""
+
+
+def objecting_desks(ledger: Ledger, person: str) -> dict[str, str]:
+    """Return by body the desk at which a person objects for it."""
+    return desks_for(ledger, person, "event.object")
+
+
+def desk_to_object(ledger: Ledger, person: str, position: int) -> str | None:
+    """Return where a person objects to an entry made for their body, unless it has objected."""
+    body = body_yet_to_object(ledger, position)
+    return objecting_desks(ledger, person).get(body) if body else None

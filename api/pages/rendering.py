@@ -26,16 +26,6 @@ from starlette.responses import HTMLResponse
 
 from api.pages import words
 from api.pages.inspecting.facts import rows
-from api.pages.mending import (
-    COMPUTED,
-    entry_of,
-    is_locked_for,
-    meant_by,
-    origin_of,
-    role_to_mend,
-    role_to_restore,
-    undone_by,
-)
 from api.pages.menu import Menu, menu_of, menu_of_error
 from api.pages.offers import Offer, debt_forms, desks_for, offers
 from api.pages.short_names import short_names
@@ -66,6 +56,16 @@ from ledger.kernel.values import (
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import inspecting_as
 from ledger.office.desk.corrected import corrections_said, replacement
+from ledger.office.desk.mending import (
+    COMPUTED,
+    entry_of,
+    is_locked_for,
+    meant_by,
+    origin_of,
+    role_to_mend,
+    role_to_restore,
+    undone_by,
+)
 from ledger.office.filling.inbox import DroppedFile, waiting_files
 from ledger.proofs.paper_signatures.verdicts import FAULTY, PAPER_VERDICTS
 from ledger.questions.answer import CutView, EventView

@@ -11,7 +11,7 @@ from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import READ, errors, headers
 from api.routes.units import Cluster, Season, Unit
 from ledger.acts.policy import may_read
-from ledger.aggregates.calendar_feed import SECRET_LENGTH, CalendarFeed
+from ledger.aggregates.calendar_feed import SECRET_LENGTH
 from ledger.audit.signals.override_list import OverrideFilter, OverridesView, overrides
 from ledger.audit.signals.query import SignalsView, signals
 from ledger.kernel.refusals import Unknown
@@ -19,7 +19,7 @@ from ledger.kernel.values import Code
 from ledger.questions.awarding.outcome_changes import OutcomeChanges, outcome_changes
 from ledger.questions.working_year import calendar as calendars
 from ledger.questions.working_year.calendar import Calendar, FindingsView
-from ledger.questions.working_year.ics_feed import MEDIA_TYPE, changed, ics, ledger_mark
+from ledger.questions.working_year.ics_feed import MEDIA_TYPE, changed, ics, ledger_mark, subscriber
 
 router = api_router("/v1/seasons/{season}", "questions")
 overrides_router = api_router("/v1", "questions")
@@ -182,7 +182,7 @@ def feed(
 
     So does the address of a person who holds no role any more.
     """
-    person = ledger.state(CalendarFeed, season, cluster).taken_by(secret)
+    person = subscriber(ledger, season, cluster, secret)
     if person is None or not may_read(ledger, person, ledger.today()):
         raise Unknown("không có lịch nào ở địa chỉ này")
     answer = calendars.subscribed(ledger, season, cluster)

@@ -136,3 +136,13 @@ def _as_seen(
 
 def _moved() -> Conflict:
     return Conflict("dữ liệu vừa thay đổi, nên điều sẽ ghi không còn như anh/chị đã xem")
+
+
+def marks_rehearsed(twin: Ledger) -> Sequence[str]:
+    """Return the marks of what a rehearsing ledger would have recorded."""
+    return twin.journal.marks if isinstance(twin.journal, Rehearsing) else ()
+
+
+def recording_as_seen(ledger: Ledger, marks: Sequence[str]) -> Ledger:
+    """Return the ledger with a journal that records only the events of these marks."""
+    return _with(ledger, RecordingAsSeen(ledger.journal, marks, ()))

@@ -10,7 +10,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.pages.rendering import ENVIRONMENT
-from api.pages.scrutiny.comparisons import units_moved
+from ledger.audit.scrutiny.comparisons import units_moved
 from ledger.audit.signals import catalogue
 from ledger.audit.signals.query import read_record, signals
 from ledger.audit.signals.view import SignalKind

@@ -9,11 +9,11 @@ from typing import get_args
 
 import pytest
 
-from api.desk.regulation_form.citations import clause_id, split_letter
-from api.desk.regulation_form.draft import PASTED, Draft
 from api.desk.regulation_form.editing import _outcomes
-from api.desk.regulation_form.outline import AWARDS, TOPICS
-from api.desk.regulation_form.written import WrittenDraft
+from ledger.office.regulation_drafts.citations import clause_id, split_letter
+from ledger.office.regulation_drafts.draft import PASTED, Draft
+from ledger.office.regulation_drafts.outline import AWARDS, TOPICS
+from ledger.office.regulation_drafts.written import WrittenDraft
 from ledger.regulation_files.copies import copy_of
 from ledger.regulation_files.summary import summary
 from ledger.rulebook.regulation import Duty, from_text, regulation

@@ -21,7 +21,6 @@ from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.body import Body
 from ledger.exports.documents.upward_proposal import granted_above
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import plain, words_of
@@ -41,7 +40,7 @@ from ledger.questions.awarding.award_register import (
     asks_for_files,
     award_register,
 )
-from ledger.questions.organising.directory import names_in_season
+from ledger.questions.organising.directory import kind_of_body, names_in_season
 from ledger.questions.working_year.turns import UPWARD
 from ledger.rulebook.awarding import steps_asked
 from ledger.rulebook.placing import has_places
@@ -175,7 +174,7 @@ def draw(
     found = candidates(ledger, season, cluster, register)
     rows = list(_rows(step, hat, form, found, choices, filled))
     if not step.chooses_level and (body := filled.value(_FOR)):
-        kind = ledger.state(Body, body).kind  # a sheet for one authority has only its awards
+        kind = kind_of_body(ledger, body)  # a sheet for one authority has only its awards
         if kind and kind.value in _AUTHORITIES.values():
             own = {row.name for row in rows if row.award and row.award.granted_by == kind.value}
             rows = [row for row in rows if row.name in own or filled.is_filled(row.name)]

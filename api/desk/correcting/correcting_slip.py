@@ -6,14 +6,13 @@ from dataclasses import replace
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.desk.correcting.refilling import act_that_records, main_event
+from api.desk.correcting.refilling import act_that_records
 from api.desk.forms.places import entered_at, place_field
 from api.desk.hats import Hat
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.in_place import TO_THE_COUNCIL, entry_at
-from ledger.aggregates.scorecard import ReprimandApplied, SelfScoreSubmitted
-from ledger.kernel.events import Event, standing
+from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import ChoiceGroup, Choices
@@ -21,6 +20,7 @@ from ledger.office.desk.days import DAY, is_dated_by_paper
 from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form
+from ledger.office.desk.mending import main_event
 from ledger.office.desk.proposals import without_what_stands
 from ledger.office.desk.wrong_entry import (
     KEEP_FILES,
@@ -32,6 +32,7 @@ from ledger.office.desk.wrong_entry import (
 )
 from ledger.questions.answer import event_view
 from ledger.questions.organising.directory import names_over_time
+from ledger.questions.scoring.reprimands import forwarded_at
 from ledger.questions.supposing.foreseen import unit_of
 
 _MOVABLE = frozenset({"unit", "organisation", "cluster", "dispute"})
@@ -87,7 +88,7 @@ def correcting_slip(
         event=event_view(first),
         unit=next(filter(None, map(unit_of, wrong.events)), None),
         corrected_at=first.act_from if first.corrects and first.corrects.changes else None,
-        paper_at=_forwarded_at(ledger, first.facts),
+        paper_at=forwarded_at(ledger, first.facts),
         in_form=len(wrong.events),
         in_its_act=len(whole) if has_form else 0,
         is_whole=bool(filled.value(WHOLE)),
@@ -99,15 +100,6 @@ def correcting_slip(
         is_sheet=isinstance(first.facts, SelfScoreSubmitted),
         is_for_council=is_for_council,
     )
-
-
-def _forwarded_at(ledger: Ledger, facts: Event) -> int | None:
-    """Return the position of the entry of the reprimand for which an event takes points."""
-    if isinstance(facts, ReprimandApplied):
-        for r in standing(ledger.journal.history(facts.reprimand)):
-            if any(one.code == facts.reprimand_code for one in getattr(r.facts, "documents", ())):
-                return r.position
-    return None
 
 
 def _losing_nothing(field: FormField, names: Mapping[str, str]) -> FormField:

@@ -11,16 +11,14 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, By, page_router
-from api.desk.correcting.refilling import act_that_records, main_event, refilled
+from api.desk.correcting.refilling import act_that_records, refilled
 from api.desk.forms.recording import described, net_described
 from api.desk.forms.sent import SentForm, read_as
 from api.desk.forms.slips import slip
 from api.desk.hats import Hat, Worn
-from api.pages.mending import role_to_mend, role_to_restore
 from api.pages.rendering import Page, render
-from api.pages.scrutiny.same_matters import not_among
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.falling import DERIVED, Along, Falling, falling
+from ledger.acts.correcting.falling import Along, Falling, falling
 from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.spellings import name_given
 from ledger.acts.judging import rehearsing
@@ -28,30 +26,34 @@ from ledger.acts.notices import notices_on
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scope import named_by_stream
 from ledger.aggregates.award import AwardReviewFlagged
-from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
+from ledger.audit.scrutiny.same_matters import not_among
 from ledger.audit.signals.override_list import OverrideView, overrides_foreseen
 from ledger.audit.signals.query import signals_raised
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import (
     AnyRecorded,
     EnteredInError,
-    NameCorrected,
-    Spelling,
-    spellings,
-    standing,
-    successors,
 )
-from ledger.kernel.refusals import LedgerError, NotAllowed, Refused, Unknown
+from ledger.kernel.refusals import LedgerError, Refused
 from ledger.kernel.values import LAST_POSITION, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import replacement
 from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form, Typed, new_id
+from ledger.office.desk.forms import Form, Typed, already_recorded, new_id
+from ledger.office.desk.mending import (
+    act_around,
+    acts_to_mend,
+    correcting_role,
+    correction_at,
+    named_entry,
+    still_misspelt,
+    voiding_of,
+)
 from ledger.office.desk.office_files import file_at_hand, unfinished_file
 from ledger.office.desk.wrong_entry import POSITION, REASON, WHOLE
-from ledger.questions.answer import event_view, voiders
+from ledger.questions.answer import event_view
 from ledger.questions.organising.directory import NamesView, names_now, names_over_time
 from ledger.questions.plain_words import for_officials
 from ledger.questions.supposing.foreseen import (
@@ -66,23 +68,13 @@ router = page_router()
 
 DECLARE, RESPELL = "event.declare-error", "event.correct-name"
 _PATH = "/desk/{hat}/corrections"
-_LISTED, _LOOKED_BACK = 25, 2_000
-"""How many acts the list shows, and in how many of the latest events they are looked for."""
 At = Annotated[int, Path(ge=1, le=LAST_POSITION)]
 
 
 @router.get("/events/{position}/correction")
 def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Response:
     """Lead to the correction of an event, in the first of the reader's roles that may make it."""
-    recorded = ledger.journal.at(position)
-    in_place = "along" not in request.query_params and not isinstance(
-        recorded.facts, EnteredInError
-    )
-    role = role_to_mend(ledger, caller.person, recorded.stream, recorded.by, in_place=in_place)
-    declared = voiders(ledger.journal.history(recorded.stream)).get(position, position)
-    if (role := role or role_to_restore(ledger, caller.person, declared)) is None:
-        body = names_now(ledger).get(recorded.by.body, recorded.by.body)
-        raise NotAllowed(f"việc này do {body} ghi vào sổ, nên hãy nhờ nơi đó sửa")
+    role = correcting_role(ledger, caller.person, position, along="along" in request.query_params)
     hat = Hat(Actor(person=caller.person, body=role.body, role=role.role))
     query = f"?{request.url.query}" if request.url.query else ""
     return RedirectResponse(hat.link(f"/corrections/{position}") + query, HTTPStatus.SEE_OTHER)
@@ -91,13 +83,7 @@ def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Resp
 @router.get(_PATH)
 def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the latest acts that a role may correct, each as its first event and a count."""
-    head, by, acts = ledger.journal.head()[0], hat.actor, dict[object, list[AnyRecorded]]()
-    for recorded in ledger.journal.since(max(0, head - _LOOKED_BACK), limit=_LOOKED_BACK):
-        acts.setdefault(recorded.act, []).append(recorded)
-    own = (
-        a for a in reversed(acts.values()) if role_to_mend(ledger, by.person, a[0].stream, a[0].by)
-    )
-    listed = [act for act, _ in zip(own, range(_LISTED), strict=False)]
+    listed = acts_to_mend(ledger, hat.actor.person)
     listed = [[r for r in act if r.corrects and r.corrects.changes] or act for act in listed]
     names = names_now(ledger)
     named_by = [min(act, key=lambda r: bool(vars(r.facts).get("implied"))) for act in listed]
@@ -120,10 +106,9 @@ def show(
     With `along`, or without a form, the page says what taking the event back would do; for a void
     one, what restoring it would. A name is first offered for respelling, unless `form` is asked.
     """
-    named, asked = ledger.journal.at(position), request.query_params
-    if "whole" in asked:
-        named = main_event(ledger, named)
-    if declared := voiders(ledger.journal.history(named.stream)).get(named.position):
+    asked = request.query_params
+    named = named_entry(ledger, position, whole="whole" in asked)
+    if declared := voiding_of(ledger, named):
         right = replacement(ledger, declared)
         to = hat.link(f"/corrections/{right.position if right else declared}")
         return RedirectResponse(to + ("?whole=1" if right and "whole" in asked else ""), 303)
@@ -171,11 +156,11 @@ def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form 
 @router.post(_PATH + "/{position}")
 def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentForm) -> Response:
     """Record what the page showed, or a name's right spelling; sent twice, it records once."""
-    named, filled, do = ledger.journal.at(position), Filled(sent.typed), sent.own.get("_do")
+    named, filled, do = named_entry(ledger, position), Filled(sent.typed), sent.own.get("_do")
     act, place = RESPELL if do == "respell" else DECLARE, {"position": position}
     content = repr((sent.own.get("_id"), position, [*sent.typed])).encode()
     command = f"desk-{sha256(content).hexdigest()[:16]}"
-    if not (events := ledger.journal.of_command(hat.actor.person, command)):
+    if not (events := already_recorded(ledger, hat.actor, command)):
         body, faults = read_as(ACTIONS[act].body, filled)
         seen, faults = _tried(ledger, hat, act, position, body) if body else (None, faults)
         is_unwarned = act == RESPELL and sent.own.get("_warned") != filled.value("name")
@@ -202,10 +187,8 @@ def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentF
 @router.get(_PATH + "/{position}/receipt")
 def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Response:
     """Return what a correction recorded."""
-    events = ledger.journal.with_its_act(ledger.journal.at(position))
+    events = correction_at(ledger, position)
     in_place = any(r.corrects for r in events)
-    if not in_place and not isinstance(events[0].facts, EnteredInError | NameCorrected):
-        raise Unknown(f"sự kiện số {position} không phải là một lần sửa sai")
     gone, back = _effects(ledger, events)
     names = _names(ledger, gone)
     others = [r for r in events if not isinstance(r.facts, EnteredInError)]
@@ -224,17 +207,8 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
         card=next((named_by_stream(e.stream) for e in events if Scorecard.owns(e.stream)), {}),
         file=file_at_hand(ledger, hat.actor),
         unfinished=unfinished_file(ledger, hat.actor),
-        misspelt=_still_misspelt(ledger, events[0]),
+        misspelt=still_misspelt(ledger, events[0]),
     )
-
-
-def _still_misspelt(ledger: Ledger, mended: AnyRecorded) -> list[Spelling]:
-    """Return the names of party organisations that end with a name as it was misspelt."""
-    if not isinstance(e := mended.facts, NameCorrected):
-        return []
-    histories = ledger.journal.below(PartyOrganisation.stream_prefix())
-    given = (one for s, h in histories.items() if s != mended.stream for one in spellings(h))
-    return [one for one in given if one.name.lower().endswith(e.before.lower())]
 
 
 @router.post(_PATH + "/{position}/form")
@@ -296,11 +270,7 @@ def _page(
     events, of = seen.events if seen else (), falling(ledger, named.position, along)
     names = _names(ledger, of.restored)
     flags = [r for r in events if isinstance(r.facts, AwardReviewFlagged)]
-    whole_act = [r for r in ledger.journal.with_its_act(named) if not isinstance(r.facts, DERIVED)]
-    undoes = along == "ACT" and not (named.corrects and named.corrects.replaced)
-    copies = [r for r in whole_act if r.corrects and undoes]
-    histories = ledger.journal.histories([*{r.stream for r in copies}]).values()
-    replaced = successors([r for history in histories for r in standing(history)])
+    act = act_around(ledger, named, along)
     return render(
         request,
         "desk/correction.html",
@@ -311,7 +281,7 @@ def _page(
         in_sentences=names_over_time(ledger, None, None),
         named=described(ledger, [named], names)[0],
         along=along,
-        in_its_act=len(whole_act),
+        in_its_act=len(act.events),
         preview=_preview(ledger, of, events, names),
         hindrances=[says for one in hindrances.values() for says in one],
         conflicts=(conflicts := notices_on(rehearsing(ledger), seen.events) if seen else []),
@@ -327,8 +297,10 @@ def _page(
         if spelling
         else (),
         has_form=_form(ledger, hat, named, whole=False) is not None,
-        undone=described(ledger, [r for r in copies if r.corrects and r.corrects.changes], names),
-        corrected_since=any(r.position in replaced for r in copies),
+        undone=described(
+            ledger, [r for r in act.undone if r.corrects and r.corrects.changes], names
+        ),
+        corrected_since=act.corrected_since,
         filled=filled,
         mark=_mark(seen) if seen else "",
         id=new_id(),

@@ -18,8 +18,6 @@ from ledger.acts.rights import LEADS
 from ledger.acts.scope import scope_of
 from ledger.acts.standing_in import OWN_PAPERS, entered_rights, rights_of
 from ledger.acts.steps import rights_in
-from ledger.aggregates.party_organisation import PartyOrganisation
-from ledger.aggregates.party_rating import PartyRating
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
@@ -28,6 +26,7 @@ from ledger.office.desk.fields import SEEN
 from ledger.office.desk.filled import typed_fields
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.represented import represented
+from ledger.questions.awarding.party_basis import units_covered
 
 
 class Refilled(NamedTuple):
@@ -36,12 +35,6 @@ class Refilled(NamedTuple):
     act: str
     place: Mapping[str, str]
     typed: Typed
-
-
-def main_event(ledger: Ledger, named: AnyRecorded) -> AnyRecorded:
-    """Return an event, or the first rating of the list that founded its party organisation."""
-    act = ledger.journal.with_its_act(named) if PartyOrganisation.owns(named.stream) else ()
-    return next((r for r in act if PartyRating.owns(r.stream)), named)
 
 
 def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
@@ -85,8 +78,8 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
             whole["on_behalf_of"] = in_role
     as_of: date = vars(first.facts).get("as_of", first.on)
     for rated in (whole, *whole.get("ratings", ())) if "as_of" in vars(first.facts) else ():
-        covered = ledger.state(PartyOrganisation, rated.get("organisation")).units(as_of)
-        if {*rated.get("covers", ())} == {*covered}:  # they then follow another organisation
+        covered = units_covered(ledger, rated.get("organisation"), as_of)
+        if {*rated.get("covers", ())} == covered:  # they then follow another organisation
             rated["covers"] = ()
     if (seen := action.body.model_fields.get(SEEN)) and seen.is_required():
         whole[SEEN] = Choices(ledger, hat.actor, action, place).present_rating

@@ -17,7 +17,6 @@ from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopened
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import CutAsked, Page, render
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import names_of
@@ -34,7 +33,12 @@ from ledger.questions.disagreements.roll_call import last_roll_call, roll_calls
 from ledger.questions.disagreements.stake import agenda_order
 from ledger.questions.disagreements.stake_words import question_of
 from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.directory import names_in_season, names_now, standing_bodies
+from ledger.questions.organising.directory import (
+    council_of,
+    names_in_season,
+    names_now,
+    standing_bodies,
+)
 from ledger.questions.organising.persons import Seer, seer
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.working_year.turns import council_ballots
@@ -101,7 +105,7 @@ def _session(
     as_of, valid_on, person = shown.as_of, shown.valid_on, request.state.caller.person
     answer = disputes(ledger, season, **asked._asdict(), as_of=as_of, valid_on=valid_on)
     every = disputes(ledger, season, as_of=as_of, valid_on=valid_on) if any(asked) else answer
-    now, council = as_of is None and valid_on is None, ledger.state(Season, season).council
+    now, council = as_of is None and valid_on is None, council_of(ledger, season)
     hats = _hats(ledger, person, season, council, worn) if now else []
     clerk = next((hat for hat in hats if hat.actor.role is Role.STANDING_BODY), None)
     to = seer(ledger, person, ledger.today())

@@ -4,7 +4,7 @@ The forms on the sheet are those of the acts, sent to the same address as their 
 stored, checked and recorded in the same way.
 """
 
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from functools import cache, partial
@@ -23,13 +23,11 @@ from api.desk.hats import Hat
 from api.pages.rendering import CutAsked, Page, called, render
 from api.pages.short_names import short_names
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.dispute import DisagreementEscalated, Dispute, DisputeStage
+from ledger.aggregates.dispute import Dispute, DisputeStage
 from ledger.aggregates.dispute.terms import OUTCOMES, Opinion
-from ledger.aggregates.meeting import Meeting
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import names_of
-from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import TEXT_LENGTH, Code, DocumentRef, points, typed_points
 from ledger.ledger import Ledger
@@ -38,12 +36,11 @@ from ledger.office.desk.fields import drawn, with_file_needed
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.reprimand_fields import asked_together, of_raise, whose_points
 from ledger.projections.reprimand_citations import cites
-from ledger.projections.versions import FactVersions
-from ledger.questions.answer import EventView, event_view
+from ledger.questions.disagreements.dispute import DisputeProgress, dispute_progress, voided_steps
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
 from ledger.questions.disagreements.hindrances import vote_awaits_card
-from ledger.questions.disagreements.roll_call import member_names
+from ledger.questions.disagreements.roll_call import member_names, present_at
 from ledger.questions.disagreements.stake_words import answer_of, at_figure, question_of
 from ledger.questions.inspecting.attribution import objections_at
 from ledger.questions.organising.directory import (
@@ -129,13 +126,13 @@ def hearing_page(
         chart=stake_chart(answer),
         at_figure=partial(at_figure, answer.stake),
         outcomes=OUTCOMES,
-        voided=_voided(ledger, Dispute.stream_id(season, dispute), until, contested),
+        voided=voided_steps(ledger, Dispute.stream_id(season, dispute), until, contested),
         motion=motion,
         option_of=partial(option_of, answer),
         cautions=list(cautions(answer, motion, ledger.day_asked(*cut), sitting, names)),
         sitting=sitting,
         is_sitting=is_sitting,
-        sitting_present=ledger.state(Meeting, season, sitting.code).present if sitting else (),
+        sitting_present=present_at(ledger, season, sitting.code) if sitting else (),
         ticked={
             vote.value(f"votes.{n}.member"): vote.value(f"votes.{n}.opinion")
             for n in vote.rows("votes")
@@ -178,24 +175,12 @@ def _reprimands(ledger: Ledger, answer: HearingSheet) -> Sequence[ReprimandView]
     return [p for p in found.papers if p.belongs_to == season and not p.duplicate_of]
 
 
-def _voided(ledger: Ledger, stream: str, cut: Cut, contested: Container[int]) -> list[EventView]:
-    """Return a disagreement's void escalations, and other steps whose voiding is contested."""
-    versions = FactVersions(ledger.journal.histories([stream], cut)[stream])
-    void = versions.voiders
-    return [
-        event_view(r, void[r.position])
-        for r in versions.listed()
-        if r.position in void and r.facts.nature != "DERIVED" and r.topic != EnteredInError.topic
-        if isinstance(r.facts, DisagreementEscalated) or void[r.position] in contested
-    ]
-
-
 def _steps(ledger: Ledger, person: str, answer: HearingSheet) -> tuple[_Links, _Links]:
     """Return the reader's next acts, and the further ones that a clerk can enter from papers."""
     held = at_work(ledger, person, ledger.today(), answer.season).roles
     actors = [Actor(person=person, body=role.body, role=role.role) for role in held]
     clerk, own, further = _hat(ledger, person, "dispute.notify", answer.council), _Links(), _Links()
-    state, names = ledger.state(Dispute, answer.season, answer.dispute), names_now(ledger)
+    state, names = dispute_progress(ledger, answer.season, answer.dispute), names_now(ledger)
     for owed, act in _possible(answer.matter, state, answer.council):
         says, place = ACTIONS[act].says, {"season": answer.season, "dispute": answer.dispute}
         if by := next(filter(owed.is_owed_by, actors), None):
@@ -213,7 +198,9 @@ def _steps(ledger: Ledger, person: str, answer: HearingSheet) -> tuple[_Links, _
     return [*dict(own).items()], further
 
 
-def _possible(row: DisputeRow, state: Dispute, council: str) -> Iterator[tuple[OwedBy, str]]:
+def _possible(
+    row: DisputeRow, state: DisputeProgress, council: str
+) -> Iterator[tuple[OwedBy, str]]:
     """Yield who may move a disagreement on, and by which act; the vote and decision have forms."""
     if row.turn and not state.is_with_council:
         yield from ((row.turn, act) for act in _STEPS.get(state.stage, ()))

@@ -8,15 +8,13 @@ from api.desk.disagreements.roll_form import HOLD
 from api.desk.hats import Hat
 from api.pages.rendering import address, called
 from ledger.acts.scope import scope_of
-from ledger.aggregates.dispute import Dispute
-from ledger.aggregates.meeting import Meeting
-from ledger.aggregates.scorecard import Scorecard
-from ledger.aggregates.scorecard.stages import CardStage
 from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import takes
+from ledger.questions.disagreements.dispute import dispute_progress
 from ledger.questions.disagreements.dispute_list import disputes
-from ledger.questions.disagreements.hindrances import vote_awaits_card
-from ledger.questions.disagreements.stake import agenda_order, stake_of
+from ledger.questions.disagreements.hindrances import review_to_agree, vote_awaits_card
+from ledger.questions.disagreements.roll_call import is_council_session
+from ledger.questions.disagreements.stake import agenda_order, stakes_of
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.working_year.turns import council_ballots
 
@@ -33,14 +31,14 @@ def after_act(
 
     The first ends a disagreement that was voted on, the last leads to the next matter.
     """
-    if act == HOLD and not ledger.state(Meeting, place["season"], place["meeting"]).cluster:
+    if act == HOLD and is_council_session(ledger, place["season"], place["meeting"]):
         return [("Chương trình phiên họp", hat.link(f"/seasons/{place['season']}/session"))]
     if act == "dispute.escalate":
         return before_decision(ledger, hat, place)
     if act not in IN_SESSION:
         return []
     season, heard, steps = place["season"], place.get("dispute", ""), []
-    state = ledger.state(Dispute, season, heard) if heard else None
+    state = dispute_progress(ledger, season, heard) if heard else None
     ballot = state.ballot if state else None
     meeting = ballot.meeting.rpartition("/")[2] if ballot and ballot.meeting else None
     if state and state.is_with_council and ballot:
@@ -65,13 +63,9 @@ def after_act(
 def before_decision(ledger: Ledger, hat: Hat, place: Mapping[str, str]) -> list[tuple[str, str]]:
     """Return the role's way to the agreement without which the council sets no disputed points."""
     season, act = place["season"], "cluster.agree-scores"
-    matter = ledger.state(Dispute, season, place["dispute"]).matter
-    if not (matter and matter.unit and matter.criterion):
+    if (last := review_to_agree(ledger, season, place["dispute"])) is None:
         return []
-    card, rules = ledger.state(Scorecard, season, matter.unit), rules_at_hand(ledger, season)
-    if card.stage is not CardStage.REVIEWED or card.is_determinable(rules):
-        return []
-    cluster = scope_of(ledger, card.past[-1], card.past[-1].on).cluster
+    cluster = scope_of(ledger, last, last.on).cluster
     form = hat.offer(ledger, act, season=season, cluster=cluster)
     return [("Ghi việc thống nhất điểm trước", form)] if form else []
 
@@ -80,10 +74,8 @@ def next_matter(
     ledger: Ledger, hat: Hat, season: str, heard: str, meeting: str | None, names: Mapping[str, str]
 ) -> tuple[str, str]:
     """Return the next disagreement to vote on, else a ballot on an award, else the agenda."""
-    waiting, read = disputes(ledger, season, turn="COUNCIL").disputes, ledger.reckoning()
-    order = agenda_order(
-        {r.dispute: stake_of(read, read.state(Dispute, season, r.dispute)) for r in waiting}
-    )
+    waiting = disputes(ledger, season, turn="COUNCIL").disputes
+    order = agenda_order(stakes_of(ledger.reckoning(), season, (row.dispute for row in waiting)))
     rows = sorted(waiting, key=lambda row: order.index(row.dispute))
     at = next((n for n, row in enumerate(rows) if row.dispute == heard), 0)
     for row in (*rows[at:], *rows[:at]):

@@ -7,7 +7,6 @@ from api.desk.forms.sent import Sent
 from api.desk.forms.sheets import SHEETS
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.season import Season
 from ledger.kernel.fields import plain
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.ledger import Ledger
@@ -22,7 +21,7 @@ from ledger.office.filling.council_minutes import attendance_in, day_held
 from ledger.office.filling.inbox import DroppedFile, letters_cited, letters_miscited
 from ledger.office.filling.recognising import DISAGREEMENT, POSITION
 from ledger.office.filling.table_papers import KEEPS, as_paper
-from ledger.questions.organising.directory import names_now
+from ledger.questions.organising.directory import council_of, names_now
 from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.paper_head import TableHead
 
@@ -62,7 +61,7 @@ def hand_form(
 def ballot_form(ledger: Ledger, hat: Hat, minutes: DroppedFile, level: str) -> str:
     """Return the address of a ballot in the council's name, filled in from its waiting minutes."""
     head, season = minutes.glance.head, minutes.place["season"]
-    given = {"season": season, "level": level, "on_behalf_of": ledger.state(Season, season).council}
+    given = {"season": season, "level": level, "on_behalf_of": council_of(ledger, season)}
     given |= attendance_in(head.lines)
     return hand_form(hat, proposals.BALLOT, given, head, names_now(ledger), minutes.id)
 

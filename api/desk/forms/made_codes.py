@@ -4,22 +4,21 @@ The code comes from the name when the form is checked, unless one was typed; tha
 the year in which it begins. Other ledgers go on with their numbered codes, which are on papers.
 """
 
-import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from api.desk.disagreements.roll_form import typed_rows, with_free_members
 from ledger.acts.act import ACTIONS
 from ledger.acts.organising.new_codes import NewCodes
-from ledger.aggregates.meeting import Meeting
-from ledger.aggregates.season import Season
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled, FormField, FormRow
 from ledger.office.desk.forms import Form, Typed, with_values
+from ledger.office.desk.meetings import is_anothers_meeting
 from ledger.questions.organising.accounts import started_by_page
-from ledger.questions.organising.directory import directory
+from ledger.questions.organising.coming_season import free_season_code
+from ledger.questions.organising.directory import council_of, directory, first_entry_day
 
 _NAMING = frozenset({
     "body.register", "cluster.establish", "council.establish", "party-organisation.register",
@@ -45,7 +44,7 @@ def as_proposed(
     first = next((s.starts_on for s in directory(ledger).seasons if s.season == season), None)
     if "from_day" in asked or act == _OPENING:
         return typed
-    return [*typed, ("from_day", viet_day(first or ledger.journal.at(1).on))]
+    return [*typed, ("from_day", viet_day(first or first_entry_day(ledger)))]
 
 
 def with_code_folded(
@@ -104,21 +103,10 @@ def with_code(ledger: Ledger, act: str, typed: Typed) -> Typed:
     if act not in _CODED or given.get("code", "").strip() or not started_by_page(ledger):
         return typed
     if act == _OPENING:
-        code = _season_code(ledger, given.get("starts_on", ""))
+        code = free_season_code(ledger, given.get("starts_on", ""))
     else:
         code = NewCodes(ledger).of(given.get("name", ""))
     return with_values(typed, {"code": code})
-
-
-def _season_code(ledger: Ledger, starts_on: str) -> str:
-    """Return the year of a typed day, numbered if a season has that code already."""
-    typed = re.search(r"[0-9]{4}", starts_on)
-    year, taken = (
-        typed[0] if typed else str(ledger.today().year),
-        ledger.journal.streams(Season.stream_prefix()),
-    )
-    codes = (year, *(f"{year}-{n + 2}" for n in range(len(taken))))
-    return next(code for code in codes if Season.stream_id(code) not in taken)
 
 
 def renumbered(ledger: Ledger, form: Form) -> Form:
@@ -126,12 +114,12 @@ def renumbered(ledger: Ledger, form: Form) -> Form:
     action = ACTIONS[form.act]
     choices, offer = Choices(ledger, form.by, action, form.place), action.offer
     if offer.holds_meeting and any(typed_rows(Filled(form.typed))):  # a council's roll
-        council = ledger.state(Season, form.place["season"]).council
+        council = council_of(ledger, form.place["season"])
         place = {**form.place, "meeting": choices.new_code("meeting")}
         return form._replace(place=place, typed=with_free_members(ledger, council, form.typed))
     if offer.holds_meeting and "meeting" not in action.parameters:
-        taken = ledger.state(Meeting, form.place["season"], dict(form.typed).get("meeting"))
-        is_anothers = taken.past and taken.cluster != form.place["cluster"]
+        season, meeting = form.place["season"], dict(form.typed).get("meeting")
+        is_anothers = is_anothers_meeting(ledger, season, meeting, form.place.get("cluster"))
         new = {"meeting": choices.new_code("meeting")} if is_anothers else {}
     elif choices.numbers_itself and offer.numbered:
         new = {"code": choices.new_code(form.act)}

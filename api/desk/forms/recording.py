@@ -4,7 +4,6 @@ Each step is an address, and what was typed is stored at each.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
 from decimal import Decimal
 from typing import Annotated, NamedTuple
 from urllib.parse import urlencode
@@ -33,7 +32,6 @@ from api.desk.forms.slips import action_of, slip
 from api.desk.forms.trying import MovedFigure, go_on, tried, whole_body, without
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render, sentence_about
-from api.pages.scrutiny.same_matters import not_among
 from api.pages.starting.preparations import next_preparation
 from api.pages.starting.up_next import up_next
 from ledger.acts.correcting.in_place import adjustments_moved, agreements_moved
@@ -51,6 +49,7 @@ from ledger.aggregates.dispute.hearing import CouncilBallotRecorded, flaw_words
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.season import RegulationAdopted
+from ledger.audit.scrutiny.same_matters import not_among
 from ledger.audit.signals.override_list import overrides_foreseen
 from ledger.audit.signals.query import signals_raised
 from ledger.kernel.events import AnyRecorded, EnteredInError
@@ -62,7 +61,7 @@ from ledger.office.desk.batch_place import place_for
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.corrected import net_effect
 from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form, with_values
+from ledger.office.desk.forms import Form, already_recorded, with_values
 from ledger.office.desk.office_files import supposed_in, unfinished_file
 from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.paper_lines import details_read, lines_read
@@ -70,7 +69,6 @@ from ledger.office.desk.papers import departures, outdated_among
 from ledger.office.desk.rows import DROP, list_of, with_rows
 from ledger.office.desk.wrong_entry import KEEP_SIZE, is_correction, left_as_typed
 from ledger.office.filling.resent.ratings import STEPS
-from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.awarding.empty_places import places_left
 from ledger.questions.awarding.loose_ends import left_open
@@ -79,9 +77,11 @@ from ledger.questions.disagreements.vote_warnings import (
     interested_voters,
     off_the_session,
 )
+from ledger.questions.inspecting.fact_versions import act_views
 from ledger.questions.organising.directory import names_now, names_over_time, season_in_words
 from ledger.questions.organising.namesakes import namesakes_made
 from ledger.questions.organising.regulation_change import regulation_change
+from ledger.questions.scoring.awaited_scores import stages_after
 from ledger.questions.supposing.foreseen import (
     awards_moved,
     declared_errors,
@@ -374,7 +374,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     if form.recorded is None:
         return _to(hat, form)
     hat, names = hat.about(form.place.get("season")), names_now(ledger)
-    events = ledger.journal.of_command(form.by.person, form.command)
+    events = already_recorded(ledger, form.by, form.command)
     if (
         events
         and action_of(form.act).records
@@ -397,8 +397,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     offer = action_of(form.act).offer
     made = named_by_stream(events[0].stream) if events and offer.numbered else {}
     done, stages = form._replace(place={**made, **form.place}), offer.then_at
-    cards = sorted({event.stream for event in events if Scorecard.owns(event.stream)})
-    is_past = stages and not any(c.stage in stages for c in ledger.states_of(Scorecard, cards))
+    is_past = stages and stages_after(ledger, events).isdisjoint(stages)
     is_last = adopted or is_past or form.act in IN_SESSION
     following = [] if is_last else _next_steps(ledger, hat, done, listed)
     return render(
@@ -469,9 +468,9 @@ def described(
     """
     meant, head = declared_errors(ledger, events), ledger.journal.head()[0]
     coming = [f"sự kiện số {n}" for n in range(max([0, *(e.position for e in events)]), head, -1)]
-    found, versions = [], FactVersions(events, ledger.journal)
-    for event in events:
-        view, unit = replace(event_view(event), says=versions.says(event)), unit_of(event)
+    found = []
+    for event, view in zip(events, act_views(ledger, events), strict=True):
+        unit = unit_of(event)
         says = sentence_about(view, names)
         if about := meant.get(getattr(event.facts, "position", 0)):
             says += f": «{sentence_about(event_view(about), names)}»"
@@ -563,7 +562,7 @@ def _next_steps(ledger: Ledger, hat: Hat, form: Form, listed: Sequence[str]) -> 
 def _can_be_applied(ledger: Ledger, hat: Hat, form: Form) -> bool:
     """Tell whether a form has brought a reprimand that its unit's card can take as it stands."""
     choices = Choices(ledger, hat.actor, action_of(_APPLY), {"season": form.place["season"]})
-    own = {event.position for event in ledger.journal.of_command(form.by.person, form.command)}
+    own = {event.position for event in already_recorded(ledger, form.by, form.command)}
     return any(p.forwarded in own and choices.takes(p.unit) for p in choices.unapplied_reprimands())
 
 

@@ -12,16 +12,15 @@ from starlette.responses import Response
 
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS, Action
-from ledger.aggregates.cluster import Cluster
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import NotAllowed
-from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk import shared, uploads
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.proposals import proposed
+from ledger.questions.organising.leadership import term_ahead
 
 
 class ActSheet(NamedTuple):
@@ -76,7 +75,7 @@ def begun(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
     owner = shared.owner(ledger, hat.actor, act, place)
     if owner is None:
         says = f"việc «{action.says}» ở đây không thuộc vai trò đang dùng"
-        raise NotAllowed(says + _term_ahead(ledger, hat.actor, place))
+        raise NotAllowed(says + term_ahead(ledger, hat.actor, place))
     if waiting := shared.waiting(ledger, owner, act, place):
         return waiting._replace(by=hat.actor)
     typed = new_form(ledger, hat.actor, action, place)
@@ -84,11 +83,3 @@ def begun(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
     return Form(
         "", hat.actor, act, place, typed, 0, at.recorded_at, None, cut.position, owner=owner
     )
-
-
-def _term_ahead(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> str:
-    """Return in Vietnamese when a leader's term at a place begins, if it has not begun yet."""
-    terms = ledger.state(Cluster, place.get("cluster")).leadership.terms
-    own = {(by.body, by.role.value, season) for season in (place.get("season"), None)}
-    ahead = [term.from_day for term in terms if term.what in own and term.from_day > ledger.today()]
-    return f": nhiệm kỳ của đơn vị bắt đầu từ ngày {viet_day(min(ahead))}" if ahead else ""

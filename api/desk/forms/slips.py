@@ -21,7 +21,6 @@ from api.desk.forms.places import about_one, chosen, concerned, entered_at
 from api.desk.forms.sheets import SHEETS
 from api.desk.forms.subjects import not_now, subject_of, subjects, usual_first
 from api.desk.hats import Hat, Worn
-from api.desk.scoring.verifying import cards_to_verify, without_tariff_line
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.rights import LEADS
@@ -38,6 +37,7 @@ from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
 from ledger.office.desk.proposals import proposed, without_what_stands
 from ledger.office.desk.uploads import listed
+from ledger.office.desk.verifying import cards_to_verify, without_tariff_line
 from ledger.office.desk.wrong_entry import wrong_entry
 from ledger.office.filling.inbox import waiting_files
 from ledger.questions.inspecting.inquiries import InquiryView, inquiries

@@ -14,7 +14,7 @@ from ledger.kernel.values import fold_marks
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.known_place import STREAMS
-from ledger.office.desk.open_matters import open_within, takes
+from ledger.office.desk.open_matters import open_within, takes_any
 
 _SUBJECTS: tuple[tuple[str, tuple[str, ...]], ...] = (
     (
@@ -178,6 +178,4 @@ def _is_in_turn(ledger: Ledger, act: Action, season: str, clusters: Sequence[str
     kind = act.parameters[-1] if act.parameters else ""
     if kind not in STREAMS or not lacking(act, (kind,)):  # it names no matter, or a new one
         return True
-    streams = ledger.journal.streams(STREAMS[kind].format(season=season))
-    codes = (stream.rpartition("/")[2] for stream in streams)
-    return any(takes(ledger, act.name, {"season": season, kind: code}) for code in codes)
+    return takes_any(ledger, act.name, season, kind)

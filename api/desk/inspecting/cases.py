@@ -105,7 +105,7 @@ def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm)
         raise NotServed(422, _NOT_A_PIN) from None
     kind = cast("PinKind", form.text("kind"))
     what = pinning.ToPin(kind, form.text("subject"), position, valid_on)
-    season = _season_of(ledger, what) if kind == "EVENT" else form.code("season")
+    season = pinning.season_of_event(ledger, what) if kind == "EVENT" else form.code("season")
     fitting = [case for case in cases.cases_of(ledger, person) if season in {case.season, None}]
     if case := form.text("case"):
         if case not in {one.id for one in fitting}:
@@ -210,13 +210,6 @@ def _question(request: Request, ledger: Ledger, person: str, case: str, form: Ca
         once=cases.random_id(),
         names=names_in_season(ledger, heading.season, None, None),
     )
-
-
-def _season_of(ledger: Ledger, what: pinning.ToPin) -> str | None:
-    """Return the season in whose stream an event stands; None if it belongs to none."""
-    pinning.snapshot_of(ledger, "", what)
-    code = ledger.journal.at(int(what.subject)).stream.split("/")[1:2]
-    return next((one.season for one in directory(ledger).seasons if [one.season] == code), None)
 
 
 def _running(ledger: Ledger, person: str) -> str:

@@ -12,13 +12,14 @@ from api.desk.file_flow import CHECK, Id, expect_clerk
 from api.desk.forms.sent import SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.inspecting.summary_check import KEEP, CheckedFile
-from api.desk.inspecting.summary_season import SummarySeason
 from api.pages.rendering import Page, address, render
 from ledger.journal.document_files import storing
 from ledger.kernel.refusals import Conflict, Unknown
 from ledger.ledger import Ledger
+from ledger.office.desk.forms import already_recorded
 from ledger.office.desk.office_files import explain, remove_file
 from ledger.office.desk.person_choice import TRIAL
+from ledger.office.filling.summary_season import SummarySeason
 from ledger.office.filling.table_papers import KEEPS, as_paper, keeping_offer
 from ledger.office.summary_check.scores import unfit_for_cards
 from ledger.questions.organising.directory import names_now
@@ -57,7 +58,7 @@ def _record_once(request: Request, ledger: Ledger, hat: Hat, id_: str, seen: str
     command = f"{TRIAL if _is_trial(request, ledger) else 'keep-'}{id_}"
     with suppress(Unknown, Conflict):  # perhaps the first click was faster
         _Keeping(ledger, hat, id_).record(seen, command)
-    if not (events := ledger.journal.of_command(hat.actor.person, command)):
+    if not (events := already_recorded(ledger, hat.actor, command)):
         return _Keeping(ledger, hat, id_).shown(request, checks=True, moved=True)
     streams = (event.stream.split("/") for event in events)
     pages = (f"/seasons/{parts[1]}" for parts in streams if parts[0] in _OF_SEASON)

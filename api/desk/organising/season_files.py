@@ -7,7 +7,6 @@ import io
 import zipfile
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from copy import copy
 from hashlib import sha256
 from pathlib import Path as FilePath
 from pathlib import PurePath
@@ -25,9 +24,9 @@ from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received, SentTable
 from api.pages.rendering import Page, render
-from ledger.acts.judging import Rehearsing, rehearsing
+from ledger.acts.judging import rehearsing
 from ledger.acts.policy import SEASON_LOAD
-from ledger.acts.rehearsal import RecordingAsSeen
+from ledger.acts.rehearsal import marks_rehearsed, recording_as_seen
 from ledger.audit.signals.override_list import overrides_foreseen
 from ledger.ledger import Ledger
 from ledger.office.desk.form_fields import FormField
@@ -145,8 +144,7 @@ class _SeasonFiles(FileFlow):
         except FaultyFiles as faulty:
             self.seen = LoadPreview(faults=faulty.faults, unjudged=faulty.unjudged)
         else:
-            marks = twin.journal.marks if isinstance(twin.journal, Rehearsing) else ()
-            self.seen = LoadPreview(loaded, marks)
+            self.seen = LoadPreview(loaded, marks_rehearsed(twin))
             self.lines = [f"{name}: {many}" for name, many in loaded.counts.items()]
         self.faults, self.state = self.seen.faults, self.seen.mark
 
@@ -174,8 +172,7 @@ class _SeasonFiles(FileFlow):
     def follow(self, request: Request, _sent: Sent) -> Response:
         if self.faults:
             return self.shown(request)
-        twin = copy(self.ledger)
-        twin.journal = RecordingAsSeen(self.ledger.journal, self.seen.marks, ())
+        twin = recording_as_seen(self.ledger, self.seen.marks)
         loaded = self._load(twin, answered(self.file.answers, Preview()))
         page, names = Page("Đã ghi vào sổ"), names_now(self.ledger)
         return render(

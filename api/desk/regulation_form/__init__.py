@@ -1,5 +1,1 @@
-"""The regulation form (soạn quy định): a clerk states an office's rules, topic by topic.
-
-`outline` says what is asked, `draft` holds what was typed, `written` makes the file of it and has
-it checked, and `editing` has the pages.
-"""
+"""The pages of the regulation form (soạn quy định), for `ledger.office.regulation_drafts`."""

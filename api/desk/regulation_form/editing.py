@@ -15,10 +15,6 @@ from api.desk.forms.recording import Id, opened_form, send
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.forms.sheets import SHEETS, ActSheet, action_for
 from api.desk.hats import Hat, Worn
-from api.desk.regulation_form import short_way
-from api.desk.regulation_form.draft import KEEP, LEFT_OUT, PASTED, Draft
-from api.desk.regulation_form.entries import RuleEntry
-from api.desk.regulation_form.outline import CITATION, STEPS, TOPICS, FormTopic, Step
 from api.desk.regulation_form.taking import (
     ASKED,
     ONLY_TAKEN,
@@ -27,11 +23,9 @@ from api.desk.regulation_form.taking import (
     from_publication,
     is_taken,
 )
-from api.desk.regulation_form.written import TAKEN, UPLOADED, WrittenDraft
 from api.pages.regulations import file_of
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads
@@ -40,8 +34,13 @@ from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form
+from ledger.office.regulation_drafts import short_way
+from ledger.office.regulation_drafts.draft import KEEP, LEFT_OUT, PASTED, Draft
+from ledger.office.regulation_drafts.entries import RuleEntry
+from ledger.office.regulation_drafts.outline import CITATION, STEPS, TOPICS, FormTopic, Step
+from ledger.office.regulation_drafts.written import TAKEN, UPLOADED, WrittenDraft
 from ledger.questions.organising.directory import names_now
-from ledger.questions.organising.taking_over import offered_regulations
+from ledger.questions.organising.taking_over import offered_regulations, regulation_ids
 from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import copy_of, examples
 from ledger.regulation_files.summary import summary
@@ -456,7 +455,7 @@ def _form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word
 
 def _write_text(ledger: Ledger, draft: Draft) -> None:
     """Give the act its text; a draft with faults has none, so that it cannot be issued."""
-    draft.set(TAKEN, *(s.removeprefix(REGULATIONS) for s in ledger.journal.streams(REGULATIONS)))
+    draft.set(TAKEN, *regulation_ids(ledger))
     written = WrittenDraft(draft)
     draft.set(_TEXT, "" if written.faults else written.text)
 

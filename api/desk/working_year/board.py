@@ -10,20 +10,19 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, page_router
 from api.desk.forms.places import about
 from api.desk.hats import Hat, Worn
-from api.pages.offers import open_turns
 from api.pages.rendering import CutAsked, Page, render
 from api.pages.starting.awaited import awaited
 from api.pages.starting.places import address_of, places
 from api.pages.starting.tasks import Task, agenda, of_duties, of_inquiries, of_objections, of_turns
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import MeetingKind
-from ledger.aggregates.season import Season
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import letters, shared
+from ledger.office.desk.next_steps import open_turns
 from ledger.questions.answer import unknown_season
-from ledger.questions.organising.directory import names_in_season
+from ledger.questions.organising.directory import council_of, names_in_season
 from ledger.questions.organising.present_roles import at_work, bygone_seasons
 from ledger.questions.working_year.board import LEADS, Board, WorkView, board
 from ledger.questions.working_year.reminder_letter import days_of_reminders
@@ -43,7 +42,7 @@ def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable s
 @router.get("/seasons/{season}/work")
 def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: CutAsked) -> Response:
     """Return what a role has to do in a season, the most urgent first."""
-    if cut.as_of is None and not ledger.state(Season, season).council:
+    if cut.as_of is None and not council_of(ledger, season):
         raise unknown_season(ledger, season)
     answer = board(ledger, season, hat.actor, **cut._asdict())
     reminded = days_of_reminders(ledger, (at for work in answer.others for at in work.reminded_by))

@@ -21,7 +21,6 @@ from api.desk.hats import Hat, Worn
 from api.pages.rendering import CutAsked, Page, render
 from api.routes.papers import Format, folder_file, paper_file
 from ledger.acts.steps import present_scopes
-from ledger.aggregates.season import Season
 from ledger.exports.documents.award_proposal import proposed
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind, kinds_about
@@ -42,7 +41,7 @@ from ledger.questions.awarding.loose_ends import loose_ends
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.disagreements.vote_warnings import against_the_vote
 from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.directory import NamesView, names_in_season
+from ledger.questions.organising.directory import NamesView, council_of, names_in_season
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.plain_words import for_officials
 from ledger.questions.scoring.standings import standings
@@ -75,12 +74,12 @@ class PaperProgress(NamedTuple):
 def of_season(request: Request, ledger: Asked, caller: By, season: Code, cut: CutAsked) -> Response:
     """Return the papers of the council, and the way to those of each cluster."""
     found = disputes(ledger, season, **cut._asdict()).disputes
-    known = ledger.state(Season, season)
+    council = council_of(ledger, season)
     names = names_in_season(ledger, season, **cut._asdict())
     of_council = kinds_about("council", rules_at_hand(ledger, season))
-    wanted = [WantedPaper(kind, known.council) for kind in of_council]
+    wanted = [WantedPaper(kind, council) for kind in of_council]
     wanted += [WantedPaper(PaperKind.HEARING_PAPER, row.dispute) for row in found]
-    offices = dict.fromkeys(wanted, known.council)
+    offices = dict.fromkeys(wanted, council)
     drawing = papers.drawing(ledger, season, **cut._asdict())
     decided = _of_proceedings(drawing)
     said = {one.about: drawing.named(one) for one in decided if one.kind.trait.meeting}
@@ -106,7 +105,7 @@ def of_season(request: Request, ledger: Asked, caller: By, season: Code, cut: Cu
         names=said,
         unclear=_unclear(ledger, season, **cut._asdict()),
         unit_names=names,
-        letterhead=_letterhead(ledger, caller.person, known.council),
+        letterhead=_letterhead(ledger, caller.person, council),
     )
 
 
@@ -125,7 +124,7 @@ def of_cluster(
     ]
     units = sorted((row.unit for row in rows if row.has_points), key=lambda u: names.get(u, u))
     unsent = {row.unit for row in rows if row.own is None}
-    council = ledger.state(Season, season).council
+    council = council_of(ledger, season)
     of_units = {
         WantedPaper(kind, unit): council if kind is PaperKind.RESULT_STATEMENT else unit
         for unit in units

@@ -8,7 +8,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, Sees, caller_of, ledger_of, page_router
 from api.pages.inspecting.facts import SHOWN_APART, event_of
-from api.pages.mending import desk_to_object
+from api.pages.offers import desk_to_object
 from api.pages.rendering import CutAsked, Page, render
 from api.pages.scoring.units import raising
 from ledger.acts.overrulings import overruled_with
@@ -19,10 +19,9 @@ from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
-from ledger.projections.history import units_of
 from ledger.questions.answer import EventView
 from ledger.questions.inspecting.entry import entry
-from ledger.questions.inspecting.history import event
+from ledger.questions.inspecting.history import event, units_concerned
 from ledger.questions.organising.clauses import ClauseView, rules_of_clause
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.directory import names_over_time
@@ -50,7 +49,7 @@ def event_page(
     is_open = happened.on_behalf_of and not happened.voided_by and cut.as_of is None
     disagreeing = None
     if happened.topic.startswith(OUTSIDE_FACTS) and not happened.voided_by and cut == (None, None):
-        season, units = happened.stream.split("/")[1], units_of(ledger.journal.at(position))
+        season, units = happened.stream.split("/")[1], units_concerned(ledger, position)
         disagreeing = raising(request, ledger, season, "ELIGIBILITY", units)
     return render(
         request,

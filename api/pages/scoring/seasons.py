@@ -5,7 +5,6 @@ Each asks all its questions for one point in time.
 
 from collections import Counter
 from collections.abc import Callable, Hashable
-from datetime import date
 from functools import partial
 from itertools import islice
 from typing import Annotated, NamedTuple
@@ -24,7 +23,6 @@ from api.pages.scoring.units import raising
 from api.pages.starting.places import next_season_link
 from api.pages.watching import watched
 from ledger.journal.journal import Cut
-from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.questions.awarding.award_register import AwardProgress, award_register
@@ -42,11 +40,9 @@ from ledger.questions.scoring.season_overview import (
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import (
     dossiers_in,
-    duty_views,
     findings_in,
-    unrecorded_duties,
 )
-from ledger.questions.working_year.season_duties import not_in_time
+from ledger.questions.working_year.season_duties import duties_to_watch
 
 router = page_router()
 
@@ -124,7 +120,8 @@ def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
     waiting = () if answer.closed else summary.waiting(answer.clusters, steps, disputed, names)
     urgent = summary.most_urgent([*breaches], [*waiting])
     if len(urgent) < summary.MOST_URGENT and answer.clusters and not answer.closed:
-        due = _due(read, season, tuple(of.cluster.code(1) for of in years), day, answer.ends_on)
+        clusters = tuple(of.cluster.code(1) for of in years)
+        due = summary.due(*duties_to_watch(read, season, clusters, day, answer.ends_on))
         urgent = [*urgent, *due][: summary.MOST_URGENT]
     return _Glance(
         answer,
@@ -137,14 +134,6 @@ def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
         pipeline_of(register, rules),
         changes_after_notice(read, season),
     )
-
-
-@reckoned
-def _due(
-    read: Reckoning, season: str, clusters: tuple[str, ...], day: date, ends_on: date
-) -> tuple[summary.Urgent, ...]:
-    owed = {cluster: duty_views(read, season, cluster, day) for cluster in clusters}
-    return tuple(summary.due(not_in_time(owed, day, max(ends_on, day)), unrecorded_duties(owed)))
 
 
 @router.get("/seasons/{season}/units")

@@ -9,7 +9,6 @@ from decimal import Decimal
 from typing import NamedTuple, TypeVar
 from zlib import crc32
 
-from api.pages.mending import undone_by
 from api.pages.rendering import PageCut
 from api.pages.scoring.dots import thresholds
 from api.pages.scoring.step_chart import Claim, StepChart, step_chart
@@ -22,11 +21,12 @@ from api.pages.scoring.timeline import (
     rows_of,
 )
 from ledger.aggregates.dispute import Dispute
-from ledger.aggregates.meeting import Meeting, MeetingHeld
+from ledger.aggregates.meeting import MeetingHeld
 from ledger.journal.journal import Cut
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import SCALE
 from ledger.ledger import Ledger
+from ledger.office.desk.mending import undone_by
 from ledger.projections.versions import as_corrected
 from ledger.questions.awarding.eligibility import Eligibility, VerdictView
 from ledger.questions.awarding.obstacles import AGAINST
@@ -37,6 +37,7 @@ from ledger.questions.scoring.card_page import CardPage, verdicts_on_card
 from ledger.questions.scoring.explanation import Explanation, way_as_it_was
 from ledger.questions.scoring.own_card import OwnDisagreement, own_disagreements
 from ledger.questions.scoring.season_overview import cluster_overview
+from ledger.questions.working_year.cluster_meeting import meeting_kinds
 from ledger.rulebook.steps import layer_names
 
 T = TypeVar("T")
@@ -135,8 +136,7 @@ def course_of(
     too_early = bool(declared and valid_on and valid_on < max(declared))
     way = way_as_it_was(whole.history) if declared and not too_early else ()
     held = [event.stream for event in (*events, *later) if event.topic == MeetingHeld.topic]
-    histories = ledger.reckoning(Cut(at)).histories(held)
-    meetings = {stream: Meeting.folded(stream, past).kind for stream, past in histories.items()}
+    meetings = meeting_kinds(ledger.reckoning(Cut(at)), held)
     rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"], way, meetings)
     against = [row for row in rows if row.total is None and row.event.position in grounds]
     ground = against[-1] if against else None

@@ -264,8 +264,7 @@ def _own_desk(
         return None
     by = Actor(person=caller.person, body=unit, role=role.role)
     offer = partial(Hat(by).offer, ledger, season=season)
-    card = Scorecard.folded(Scorecard.stream_id(season, unit), whole.history)
-    return OwnDesk(role, card, [one.row for one in course.disagreements], offer)
+    return OwnDesk(role, whole.scorecard(), [one.row for one in course.disagreements], offer)
 
 
 def raising(

@@ -12,7 +12,9 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, caller_of, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.scrutiny.matter_rows import matter_rows
-from api.pages.scrutiny.matters import (
+from api.pages.scrutiny.overview import other_seasons
+from api.pages.working_year.narrowing import Narrowed, NarrowedTo, findings_shown, page_of
+from ledger.audit.scrutiny.matters import (
     TAGS,
     CheckAnswers,
     CheckRemark,
@@ -20,8 +22,6 @@ from api.pages.scrutiny.matters import (
     matters_of,
     override_remark,
 )
-from api.pages.scrutiny.overview import other_seasons
-from api.pages.working_year.narrowing import Narrowed, NarrowedTo, findings_shown, page_of
 from ledger.audit.signals.override_list import OverrideFilter, bodies_concerned, ranked_overrides
 from ledger.audit.signals.query import read_record, signals
 from ledger.kernel.refusals import Unknown

@@ -4,21 +4,19 @@ from collections.abc import Collection, Mapping, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from api.pages.mending import objecting_desks
+from api.pages.offers import objecting_desks
 from api.pages.rendering import PageCut
-from api.pages.scrutiny.matters import TAGS, CheckAnswers, SeasonMatter, matters_of
 from api.pages.scrutiny.sketches import ArrowSketch, BarsSketch, sketch_of
 from ledger.aggregates.unit import Unit
+from ledger.audit.scrutiny.matters import TAGS, CheckAnswers, SeasonMatter, entered_late, matters_of
 from ledger.audit.signals.catalogue import by_importance, signals_within
 from ledger.audit.signals.override_list import OverrideView, bodies_concerned, override_views
 from ledger.audit.signals.record import season_record
 from ledger.journal.reckoning import Reckoning
-from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 from ledger.office.case_files.contents import ConcludedSignal
 from ledger.office.case_files.pinning import finding_as_signal
 from ledger.office.case_files.reading import concluded_signals, pinned_subjects
-from ledger.projections.versions import GRACE, carried_from
 from ledger.questions.awarding.outcome_changes import OutcomeRow, SeasonOutcomes
 from ledger.questions.awarding.unit_result import result_in
 from ledger.questions.inspecting.overrides import changes_in
@@ -115,7 +113,7 @@ def matter_rows(
     if person and outcomes and cut == (None, None):
         pinned = pinned_subjects(ledger, person, outcomes.season)
         concluded = concluded_signals(ledger, person, outcomes.season, pinnable.values())
-    rows, entered = [], _entered_late(read, matters)
+    rows, entered = [], entered_late(read, matters)
     for matter in matters:
         pins = [("SIGNAL", pinnable[r].key) if r in pinnable else None for r in matter.remarks]
         acts = (r.events[0] for r in matter.remarks if r.source in {"override", "cancellation"})
@@ -163,11 +161,3 @@ def _sketch(matter: SeasonMatter) -> ArrowSketch | BarsSketch | None:
         key=lambda one: (not getattr(one, "mark", None), isinstance(one, ArrowSketch)),
         default=None,
     )
-
-
-def _entered_late(read: Reckoning, matters: Sequence[SeasonMatter]) -> dict[int, date]:
-    cures = {at: f.cured_on for m in matters for f in m.of("finding") for at in f.cured_by}
-    events = read.chosen(cures) if cures else ()
-    times = {r.position: r.first_recorded_at if carried_from(r) else r.recorded_at for r in events}
-    days = {at: time.astimezone(VIETNAM).date() for at, time in times.items()}
-    return {at: day for at, day in days.items() if cures[at] and day - cures[at] > GRACE}

@@ -9,9 +9,9 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
-from api.pages.scrutiny import comparisons
 from api.pages.working_year.narrowing import NarrowedTo, page_of
 from ledger.aggregates.reprimand import ReprimandKind
+from ledger.audit.scrutiny import comparisons
 from ledger.audit.signals.changes import points_of
 from ledger.audit.signals.query import read_record, signals
 from ledger.audit.signals.record import SeasonRecord

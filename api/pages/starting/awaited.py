@@ -8,36 +8,28 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from api.pages.hat import Hat
-from api.pages.offers import debt_forms, duty_step, open_turns
+from api.pages.offers import debt_forms
 from api.pages.rendering import address
 from api.pages.starting.tasks import page_of_debt
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import is_open
-from ledger.aggregates.body import BodyKind
-from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.dispute import Dispute
-from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import CardStage
-from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.next_steps import duty_step, open_turns, working_bodies
+from ledger.questions.awarding.party_basis import has_party_ratings
+from ledger.questions.disagreements.dispute import dispute_progress
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.directory import bodies_of_kinds, names_now
-from ledger.questions.organising.present_roles import leader_title
+from ledger.questions.organising.directory import council_of, names_now
 from ledger.questions.owed.terms import Debt
-from ledger.questions.scoring.awaited_scores import stages_in
+from ledger.questions.scoring.awaited_scores import clusters_with_criteria, stages_in
 from ledger.questions.scoring.cluster_review import days_to_send
-from ledger.questions.working_year.board import LEADS, boards
+from ledger.questions.working_year.board import boards
 from ledger.questions.working_year.calendar import clusters_of
 from ledger.questions.working_year.turns import UPWARD, Turn, before_council
 
-_OFFICES = (
-    BodyKind.OFFICE, BodyKind.PARTY_COMMITTEE, BodyKind.PARTY_ORG_COMMITTEE, BodyKind.DISTRICT,
-    BodyKind.CITY,
-)  # fmt: skip
 _UNSENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
 _RATE, _DECIDE = "party-rating.record-units", "dispute.decide"
 _FEW_CLUSTERS = 6
@@ -67,7 +59,7 @@ def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awai
     """Return by cluster what a standing body can enter for others; under None what is of none."""
     if hat.actor.role is not Role.STANDING_BODY or hat.is_former:
         return {}
-    if not ledger.state(Season, season).council:  # its opening was declared an error
+    if not council_of(ledger, season):  # its opening was declared an error
         return {}
 
     def ask() -> dict[str | None, list[Awaiting]]:
@@ -133,8 +125,7 @@ def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     if not is_open(ledger, "scorecard.submit", {"season": season}):  # spares asking for each unit
         return
     read, offer = ledger.reckoning(), partial(hat.offer, ledger, season=season)
-    sets = [one for one in read.states(CriteriaSet, season).values() if one.latest]
-    for cluster in dict.fromkeys(one.code(2) for one in sets):
+    for cluster in clusters_with_criteria(read, season):
         stages = stages_in(read, season, cluster)
         units = tuple(unit for unit, stage in stages.items() if stage in _UNSENT)
         if form := next(filter(None, (offer("scorecard.submit", unit=u) for u in units)), None):
@@ -152,7 +143,7 @@ def _ratings(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
         return
     read = ledger.reckoning()
     stages = (s for c in clusters_of(ledger, season) for s in stages_in(read, season, c).values())
-    if {*stages} <= _UNSENT or any(r.rating for r in ledger.states(PartyRating, season).values()):
+    if {*stages} <= _UNSENT or has_party_ratings(ledger, season):
         return
     if form := hat.offer(ledger, _RATE, season=season):
         load = _from_file(hat, _RATE, season=season)
@@ -167,7 +158,7 @@ def _steps_of_dispute(
     ledger: Ledger, hat: Hat, by: Actor, season: str, dispute: str
 ) -> tuple[tuple[str, str], ...]:
     """Return the forms for a head's two answers to a disagreement, and for going on without."""
-    if not ledger.state(Dispute, season, dispute).is_with_cluster:
+    if not dispute_progress(ledger, season, dispute).is_with_cluster:
         return ()
     form = partial(hat.offer, ledger, season=season, dispute=dispute, on_behalf_of=by.body)
     ways = {"đã thống nhất": form("dispute.settle"), "đã báo cáo": form("dispute.escalate")}
@@ -180,7 +171,7 @@ def _steps_of_dispute(
 
 def _of_others(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the turns and the near duties of heads, deputies, offices and the council."""
-    others = dict(_others(ledger, hat.actor.person, season))
+    others = dict(working_bodies(ledger, hat.actor.person, season))
     for (by, who), owed in zip(others.items(), boards(ledger, season, [*others]), strict=True):
         for turn in open_turns(ledger, season, by, hat.actor):
             if debt := turn.debt:
@@ -219,27 +210,6 @@ def _debt(
     for _, form in debt_forms(ledger, season, debt, [hat.actor]):
         if f"/{turn.act}?" in form:
             yield Awaiting(who, turn.says, form, turn.cluster, turn.units, ways=more)
-
-
-def _others(ledger: Ledger, person: str, season: str) -> Iterator[tuple[Actor, str]]:
-    """Yield the bodies that have work of their own in a season, and what each is called."""
-    year, names = ledger.state(Season, season), names_now(ledger)
-    has_heads = rules_at_hand(ledger, season).scoring.review
-    for code in clusters_of(ledger, season) if has_heads else ():
-        cluster = ledger.state(Cluster, code)
-        for role, leads in LEADS.items():
-            if unit := cluster.holder(leads, year.within(ledger.today()), season):
-                title = leader_title(cluster, leads).lower()
-                yield Actor(person=person, body=unit, role=role), title
-    yield Actor(person=person, body=year.council, role=Role.COUNCIL), "Hội đồng"
-    for kind in _OFFICES:
-        for body, name in bodies_of_kinds(ledger, [kind]).items():
-            yield Actor(person=person, body=body, role=Role(kind.value)), name
-    sets = (one for one in ledger.states(CriteriaSet, season).values() if one.latest)
-    scorers = {leaf.scored_by for one in sets for leaf in one.sets[one.latest].criteria}
-    for body in sorted(names.keys() - bodies_of_kinds(ledger, _OFFICES).keys()):
-        if body in scorers:
-            yield Actor(person=person, body=body, role=Role.SCORER), names[body]
 
 
 def _form(

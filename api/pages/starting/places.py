@@ -7,7 +7,6 @@ from urllib.parse import urlencode
 
 from api.pages.hat import Hat
 from api.pages.menu import CASES, NEXT_SEASON, READERS, MenuLink, board_of, desk
-from api.pages.offers import duty_step, open_turns
 from api.pages.rendering import address
 from api.pages.starting.awaited import Awaiting, awaited, papers_to_enter
 from api.pages.starting.guide import TITLE as GUIDE
@@ -16,13 +15,13 @@ from api.pages.starting.tasks import FIRST, Task, of_duties, of_objections, of_t
 from api.pages.working_year.narrowing import WAITING
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows
-from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import INSPECTING
-from ledger.projections.eligibility import known_now
+from ledger.office.desk.next_steps import duty_step, open_turns
 from ledger.questions.organising.coming_season import awaits_next
 from ledger.questions.organising.present_roles import AtWork, PresentRole, at_work, seasons_of
+from ledger.questions.scoring.card_page import recorded_of_unit
 from ledger.questions.working_year.board import SOON, act_for, board
 from ledger.questions.working_year.calendar import DutyView, duties_of_cluster
 from ledger.questions.working_year.turns import Turn
@@ -206,12 +205,9 @@ def _links(ledger: Ledger, role: PresentRole, season: str | None, work: str) -> 
 def _of_unit(ledger: Ledger, season: str, role: PresentRole) -> Iterable[tuple[str, str]]:
     """Yield the pages of a unit, as far as the season has something to show on them."""
     unit = role.body
-    card = Scorecard.stream_id(season, unit)
-    has_card = card in ledger.journal.streams(card)
+    has_card, is_known = recorded_of_unit(ledger, season, unit)
     if has_card:
         yield "Phiếu chấm điểm", f"/seasons/{season}/units/{unit}/scorecard"
-    with ledger.glancing() as connection:
-        is_known = has_card or unit in known_now(connection, season, [unit]).known
     if is_known:
         yield "Điều kiện xét khen thưởng", f"/seasons/{season}/units/{unit}/eligibility"
 

@@ -1,19 +1,18 @@
 """The checklist on the start page (việc chuẩn bị): each line with the place where it is done."""
 
 from collections.abc import Mapping, Sequence
-from datetime import date, timedelta
 from typing import NamedTuple
 from urllib.parse import urlencode
 
 from api.pages.menu import desk
 from api.pages.rendering import address
-from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.actors import Role
-from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.operations.first_start.checklist import Checklist, Preparation, checklist
 from ledger.questions.organising.accounts import started_by_page
+from ledger.questions.organising.coming_season import first_year
 from ledger.questions.organising.present_roles import PresentRole, at_work
+from ledger.questions.scoring.awaited_scores import has_scoring_begun
 
 _NAMES: Mapping[Preparation, str] = {
     "rules": "Ghi quy chế",
@@ -66,7 +65,7 @@ def preparations(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> l
 def is_under_way(ledger: Ledger, lines: Sequence[ChecklistLine]) -> bool:
     """Tell whether scoring has begun, and the checklist lacks nothing that scores need."""
     is_ready = bool(lines) and not any(line.missing for line in lines if line.code in _FIRST)
-    return is_ready and bool(ledger.journal.streams(Scorecard.stream_prefix()))
+    return is_ready and has_scoring_begun(ledger)
 
 
 def next_preparation(ledger: Ledger, person: str) -> list[tuple[str, str]]:
@@ -108,18 +107,6 @@ def _whose(code: Preparation, answer: Checklist, standing: PresentRole | None) -
     if answer.season is None:
         return "Làm sau khi mở năm thi đua."
     return "Làm sau khi có danh sách đơn vị."
-
-
-def first_year(first: date) -> dict[str, str]:
-    """Return the fields of the season that begins on a day; not on New Year, it is a school's."""
-    last = date(first.year + 1, first.month, 1) + timedelta(days=first.day - 2)
-    one_year = first.year == last.year
-    return {
-        "name": f"Năm {first.year}" if one_year else f"Năm học {first.year}-{last.year}",
-        "kind": "CALENDAR" if one_year else "SCHOOL",
-        "starts_on": viet_day(first),
-        "ends_on": viet_day(last),
-    }
 
 
 def _at(role: PresentRole, path: str, **given: str | None) -> str:

@@ -14,8 +14,8 @@ from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, ledger_of, reader
 from api.bodies import Route
-from api.pages.mending import objecting_desks
 from api.pages.menu import checking_role, desk
+from api.pages.offers import objecting_desks
 from api.pages.rendering import Page, address, render
 from api.pages.starting.places import places
 from api.pages.starting.preparations import is_under_way, preparations

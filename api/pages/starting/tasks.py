@@ -6,7 +6,6 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from api.pages.hat import Hat
-from api.pages.offers import duty_step
 from api.pages.rendering import address
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows
@@ -15,6 +14,7 @@ from ledger.aggregates.inquiry import days_late
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import viet_count
 from ledger.ledger import Ledger
+from ledger.office.desk.next_steps import duty_step
 from ledger.questions.inspecting.entries import contested
 from ledger.questions.inspecting.inquiries import unanswered
 from ledger.questions.organising.directory import season_in_words

@@ -10,7 +10,6 @@ from urllib.parse import urlencode
 
 from starlette.requests import Request
 
-from ledger.aggregates.dispute import Dispute
 from ledger.audit.signals.query import signals
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import viet
@@ -18,7 +17,7 @@ from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
 from ledger.questions.disagreements.roll_call import roll_calls
-from ledger.questions.disagreements.stake import stake_of
+from ledger.questions.disagreements.stake import stakes_of
 from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.organising.directory import directory, names_now
 from ledger.questions.organising.persons import NOBODY
@@ -83,7 +82,7 @@ def _waiting_matter(ledger: Ledger, by: Actor, role: PresentRole) -> Cast | None
     for season in role.seasons:
         rows = [row for row in disputes(ledger, season).disputes if row.claimed is not None]
         read, waiting = ledger.reckoning(), {r.dispute for r in rows if r.stage == "ESCALATED"}
-        hang = {c for c in waiting if stake_of(read, read.state(Dispute, season, c)).awards}
+        hang = {code for code, stake in stakes_of(read, season, waiting).items() if stake.awards}
         rows.sort(key=lambda row: (row.dispute not in waiting, row.voted, row.dispute not in hang))
         if rows:
             held = [one.meeting for one in roll_calls(ledger, season, NOBODY)]

@@ -1,10 +1,10 @@
 """What the clerk of a small office can record next (ghi tiếp), as a receipt offers it."""
 
 from api.pages.hat import Hat
-from api.pages.offers import open_turns
 from api.pages.starting.awaited import Awaiting, keeps_small_office, papers_to_enter
 from api.pages.starting.places import address_of
 from ledger.ledger import Ledger
+from ledger.office.desk.next_steps import open_turns
 from ledger.questions.working_year.calendar import clusters_of
 
 

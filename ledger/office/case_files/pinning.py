@@ -16,6 +16,7 @@ from ledger.office.case_files.cases import case_heading, random_id, writing_in
 from ledger.office.case_files.contents import PinKind, PinnedFigure
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.inspecting.history import event
+from ledger.questions.organising.directory import directory
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.working_year.calendar import FindingView, findings_of_season
 from ledger.questions.working_year.findings.kinds import TITLES, kind_by_code
@@ -139,3 +140,10 @@ def figure_at(
             sorted({step.position for step in steps if criterion or step.before != step.after})
         ),
     )
+
+
+def season_of_event(ledger: Ledger, what: ToPin) -> str | None:
+    """Return the season in whose stream an event stands; None if it belongs to none."""
+    snapshot_of(ledger, "", what)
+    code = ledger.journal.at(int(what.subject)).stream.split("/")[1:2]
+    return next((one.season for one in directory(ledger).seasons if [one.season] == code), None)

@@ -16,6 +16,7 @@ from typing import Any, Literal, NamedTuple, Self
 from ledger.journal.clock import DOUBTED
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 
@@ -247,3 +248,8 @@ def with_values(typed: Typed, values: Mapping[str, str]) -> Typed:
 def new_id() -> str:
     """Return an id that nobody can guess."""
     return secrets.token_hex(8)
+
+
+def already_recorded(ledger: Ledger, by: Actor, command: str) -> tuple[AnyRecorded, ...]:
+    """Return what a person has recorded by sending a form; nothing if it was not sent yet."""
+    return ledger.journal.of_command(by.person, command)

@@ -3,6 +3,7 @@
 from ledger.acts.offering import AT_CONFERENCE, AT_PREPARATORY, offer_of
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.kernel.actors import Role
+from ledger.ledger import Ledger
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import agrees_at_conference
 
@@ -31,3 +32,11 @@ def kinds_for(role: Role) -> frozenset[MeetingKind]:
     """
     of_council = frozenset({MeetingKind.COUNCIL})
     return of_council if role is Role.STANDING_BODY else frozenset(MeetingKind) - of_council
+
+
+def is_anothers_meeting(
+    ledger: Ledger, season: str, meeting: str | None, cluster: str | None
+) -> bool:
+    """Tell whether the council, or another cluster than this one, has taken a meeting's code."""
+    taken = ledger.state(Meeting, season, meeting)
+    return bool(taken.past) and taken.cluster != cluster

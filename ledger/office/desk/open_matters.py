@@ -9,6 +9,7 @@ from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
+from ledger.office.desk.known_place import STREAMS
 from ledger.office.desk.meetings import offered
 from ledger.questions.organising.clauses import rules_at_hand
 
@@ -52,3 +53,10 @@ def open_within(ledger: Ledger, act: str, season: str) -> frozenset[str] | None:
         for unit, state in ledger.states(kind.state, season).items()
         if any(matter_takes(ACTIONS[act], m, rules) for m in getattr(state, kind.among).values())
     )
+
+
+def takes_any(ledger: Ledger, act: str, season: str, kind: str) -> bool:
+    """Tell whether an act is still usual on any of a season's matters of one kind."""
+    streams = ledger.journal.streams(STREAMS[kind].format(season=season))
+    codes = (stream.rpartition("/")[2] for stream in streams)
+    return any(takes(ledger, act, {"season": season, kind: code}) for code in codes)

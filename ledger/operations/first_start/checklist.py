@@ -17,6 +17,7 @@ from ledger.questions.organising.accounts import linked_accounts
 from ledger.questions.organising.directory import (
     SeasonListed,
     directory,
+    first_council,
     names_now,
     people,
     units_in_season,
@@ -38,11 +39,6 @@ class Checklist(NamedTuple):
     """The regulation that the office issued last."""
     without_criteria: tuple[str, ...]
     """The codes of the clusters in which some unit has no criteria."""
-
-
-def first_council(ledger: Ledger) -> Council:
-    """Return the council with which the ledger began."""
-    return ledger.states_of(Council, [ledger.journal.at(1).stream])[0]
 
 
 def checklist(ledger: Ledger) -> Checklist:

@@ -1,8 +1,10 @@
-"""Why has a unit no party rating yet, and what would be accepted in its place (R-18)?"""
+"""Party ratings: whom they cover, why a unit has none yet, and what would do instead (R-18)."""
 
+from datetime import date
 from functools import cached_property
 
 from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
@@ -64,3 +66,13 @@ class PartyBases:
 def party_basis(ledger: Ledger, season: str, unit: str, cut: Cut) -> str:
     """Return the same for one unit."""
     return PartyBases(ledger, season, cut).of(unit)
+
+
+def units_covered(ledger: Ledger, organisation: str | None, on: date) -> set[str]:
+    """Return the units that follow the rating of a party organisation on a day."""
+    return {*ledger.state(PartyOrganisation, organisation).units(on)}
+
+
+def has_party_ratings(ledger: Ledger, season: str) -> bool:
+    """Tell whether any party organisation is rated in a season."""
+    return any(one.rating for one in ledger.states(PartyRating, season).values())

@@ -1,8 +1,9 @@
 """Queries: the rounds of a disagreement, and the hearing file on which the council decided."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from datetime import date
 from functools import partial
+from typing import NamedTuple
 
 from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.dispute import (
@@ -18,7 +19,7 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.meeting import Meeting
 from ledger.journal.journal import Cut
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import AsOf, Ledger
@@ -285,3 +286,35 @@ def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[Event
     }
     found = ledger.journal.chosen(sorted(positions))
     return views_at(ledger, [r for r in found if r.position <= cut.position], cut)
+
+
+def voided_steps(
+    ledger: Ledger, stream: str, cut: Cut, contested: Container[int]
+) -> list[EventView]:
+    """Return a disagreement's void escalations, and other steps whose voiding is contested."""
+    versions = FactVersions(ledger.journal.histories([stream], cut)[stream])
+    void = versions.voiders
+    return [
+        event_view(r, void[r.position])
+        for r in versions.listed()
+        if r.position in void and r.facts.nature != "DERIVED" and r.topic != EnteredInError.topic
+        if isinstance(r.facts, DisagreementEscalated) or void[r.position] in contested
+    ]
+
+
+class DisputeProgress(NamedTuple):
+    """How far a disagreement has come, and the council's last ballot on it."""
+
+    stage: DisputeStage
+    is_with_cluster: bool
+    is_with_council: bool
+    is_closed: bool
+    ballot: CouncilBallotRecorded | None
+
+
+def dispute_progress(ledger: Ledger, season: str, code: str) -> DisputeProgress:
+    """Return how far a disagreement has come by now."""
+    now = ledger.state(Dispute, season, code)
+    return DisputeProgress(
+        now.stage, now.is_with_cluster, now.is_with_council, now.is_closed, now.ballot
+    )

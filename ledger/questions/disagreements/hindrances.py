@@ -8,6 +8,7 @@ from ledger.aggregates.scorecard.stages import before_agreement
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute_list import DisputeRow, Leaders
 from ledger.questions.organising.clauses import rules_at_hand
@@ -82,3 +83,13 @@ _REVIEWING = {
     CardStage.REVIEW: "scorecard.complete-review",
 }
 _UNSENT = frozenset({CardStage.EMPTY, CardStage.MISSING, CardStage.RETURNED})
+
+
+def review_to_agree(ledger: Ledger, season: str, dispute: str) -> AnyRecorded | None:
+    """Return the last event of a disputed card, if the council must wait for its agreed scores."""
+    matter = ledger.state(Dispute, season, dispute).matter
+    if not (matter and matter.unit and matter.criterion):
+        return None
+    card, rules = ledger.state(Scorecard, season, matter.unit), rules_at_hand(ledger, season)
+    waits = card.stage is CardStage.REVIEWED and not card.is_determinable(rules)
+    return card.past[-1] if waits else None

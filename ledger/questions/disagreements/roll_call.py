@@ -4,6 +4,7 @@ Events hold only the members' codes. Names and titles come from the council's re
 callers who may see them (ADR 14). A vote keeps the names under which it was recorded.
 """
 
+from collections.abc import Collection
 from dataclasses import dataclass, replace
 from datetime import date
 from itertools import chain
@@ -175,3 +176,13 @@ def _roll_call(
         quorum_of=held.quorum_of,
         minutes=held.minutes,
     )
+
+
+def is_council_session(ledger: Ledger, season: str, meeting: str) -> bool:
+    """Tell whether a meeting is the council's, and no cluster's."""
+    return not ledger.state(Meeting, season, meeting).cluster
+
+
+def present_at(ledger: Ledger, season: str, meeting: str) -> Collection[str]:
+    """Return who is recorded as present at a meeting."""
+    return ledger.state(Meeting, season, meeting).present

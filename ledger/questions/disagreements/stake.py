@@ -399,3 +399,8 @@ def _differing(bands: Sequence[StakeBand]) -> Iterator[tuple[int, str]]:
 
 def _as_told(supposition: StakeSupposition) -> list[tuple[str, str]]:
     return [(band.label, band.says) for band in supposition.bands]
+
+
+def stakes_of(read: Reckoning, season: str, disputes: Iterable[str]) -> dict[str, DisputeStake]:
+    """Return what hangs on each of some disagreements, by its code."""
+    return {code: stake_of(read, read.state(Dispute, season, code)) for code in disputes}

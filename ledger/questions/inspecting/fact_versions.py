@@ -1,11 +1,14 @@
 """Query: what does one event do to a fact? For projections that follow the journal."""
 
+from collections.abc import Sequence
+from dataclasses import replace
 from typing import Literal, NamedTuple
 
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions, carried_from
+from ledger.questions.answer import EventView, event_view
 
 VersionKind = Literal["NEW", "CORRECTED", "COPY", "REPLACED", "VOIDED", "RESTORED"]
 
@@ -40,3 +43,9 @@ def version_of(ledger: Ledger, event: AnyRecorded) -> FactVersion:
     text_free = meant.facts.model_copy(update=dict.fromkeys(meant.facts.erasable))
     meant = meant.model_copy(update={"facts": text_free})
     return FactVersion(kind, meant, version_of(ledger, meant).first, was_void - is_void)
+
+
+def act_views(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[EventView]:
+    """Return the views of recorded or rehearsed events, each worded as a version of its fact."""
+    versions = FactVersions(events, ledger.journal)
+    return [replace(event_view(event), says=versions.says(event)) for event in events]

@@ -12,6 +12,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
+from ledger.projections.history import units_of
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
@@ -230,3 +231,8 @@ def _fates(ledger: Ledger, recorded: AnyRecorded, cut: Cut) -> tuple[PaperFate, 
 
 def _position(stream: tuple[AnyRecorded, ...], index: int) -> int | None:
     return stream[index].position if 0 <= index < len(stream) else None
+
+
+def units_concerned(ledger: Ledger, position: int) -> Sequence[str]:
+    """Return the units in whose history the event at a position stands."""
+    return units_of(ledger.journal.at(position))

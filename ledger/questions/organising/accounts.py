@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from ledger.aggregates.account import Accounts
+from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.accounts import IssuerAccount, accounts_about, all_accounts
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Invalid
@@ -101,3 +102,9 @@ def _linked(ledger: Ledger, found: Sequence[IssuerAccount]) -> list[IssuerAccoun
     histories = ledger.journal.histories(sorted(streams.values())) if streams else {}
     marks = {p: set(Accounts.folded(s, histories[s]).linked) for p, s in streams.items()}
     return [account for account in found if account.mark in marks[account.person]]
+
+
+def administers(ledger: Ledger, person: str) -> bool:
+    """Tell whether a person is an administrator today."""
+    roles = ledger.state(RoleBinding, person)
+    return any(held.role is Role.ADMIN for held in roles.held(ledger.today()))

@@ -11,6 +11,7 @@ from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import unknown_season
 from ledger.rulebook.binding import years_later
@@ -182,3 +183,26 @@ def regulation_remarks(
         yield f"năm sau theo quy định khác năm nay: «{rules.title}» ({rules.status})"
     if late := out_of_date(rules, ends_on, ledger.regulations.successor(rules, this.council)):
         yield late.words()
+
+
+def first_year(first: date) -> dict[str, str]:
+    """Return the fields of the season that begins on a day; not on New Year, it is a school's."""
+    last = date(first.year + 1, first.month, 1) + timedelta(days=first.day - 2)
+    one_year = first.year == last.year
+    return {
+        "name": f"Năm {first.year}" if one_year else f"Năm học {first.year}-{last.year}",
+        "kind": "CALENDAR" if one_year else "SCHOOL",
+        "starts_on": viet_day(first),
+        "ends_on": viet_day(last),
+    }
+
+
+def free_season_code(ledger: Ledger, starts_on: str) -> str:
+    """Return the year of a typed day, numbered if a season has that code already."""
+    typed = re.search(r"[0-9]{4}", starts_on)
+    year, taken = (
+        typed[0] if typed else str(ledger.today().year),
+        ledger.journal.streams(Season.stream_prefix()),
+    )
+    codes = (year, *(f"{year}-{n + 2}" for n in range(len(taken))))
+    return next(code for code in codes if Season.stream_id(code) not in taken)

@@ -456,3 +456,23 @@ def standing_bodies(ledger: Ledger, on: date, until: Cut | None = None) -> dict[
     """Return the standing body of each council on a day, as known now or at a point in time."""
     councils = ledger.states(Council, until=until)
     return {code: body for code, one in councils.items() if (body := one.standing_body(on))}
+
+
+def first_council(ledger: Ledger) -> Council:
+    """Return the council with which the ledger began."""
+    return ledger.states_of(Council, [ledger.journal.at(1).stream])[0]
+
+
+def council_of(ledger: Ledger, season: str) -> str:
+    """Return the council of a season; empty if the season was never opened, or only by an error."""
+    return ledger.state(Season, season).council
+
+
+def kind_of_body(ledger: Ledger, body: str) -> BodyKind | None:
+    """Return the kind of a registered body; None for any other code."""
+    return ledger.state(Body, body).kind
+
+
+def first_entry_day(ledger: Ledger) -> date:
+    """Return the effective date of the ledger's first event."""
+    return ledger.journal.at(1).on

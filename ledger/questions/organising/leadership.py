@@ -4,7 +4,7 @@ A.I.2 asks for rotation but does not define it. A unit that leads twice in a row
 but always shown (R-02). Days without a Head or Deputy are shown too, whatever the reason.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import date, timedelta
 from itertools import pairwise
 
@@ -19,9 +19,10 @@ from ledger.aggregates.cluster import (
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
+from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import VIETNAM, DocumentRef, Value
+from ledger.kernel.values import VIETNAM, DocumentRef, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.rulebook.binding import Binding, Names
@@ -283,3 +284,11 @@ def _names(ledger: Ledger, state: Cluster, cut: Cut) -> dict[str, Names]:
     units |= {u for d in state.delegations.rows for u in (d.what.head, d.what.deputy)}
     known = ledger.states_of(Unit, [Unit.stream_id(u) for u in sorted(units)], cut)
     return {u.code(1): u.names or Names().borne(u.code(1), date.min) for u in known}
+
+
+def term_ahead(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> str:
+    """Return in Vietnamese when a leader's term at a place begins, if it has not begun yet."""
+    terms = ledger.state(Cluster, place.get("cluster")).leadership.terms
+    own = {(by.body, by.role.value, season) for season in (place.get("season"), None)}
+    ahead = [term.from_day for term in terms if term.what in own and term.from_day > ledger.today()]
+    return f": nhiệm kỳ của đơn vị bắt đầu từ ngày {viet_day(min(ahead))}" if ahead else ""

@@ -36,7 +36,7 @@ def offered_regulations(ledger: Ledger, directory: Path | None) -> OfferedRegula
     """Return the next correction of each regulation taken over, and the latest of the others."""
     if not (published := publications(directory)):
         return OfferedRegulations([], [])
-    used = {stream.partition("/")[2] for stream in ledger.journal.streams(REGULATIONS)}
+    used = regulation_ids(ledger)
     taken = ledger.regulations.taken_over()
     lacking = {id_: one for id_, one in published.items() if id_ not in used}
     earlier = {id_: one.rules.replaces for id_, one in published.items() if one}
@@ -102,3 +102,8 @@ def proposed_names(ledger: Ledger, rules: Regulation, council: str | None) -> Ow
             )
             break
     return OwnNames(**{body.lower(): name for body, name in names.items()})
+
+
+def regulation_ids(ledger: Ledger) -> list[str]:
+    """Return the ids that regulations in the journal have taken, void ones too."""
+    return [stream.removeprefix(REGULATIONS) for stream in ledger.journal.streams(REGULATIONS)]

@@ -5,11 +5,13 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.aggregates.scorecard.stages import scores_as
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import places
@@ -50,3 +52,20 @@ def awaited_scores(
     ]
     order = {code: n for n, code in enumerate(dict.fromkeys(a.criterion for a in awaited))}
     return sorted(awaited, key=lambda a: order[a.criterion])
+
+
+def stages_after(ledger: Ledger, events: Iterable[AnyRecorded]) -> set[CardStage]:
+    """Return the present stages of the cards on which some events stand."""
+    cards = sorted({event.stream for event in events if Scorecard.owns(event.stream)})
+    return {card.stage for card in ledger.states_of(Scorecard, cards)}
+
+
+def clusters_with_criteria(read: Reckoning, season: str) -> list[str]:
+    """Return the clusters that have issued criteria in a season."""
+    sets = read.states(CriteriaSet, season).values()
+    return [*dict.fromkeys(one.code(2) for one in sets if one.latest)]
+
+
+def has_scoring_begun(ledger: Ledger) -> bool:
+    """Tell whether anything is recorded on a scorecard, in any season."""
+    return bool(ledger.journal.streams(Scorecard.stream_prefix()))

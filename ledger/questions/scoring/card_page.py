@@ -25,6 +25,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
+from ledger.projections.eligibility import known_now
 from ledger.questions.answer import Moment
 from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total
 from ledger.questions.awarding.award_register import AwardStatus
@@ -93,6 +94,11 @@ class CardPage(NamedTuple):
     charged: ChargedCard | None = None
     history: Sequence[AnyRecorded] = ()
     """The card's own events."""
+
+    def scorecard(self) -> Scorecard:
+        """Return the state that those events give."""
+        stream = Scorecard.stream_id(self.explained.season, self.explained.unit)
+        return Scorecard.folded(stream, self.history)
 
 
 def card_page(
@@ -218,3 +224,11 @@ def _awards(
 
 
 _STEP_TO: dict[str, type] = {"NOMINATED": AwardNominated, "PROPOSED": AwardProposed}
+
+
+def recorded_of_unit(ledger: Ledger, season: str, unit: str) -> tuple[bool, bool]:
+    """Return whether a unit has a scorecard in a season, and whether it has anything to judge."""
+    card = Scorecard.stream_id(season, unit)
+    has_card = card in ledger.journal.streams(card)
+    with ledger.glancing() as connection:
+        return has_card, has_card or unit in known_now(connection, season, [unit]).known

@@ -10,12 +10,12 @@ from datetime import date
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded, batch_known
-from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard import ReprimandApplied, Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
@@ -202,3 +202,12 @@ def already_cost(
             named |= {one.ground for one in citations(facts, books)}
     held = (books[ground] for ground in named if books[ground].most)
     return tuple(sorted({d.event.position for one in held for d in one.deductions if d.most}))
+
+
+def forwarded_at(ledger: Ledger, facts: Event) -> int | None:
+    """Return the position of the entry of the reprimand for which an event takes points."""
+    if isinstance(facts, ReprimandApplied):
+        for r in standing(ledger.journal.history(facts.reprimand)):
+            if any(one.code == facts.reprimand_code for one in getattr(r.facts, "documents", ())):
+                return r.position
+    return None

@@ -4,6 +4,7 @@ Who is invited, what each unit's card has come to, which disagreements are open,
 each unit may be nominated. For a meeting that was held: who came, what was agreed, what stays open.
 """
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -12,6 +13,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, ScoresAgreed
 from ledger.aggregates.scorecard.stages import before_agreement
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
@@ -188,3 +190,9 @@ def _nominated(award: Award) -> str | None:
     return award.nominated or next(
         (r.facts.level for r in reversed(award.past) if r.facts.level in award.titles), None
     )
+
+
+def meeting_kinds(read: Reckoning, streams: Sequence[str]) -> dict[str, MeetingKind | None]:
+    """Return the kind of each of some meetings, by its stream."""
+    histories = read.histories(streams)
+    return {stream: Meeting.folded(stream, past).kind for stream, past in histories.items()}

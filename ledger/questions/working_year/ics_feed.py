@@ -15,6 +15,7 @@ from itertools import groupby
 
 import icalendar
 
+from ledger.aggregates.calendar_feed import CalendarFeed
 from ledger.kernel.values import VIETNAM, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.working_year.calendar import Calendar, DutyView
@@ -131,3 +132,8 @@ def changed(answer: Calendar) -> datetime:
     """
     begun = datetime.combine(answer.on, time(), VIETNAM)
     return max(answer.as_of.recorded_at, begun).astimezone(UTC).replace(microsecond=0)
+
+
+def subscriber(ledger: Ledger, season: str, cluster: str, secret: str) -> str | None:
+    """Return the person whose address of a cluster's calendar has this secret, if anybody's has."""
+    return ledger.state(CalendarFeed, season, cluster).taken_by(secret)

@@ -11,12 +11,18 @@ from datetime import date
 from typing import Literal
 
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.owed.terms import OwedBy
-from ledger.questions.working_year.calendar import DutyView, duties_by_cluster, unrecorded_duties
+from ledger.questions.working_year.calendar import (
+    DutyView,
+    duties_by_cluster,
+    duty_views,
+    unrecorded_duties,
+)
 
 Lateness = Literal["MISSING", "LATE", "COMING"]
 LATENESS: dict[str, str] = {
@@ -134,3 +140,12 @@ def _together(same: list[tuple[str, DutyView]], due: date) -> DutyOfMany:
         due=due, days=first.days, state_name=first.state_name, before_ledger=first.before_ledger,
         done_by=tuple(sorted({position for _, d in same for position in d.done_by})),
     )  # fmt: skip
+
+
+@reckoned
+def duties_to_watch(
+    read: Reckoning, season: str, clusters: tuple[str, ...], day: date, ends_on: date
+) -> tuple[Sequence[DutyOfMany], int]:
+    """Return what is late or still due by a season's end, and how many duties are unrecorded."""
+    owed = {cluster: duty_views(read, season, cluster, day) for cluster in clusters}
+    return not_in_time(owed, day, max(ends_on, day)), unrecorded_duties(owed)

@@ -5,9 +5,9 @@ from datetime import date, datetime
 
 import pytest
 
-from api.pages.offers import open_turns
 from ledger.kernel.values import VIETNAM
 from ledger.office.desk import letters
+from ledger.office.desk.next_steps import open_turns
 from ledger.office.desk.reminders import queue_due
 from ledger.questions.organising.present_roles import at_work
 from tests.acts.conftest import (

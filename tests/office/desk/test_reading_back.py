@@ -6,11 +6,11 @@ from decimal import Decimal
 
 import pytest
 
-from api.desk.regulation_form import entries
 from ledger.kernel.json_input import FaultyInput, judged
 from ledger.kernel.values import Day, Points, Value, viet, viet_day, viet_moment, viet_whole
 from ledger.office.desk.filled import body_of
 from ledger.office.desk.form_fields import Filled
+from ledger.office.regulation_drafts import entries
 from ledger.questions.cuts import day_written, moment
 from ledger.tables import cells
 from ledger.tables.answers import Answers

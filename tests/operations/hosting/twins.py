@@ -8,7 +8,6 @@ from types import SimpleNamespace
 from zipfile import ZipFile
 
 from api.desk.organising import season_files
-from api.desk.regulation_form.draft import Draft
 from api.sign_in.demo_issuer import NAME as ISSUER
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
@@ -17,6 +16,7 @@ from ledger.office.desk import forms, letters, local_accounts, sessions
 from ledger.office.desk.office_files import keep_file
 from ledger.office.filling.inbox import drop_files, waiting_files
 from ledger.office.reading_passes.secret import issue, issue_acting
+from ledger.office.regulation_drafts.draft import Draft
 from ledger.operations.bootstrap import addresses, keyring, open_log
 from ledger.operations.bootstrap.opening import configured, today
 from ledger.projections.papers import paper_code

@@ -5,10 +5,12 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import Any
 
-from api.desk.regulation_form.citations import clause_id, is_below
-from api.desk.regulation_form.draft import KEEP, MOST_CLAUSES, PASTED, Draft, free_code
-from api.desk.regulation_form.entries import Path, RuleEntry, Table
-from api.desk.regulation_form.outline import (
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import fold_marks
+from ledger.office.regulation_drafts.citations import clause_id, is_below
+from ledger.office.regulation_drafts.draft import KEEP, MOST_CLAUSES, PASTED, Draft, free_code
+from ledger.office.regulation_drafts.entries import Path, RuleEntry, Table
+from ledger.office.regulation_drafts.outline import (
     ABOUT,
     BY_HAND,
     COMMENT,
@@ -20,8 +22,6 @@ from api.desk.regulation_form.outline import (
     TOPICS,
     FormTopic,
 )
-from ledger.kernel.refusals import Invalid
-from ledger.kernel.values import fold_marks
 from ledger.regulation_files.check import CheckedRegulation, check
 from ledger.regulation_files.writing import to_toml
 

@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
-from api.desk.regulation_form.entries import NOBODY, RuleEntry
 from ledger.kernel.code_names import names_of
 from ledger.kernel.topics import topics
+from ledger.office.regulation_drafts.entries import NOBODY, RuleEntry
 from ledger.rulebook.eligibility import ANY_HEADLINES
 from ledger.rulebook.regulation import (
     DISCIPLINES,

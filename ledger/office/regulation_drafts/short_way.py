@@ -7,17 +7,16 @@ it cites the office's paper as a whole.
 from collections.abc import Mapping, Sequence
 from datetime import date
 
-from api.desk.regulation_form.draft import Draft
-from api.desk.regulation_form.outline import AWARDS, GRADES, STEPS, TOPICS, FormTopic, Step
-from api.desk.regulation_form.written import TAKEN
 from ledger.aggregates.council import Council
-from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.kernel.values import DocumentRef, viet_day, viet_whole
 from ledger.ledger import Ledger
+from ledger.office.regulation_drafts.draft import Draft
+from ledger.office.regulation_drafts.outline import AWARDS, GRADES, STEPS, TOPICS, FormTopic, Step
+from ledger.office.regulation_drafts.written import TAKEN
 from ledger.office.summary_check.awards import TypedAward
-from ledger.operations.first_start.checklist import first_council
 from ledger.questions.organising.accounts import started_by_page
-from ledger.questions.organising.taking_over import registered_names
+from ledger.questions.organising.directory import first_council
+from ledger.questions.organising.taking_over import registered_names, regulation_ids
 from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import Regulation, from_text
 
@@ -72,7 +71,7 @@ def typed_draft(
 ) -> Draft:
     """Return a blank draft with its paper and some awards; the criteria give its scale."""
     draft = blank_draft(ledger, {})
-    draft.set(TAKEN, *(s.removeprefix(REGULATIONS) for s in ledger.journal.streams(REGULATIONS)))
+    draft.set(TAKEN, *regulation_ids(ledger))
     draft.set("paper.0.paper.number", paper.number or "")
     draft.set("paper.0.paper.symbol", paper.symbol or draft.value("paper.0.paper.symbol"))
     draft.set("paper.0.paper.date", viet_day(paper.date or first))

@@ -12,9 +12,6 @@ from datetime import date
 from decimal import Decimal
 from typing import Any
 
-from api.desk.regulation_form.short_way import typed_draft
-from api.desk.regulation_form.written import WrittenDraft
-from api.pages.starting.preparations import first_year
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.requests import request_of, typed_into
 from ledger.acts.organising.new_codes import code_from_name
@@ -43,12 +40,15 @@ from ledger.office.desk.choices import ChoiceGroup
 from ledger.office.desk.form_fields import FormField
 from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges, units_listed
 from ledger.office.enrolment.unit_list import UNIT_LIST
+from ledger.office.regulation_drafts.short_way import typed_draft
+from ledger.office.regulation_drafts.written import WrittenDraft
 from ledger.office.season_files.files import WHOLE_CLUSTER
 from ledger.office.summary_check.awards import TYPED, TypedAward
 from ledger.office.summary_check.findings import CheckedSummary
 from ledger.office.summary_check.order import by_sheet, grouped, named
 from ledger.office.summary_check.scores import LinePoints, SummaryScores
 from ledger.office.summary_check.sums import scale_in
+from ledger.questions.organising.coming_season import first_year
 from ledger.questions.organising.directory import NamesView, bodies_of_kinds, names_now
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation

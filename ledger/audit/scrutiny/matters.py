@@ -7,15 +7,17 @@ from datetime import date
 from functools import cached_property, partial
 from typing import Any, Literal, NamedTuple
 
-from api.pages.scrutiny.comparisons import UnitMoved, units_moved
-from api.pages.scrutiny.same_matters import SIGNAL_OF
 from ledger.aggregates.award import Award, AwardCancelled
+from ledger.audit.scrutiny.comparisons import UnitMoved, units_moved
+from ledger.audit.scrutiny.same_matters import SIGNAL_OF
 from ledger.audit.signals.overriding import is_harmless, is_strong
 from ledger.audit.signals.record import SeasonRecord, cluster_record
 from ledger.audit.signals.view import SignalView
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
+from ledger.projections.versions import GRACE, carried_from
 from ledger.questions.awarding.outcome_changes import MovedUnit, SeasonOutcomes
 from ledger.questions.awarding.outcomes import BaselineKind
 from ledger.questions.inspecting.overrides import Override
@@ -276,3 +278,12 @@ def _crossings(read: Reckoning, season: str, cluster: str, on: date) -> list[Che
 
     record = SeasonRecord(season, on, {cluster: cluster_record(read, season, cluster, on)})
     return [*map(remark, units_moved(record))]
+
+
+def entered_late(read: Reckoning, matters: Sequence[SeasonMatter]) -> dict[int, date]:
+    """Return by position the day of entry of each cure that was recorded long after its date."""
+    cures = {at: f.cured_on for m in matters for f in m.of("finding") for at in f.cured_by}
+    events = read.chosen(cures) if cures else ()
+    times = {r.position: r.first_recorded_at if carried_from(r) else r.recorded_at for r in events}
+    days = {at: time.astimezone(VIETNAM).date() for at, time in times.items()}
+    return {at: day for at, day in days.items() if cures[at] and day - cures[at] > GRACE}

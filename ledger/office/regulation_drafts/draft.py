@@ -14,9 +14,12 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Self
 
-from api.desk.regulation_form.citations import clause_id, split_letter
-from api.desk.regulation_form.entries import RuleEntry, Table
-from api.desk.regulation_form.outline import (
+from ledger.kernel.values import fold_marks
+from ledger.office.desk.forms import Typed
+from ledger.office.desk.rows import ADD, DROP
+from ledger.office.regulation_drafts.citations import clause_id, split_letter
+from ledger.office.regulation_drafts.entries import RuleEntry, Table
+from ledger.office.regulation_drafts.outline import (
     ABOUT,
     AWARDS,
     BY_HAND,
@@ -31,9 +34,6 @@ from api.desk.regulation_form.outline import (
     Step,
     winners,
 )
-from ledger.kernel.values import fold_marks
-from ledger.office.desk.forms import Typed
-from ledger.office.desk.rows import ADD, DROP
 from ledger.regulation_files.writing import to_toml
 from ledger.rulebook.regulation import PARTY_LEVELS
 

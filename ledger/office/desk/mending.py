@@ -1,0 +1,209 @@
+"""«Sửa sai»: which entry a correction is about, and who is led to it. The act decides the rest."""
+
+from itertools import chain
+from typing import NamedTuple, Protocol
+
+from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL, LOCKED
+from ledger.acts.correcting.falling import DERIVED, Along
+from ledger.acts.scope import is_author, taken_away
+from ledger.aggregates.dispute import HearingFileFrozen
+from ledger.aggregates.name_register import NameErased
+from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, Scorecard
+from ledger.kernel.actors import Role
+from ledger.kernel.events import (
+    AnyRecorded,
+    EnteredInError,
+    NameCorrected,
+    Spelling,
+    spellings,
+    standing,
+    successors,
+)
+from ledger.kernel.refusals import NotAllowed, Unknown
+from ledger.ledger import Ledger
+from ledger.projections.versions import FactVersions
+from ledger.questions.answer import EventView, version_view, voiders
+from ledger.questions.inspecting.attribution import objections_at
+from ledger.questions.organising.directory import names_now
+from ledger.questions.organising.present_roles import PresentRole, at_work
+from ledger.questions.organising.season_streams import season_of
+
+COMPUTED = frozenset(
+    kind.topic for kind in (HearingFileFrozen, LineRecomputed, RecomputationFlagged, NameErased)
+)
+"""The topics of events that nobody mends: they go with their causes, or cannot be undone."""
+_LISTED, _LOOKED_BACK = 25, 2_000
+"""How many acts are listed to be mended, and in how many of the latest events they are sought."""
+
+
+class Author(Protocol):
+    """Who recorded an event."""
+
+    @property
+    def body(self) -> str:
+        """Return the body."""
+
+    @property
+    def role(self) -> str:
+        """Return the role."""
+
+
+def origin_of(ledger: Ledger, position: int) -> tuple[str, str, Author]:
+    """Return the topic, the stream and the author of an event."""
+
+    def ask() -> tuple[str, str, Author]:
+        recorded = ledger.journal.at(position)
+        return recorded.topic, recorded.stream, recorded.by
+
+    return ledger.kept.answer(("origin", position), ask)
+
+
+def entry_of(ledger: Ledger, stream: str, **facts: object) -> int | None:
+    """Return the position of the first valid event of a stream that has these facts, if any."""
+    events = ledger.kept.answer(("events", stream), lambda: ledger.journal.history(stream))
+    for recorded in standing(events):
+        if all(getattr(recorded.facts, name, None) == one for name, one in facts.items()):
+            return recorded.position
+    return None
+
+
+def meant_by(ledger: Ledger, position: int) -> tuple[EventView, bool]:
+    """Return the fact that a declaration of error is about, and whether it restores that fact."""
+
+    def ask() -> tuple[EventView, bool]:
+        recorded, restores = ledger.journal.at(position), True
+        while isinstance(recorded.facts, EnteredInError):
+            recorded, restores = ledger.journal.at(recorded.facts.position), not restores
+        return version_view(recorded, FactVersions((), ledger.journal)), restores
+
+    return ledger.kept.answer(("meant", position), ask)
+
+
+def undone_by(ledger: Ledger, position: int) -> str:
+    """Return the changes of the correction that a declaration undoes; empty if it undoes none."""
+    meant, restores = meant_by(ledger, position)
+    if restores or not meant.corrects:
+        return ""
+    act = ledger.journal.with_its_act(ledger.journal.at(position))
+    declared = (meant_by(ledger, r.position) for r in act if isinstance(r.facts, EnteredInError))
+    return "; ".join(meant.corrects.changes) if any(back for _, back in declared) else ""
+
+
+def role_to_mend(
+    ledger: Ledger, person: str, stream: str, by: Author | None, *, in_place: bool = False
+) -> PresentRole | None:
+    """Return the role in which a person corrects an event; `in_place`, its author's comes first."""
+    kind, _, rest = stream.partition("/")
+    if kind in FINAL:
+        return None
+    others: dict[str, tuple[Role, ...]] = {"role": (Role.ADMIN,), "objection": ()}
+    today, above = ledger.today(), others.get(kind, ABOVE_THE_LOCK)
+    roles = at_work(ledger, person, today).roles
+    if by and by.role in {Role.HEAD, Role.DEPUTY} and "/" in rest:
+        roles = (*roles, *at_work(ledger, person, today, rest.partition("/")[0]).roles)
+    own = (r for r in roles if by and (r.body, r.role) == (by.body, by.role))
+    higher = (r for r in roles if r.role in above)
+    return next(chain(own, higher) if in_place else chain(higher, own), None)
+
+
+def role_to_restore(ledger: Ledger, person: str, declaration: int) -> PresentRole | None:
+    """Return the role of a person whose own act a declaration of error has voided."""
+    if (own := taken_away(ledger, ledger.journal.at(declaration))) is None:
+        return None
+    places = (at_work(ledger, person, ledger.today(), s) for s in (None, season_of(own.stream)))
+    return next((r for at in places for r in at.roles if is_author(r.body, r.role, own)), None)
+
+
+def is_locked_for(ledger: Ledger, role: PresentRole, stream: str) -> bool:
+    """Tell whether a stream is a locked card on which a role can restore nothing."""
+    is_bound = Scorecard.owns(stream) and role.role not in ABOVE_THE_LOCK
+    return is_bound and ledger.states_of(Scorecard, [stream])[0].stage in LOCKED
+
+
+def main_event(ledger: Ledger, named: AnyRecorded) -> AnyRecorded:
+    """Return an event, or the first rating of the list that founded its party organisation."""
+    act = ledger.journal.with_its_act(named) if PartyOrganisation.owns(named.stream) else ()
+    return next((r for r in act if PartyRating.owns(r.stream)), named)
+
+
+def still_misspelt(ledger: Ledger, mended: AnyRecorded) -> list[Spelling]:
+    """Return the names of party organisations that end with a name as it was misspelt."""
+    if not isinstance(e := mended.facts, NameCorrected):
+        return []
+    histories = ledger.journal.below(PartyOrganisation.stream_prefix())
+    given = (one for s, h in histories.items() if s != mended.stream for one in spellings(h))
+    return [one for one in given if one.name.lower().endswith(e.before.lower())]
+
+
+def body_yet_to_object(ledger: Ledger, position: int) -> str | None:
+    """Return the body for which an event was entered, unless that body has objected to it."""
+    body = ledger.journal.at(position).entered_for
+    if not body or any(o.body == body and position in o.events for o in objections_at(ledger)):
+        return None
+    return body
+
+
+def correcting_role(ledger: Ledger, person: str, position: int, *, along: bool) -> PresentRole:
+    """Return the role in which a person corrects an event, or with `along` takes it back.
+
+    Raises NotAllowed if the person has no such role.
+    """
+    recorded = ledger.journal.at(position)
+    in_place = not along and not isinstance(recorded.facts, EnteredInError)
+    role = role_to_mend(ledger, person, recorded.stream, recorded.by, in_place=in_place)
+    declared = voiding_of(ledger, recorded) or position
+    if (role := role or role_to_restore(ledger, person, declared)) is None:
+        body = names_now(ledger).get(recorded.by.body, recorded.by.body)
+        raise NotAllowed(f"việc này do {body} ghi vào sổ, nên hãy nhờ nơi đó sửa")
+    return role
+
+
+def acts_to_mend(ledger: Ledger, person: str) -> list[list[AnyRecorded]]:
+    """Return the events of the latest acts that a person may correct, the last act first."""
+    head, acts = ledger.journal.head()[0], dict[object, list[AnyRecorded]]()
+    for recorded in ledger.journal.since(max(0, head - _LOOKED_BACK), limit=_LOOKED_BACK):
+        acts.setdefault(recorded.act, []).append(recorded)
+    own = (a for a in reversed(acts.values()) if role_to_mend(ledger, person, a[0].stream, a[0].by))
+    return [act for act, _ in zip(own, range(_LISTED), strict=False)]
+
+
+def named_entry(ledger: Ledger, position: int, *, whole: bool = False) -> AnyRecorded:
+    """Return the event that a correction names; for a `whole` act, its main event."""
+    named = ledger.journal.at(position)
+    return main_event(ledger, named) if whole else named
+
+
+def voiding_of(ledger: Ledger, named: AnyRecorded) -> int | None:
+    """Return the position of the declaration that voids an event; None if the event is valid."""
+    return voiders(ledger.journal.history(named.stream)).get(named.position)
+
+
+def correction_at(ledger: Ledger, position: int) -> list[AnyRecorded]:
+    """Return all events of the correction that has one at a position. Unknown: none has."""
+    events = ledger.journal.with_its_act(ledger.journal.at(position))
+    in_place = any(r.corrects for r in events)
+    if not in_place and not isinstance(events[0].facts, EnteredInError | NameCorrected):
+        raise Unknown(f"sự kiện số {position} không phải là một lần sửa sai")
+    return events
+
+
+class ActAround(NamedTuple):
+    """The act of an event that is to be taken back, without its derived events."""
+
+    events: list[AnyRecorded]
+    undone: list[AnyRecorded]
+    """The events of a correction that taking the act back would undo."""
+    corrected_since: bool
+    """Whether one of those has been corrected again."""
+
+
+def act_around(ledger: Ledger, named: AnyRecorded, along: Along) -> ActAround:
+    """Return an event's act, and which corrections go if it is taken back with `along`."""
+    events = [r for r in ledger.journal.with_its_act(named) if not isinstance(r.facts, DERIVED)]
+    undoes = along == "ACT" and not (named.corrects and named.corrects.replaced)
+    copies = [r for r in events if r.corrects and undoes]
+    histories = ledger.journal.histories([*{r.stream for r in copies}]).values()
+    replaced = successors([r for history in histories for r in standing(history)])
+    return ActAround(events, copies, any(r.position in replaced for r in copies))
