@@ -164,8 +164,8 @@ class Ledger:
         return {s: tuple(h) for s, h in histories.items()}, cut, AsOf(cut.position, at)
 
     def remembered(self, key: Hashable, ask: Callable[[], T], at: int | None = None) -> T:
-        """Return `Kept.answer`, but ask anew in a rehearsal or a correction."""
-        return self.kept.answer(key, ask, at=at) if type(self.journal) is Journal else ask()
+        """Return `Kept.cached`, but ask anew in a rehearsal or a correction."""
+        return self.kept.cached(key, ask, at=at) if type(self.journal) is Journal else ask()
 
     def state(self, kind: type[S], *codes: str | None, until: Cut | None = None) -> S:
         """Return the state of the stream with these codes, now or at a point in time."""

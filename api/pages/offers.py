@@ -45,7 +45,7 @@ def offers(
     del stage  # older programs give it
     about = {name: str(code) for name, code in shown.items() if name in THINGS}
     key = ("offers", person, ledger.today(), *sorted(about.items()))
-    return ledger.kept.answer(key, lambda: _offers(ledger, person, about))
+    return ledger.kept.cached(key, lambda: _offers(ledger, person, about))
 
 
 def desks_for(ledger: Ledger, person: str, act: str, **place: str) -> dict[str, str]:

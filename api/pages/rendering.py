@@ -317,7 +317,7 @@ def _is_invented(request: Request) -> bool:
     """Tell whether the ledger holds the demo and nothing else."""
     ledger: Ledger = request.app.state.ledger
     invented = request.app.state.identity.choosing.is_invented
-    return ledger.kept.answer("invented", lambda: bool(invented(ledger)))
+    return ledger.kept.cached("invented", lambda: bool(invented(ledger)))
 
 
 def _with_season_named(page: Page, ledger: Ledger, season: str) -> Page:

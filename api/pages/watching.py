@@ -18,7 +18,7 @@ def watched(ledger: Ledger, key: Hashable, came: float, ask: Callable[[], T]) ->
 
     Such requests wait in the queue `WATCHING`, so those that waited together get the same answer.
     """
-    last: dict[Hashable, tuple[T, float, float]] = ledger.kept.answer(watched, dict)
+    last: dict[Hashable, tuple[T, float, float]] = ledger.kept.cached(watched, dict)
     if key in last:
         answer, began, pauses_until = last[key]
         if began > came:

@@ -165,13 +165,13 @@ def _scope(ledger: Ledger, action: Action, place: GuardedPlace) -> Scope | None:
         except Unknown:
             return None
 
-    return ledger.kept.answer(("scope", ledger.today(), *named.items()), ask)
+    return ledger.kept.cached(("scope", ledger.today(), *named.items()), ask)
 
 
 def _has_right(ledger: Ledger, by: Actor, stead: str, on: date, scope: Scope) -> bool:
     act = str(scope.act)
     may = holders(scope, act)
-    own = ledger.kept.answer(("holds", by, on), lambda: Credentials.of(ledger, by, on))
+    own = ledger.kept.cached(("holds", by, on), lambda: Credentials.of(ledger, by, on))
     if scope.council is None and "council" in ACTIONS[act].names:  # a clerk will choose its own
         scope = replace(scope, council={b: c for c, b in own.standing.items()}.get(by.body))
     if (right := own.right(may, scope)) and (right.behalf or not stead):
@@ -186,7 +186,7 @@ def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterato
     if scope.unit and "unit" in action.parameters:
         stream = Scorecard.stream_id(season, scope.unit)
         fold = partial(ledger.state, Scorecard, season, scope.unit)
-        yield ledger.kept.answer(("folded", stream), fold)
+        yield ledger.kept.cached(("folded", stream), fold)
     elif cluster := scope.cluster:
         units = units_handled(ledger, scope, ledger.today())
 
@@ -198,4 +198,4 @@ def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterato
             ]
 
         streams = [Scorecard.stream_id(season, unit) for unit in units]
-        yield from ledger.kept.answer(("cards", *streams), ask)
+        yield from ledger.kept.cached(("cards", *streams), ask)

@@ -99,7 +99,7 @@ def scopes_of(ledger: Ledger, by: Actor, seasons: Iterable[str]) -> tuple[Scope,
         return tuple(resolve(ledger, one, today, strict=False) for one in named)
 
     key = ("scopes", today, asked or (by.body, by.role))
-    return ledger.kept.answer(key, ask)
+    return ledger.kept.cached(key, ask)
 
 
 def present_scopes(ledger: Ledger, by: Actor) -> tuple[Scope, ...]:

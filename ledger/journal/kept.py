@@ -19,7 +19,9 @@ from time import monotonic
 from typing import Any, NamedTuple, TypeVar
 from warnings import warn
 
-from ledger.journal.reads import ANY, changed_by, note, traced
+from ledger.aggregates.erasure_register import ErasureRegister
+from ledger.aggregates.name_register import NameRegister
+from ledger.journal.reads import ANY, all_under, changed_by, note, traced
 from ledger.journal.reckoning import ReckonedMemory
 from ledger.journal.recorder import LedgerRecorder
 
@@ -29,14 +31,14 @@ MOST = 20_000
 """The most answers that are cached: a ledger has many pages and may not change for months."""
 _FAR = 1_000
 """After more new events than this, the whole cache is cleared."""
-_ERASES = "erasure/*"
+_ERASES = all_under(ErasureRegister.stream_prefix())
 """The streams whose events take words out of any other, so they clear the whole cache."""
 _TABLES: dict[str, Collection[str]] = {
     "ledger.head": (),  # an answer may name another position with the same content
     "ledger.reading_lock": (),
     "ledger.events": (ANY,),
     "ledger.erasable": (),
-    "ledger.names": ("name-register/*",),
+    "ledger.names": (all_under(NameRegister.stream_prefix()),),
     "ledger.files": (),  # they are found by their content's hash
 }
 """For the tables that are no read models, the streams whose events change them."""
@@ -150,7 +152,7 @@ class Kept:
             is_known = cache.memory.begun <= position <= cache.head[0]
             return cache.memory if is_ours and is_known else None
 
-    def answer(
+    def cached(
         self, key: Hashable, ask: Callable[[], T], *, at: int | None = None, source: object = None
     ) -> T:
         """Return the answer to a question; it is asked again when something it read has changed.

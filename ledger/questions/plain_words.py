@@ -143,7 +143,7 @@ def item_named(ledger: Ledger, code: str, on: date | None = None) -> str:
                 names[item.code].append((recorded.on, item.name))
         return dict(names)
 
-    known = ledger.kept.answer("papers of a file", listed)
+    known = ledger.kept.cached("papers of a file", listed)
     return _on(known[code], on or date.max) if code in known else code
 
 
@@ -154,7 +154,7 @@ def with_titles(ledger: Ledger, text: str, codes: Iterable[str], on: date | None
     """
     if not _has_title(text):
         return text
-    known = ledger.kept.answer("kinds of clusters", lambda: _kinds(ledger))
+    known = ledger.kept.cached("kinds of clusters", lambda: _kinds(ledger))
     kinds = {_on(known[code], on or date.max) for code in codes if code in known}
     return leaders_called(text, kinds.pop()) if len(kinds) == 1 else text
 

@@ -31,7 +31,7 @@ def asked(stand):
                 stand.ledger.kept.look()
                 read = stand.ledger.reckoning()
                 assert read.streams("unit/") == stand.journal.streams("unit/", read.cut)
-            return stand.ledger.kept.answer("units", count, at=at)
+            return stand.ledger.kept.cached("units", count, at=at)
 
         return copy_context().run(request), len(counted)
 
@@ -65,7 +65,7 @@ def test_who_came_before_somebody_else_looked_need_not_look(stand, asked):
 
     def request(since):
         kept.look(since)
-        return kept.answer("units", lambda: -1)
+        return kept.cached("units", lambda: -1)
 
     assert copy_context().run(request, came) == 0  # it may not know of what came after it
     assert copy_context().run(request, time.monotonic()) == -1
@@ -93,7 +93,7 @@ def test_a_crowd_is_never_told_less_than_was_recorded_before_it_asked(stand, ask
 def test_an_answer_that_rests_on_one_stream_outlasts_changes_of_the_others(stand):
     def request(answer):
         stand.ledger.kept.look()
-        return stand.ledger.kept.answer("name", lambda: (answer, stand.ledger.state(Unit, "PA")))[0]
+        return stand.ledger.kept.cached("name", lambda: (answer, stand.ledger.state(Unit, "PA")))[0]
 
     assert copy_context().run(request, "first") == "first"
     add_unit(stand, "PB")
@@ -111,7 +111,7 @@ def through_a_reckoning(ledger):
 
 def through_an_answer(ledger):
     def inner():
-        return ledger.kept.answer("inner", lambda: ledger.state(Unit, "PA").version)
+        return ledger.kept.cached("inner", lambda: ledger.state(Unit, "PA").version)
 
     inner()
     return inner
@@ -139,7 +139,7 @@ def test_an_answer_is_outdated_by_what_it_has_read_and_by_nothing_else(stand, wa
     def request(n):
         stand.ledger.kept.look()
         ask = WAYS_TO_READ[way](stand.ledger)
-        return stand.ledger.kept.answer("asked", lambda: (n, ask()))[0]
+        return stand.ledger.kept.cached("asked", lambda: (n, ask()))[0]
 
     add_unit(stand, "PB")
     assert copy_context().run(request, 1) == 1
@@ -161,15 +161,25 @@ def test_an_answer_that_reads_what_no_event_changes_is_not_kept_and_warns(stand,
     def request(n):
         stand.ledger.kept.look()
         with pytest.warns(UserWarning, match="which no event changes"):
-            return stand.ledger.kept.answer("asked", lambda: (n, read(stand.ledger)))[0]
+            return stand.ledger.kept.cached("asked", lambda: (n, read(stand.ledger)))[0]
 
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 2]
+
+
+def test_a_program_of_an_earlier_release_still_names_what_its_answer_depends_on(stand):
+    def request(n):
+        stand.ledger.kept.look()
+        return stand.ledger.kept.answer({"unit"}, "asked", lambda: n)
+
+    assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]
+    add_unit(stand, "PA")
+    assert copy_context().run(request, 3) == 3
 
 
 def test_an_answer_is_made_again_from_another_source(stand):
     def request(n, source):
         stand.ledger.kept.look()
-        return stand.ledger.kept.answer("made", lambda: n, source=[source])
+        return stand.ledger.kept.cached("made", lambda: n, source=[source])
 
     assert [copy_context().run(request, *one) for one in enumerate("aab")] == [0, 0, 2]
 
@@ -197,7 +207,7 @@ def test_nothing_is_kept_when_the_head_went_back_or_its_hash_differs(stand, aske
 def test_an_answer_about_everything_is_asked_anew_after_an_event_of_any_kind(stand):
     def request(answer):
         stand.ledger.kept.look()
-        return stand.ledger.kept.answer("all", lambda: (answer, stand.journal.since(0)))[0]
+        return stand.ledger.kept.cached("all", lambda: (answer, stand.journal.since(0)))[0]
 
     add_unit(stand, "PA")
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]

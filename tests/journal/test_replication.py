@@ -346,8 +346,8 @@ def test_an_answer_is_not_kept_from_one_server_to_the_next_though_the_head_is_th
     def request(answer):
         ledger.kept.look()
         given.append(answer)
-        assert last(ledger.reckoning()) == ledger.kept.answer("name", lambda: answer)
-        return ledger.kept.answer("name", lambda: answer)
+        assert last(ledger.reckoning()) == ledger.kept.cached("name", lambda: answer)
+        return ledger.kept.cached("name", lambda: answer)
 
     with primary.opened() as ledger:
         assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]

@@ -60,7 +60,7 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
         for cluster, grouped in groupby(rows, attrgetter("cluster")):
             some, key = [*grouped], ("report", season, table, cluster)
             source = some, page, measure, basis.previous
-            parts.append(ledger.kept.answer(key, partial(caller, some), source=source))
+            parts.append(ledger.kept.cached(key, partial(caller, some), source=source))
         return Markup().join(parts)
 
     return render(

@@ -100,7 +100,7 @@ def _drawn_once(ledger: Ledger, page: str, cut: PageCut, names: NamesView) -> Ca
     def part(key: Hashable, shown: object, caller: Callable[[], str]) -> str:
         if cut != (None, None):
             return caller()
-        return ledger.kept.answer(("drawn", page, key), caller, source=(shown, names))
+        return ledger.kept.cached(("drawn", page, key), caller, source=(shown, names))
 
     return part
 

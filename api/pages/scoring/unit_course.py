@@ -83,7 +83,7 @@ class UnitCourse(NamedTuple):
 def kept_for(ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T]) -> T:
     """Return a cached answer about a unit, at the position of its card."""
     asked = (key, card.season, card.unit, card.valid_on, ledger.today())
-    return ledger.kept.answer(asked, ask, at=card.as_of.position)
+    return ledger.kept.cached(asked, ask, at=card.as_of.position)
 
 
 def drawn_once(
@@ -101,7 +101,7 @@ def drawn_once(
     def part(name: str, caller: Callable[[], str]) -> str:
         if cut != (None, None):
             return caller()
-        return ledger.kept.answer(("drawn part", name, slot), caller, source=source)
+        return ledger.kept.cached(("drawn part", name, slot), caller, source=source)
 
     return part
 

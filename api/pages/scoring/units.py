@@ -151,7 +151,7 @@ def scorecard_page(
     given = {at for line in drawn.values() for _, at, _ in line.cells if at}
     course = course_of(ledger, whole, cut)
     inspects = bool(inspecting_as(ledger, caller_of(request).person))
-    result, matters = ledger.kept.answer(
+    result, matters = ledger.kept.cached(
         ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
         partial(_result_and_matters, ledger, explained, cut, inspects=inspects),
         at=explained.as_of.position,

@@ -74,7 +74,7 @@ def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awai
             of: [*found[of].values()] for of in (*clusters_of(ledger, season), None) if of in found
         }
 
-    return ledger.kept.answer(("awaited", season, hat.actor, ledger.today()), ask)
+    return ledger.kept.cached(("awaited", season, hat.actor, ledger.today()), ask)
 
 
 def keeps_small_office(ledger: Ledger, hat: Hat, season: str) -> bool:

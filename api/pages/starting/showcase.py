@@ -57,7 +57,7 @@ class Showcase(NamedTuple):
 
 def showcase(ledger: Ledger) -> Showcase | None:
     """Return what the first page shows; None while the council has decided on no card."""
-    return ledger.kept.answer(("showcase", ledger.today()), lambda: _showcase(ledger))
+    return ledger.kept.cached(("showcase", ledger.today()), lambda: _showcase(ledger))
 
 
 def _showcase(ledger: Ledger) -> Showcase | None:

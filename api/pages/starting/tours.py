@@ -186,7 +186,7 @@ def cast_for(ledger: Ledger, name: str, person: str) -> Cast | None:
                 return tour.cast(ledger, Actor(person=person, body=role.body, role=role.role), role)
         return None
 
-    return ledger.kept.answer(("tour", name, person, today), ask)
+    return ledger.kept.cached(("tour", name, person, today), ask)
 
 
 def steps_of(name: str, cast: Cast) -> tuple[TourStep, ...]:

@@ -164,7 +164,7 @@ def matters_of(
     matters: list[SeasonMatter] = []
     for cluster, items in said.items():
         events = _events(read, record.season, cluster)
-        matters += ledger.kept.answer(
+        matters += ledger.kept.cached(
             ("matters", record.season, cluster, len(outcomes.clusters), since),
             partial(_of_cluster, checks, cluster, items, events),
             source=(len(events), record.on, read.valid_on, outcomes.rules, items),

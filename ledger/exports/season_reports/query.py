@@ -63,7 +63,7 @@ class ReportBasis:
     @cached_property
     def _years(self) -> list[tuple[ClusterYears, list[UnitYears]]]:
         """Each cluster's means and units; they are made again when its standings have changed."""
-        cached, earlier = self._ledger.kept.answer, list[UnitYears]()
+        cached, earlier = self._ledger.kept.cached, list[UnitYears]()
         if self.previous:
             names = names_in_season(self._ledger, self.previous, self._asked, self.valid_on)
             before = self._overview(self.previous), names

@@ -57,12 +57,12 @@ def origin_of(ledger: Ledger, position: int) -> tuple[str, str, Author]:
         recorded = ledger.journal.at(position)
         return recorded.topic, recorded.stream, recorded.by
 
-    return ledger.kept.answer(("origin", position), ask)
+    return ledger.kept.cached(("origin", position), ask)
 
 
 def entry_of(ledger: Ledger, stream: str, **facts: object) -> int | None:
     """Return the position of the first valid event of a stream that has these facts, if any."""
-    events = ledger.kept.answer(("events", stream), lambda: ledger.journal.history(stream))
+    events = ledger.kept.cached(("events", stream), lambda: ledger.journal.history(stream))
     for recorded in standing(events):
         if all(getattr(recorded.facts, name, None) == one for name, one in facts.items()):
             return recorded.position
@@ -78,7 +78,7 @@ def meant_by(ledger: Ledger, position: int) -> tuple[EventView, bool]:
             recorded, restores = ledger.journal.at(recorded.facts.position), not restores
         return version_view(recorded, FactVersions((), ledger.journal)), restores
 
-    return ledger.kept.answer(("meant", position), ask)
+    return ledger.kept.cached(("meant", position), ask)
 
 
 def undone_by(ledger: Ledger, position: int) -> str:

@@ -85,7 +85,7 @@ def listed(ledger: Ledger, form: Form) -> list[Upload]:
     for file in files:
         if file.name.lower().endswith(".docx"):
             read = partial(_word_line, ledger, form, file)
-            lines[file.sha256] = ledger.kept.answer(("paper line", file.sha256), read)
+            lines[file.sha256] = ledger.kept.cached(("paper line", file.sha256), read)
     return [file._replace(line=lines.get(file.sha256, "")) for file in files]
 
 

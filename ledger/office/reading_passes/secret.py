@@ -97,7 +97,7 @@ def admitted(
     if not _SECRET.fullmatch(secret):
         return None
     today = ledger.today()
-    valid = ledger.kept.answer(
+    valid = ledger.kept.cached(
         ("valid passes", today),
         lambda: {r.facts.pass_sha256: r for r in passes_of(ledger).valid(today)},
     )

@@ -50,7 +50,7 @@ class PartyBases:
         if self.cut.valid_on:
             return self._read()
         key = ("party organisations", self._season)
-        return self._ledger.kept.answer(key, self._read, at=self.cut.position)
+        return self._ledger.kept.cached(key, self._read, at=self.cut.position)
 
     def _read(self) -> tuple[Season, list[PartyOrganisation]]:
         of_season = Season.stream_id(self._season)

@@ -57,7 +57,7 @@ def attribution(
 
 def objections_at(ledger: Ledger, cut: Cut | None = None) -> list[ObjectionView]:
     """Return the objections that stand now or at a point in time, in recorded order."""
-    history, views = ledger.kept.answer(_raised, lambda: _raised(ledger))
+    history, views = ledger.kept.cached(_raised, lambda: _raised(ledger))
     return [views[r.position] for r in standing([*filter((cut or _NOW).keeps, history)])]
 
 
@@ -104,7 +104,7 @@ def respelt_since(
         return {s: h for s, h in units if any(r.topic == NameCorrected.topic for r in h)}
 
     stream = Unit.stream_id(unit)
-    if not (history := ledger.kept.answer(respelt_since, ask).get(stream)):
+    if not (history := ledger.kept.cached(respelt_since, ask).get(stream)):
         return None
     event, cut = ledger.journal.at(position), ledger.cut(as_of, valid_on)[0]
     known = [*filter(cut.keeps, history)]

@@ -125,4 +125,4 @@ def unanswered(ledger: Ledger, unit: str) -> tuple[OpenInquiry, ...]:
             )
         return found
 
-    return tuple(ledger.kept.answer("unanswered inquiries", ask).get(unit, ()))
+    return tuple(ledger.kept.cached("unanswered inquiries", ask).get(unit, ()))

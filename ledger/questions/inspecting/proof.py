@@ -229,7 +229,7 @@ def set_back_by(ledger: Ledger, position: int, at: datetime) -> int | None:
 
 
 def _log_events(ledger: Ledger) -> tuple[AnyRecorded, ...]:
-    return ledger.kept.answer("log", lambda: ledger.journal.histories([STREAM])[STREAM])
+    return ledger.kept.cached("log", lambda: ledger.journal.histories([STREAM])[STREAM])
 
 
 def _said(state: ProofState) -> str:

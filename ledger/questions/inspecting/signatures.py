@@ -89,7 +89,7 @@ def signatures_of(ledger: Ledger, files: Iterable[str | None]) -> dict[str, Sign
 
     return {
         file: SignaturesView(
-            **dict(ledger.kept.answer((file, reports[file]), partial(named, file))),
+            **dict(ledger.kept.cached((file, reports[file]), partial(named, file))),
             as_issued=_compared(reports[file], reports[drafts[file]]) if file in drafts else None,
         )
         for file in wanted
@@ -114,7 +114,7 @@ def cited_pdfs(
     if cut.valid_on:
         return _cited(ledger, season, cut, streams)
     key = cited_pdfs, season, ledger.certificates.version(), frozenset(streams)
-    last: dict[None, tuple[int, list[CitedPdf]]] = ledger.kept.answer(key, dict)
+    last: dict[None, tuple[int, list[CitedPdf]]] = ledger.kept.cached(key, dict)
     at, cited = last.get(None, (0, []))
     if not (at and 0 <= cut.position - at <= PAGE) or any(
         type(event.facts) is EnteredInError or papers_with_files([event])

@@ -23,7 +23,7 @@ def person_behind(ledger: Ledger, issuer: str, subject: str) -> str | None:
     that person and has linked no account at this issuer to them. On a ledger that began with its
     first page it is nobody.
     """
-    if not ledger.kept.answer("ever linked", lambda: ever_linked(ledger)):
+    if not ledger.kept.cached("ever linked", lambda: ever_linked(ledger)):
         return subject if is_known(ledger, subject) else None
     with ledger.glancing() as connection:
         found = accounts_about(connection, issuer, subject)
@@ -79,7 +79,7 @@ def linked_accounts(ledger: Ledger) -> list[IssuerAccount]:
 
 def ever_linked(ledger: Ledger) -> bool:
     """Return whether any account was ever linked; once true, that stays so."""
-    return bool(ledger.journal.streams("account/"))
+    return bool(ledger.journal.streams(Accounts.stream_prefix()))
 
 
 def started_by_page(ledger: Ledger) -> bool:

@@ -114,7 +114,7 @@ def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) ->
 
 
 def _kept_seasons(ledger: Ledger) -> dict[str, Season]:
-    return ledger.kept.answer("all seasons", lambda: _seasons(ledger))
+    return ledger.kept.cached("all seasons", lambda: _seasons(ledger))
 
 
 def _seasons(ledger: Ledger) -> dict[str, Season]:

@@ -63,7 +63,7 @@ def directory(ledger: Ledger) -> Directory:
     """Return every season with its present clusters."""
     _, at = ledger.cut(None)
     ask = partial(_listed, ledger)
-    seasons = ledger.kept.answer("directory", ask, at=at.position)
+    seasons = ledger.kept.cached("directory", ask, at=at.position)
     return Directory(as_of=cut_view(at), seasons=seasons)
 
 
@@ -143,7 +143,7 @@ def season_in_words(ledger: Ledger, season: str, word: str = "năm") -> str:
             if not ledger.regulations.by_id(under).is_shipped
         }
 
-    school, years = ledger.kept.answer("years", by_years).get(season, (False, season))
+    school, years = ledger.kept.cached("years", by_years).get(season, (False, season))
     return f"{word.partition(' ')[0]} học {years}" if school else f"{word} {years}"
 
 
@@ -319,7 +319,7 @@ def names_in_season(
     `known` is the season as of then, if it was read already.
     """
     if as_of is None and valid_on is None:
-        return ledger.kept.answer(
+        return ledger.kept.cached(
             ("names", season),
             lambda: _in_season(ledger, season, None, None, known),
         )
@@ -421,7 +421,7 @@ def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, s
 def roles_of(ledger: Ledger, person: str) -> RoleBinding:
     """Return every role that a person was ever given."""
     key = RoleBinding.stream_id(person)
-    return ledger.kept.answer(key, lambda: ledger.state(RoleBinding, person))
+    return ledger.kept.cached(key, lambda: ledger.state(RoleBinding, person))
 
 
 def usable_roles(ledger: Ledger, person: str, on: date) -> tuple[Held, ...]:

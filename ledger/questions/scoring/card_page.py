@@ -108,7 +108,7 @@ def card_page(
     of = card(ledger, season, unit, as_of, valid_on, whole=True)
     of_season, of_award = Season.stream_id(season), Award.stream_id(season, unit)
     until = Cut(of.cut.position)
-    around = ledger.kept.answer(
+    around = ledger.kept.cached(
         ("around cards", season),
         lambda: ledger.journal.below(
             Season.stream_prefix(),
@@ -118,12 +118,12 @@ def card_page(
         ),
         at=until.position,
     )
-    awards = ledger.kept.answer(
+    awards = ledger.kept.cached(
         of_award,
         lambda: ledger.journal.histories([of_award], until)[of_award],
         at=until.position,
     )
-    papers, disagreements = ledger.kept.answer(
+    papers, disagreements = ledger.kept.cached(
         ("around a card", season, unit, valid_on),
         lambda: (
             reprimands_of_card(ledger, season, unit, of.history, around, of.cut),
@@ -159,7 +159,7 @@ def verdicts_on_card(
         found = eligibilities_at(ledger, season, [unit], at, as_of=as_of, valid_on=valid_on)
         return found[0] if found else None
 
-    found = ledger.kept.answer(("verdicts", season, unit, valid_on), ask, at=at)
+    found = ledger.kept.cached(("verdicts", season, unit, valid_on), ask, at=at)
     if found and depends_on_cluster(ledger.regulations.by_id(found.regulation)):
         return ask()
     return found

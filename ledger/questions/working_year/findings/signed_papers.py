@@ -31,7 +31,7 @@ def of_signed_papers(
     )
     cited = cited_pdfs(ledger, dossiers[0].code, cut, streams)
     key = of_signed_papers, dossiers[0].code
-    faulty = ledger.kept.answer(
+    faulty = ledger.kept.cached(
         key, lambda: [(c, *f) for c in cited for f in _faults(c)], source=cited
     )
     for of in dossiers if faulty else ():

@@ -1,0 +1,53 @@
+"""Methods of the cache and of a card's rows that only programs for earlier releases call."""
+
+from collections.abc import Callable, Collection, Hashable
+from decimal import Decimal
+from typing import TypeVar
+
+from ledger.aggregates.scorecard import Layer
+from ledger.journal.kept import Kept
+from ledger.journal.reads import all_under, note
+from ledger.kernel.events import AnyRecorded, Event
+from ledger.projections.scores import SCORE, CardDraft
+
+T = TypeVar("T")
+FIGURE = SCORE.names[SCORE.key :].index("figure")
+
+
+def answer(
+    self: Kept,
+    kinds: Collection[str],
+    key: Hashable,
+    ask: Callable[[], T],
+    *,
+    at: int | None = None,
+) -> T:
+    """Return a cached answer that also depends on some streams or kinds of streams."""
+
+    def asked() -> T:
+        note(name if "/" in name else all_under(f"{name}/") for name in kinds)
+        return ask()
+
+    return self.cached(key, asked, at=at)
+
+
+def fold(self: CardDraft, recorded: AnyRecorded, e: Event) -> None:  # noqa: ARG001 — it is promised
+    """Fold an event of any type."""
+    self.fold(recorded)
+
+
+def totals(self: CardDraft) -> tuple[list[object], object, tuple[object, object]]:
+    """Return each layer's total, how many lines the last lacks, and the last whole layer."""
+    self.finish()
+    row = self.rows[SCORE.name].get((self.season, self.unit))
+    of = SCORE.by_name(row).get if row else {"lacking": 0}.get
+    return [of(one.lower()) for one in Layer], of("lacking"), (of("whole_layer"), of("whole_sum"))
+
+
+def standing(self: CardDraft, sums: list[Decimal | None]) -> tuple[Decimal | None, str | None]:
+    """Return the card's current total and its layer."""
+    last = self.reached - 1
+    return (sums[last], [*Layer][last].value) if self.reached else (None, None)
+
+
+fill = CardDraft.finish
