@@ -101,7 +101,9 @@ class Readers:
                 return given
             if given is cached and since < now and self.checked.get(key) != now:
                 self.checked[key] = now
-                if ask is not dict and _timeless(given) != _timeless(fresh := Context().run(ask)):
+                fresh = given if ask is dict else Context().run(ask)
+                # Some records have no equality of their own.
+                if _timeless(given) != _timeless(fresh) and repr(given) != repr(fresh):
                     wrong.append(f"{key} is cached as\n{given}\nbut is\n{fresh}")
             return given
 

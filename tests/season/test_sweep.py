@@ -6,6 +6,7 @@ The cases come from the registries, so a new event or act fails until `every_act
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from functools import partial
+from types import SimpleNamespace
 from typing import get_args
 
 import pytest
@@ -19,13 +20,14 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.events import TOPICS, EnteredInError
 from ledger.kernel.fields import example_of
 from tests import server
-from tests.acts.conftest import with_office
+from tests.acts.conftest import INSPECTOR, STANDING, A, with_office
 from tests.opening import open_ledger
 from tests.season import laws
 from tests.season.conftest import Founded, copied, name_of
 from tests.season.every_act import FIRST_DAY, played
 from tests.season.excuses import FIRED, Excuse
 from tests.season.playing import told
+from tests.season.readers import Readers
 from tests.season.starts import Start
 from tests.season.walking import Walk
 
@@ -201,3 +203,25 @@ def test_a_form_reopens_with_what_was_sent(year, act):
             walk.probe(partial(laws.opens_as_it_was, sent, made))
             assert FIRED[Excuse.NO_FORM.value] == (act == "award.flag-review")  # it has no form
             check(walk, made, is_mended=True)
+
+
+WATCHED = {
+    "start": (STANDING, "/"),
+    "season": (STANDING, "/seasons/2024"),
+    "history": (STANDING, f"/seasons/2024/units/{A}/history"),
+    "regulations": (STANDING, "/regulations"),
+    "unit": (INSPECTOR, f"/seasons/2024/units/{A}/scorecard"),
+    "work": (STANDING, f"/desk/{STANDING.body}:STANDING_BODY/seasons/2024/work"),
+}
+
+
+@pytest.mark.rotates
+@pytest.mark.parametrize("page", WATCHED)
+def test_after_each_act_a_cached_page_equals_a_fresh_one(year, page):
+    reader, address = WATCHED[page]
+    with copied(year.postgres, year.office, FIRST_DAY) as stand:
+        walk = SimpleNamespace(stand=stand, ledger=stand.ledger, readers=Readers(stand.ledger))
+        for step in year.steps:
+            year.go_on(stand, [step])
+            laws.is_not_stale(reader.person, address, walk)
+        assert walk.readers.get(reader.person, address).status_code == 200
