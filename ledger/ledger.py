@@ -23,7 +23,7 @@ from ledger.journal.journal import Cut, Journal, fingerprint
 from ledger.journal.kept import Kept
 from ledger.journal.mapper import Mandate, canonical
 from ledger.journal.names import StoredName, names
-from ledger.journal.reads import all_under, note
+from ledger.journal.reads import ANY, all_under, note
 from ledger.journal.reckoning import Reckoning
 from ledger.journal.recorder import DATABASE_AWAY, CommandTaken, LedgerRecorder
 from ledger.journal.regulations import Regulations
@@ -124,7 +124,7 @@ class Ledger:
         head, at = self._recorder.moment(None)
         if as_of is None:
             return Cut(head, valid_on), AsOf(head, at)
-        if as_of > at and as_of > (now := self._recorder.now()):
+        if as_of > at and as_of > (now := self._recorder.now([ANY])):
             if as_of == end_of_day(now.astimezone(VIETNAM).date()):
                 return Cut(head, valid_on), AsOf(head, at)  # today, up to now
             raise Refused("mốc thời gian được hỏi còn ở tương lai", field="as_of")

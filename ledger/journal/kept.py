@@ -33,12 +33,14 @@ _FAR = 1_000
 """After more new events than this, the whole cache is cleared."""
 _ERASES = all_under(ErasureRegister.stream_prefix())
 """The streams whose events take words out of any other, so they clear the whole cache."""
+_NAMING = (all_under(NameRegister.stream_prefix()),)
 _TABLES: dict[str, Collection[str]] = {
     "ledger.head": (),  # an answer may name another position with the same content
     "ledger.reading_lock": (),
     "ledger.events": (ANY,),
     "ledger.erasable": (),
-    "ledger.names": (all_under(NameRegister.stream_prefix()),),
+    "ledger.names": _NAMING,
+    "ledger.earlier_names": _NAMING,
     "ledger.files": (),  # they are found by their content's hash
 }
 """For the tables that are no read models, the streams whose events change them."""

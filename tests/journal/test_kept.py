@@ -11,6 +11,7 @@ import pytest
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import reckoned
+from ledger.kernel.values import VIETNAM, end_of_day
 from ledger.projections.shipped import PROJECTIONS
 from tests.journal.putting import CARD, UNDER, rename, submit
 from tests.opening import open_ledger
@@ -173,6 +174,18 @@ def test_a_program_of_an_earlier_release_still_names_what_its_answer_depends_on(
 
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]
     add_unit(stand, "PA")
+    assert copy_context().run(request, 3) == 3
+
+
+def test_an_answer_as_of_today_is_kept_until_any_event(stand):
+    def request(n):
+        stand.ledger.kept.look()
+        today = end_of_day(stand.ledger.clocks().now.astimezone(VIETNAM).date())
+        return stand.ledger.kept.cached("asked", lambda: (n, stand.ledger.cut(today)))[0]
+
+    add_unit(stand, "PA")
+    assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]
+    add_unit(stand, "PB")
     assert copy_context().run(request, 3) == 3
 
 

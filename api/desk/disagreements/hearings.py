@@ -89,7 +89,8 @@ def hearing_page(
     answer = hearing_sheet(ledger, season, dispute, tried=figure, **cut._asdict())
     now = cut.as_of is None and cut.valid_on is None
     path = f"/seasons/{season}/disputes"
-    decidable = answer.decidable and not (now and vote_awaits_card(ledger, season, dispute))
+    is_held_up = now and answer.ballot and vote_awaits_card(ledger, season, dispute)
+    decidable = answer.decidable and not is_held_up
     hats = {
         act: _hat(ledger, caller.person, act, answer.council) if now and possible else None
         for act, possible in ((BALLOT, answer.votable), (DECISION, decidable))

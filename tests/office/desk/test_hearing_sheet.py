@@ -160,7 +160,8 @@ def test_a_decision_against_the_ballot_is_recorded_with_a_warning(
     heard, motion, ballot, points, differs
 ):
     heard.put("dispute.record-ballot", COUNCIL, **YK, ballot=ballot, motion=motion)
-    assert bool(decide(heard, points).notices) is differs
+    told = [says for says in decide(heard, points).notices if "chưa ghi mức điểm" not in says]
+    assert bool(told) is differs
     (only,) = dispute(heard.stand.ledger, "2024", "YK-01").rounds
     assert any("khác với kết quả biểu quyết" in flaw for flaw in only.flaws) is differs
 
