@@ -14,40 +14,41 @@ T = TypeVar("T")
 FIGURE = SCORE.names[SCORE.key :].index("figure")
 
 
-def answer(
-    self: Kept,
-    kinds: Collection[str],
-    key: Hashable,
-    ask: Callable[[], T],
-    *,
-    at: int | None = None,
-) -> T:
-    """Return a cached answer that also depends on some streams or kinds of streams."""
+class OldKept(Kept):
+    """The cache as it was asked when an answer named what it depends on."""
 
-    def asked() -> T:
-        note(name if "/" in name else all_under(f"{name}/") for name in kinds)
-        return ask()
+    def answer(
+        self, kinds: Collection[str], key: Hashable, ask: Callable[[], T], *, at: int | None = None
+    ) -> T:
+        """Return a cached answer that also depends on some streams or kinds of streams."""
 
-    return self.cached(key, asked, at=at)
+        def asked() -> T:
+            note(name if "/" in name else all_under(f"{name}/") for name in kinds)
+            return ask()
+
+        return self.cached(key, asked, at=at)
 
 
-def fold(self: CardDraft, recorded: AnyRecorded, e: Event) -> None:  # noqa: ARG001 — it is promised
-    """Fold an event of any type."""
-    self.fold(recorded)
+class OldCardDraft(CardDraft):
+    """The steps of the fold that a card's rows once had for themselves."""
 
+    def entered(self, recorded: AnyRecorded, e: Event) -> None:  # noqa: ARG002 — it is promised
+        """Fold an event of any type."""
+        self.fold(recorded)
 
-def totals(self: CardDraft) -> tuple[list[object], object, tuple[object, object]]:
-    """Return each layer's total, how many lines the last lacks, and the last whole layer."""
-    self.finish()
-    row = self.rows[SCORE.name].get((self.season, self.unit))
-    of = SCORE.by_name(row).get if row else {"lacking": 0}.get
-    return [of(one.lower()) for one in Layer], of("lacking"), (of("whole_layer"), of("whole_sum"))
+    def fill(self) -> None:
+        """Fill in the layers of each line that the card has reached."""
+        self.finish()
 
+    def totals(self) -> tuple[list[object], object, tuple[object, object]]:
+        """Return each layer's total, how many lines the last lacks, and the last whole layer."""
+        self.finish()
+        row = self.rows[SCORE.name].get((self.season, self.unit))
+        of = SCORE.by_name(row).get if row else {"lacking": 0}.get
+        whole = of("whole_layer"), of("whole_sum")
+        return [of(layer.lower()) for layer in Layer], of("lacking"), whole
 
-def standing(self: CardDraft, sums: list[Decimal | None]) -> tuple[Decimal | None, str | None]:
-    """Return the card's current total and its layer."""
-    last = self.reached - 1
-    return (sums[last], [*Layer][last].value) if self.reached else (None, None)
-
-
-fill = CardDraft.finish
+    def standing(self, sums: list[Decimal | None]) -> tuple[Decimal | None, str | None]:
+        """Return the card's current total and its layer."""
+        last = self.reached - 1
+        return (sums[last], [*Layer][last].value) if self.reached else (None, None)
