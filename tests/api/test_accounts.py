@@ -170,7 +170,7 @@ def test_nobody_is_known_while_the_database_is_away_and_open_paths_are_served(of
     def away():
         raise psycopg.OperationalError("away")
 
-    monkeypatch.setattr(office.ledger, "glancing", away)
+    monkeypatch.setattr(office.ledger._recorder.datastore.pool, "getconn", away)
     assert signed_in(office).status_code == 503
     bearer = {"Authorization": f"Bearer {token()}"}
     assert office.client.get("/healthz", headers=bearer).status_code == 200
