@@ -37,7 +37,7 @@ while True:
 def test_every_requirement_is_pinned_with_hashes_and_without_an_address(file):
     text = file.read_text()
     requirements = re.sub(r" \\\n +", " ", text).splitlines()[1:]
-    assert len(requirements) > 30
+    assert len(requirements) == 1 if file.stem == "uv" else len(requirements) > 30
     for requirement in requirements:
         assert re.match(
             r"[a-z0-9-]+==[0-9][^ ]*( ; [^;]*?)? --hash=sha256:[0-9a-f]{64}", requirement
@@ -160,7 +160,9 @@ def test_another_system_is_told_in_one_sentence_what_to_use(tmp_path, monkeypatc
     (tmp_path / "uname").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
     ended = subprocess.run([CLONE / "scripts/setup"], capture_output=True, text=True, check=False)
-    assert (ended.returncode, ended.stderr) == (1, f"{ONLY_LINUX}\n")
+    vietnamese, english = ended.stderr.splitlines()
+    assert (ended.returncode, vietnamese) == (1, ONLY_LINUX)
+    assert english.startswith("The ledger runs only on Linux.")
     windows = (
         "import platform, sys; platform.system = lambda: 'Windows'; sys.modules['fcntl'] = None;"
         "from ledger.command import main; main()"
@@ -178,6 +180,7 @@ def test_setup_begins_anew_when_python_no_longer_finds_its_packages(tmp_path):
     shutil.copytree(CLONE / "scripts", clone / "scripts")
     (clone / "requirements").mkdir()
     (clone / "requirements/dev.txt").touch()
+    (clone / "requirements/uv.txt").touch()  # no uv gets installed, so pip does the work
     (clone / "requirements/__init__.py").touch()
     (clone / "pyproject.toml").write_text(
         '[project]\nname = "empty"\nversion = "1"\n[tool.setuptools]\npackages = []\n'
@@ -192,6 +195,7 @@ def test_setup_begins_anew_when_python_no_longer_finds_its_packages(tmp_path):
             text=True,
             check=True,
         )
+        assert not said.stderr or "pip takes over" in said.stderr
         return "Đã cài đặt xong" in said.stderr
 
     assert [installs(), installs()] == [True, False]
