@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from datetime import date
 from functools import cache
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import httpcore2
 import hypothesis
@@ -28,7 +29,7 @@ from tests import server
 from tests.exploring import Exploring
 from tests.opening import check_ledger, open_ledger
 from tests.operations.hosting.wards import registered
-from tests.preloaded import preloading
+from tests.preloaded import COMPILED, preloading, share_templates
 from tests.refused import every_refusal_is_read
 from tests.season.excuses import Excuse
 from tests.season.not_played import NOT_REACHED
@@ -50,6 +51,11 @@ VERIFY_LEDGERS = os.environ.get("VERIFY_LEDGERS") != "0"
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    if not hasattr(config, "workerinput"):  # workers inherit the variable
+        compiled = TemporaryDirectory(prefix="thidua-templates-")
+        config.add_cleanup(compiled.cleanup)
+        os.environ[COMPILED] = compiled.name
+    share_templates(os.environ[COMPILED])
     seed = config.getoption("hypothesis_seed")
     # No deadline: machines are shared and noisy. No database: an earlier run picks no examples.
     hypothesis.settings.register_profile(

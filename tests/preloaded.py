@@ -22,6 +22,8 @@ from contextlib import ExitStack, contextmanager
 from importlib import import_module
 from pathlib import Path
 
+from jinja2 import FileSystemBytecodeCache
+
 
 class _Preloaded(str):
     """The path of Python, marked as one whose start may be spared."""
@@ -49,6 +51,14 @@ _NEED_A_NEW_START = ("preexec_fn", "pass_fds", "uid", "gid")
 _PIPE_ENDS = ("p2cread", "p2cwrite", "c2pread", "c2pwrite", "errread", "errwrite")
 _PR_SET_CHILD_SUBREAPER = 36
 _MESSAGE_BYTES = 200_000
+COMPILED = "COMPILED_TEMPLATES"
+"""The variable that names the run's folder of compiled templates."""
+
+
+def share_templates(folder: str) -> None:
+    """Keep compiled templates in a folder; each service would else compile them for seconds."""
+    environment = import_module("api.pages.rendering").ENVIRONMENT
+    environment.bytecode_cache = FileSystemBytecodeCache(folder)
 
 
 @contextmanager
@@ -93,7 +103,8 @@ def _original(environment: dict[str, str]) -> Iterator[socket.socket]:
     """Yield the socket of a Python that has imported the program and waits for requests."""
     ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
     with theirs:
-        process = subprocess.Popen([sys.executable, "-P", __file__], env=environment, stdin=theirs)
+        words = [sys.executable, "-P", __file__, os.environ[COMPILED]]
+        process = subprocess.Popen(words, env=environment, stdin=theirs)
     with process, ours:
         assert ours.recv(_MESSAGE_BYTES), "the program cannot be imported"
         yield ours
@@ -120,6 +131,7 @@ def _load() -> None:
         import_module(module)
     import_module("api.routes.acts").routes()
     import_module("holidays.countries.vietnam")
+    share_templates(sys.argv[1])
     gc.freeze()
     gc.enable()
 

@@ -25,14 +25,14 @@ class StopError(Exception):
 def season_until(postgres: str, template: str, day: date) -> Iterator[Ledger]:
     """Yield a ledger in which everything before a day of the season happened, and it is that day."""
     with (
-        server.database(postgres, _told_until(postgres, template, day)) as owner,
+        server.database(postgres, told_until(postgres, template, day)) as owner,
         closing(_of_service(owner)) as known,
     ):
         known.today = lambda: day
         yield known
 
 
-def _told_until(postgres: str, empty: str, day: date) -> str:
+def told_until(postgres: str, empty: str, day: date) -> str:
     """Return the name of a template with the season before a day."""
     earlier = STOPS[: STOPS.index(day)]
 
@@ -60,7 +60,7 @@ def _told_until(postgres: str, empty: str, day: date) -> str:
     name = f"demo_{day:%m_%d}"
     if not earlier:
         return server.template(postgres, begin, name, empty)
-    return server.template(postgres, go_on, name, _told_until(postgres, empty, earlier[-1]))
+    return server.template(postgres, go_on, name, told_until(postgres, empty, earlier[-1]))
 
 
 def _of_service(owner: str) -> Ledger:

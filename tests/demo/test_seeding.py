@@ -1,4 +1,4 @@
-"""The demo told to its end, after it was broken off once: the story's figures, day by day."""
+"""The demo told to its end, after it was broken off: the story's figures, day by day."""
 
 import json
 from collections.abc import Iterator
@@ -29,11 +29,10 @@ from ledger.questions.working_year.calendar import (
 from ledger.questions.working_year.findings import READING
 from ledger.questions.working_year.year import year
 from tests import server
+from tests.demo.whole import with_demo
 from tests.opening import check_ledger, open_ledger
 
 pytestmark = pytest.mark.slow
-
-BROKEN_OFF = date(2024, 12, 13)
 
 
 class Demo(NamedTuple):
@@ -59,28 +58,12 @@ class Demo(NamedTuple):
         return eligibility(self.ledger, "2024", unit, as_of=self.known(day)).points
 
 
-class BrokenOffError(Exception):
-    """Stands for whatever ends a telling half way."""
-
-
 @pytest.fixture(scope="module")
 def demo(postgres: str, template: str) -> Iterator[Demo]:
-    def broken_off(day: date) -> None:
-        if day == BROKEN_OFF:
-            raise BrokenOffError
-
-    def tell(owner: str) -> None:
-        with closing(of_service(owner)) as ledger, closing(open_ledger(owner, pool=2)) as owners:
-            with pytest.raises(BrokenOffError):
-                seed(ledger, owners, broken_off)
-            assert seed_state(ledger) == "BEGUN"
-            assert seed(ledger, owners) == summary(ledger)
-
-    def of_service(owner: str) -> Ledger:
-        return open_ledger(make_conninfo(owner, user="thidua_app"), pool=4)
-
-    told = server.template(postgres, tell, "demo", template)
-    with server.database(postgres, told) as owner, closing(of_service(owner)) as ledger:
+    with (
+        server.database(postgres, with_demo(postgres, template)) as owner,
+        closing(open_ledger(make_conninfo(owner, user="thidua_app"), pool=4)) as ledger,
+    ):
         yield Demo(ledger, owner, summary(ledger))
 
 

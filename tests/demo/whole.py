@@ -9,18 +9,20 @@ from psycopg.conninfo import make_conninfo
 from ledger import demo
 from ledger.ledger import Ledger
 from tests import server
+from tests.demo.stopping import STOPS, told_until
 from tests.opening import open_ledger
 from tests.pages.conftest import application
 
 
 def with_demo(postgres: str, empty: str) -> str:
-    """Return the name of a template with the whole demo."""
+    """Return the name of a template with the whole demo, which goes on from its last stop."""
 
     def load(owner: str) -> None:
         with closing(_of_service(owner)) as known, closing(open_ledger(owner)) as owners:
-            demo.seed(known, owners)
+            assert demo.seed_state(known) == "BEGUN"
+            assert demo.seed(known, owners) == demo.summary(known)
 
-    return server.template(postgres, load, "demo_whole", empty)
+    return server.template(postgres, load, "demo_whole", told_until(postgres, empty, STOPS[-1]))
 
 
 @contextmanager
