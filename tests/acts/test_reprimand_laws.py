@@ -116,7 +116,10 @@ def requests(names):
 
 SEQUENCES = [
     pytest.param("-".join(names), marks=marks)
-    for length, marks in ((3, ()), (4, pytest.mark.rotates(only_pinned=True)))
+    for length, marks in (
+        (3, pytest.mark.rotates(parts=23)),
+        (4, pytest.mark.rotates(only_pinned=True)),
+    )
     for names in sequences(Model(FIRST, FIRST), length)
 ]
 
@@ -155,6 +158,7 @@ BY_SIZE = [
 ]
 
 
+@pytest.mark.rotates(parts=9)
 @pytest.mark.parametrize("names", BY_SIZE)
 def test_a_corrected_self_score_gives_what_the_right_one_would_have(office, names):
     begin(office, I_2="102")
@@ -166,6 +170,7 @@ def test_a_corrected_self_score_gives_what_the_right_one_would_have(office, name
     assert alike(office)
 
 
+@pytest.mark.rotates(parts=4)
 @pytest.mark.parametrize("names", [names for names in BY_SIZE if "applyA" in names])
 def test_a_corrected_amount_gives_what_the_right_one_would_have(office, names):
     begin(office)

@@ -80,5 +80,5 @@ def test_a_line_of_the_mission_must_name_a_quick_test():
             check_mission(items, [f"tests/acts/test_x.py::{name}"])
 
 
-def test_at_most_eight_walks_are_pinned():
-    assert 0 < sum(f"season/{WALKS.name}::" in pin for pin in seeds.PINNED) <= 8
+def test_at_most_four_walks_are_pinned():
+    assert 0 < sum(f"season/{WALKS.name}::" in pin for pin in seeds.PINNED) <= 4

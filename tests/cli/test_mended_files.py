@@ -119,7 +119,7 @@ def by_page(request, _stand, paper):
     return shown
 
 
-@pytest.mark.rotates(parts=3)
+@pytest.mark.rotates(parts=17)
 @pytest.mark.parametrize("way", [by_command, by_page])
 @pytest.mark.parametrize("when", ["before-awards", "after-awards"])
 @pytest.mark.parametrize(("right", "wrong"), [pytest.param(*m, id=name) for name, *m in mistakes()])

@@ -138,6 +138,7 @@ def expect_attached(browser, events, content):
     assert not waiting_files(browser.ledger, STANDING)
 
 
+@pytest.mark.rotates(parts=4)
 @pytest.mark.parametrize("kind", ORDER)
 def test_every_kind_of_table(office, at_desk, kind):
     text, typed, before = TABLES[kind]

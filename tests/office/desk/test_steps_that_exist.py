@@ -51,7 +51,7 @@ SETTINGS = [
     pytest.param(on, optional, id="-".join((*on, "all" if optional else "none")), marks=marks)
     for *values, optional in product((True, False), repeat=5)
     for on in [[name for name, value in zip(SWITCHES, values, strict=True) if value]]
-    for marks in [() if optional and all(values) else pytest.mark.slow]
+    for marks in [() if optional and all(values) else pytest.mark.rotates(parts=10)]
     if "agreed" in on or "at_conference" not in on
 ]
 
