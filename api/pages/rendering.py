@@ -4,21 +4,17 @@ All values are escaped, so text that a person wrote can never become markup.
 """
 
 import re
-from collections.abc import Callable, Mapping, MutableMapping
+from collections.abc import Mapping, MutableMapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime
-from decimal import Decimal
 from functools import cached_property, lru_cache
 from threading import RLock
-from types import CodeType
 from typing import Annotated, Any, NamedTuple, cast
 from urllib.parse import quote, urlencode
 
 from fastapi import Depends
 from jinja2 import Environment, PackageLoader, StrictUndefined, Template
-from jinja2.environment import TemplateModule
-from jinja2.runtime import Context
 from markupsafe import Markup, escape
 from pydantic import BeforeValidator
 from starlette.requests import Request
@@ -627,26 +623,6 @@ def with_events(text: str) -> Markup:
     return Markup(re.sub(r"sự kiện số (\d+)", linked, str(escape(text))))  # noqa: S704 — escaped
 
 
-def escaped(value: object) -> str:
-    """Return a value as HTML text.
-
-    Most texts have nothing to escape. They are not made into `Markup` first, which would take a
-    fifth of the time of a page.
-
-    >>> escaped("A < B"), escaped("A và B")
-    (Markup('A &lt; B'), 'A và B')
-    """
-    if type(value) is str:
-        return value if _SPECIAL.search(value) is None else escape(value)
-    if type(value) is Markup:
-        return value
-    return str(value) if type(value) in _NUMBERS else escape(value)
-
-
-_SPECIAL = re.compile(r"[&<>'\"]")
-_NUMBERS = frozenset({int, Decimal})
-
-
 @dataclass
 class _Drawing:
     """The page that is being drawn, the ledger that it shows, and the season that it is about."""
@@ -679,41 +655,7 @@ class _DrawnPage:
         return getattr(_DRAWN.get().page, name)
 
 
-class _Template(Template):
-    """A template whose output is escaped by `escaped`."""
-
-    @classmethod
-    def from_code(
-        cls,
-        environment: Environment,
-        code: CodeType,
-        globals: MutableMapping[str, Any],  # noqa: A002 — as Jinja calls it
-        uptodate: Callable[[], bool] | None = None,
-    ) -> Template:
-        """Return the template of compiled code."""
-        template = super().from_code(environment, code, globals, uptodate)
-        template.root_render_func.__globals__["escape"] = escaped
-        return template
-
-    def _get_default_module(self, ctx: Context | None = None) -> TemplateModule:
-        """Return the macros of this template, made once: all templates have the same globals."""
-        del ctx
-        return super()._get_default_module()
-
-
-class _Context(Context):
-    """The variables of a template, which no function that our templates call needs itself."""
-
-    def call(self, called: Callable[..., Any], /, *args: object, **kwargs: object) -> Any:  # noqa: ANN401
-        """Call a function or a macro."""
-        kwargs.pop("_loop_vars", None)
-        kwargs.pop("_block_vars", None)
-        return called(*args, **kwargs)
-
-
 class _Environment(Environment):
-    template_class = _Template
-    context_class = _Context
     _loading = RLock()
 
     def get_template(
@@ -725,10 +667,6 @@ class _Environment(Environment):
         """Return a template. When a crowd opens a page first, only one thread compiles it."""
         with self._loading:
             return super().get_template(name, parent, globals)
-
-    def make_globals(self, d: MutableMapping[str, Any] | None) -> MutableMapping[str, Any]:
-        """Return the globals of a template; Jinja's chain of maps is slow to copy for each page."""
-        return {**self.globals, **d} if d else self.globals
 
 
 def _environment() -> Environment:

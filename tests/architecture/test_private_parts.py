@@ -9,7 +9,6 @@ import zlib
 from pathlib import Path
 
 import docx
-import jinja2
 import pydantic.main
 import pytest
 import typer
@@ -25,7 +24,6 @@ from typer.core import TyperCommand, TyperGroup
 
 from api import bodies
 from api.connections import Connections, PatientProtocol, Waiting
-from api.pages.rendering import ENVIRONMENT, escaped
 from api.problems import NotServed
 from tests.architecture.parsed import tree_of
 
@@ -33,7 +31,6 @@ ROOT = Path(__file__).parents[2]
 OF_PYTHON = {"_asdict", "_exit", "_field_defaults", "_fields", "_make", "_replace", "_value_"}
 USED = {
     "eventsourcing": {"_reconstruct_aggregate", "_insert_tracking", "_recorder", "_topics"},
-    "jinja2": {"_get_default_module", "_loop_vars", "_block_vars", "root_render_func"},
     "pydantic": {"_rebuild_lock"},
     "pypdf": {"_data"},
     "python-docx": {"_Cell", "_p", "_tr", "_sectPr"},
@@ -106,19 +103,6 @@ def test_pydantic_builds_a_record_under_the_lock_that_a_fork_waits_for():
 
     Deferred()
     assert held == [True]
-
-
-def test_jinja_imports_macros_and_escapes_through_what_we_replace():
-    source = '{% import "macros" as macros %}{{ text }}'
-    assert "._get_default_module(context)" in ENVIRONMENT.compile(source, raw=True)
-    assert [*inspect.signature(jinja2.Template._get_default_module).parameters] == ["self", "ctx"]
-    render = ENVIRONMENT.from_string(source).root_render_func
-    assert escaped in map(render.__globals__.get, render.__code__.co_names)
-
-
-def test_jinja_adds_only_the_arguments_that_we_drop():
-    source = "{% block b %}{{ dict() }}{% for n in [1] %}{{ dict() }}{% endfor %}{% endblock %}"
-    assert ENVIRONMENT.from_string(source).render() == "{}{}"
 
 
 def test_pypdf_keeps_the_bytes_of_a_stream_as_they_are_packed():

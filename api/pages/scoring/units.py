@@ -17,7 +17,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, Sees, caller_of, page_router
 from api.pages.hat import Hat
-from api.pages.rendering import CutAsked, Page, PageCut, address, escaped, render
+from api.pages.rendering import CutAsked, Page, PageCut, address, render
 from api.pages.scoring.unit_course import (
     UnitCourse,
     course_of,
@@ -132,7 +132,7 @@ class OwnDesk:
 
 
 def _answer(path: str, says: str, criterion: str) -> str:
-    label = f"{says} về {escaped(criterion)}"
+    label = f"{says} về {escape(criterion)}"
     return f'<a class="to" href="{escape(path)}" aria-label="{label}">{says}</a>'
 
 
