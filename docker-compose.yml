@@ -55,6 +55,8 @@ services:
   ledger:
     build: .
     image: thidua-ledger
+    # Otherwise `up` would go on running the image of the release before.
+    pull_policy: build
     depends_on:
       database:
         condition: service_healthy

@@ -89,5 +89,13 @@ def test_the_image_is_built_once_and_never_fetched_from_a_registry():
     assert SERVICES["keys"]["pull_policy"] == "never"
 
 
+def test_up_builds_the_image_anew():
+    assert SERVICES["ledger"]["pull_policy"] == "build"
+
+
+def test_git_ignores_the_file_with_the_password():
+    assert ".env" in (CLONE / ".gitignore").read_text().splitlines()
+
+
 def test_certificates_and_key_sets_have_a_place():
     assert "${THIDUA_FILES:-./files}:/etc/thidua:ro" in SERVICES["ledger"]["volumes"]

@@ -17,6 +17,7 @@ from pathlib import Path
 import httpx2
 import pytest
 
+from api.opening import MEND_FIRST
 from ledger.journal.server.programs import Programs, account_for
 from tests import server
 from tests.operations.test_compose import FILE
@@ -97,6 +98,12 @@ def test_compose_accepts_the_use_and_the_service_starts_with_what_it_yields(fold
             stack.enter_context(database(folder, postgres, services["database"]["environment"]))
             subprocess.run(services["keys"]["command"], env=keys, check=True)
             serve = json.loads(IMAGE.partition("CMD ")[2])
+            changed = ledger | {"PGPASSWORD": "khac"}
+            refused = subprocess.run(
+                serve, env=changed, capture_output=True, text=True, check=False, timeout=60
+            )
+            assert (refused.returncode, "DATABASE_URL" in refused.stderr) == (MEND_FIRST, False)
+            assert "POSTGRES_PASSWORD" in refused.stderr
             process = subprocess.Popen(serve, env=ledger, stdout=subprocess.PIPE, text=True)
             stack.callback(stack.enter_context(process).terminate)
             assert any(line.startswith("Sẵn sàng") for line in process.stdout)

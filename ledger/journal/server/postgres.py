@@ -1,10 +1,12 @@
 """The ledger's database: a configured PostgreSQL server, or the embedded one."""
 
 import contextlib
+import os
 from collections.abc import Iterator
 from pathlib import Path
 
 import psycopg
+from psycopg.conninfo import conninfo_to_dict
 
 from ledger.journal.server.connecting import cause, look, reason, refusal
 from ledger.journal.server.embedded import embedded
@@ -62,11 +64,23 @@ NOT_OWNER = (
     "chủ sở hữu, hoặc giao quyền sở hữu bằng ALTER DATABASE … OWNER TO … ({})"
 )
 
+_LOGIN_REFUSED = (
+    "POSTGRES_PASSWORD (ngoài Compose là PGPASSWORD): sai mật khẩu hoặc tên vai trò. Sửa biến này "
+    "không đổi mật khẩu trong PostgreSQL: hãy đặt lại giá trị cũ, hoặc đổi cả ở đó ({})"
+)
+
 
 def _check(address: str) -> None:
     try:
         version, encoding = look(address)
     except (psycopg.OperationalError, psycopg.ProgrammingError) as error:
+        is_refused = "password authentication failed" in str(error)
+        if (
+            is_refused
+            and os.environ.get("PGPASSWORD")
+            and "password" not in conninfo_to_dict(address)
+        ):
+            raise MendFirst(_LOGIN_REFUSED.format(reason(error))) from error
         raise no_connection("DATABASE_URL", error) from error
     if version < _VERSION_MIN:
         message = f"cần PostgreSQL 15 trở lên; máy chủ theo DATABASE_URL là {version // 10000}"
