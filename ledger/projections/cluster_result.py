@@ -2,6 +2,9 @@
 
 It is a pure function of the events that bear on it. A supposition is the same function of other
 events, or the same value with another member put in.
+
+To read a unit's place, ask `result.has_places`, then `result.as_asked.placing.gives(unit)`.
+`result.placing` keeps the full quotas, and says what may still be asked for (ADR 63).
 """
 
 from collections.abc import Container, Iterable, Mapping, Sequence
@@ -40,7 +43,9 @@ from ledger.rulebook.placing import (
     Entrant,
     Placing,
     awards_on_request,
+    depends_on_cluster,
     fill_places,
+    has_places,
     omitted_awards,
     places_among,
 )
@@ -156,9 +161,19 @@ class ClusterResult:
         """How many of each award the annual guidance gives the cluster."""
         return {level: n for (of, level), n in self.guidance.quotas.items() if of == self.cluster}
 
+    @property
+    def has_places(self) -> bool:
+        """Whether the regulation or the quota paper gives the cluster places."""
+        return has_places(self.rules, self.quotas)
+
+    @property
+    def is_placed(self) -> bool:
+        """Whether a unit's awards or grade may depend on others, so that readers need `placing`."""
+        return self.has_places or depends_on_cluster(self.rules)
+
     @cached_property
     def numbered(self) -> frozenset[str]:
-        """The awards whose number the quota paper or the regulation sets."""
+        """The awards whose number the quota paper or the regulation sets, Giấy khen included."""
         return frozenset(a.code for a in self.rules.awards if a.is_limited or a.code in self.quotas)
 
     @cached_property
@@ -232,7 +247,8 @@ class ClusterResult:
         if self.has_nominations:
             return True
         # Another grantor's decision may still come, unless the unit took a place further down.
-        numbered = {c for c, of in placing.awards.items() if of.number and not award.beside}
+        instead = (a.code for a in self.rules.awards if not (award.beside or a.may_precede(award)))
+        numbered = {other for other in instead if placing.awards[other].number}
         return any(aims[unit] & numbered for unit in due)
 
     @cached_property

@@ -431,7 +431,8 @@ class UnitGrounds:
         if limits.excluded:
             return None, None
         awards = self.rules.awards
-        if (wanted := awards[rung]).beside:
+        # Neither a title nor an award at the office's discretion is lowered.
+        if (wanted := awards[rung]).beside or wanted.at_discretion:
             title = wanted.code if rung >= limits.award and self._meets(wanted, limits) else None
             return title, title
         earned = False
@@ -542,7 +543,8 @@ class UnitGrounds:
                     finding.fact == "party_rating" and finding.fact in [f.fact for f in findings]
                 )
             else:
-                bears = finding.effect != "LOWERS" or not self.rules.awards[rung].beside
+                award = self.rules.awards[rung]
+                bears = finding.effect != "LOWERS" or not (award.beside or award.at_discretion)
             if bears:
                 findings.append(finding)
 

@@ -4,9 +4,12 @@ Grades are cut to their limits first. Then each award is filled from the top, am
 qualify and hold no higher one; titles beside the ladder are filled on their own. A unit that is
 lowered falls from the award that its place gave it, and the next one moves up. A unit that waits
 for a fact keeps its place meanwhile. The result is advice: people nominate and decide.
+
+An award at the office's discretion (Giấy khen) is filled like any other once it has a number.
+Without one, it lists only the units that are lowered or capped to it.
 """
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from decimal import Decimal
 from fractions import Fraction
 from itertools import pairwise
@@ -44,7 +47,8 @@ class AwardPlaces(NamedTuple):
     and no missing number, here or at a higher award, can change who is inside. `order` is
     the council's order of the tied units, where that broke the tie. `unasked` are the further
     places that nobody asked for; `number` is without them. `on_request`: it has no number, and
-    is filled only with the units that are up for it.
+    is filled only with the units that are up for it. `used_by` have a higher place, and were
+    granted this award of the office as well: each uses up one of `number`, and is not `inside`.
     """
 
     number: int | None
@@ -59,6 +63,7 @@ class AwardPlaces(NamedTuple):
     order: tuple[str, ...] = ()
     unasked: int = 0
     on_request: bool = False
+    used_by: tuple[str, ...] = ()
 
 
 class Placing(NamedTuple):
@@ -67,6 +72,8 @@ class Placing(NamedTuple):
     `grades` are those of the rules, whatever was decided. `grounds` are what the awards went by.
     `lowered` names the award that a lowered unit's place gave it. `in_per_cent`: the cards have
     different scales, and were compared in per cent. `may_grow`: unasked places can still be used.
+    `has_places`: the regulation or a quota paper gives places; otherwise `awards` only lists the
+    highest award for which each unit qualifies.
     """
 
     ranks: Mapping[str, int]
@@ -76,11 +83,20 @@ class Placing(NamedTuple):
     lowered: Mapping[str, str]
     in_per_cent: bool
     may_grow: bool = False
+    has_places: bool = False
+
+    def gives(self, unit: str) -> tuple[str, ...]:
+        """Return a unit's place: at most one award of the ladder, and any titles."""
+        return tuple(code for code, places in self.awards.items() if unit in places.inside)
+
+    def may_give(self, unit: str) -> tuple[str, ...]:
+        """Return the awards that wait for an open tie of a unit."""
+        return tuple(code for code, places in self.awards.items() if unit in places.contending)
 
 
-def has_places(rules: Regulation) -> bool:
-    """Tell whether a regulation gives any award by place or in a limited number."""
-    return any(award.by_place or award.is_limited for award in rules.awards)
+def has_places(rules: Regulation, quotas: Collection[str] = ()) -> bool:
+    """Tell whether a regulation or a quota paper gives any award by place or in a set number."""
+    return any(a.by_place or a.is_limited or a.code in quotas for a in rules.awards)
 
 
 def depends_on_cluster(rules: Regulation) -> bool:
@@ -99,8 +115,10 @@ def omitted_awards(rules: Regulation, quotas: Collection[str]) -> frozenset[str]
     >>> from ledger.rulebook.regulation import regulation
     >>> sorted(omitted_awards(regulation(), ["CITY_FLAG"])), *omitted_awards(regulation(), [])
     (['CITY_MERIT', 'GOV_FLAG'], 'GOV_FLAG')
+    >>> sorted(omitted_awards(regulation(), ["LOCAL_MERIT"]))
+    ['CITY_FLAG', 'CITY_MERIT', 'GOV_FLAG']
     """
-    ladder = [award for award in rules.awards if not (award.beside or award.lowered_only)]
+    ladder = _by_rank(rules, quotas)
     if not any(award.code in quotas for award in ladder):
         asks = attrgetter("threshold", "threshold_percent", "party_least", "needs")
         ladder = [a for a, lower in pairwise(ladder) if asks(a) == asks(lower) and not a.by_place]
@@ -109,10 +127,20 @@ def omitted_awards(rules: Regulation, quotas: Collection[str]) -> frozenset[str]
 
 def awards_on_request(rules: Regulation, quotas: Collection[str]) -> frozenset[str]:
     """Return the omitted awards, and those without a number that stand above one with a number."""
-    ladder = [award for award in rules.awards if not (award.beside or award.lowered_only)]
+    ladder = _by_rank(rules, quotas)
     numbered = [n for n, a in enumerate(ladder) if a.is_limited or a.code in quotas]
     above = (a.code for n, a in enumerate(ladder[: max(numbered, default=0)]) if n not in numbered)
     return omitted_awards(rules, quotas).union(above)
+
+
+def _by_rank(rules: Regulation, quotas: Collection[str]) -> list[AwardRule]:
+    """Return the awards of the ladder that a unit can reach without being lowered."""
+    return [
+        a
+        for a in rules.awards
+        if not a.beside
+        and (not a.lowered_only or (a.at_discretion and (a.is_limited or a.code in quotas)))
+    ]
 
 
 def comparable(
@@ -162,18 +190,22 @@ def fill_places(
         awards |= cluster.fill([title], {})
     ladder = [award for award in rules.awards if not award.beside]
     on_merit = cluster.fill(ladder, {})
+    kept = next((award.code for award in cluster.by_rank if award.at_discretion), None)
     lowered, falls_to = {}, {}
     for unit, grounds in cluster.grounds.items():
         reached = (code for code, p in on_merit.items() if unit in (*p.inside, *p.contending))
         if (code := next(reached, None)) and (after := grounds.at_best(code)[1]) != code:
             lowered[unit], falls_to[unit] = code, after
-        elif code is None and grounds.lowers:
-            falls_to[unit] = None
+        elif code in {None, kept} and grounds.lowers:
+            falls_to[unit] = kept  # so it does not move up into a place that another vacates
     for code, places in (cluster.fill(ladder, falls_to) if falls_to else on_merit).items():
         # A tie that is open before lowering may decide how far a unit falls.
         awards[code] = places._replace(settled=places.settled and on_merit[code].settled)
     in_order = {award.code: awards[award.code] for award in rules.awards}
-    return Placing(cluster.ranks, grades, in_order, cluster.grounds, lowered, cluster.in_per_cent)
+    return Placing(
+        cluster.ranks, grades, in_order, cluster.grounds, lowered, cluster.in_per_cent,
+        has_places=has_places(rules, cluster.quotas),
+    )  # fmt: skip
 
 
 def places_among(
@@ -199,6 +231,7 @@ class _Cluster:
         decided: Mapping[str, Sequence[str]],
     ) -> None:
         self.rules, self.quotas, self.decided = rules, quotas, decided
+        self.by_rank = _by_rank(rules, quotas)
         self.entrants = {entrant.unit: entrant for entrant in entrants}
         self.grounds = {entrant.unit: UnitGrounds(entrant.facts, rules) for entrant in entrants}
         self.figures, self.in_per_cent = comparable(
@@ -268,7 +301,8 @@ class _Cluster:
             unnumbered = number is None and award.by_place and not self.quotas
             # Those who lose an open tie above stand before all others here; who they are is open.
             waiting = tuple(unit for unit in undecided if unit in units)
-            free = len(units) if number is None else number
+            used_by = tuple(self._using(award, filled)) if number else ()
+            free = len(units) if number is None else max(number - len(used_by), 0)
             held = min(losers, len(waiting), free)
             others = self.candidates([u for u in units if u not in undecided], award.code)
             order = self.decided.get(award.code, ())
@@ -292,13 +326,26 @@ class _Cluster:
             filled[award.code] = AwardPlaces(
                 number, *within, (*waiting, *contending), moved_up, unnumbered, settled,
                 order=tuple(u for u in order if u in within.tied and within.state == "DECIDED"),
-                unasked=(quota or 0) - (number or 0), on_request=on_request,
+                unasked=(quota or 0) - (number or 0), on_request=on_request, used_by=used_by,
             )  # fmt: skip
         for award in awards[len(filled) :]:
             number = self._number(award, given)
             unnumbered = number is None and award.by_place
             filled[award.code] = AwardPlaces(number, (), unnumbered=unnumbered, settled=False)
         return filled
+
+    def _using(self, award: AwardRule, higher: Mapping[str, AwardPlaces]) -> Iterator[str]:
+        """Yield the holders of the office's award who also have a higher place.
+
+        One whose higher place was granted to others is left out: it holds this award instead.
+        """
+        holds = {unit: entrant.facts.holds for unit, entrant in self.entrants.items()}
+        for code, places in higher.items():
+            if award.may_precede(self.rules.awards[self.rules.rank[code]]):
+                granted = [unit for unit in holds if code in holds[unit]]
+                is_full = places.number is not None and len(granted) >= places.number
+                holders = (unit for unit in places.inside if award.code in holds[unit])
+                yield from (unit for unit in holders if unit in granted or not is_full)
 
     def _open(self, unit: str, award: AwardRule, falls_to: Mapping[str, str | None]) -> bool:
         """Tell whether a unit takes part in the filling of an award."""
@@ -311,9 +358,9 @@ class _Cluster:
                 return False
             if award.code == left:
                 return grounds.admits(left)
-        if award.lowered_only:
+        if award.lowered_only and award not in self.by_rank:
             top = next((a.code for a in self.rules.awards if not a.beside), award.code)
-            return grounds.admits(award.code) and grounds.at_best(top)[0] == award.code
+            return grounds.admits(award.code) and grounds.at_best(top) == (award.code, award.code)
         return grounds.admits(award.code)
 
     def _number(self, award: AwardRule, higher: int) -> int | None:

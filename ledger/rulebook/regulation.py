@@ -364,6 +364,10 @@ class AwardRule(Parameter):
         free = self.threshold is None and self.threshold_percent is None
         return self.lowered_only and free and self.granted_by == "DISTRICT"
 
+    def may_precede(self, higher: "AwardRule") -> bool:
+        """Tell whether the office may grant it while another grantor decides on a higher award."""
+        return self.granted_by == "DISTRICT" and higher.granted_by != "DISTRICT"
+
     @cached_property
     def asks(self) -> str:
         """Return in Vietnamese how many points it asks for."""

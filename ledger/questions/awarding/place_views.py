@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import GradeVerdict, UnitGrounds
-from ledger.rulebook.placing import AwardPlaces, Placing, has_places
+from ledger.rulebook.placing import AwardPlaces, Placing
 from ledger.rulebook.quota import TIES
 from ledger.rulebook.regulation import AwardRule, Regulation
 
@@ -91,7 +91,7 @@ def grade_of_unit(computed: GradeVerdict, facts: Facts, rules: Regulation) -> Gr
 
 
 def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward, ...]:
-    """Return who gets each award, the highest first; without those that only lowering gives."""
+    """Return who gets each award, the highest first; not one that is neither offered nor given."""
     return tuple(
         PlacesOfAward(
             level=award.code,
@@ -104,25 +104,29 @@ def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward
             tied=places.tied,
             says="; ".join(_about_award(placing, award)),
         )
-        for award in (rules.awards if has_places(rules) else ())
-        if (places := placing.awards[award.code]).inside or not award.lowered_only
+        for award in (rules.awards if placing.has_places else ())
+        if (places := placing.awards[award.code]).inside or _is_offered(award, places)
     )
+
+
+def _is_offered(award: AwardRule, places: AwardPlaces) -> bool:
+    return not award.lowered_only or (award.at_discretion and places.number is not None)
 
 
 def places_of_units(
     placing: Placing, rules: Regulation, units: Sequence[str] | None = None
 ) -> dict[str, PlaceOfUnit]:
     """Return what its place gives each unit; nothing where no award goes by place or number."""
-    if not has_places(rules):
+    if not placing.has_places:
         return {}
     provisional = is_provisional(placing)
     return {
         unit: PlaceOfUnit(
             rank=placing.ranks.get(unit),
-            awards=tuple(code for code, places in placing.awards.items() if unit in places.inside),
+            awards=placing.gives(unit),
             provisional=provisional,
             says=_about_unit(placing, rules, unit),
-            tied=any(unit in places.contending for places in placing.awards.values()),
+            tied=bool(placing.may_give(unit)),
             gist=_about_unit(placing, rules, unit, brief=True),
         )
         for unit in units or placing.grounds
@@ -158,6 +162,7 @@ def why_outside(placing: Placing, unit: str, code: str) -> str:
     """Return what leaves a unit outside the number of an award: its rank, or a tie that it lost."""
     places = placing.awards[code]
     number = f"Có {places.number} suất, xét theo thứ hạng"
+    number += f", {used_places(places)}" if places.used_by else ""
     if unit not in places.tied:
         return f"{number}; đơn vị đứng thứ {placing.ranks[unit]} nên ở ngoài số này"
     how = f"theo quy tắc: {places.source}" if places.state == "BY_RULE" else "theo quy tắc"
@@ -170,6 +175,11 @@ def unasked_places(placing: Placing, code: str) -> str:
     """Return in words how many places of an award nobody asked for."""
     never = "chưa" if placing.may_grow else "không"
     return f"{placing.awards[code].unasked} suất {never} có đơn vị được xét"
+
+
+def used_places(places: AwardPlaces) -> str:
+    """Return in words how many places of an award went to units with a higher place."""
+    return f"{len(places.used_by)} suất đã tặng cho {', '.join(places.used_by)}"
 
 
 def _may_move(facts: Facts) -> bool:
@@ -207,9 +217,11 @@ def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
     yield "không giới hạn số lượng" if places.number is None else f"có {quota} suất"
     if places.unasked:
         yield unasked_places(placing, award.code)
+    if places.used_by:
+        yield used_places(places)
     if places.inside:
         yield f"xét {', '.join(places.inside)}"
-    elif not places.contending and (places.number or not places.unasked):
+    elif not (places.contending or places.used_by) and (places.number or not places.unasked):
         yield "không có đơn vị nào" if places.settled else "chưa xác định được đơn vị"
     yield from _moved_up(placing, award.code, list(places.moved_up))
     yield from _tie(places)
@@ -282,7 +294,7 @@ def _chances(  # noqa: C901, PLR0912 — one branch for each wording
             has_award |= not award.beside
         elif unit in places.contending:
             yield from () if brief else [f"có thể được xét {name}"]
-        elif placing.grounds[unit].admits(code) and not award.lowered_only:
+        elif placing.grounds[unit].admits(code) and _is_offered(award, places):
             if places.unnumbered and (award.beside or not has_award):
                 yield f"{award.name} chưa được giao số lượng"
             elif places.unasked and not has_award:
@@ -294,5 +306,5 @@ def _chances(  # noqa: C901, PLR0912 — one branch for each wording
     if names := [name for award, name in missed if award.beside or not has_award]:
         if not brief:
             yield f"ngoài số lượng {', '.join(names)}"
-        elif not (may or any(unit in places.inside for places in placing.awards.values())):
+        elif not (may or placing.gives(unit)):
             yield "ngoài số lượng được xét"
