@@ -153,7 +153,8 @@ def _standing(row: Standing, rules: Regulation) -> str:
     percent = "" if row.percent is None else f" ({viet(row.percent)} % của {viet(row.out_of)})"
     figure = f"{viet(row.figure):>10}{uncut}{percent}"
     grade = f"; xếp loại: {row.grade.says}" if row.grade else ""
-    return f"{rank:>4}  {row.unit:<14}{figure}  {layer}{lacking}{left}{grade}  {row.name}"
+    granted = f"; đã tặng {', '.join(map(rules.award_label, row.granted))}" if row.granted else ""
+    return f"{rank:>4}  {row.unit:<14}{figure}  {layer}{lacking}{left}{grade}{granted}  {row.name}"
 
 
 def _say_places(places: Sequence[PlacesOfAward]) -> None:
@@ -403,7 +404,9 @@ def _say_supposition(answer: Supposition, named: Mapping[str, str], rules: Regul
     _say_regulations(answer, named)
     for unit in answer.units:
         if unit.changed:
-            say(f"{unit.unit}: {viet(unit.before.figure)} → {viet(unit.after.figure)} điểm")
+            ranks = unit.shift.rank_before or "–", unit.shift.rank or "–"
+            rank = f", hạng {ranks[0]} → {ranks[1]}" if ranks[0] != ranks[1] else ""
+            say(f"{unit.unit}: {viet(unit.before.figure)} → {viet(unit.after.figure)} điểm{rank}")
             for name, was, would in unit.in_words():
                 say(f"    {name}: {was} → {would}")
     for cluster in answer.clusters:

@@ -7,7 +7,6 @@ from ledger.acts.submitting import put
 from ledger.aggregates.meeting.terms import member_code
 from ledger.demo.persons import CLERK, SECRETARY
 from ledger.demo.places import RUNNING, STORY
-from ledger.questions.disagreements.dispute_options import Shift
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.working_year.calendar import findings_of_cluster
 from tests.demo.whole import demo_application, whole_demo
@@ -75,10 +74,10 @@ def test_a_decision_that_departs_from_the_vote_is_a_finding(postgres, template, 
 def test_a_figure_names_the_other_units_that_it_moves(ledger):
     kept, claimed = hearing_sheet(ledger, RUNNING, "YK-02").consequences.options
     assert kept.shifts == ()
-    assert claimed.shifts == (
-        Shift(unit="PA", rank_before=2, rank=1, gains=("CO-TP",), loses=()),
-        Shift(unit="PD", rank_before=1, rank=2, gains=(), loses=("CO-TP",)),
-    )
+    assert [(s.unit, s.rank_before, s.rank, s.gains, s.loses) for s in claimed.shifts] == [
+        ("PA", 2, 1, ("CO-TP",), ()),
+        ("PD", 1, 2, (), ("CO-TP",)),
+    ]
 
 
 @pytest.mark.browser

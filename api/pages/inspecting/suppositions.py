@@ -3,7 +3,6 @@
 They answer what follows if a disagreement is upheld, from any figure, and under another regulation.
 """
 
-from collections.abc import Mapping
 from typing import Annotated, NamedTuple
 
 from fastapi import Query
@@ -23,39 +22,9 @@ from ledger.questions.organising.directory import directory, names_in_season
 from ledger.questions.scoring.card_page import awards_on_card
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.supposing.scenario import Scenario, SetLine, Supposed, UpholdDisagreement
-from ledger.questions.supposing.what_if import Supposition, UnitSupposed, what_if
+from ledger.questions.supposing.what_if import Supposition, what_if
 
 router = page_router()
-
-
-class AwardSupposed(NamedTuple):
-    """What a unit may get when an award is asked for, as it is and as it would be.
-
-    `requested` is the award's name, or the heading of the unit's grade or place.
-    """
-
-    requested: str
-    now: str
-    then: str
-
-
-class SupposedOutcome(NamedTuple):
-    """A unit's total, place and awards, as they are and as they would be."""
-
-    of: UnitSupposed
-    rank_now: int | None
-    rank_then: int | None
-    awards: tuple[AwardSupposed, ...]
-
-    @property
-    def moved(self) -> bool:
-        """Return whether anything would be different for the unit."""
-        return self.of.changed or self.rank_now != self.rank_then
-
-    @property
-    def reads_otherwise(self) -> bool:
-        """Return whether its place or a conclusion would differ, not only the clauses cited."""
-        return self.rank_now != self.rank_then or any(a.now != a.then for a in self.awards)
 
 
 class SupposedPoints(NamedTuple):
@@ -132,28 +101,9 @@ def other_regulation(
         other=ledger.regulations.by_id(regulation) if regulation else None,
         offered=regulations_named(ledger, season),
         answer=answer,
-        others=[one for one in outcomes(answer) if one.reads_otherwise] if answer else [],
+        others=[one for one in answer.units if one.reads_otherwise] if answer else [],
         names=names_in_season(ledger, season, **cut._asdict()),
     )
-
-
-def outcomes(answer: Supposition) -> tuple[SupposedOutcome, ...]:
-    """Return the units of a supposition for which something would be different."""
-    now, then = _ranks(answer, "before"), _ranks(answer, "after")
-    found = (
-        SupposedOutcome(
-            one,
-            now.get(one.unit),
-            then.get(one.unit),
-            tuple(AwardSupposed(*words) for words in one.in_words()),
-        )
-        for one in answer.units
-    )
-    return tuple(outcome for outcome in found if outcome.moved)
-
-
-def _ranks(answer: Supposition, when: str) -> Mapping[str, int | None]:
-    return {row.unit: row.rank for cluster in answer.clusters for row in getattr(cluster, when)}
 
 
 def _supposed(ledger: Ledger, season: str, decision: Supposed, cut: PageCut) -> Supposition:
@@ -186,7 +136,7 @@ def _page(
     names = names_in_season(ledger, season, **cut._asdict())
     card = f"/seasons/{season}/units/{unit}/scorecard"
     whose = f"{names.get(unit, unit)}, năm {season}"
-    found = outcomes(answer) if answer else ()
+    found = [one for one in answer.units if one.changed] if answer else []
     return render(
         request,
         "what_if.html",
@@ -196,8 +146,8 @@ def _page(
         unit=unit,
         question=question,
         answer=answer,
-        own=next((o for o in found if o.of.unit == unit), None),
-        others=[o for o in found if o.of.unit != unit],
+        own=next((o for o in found if o.unit == unit), None),
+        others=[o for o in found if o.unit != unit],
         awards=awards_on_card(ledger, season, unit, **cut._asdict()),
         names=names,
     )

@@ -15,6 +15,7 @@ from ledger.audit.signals.view import NO_POINTS, SignalFigure, Stake, StakeLevel
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import viet, viet_whole
 from ledger.projections.cluster_result import ClusterResult
+from ledger.questions.supposing.shifts import allotment, shift_of
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.placing import Entrant, Placing
@@ -135,14 +136,17 @@ class Stakes:
 
     def _moved(self, supposed: Entrant, *, gains: bool) -> tuple[StakeLevel, str]:
         """Return how a unit's place or rank differs from the one that other points would give."""
-        unit, now = supposed.unit, self._placing
+        unit, rules = supposed.unit, self._rules
         then = self._result.placing_with({**self._entrants, unit: supposed})
-        higher, lower = (self._held(one, unit) for one in ((now, then) if gains else (then, now)))
-        if won := [rung for rung in higher if rung not in lower]:
+        shift = shift_of(unit, allotment(then, unit), allotment(self._placing, unit))
+        higher, lower = (shift.after, shift.before) if gains else (shift.before, shift.after)
+        rungs: list[Rung] = [*sorted(rules.awards, key=lambda a: a.beside), *rules.grades]
+        if won := [rung for rung in rungs if rung.code in {*higher.reach} - {*lower.reach}]:
             how = "Vào" if gains else "Ra khỏi"
             return "AWARD", f"{how} số suất theo điểm: {self._name(won[0])}"
-        if (was := then.ranks[unit]) != (rank := now.ranks[unit]):
-            return "PLACE", f"{'Lên' if gains else 'Xuống'} hạng {rank}, từ hạng {was}"
+        if shift.rank != shift.rank_before:
+            how = "Lên" if gains else "Xuống"
+            return "PLACE", f"{how} hạng {shift.rank}, từ hạng {shift.rank_before}"
         return "NONE", "Không đổi mốc điểm hay thứ hạng"
 
     @cached_property
@@ -155,12 +159,6 @@ class Stakes:
         facts = _undeferred(entrant.facts)._replace(points=scale.cut(uncut), scale=scale.total)
         is_capped = self._rules.scale.ranked == "CAPPED"
         return entrant._replace(facts=facts, ranks_by=None if is_capped else uncut)
-
-    def _held(self, placing: Placing, unit: str) -> list[Rung]:
-        """Return what a placing gives a unit: its award, then its titles, then its grade."""
-        held = {code for code, p in placing.awards.items() if unit in (*p.inside, *p.contending)}
-        awards = sorted((a for a in self._rules.awards if a.code in held), key=lambda a: a.beside)
-        return [*awards, *(g for g in self._rules.grades if g.code == placing.grades[unit].highest)]
 
     def _least(self, rung: Rung, unit: UnitRecord) -> Decimal:
         """Return the lowest total on a unit's scale that reaches a rung; 0 without a threshold."""

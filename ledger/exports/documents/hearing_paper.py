@@ -76,7 +76,7 @@ def hearing_paper(
                             Cell(viet(option.points), "right", bold=True),
                             Cell(viet(option.total), "right"),
                             Cell(str(option.rank or "—"), "center"),
-                            Cell(awards.get(option.award or "", option.says)),
+                            Cell(awards.get(option.award or "", known.within(option.says))),
                         )
                     )
                     for option in options

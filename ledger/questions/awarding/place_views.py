@@ -188,11 +188,14 @@ def _may_move(facts: Facts) -> bool:
 
 
 def is_provisional(placing: Placing) -> bool:
-    """Tell whether unsettled points, a missing fact, a tie or a nomination may change places."""
-    cases = (grounds.facts for grounds in placing.grounds.values())
+    """Tell whether unsettled points, a missing fact, a tie or a nomination may change places.
+
+    Once an award is granted, the points that it went by count as settled.
+    """
+    cases = [grounds.facts for grounds in placing.grounds.values()]
     return (
         placing.may_grow
-        or any(map(_may_move, cases))
+        or (any(map(_may_move, cases)) and not any(facts.holds for facts in cases))
         or any(
             not places.settled or any(_waits(placing, unit, code) for unit in places.inside)
             for code, places in placing.awards.items()

@@ -5,7 +5,7 @@ units of its cluster would gain or lose a rank or an award. Decisions are signed
 so the points that the council has voted for in the cluster's other disagreements count already.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 
@@ -19,22 +19,11 @@ from ledger.questions.awarding.place_views import grades_of_units, places_of_uni
 from ledger.questions.disagreements.stake import figures_spoken_of, pending_claims
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
 from ledger.questions.supposing.scenario import SetLine
+from ledger.questions.supposing.shifts import Shift, shifts
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, assess_each
-from ledger.rulebook.placing import Placing, depends_on_cluster
 
 _HINDERS = frozenset({"EXCLUDES", "UNMET", "DEFERS", "PENDING", "LOWERS"})
 """Effects of findings that keep a unit from an award."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class Shift:
-    """How a figure would change a unit's rank, and which awards would come into or out of reach."""
-
-    unit: str
-    rank_before: int | None = None
-    rank: int | None = None
-    gains: tuple[str, ...] = ()
-    loses: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -42,7 +31,7 @@ class FigureOption:
     """A figure that could be decided; `refused` says why the council could not decide it.
 
     `award` is the highest one that the unit could then be proposed for; where there is none, `says`
-    tells the verdict. `shifts` are the units for which something would change, by their new rank.
+    tells the verdict. `shifts` are the units whose rank, award, open tie or grade would change.
     """
 
     points: Points
@@ -124,12 +113,12 @@ def options_in(
             options.append(FigureOption(points=points, why=tuple(whys), refused=refused))
             continue
         cases.append(case := _Case(cluster, unit, {**counted, (unit, criterion): points}))
-        shifts = sorted(_shifts(before, case.placing), key=lambda s: (s.rank or 0, s.unit))
+        moved = tuple(shift for shift in shifts(before, case.placing) if shift.is_moved)
         options.append(
             FigureOption(
                 points=points, why=tuple(whys), total=case.member.score.figure, says=case.says,
                 gist=case.gist,
-                rank=case.placing.ranks.get(unit), award=case.award, shifts=tuple(shifts),
+                rank=case.placing.ranks.get(unit), award=case.award, shifts=moved,
             )
         )  # fmt: skip
     return DisputeOptions(
@@ -152,11 +141,9 @@ class _Case:
         rules, self.member = cluster.rules, cluster.member(unit, lines)
         self.placing = placing = cluster.placing(lines)
         judged = assess_each(self.member.facts, rules, rules.requestable[:1])
-        verdicts = verdict_views(
-            judged, rules, placing if depends_on_cluster(rules) else None, unit
-        )
+        verdicts = verdict_views(judged, rules, placing if cluster.result.is_placed else None, unit)
         self.findings = [f for one in verdicts for f in one.findings if f.effect in _HINDERS]
-        self.award: str | None = next(iter(_awards(placing, unit)), None)
+        self.award: str | None = next(iter(placing.gives(unit)), None)
         self.gist = ""
         if place := places_of_units(placing, rules, [unit]).get(unit):
             self.says, self.gist = place.says, place.gist
@@ -166,30 +153,7 @@ class _Case:
         else:
             [highest] = verdicts
             self.says = (ANY_HEADLINES if highest.says else HEADLINES)[highest.headline]
-            if highest.award is None or not cluster.result.quotas:
-                self.award = highest.award
-            elif self.award is None:
-                is_tied = any(unit in one.contending for one in placing.awards.values())
-                self.says = "bằng điểm ở suất cuối" if is_tied else "ngoài số suất được xét"
-
-
-def _shifts(was: Placing, would: Placing) -> Iterator[Shift]:
-    """Yield the units whose rank or awards differ between two placings."""
-    for unit in was.grounds:
-        before, after = _awards(was, unit), _awards(would, unit)
-        if before != after or was.ranks.get(unit) != would.ranks.get(unit):
-            yield Shift(
-                unit=unit,
-                rank_before=was.ranks.get(unit),
-                rank=would.ranks.get(unit),
-                gains=tuple(award for award in after if award not in before),
-                loses=tuple(award for award in before if award not in after),
-            )
-
-
-def _awards(placing: Placing, unit: str) -> tuple[str, ...]:
-    """Return the award that its points and place give a unit, and the titles beside it."""
-    return tuple(code for code, places in placing.awards.items() if unit in places.inside)
+            self.award = highest.award
 
 
 def _hindrances(cases: Sequence[_Case]) -> tuple[EligibilityFindingView, ...]:

@@ -59,6 +59,7 @@ from ledger.questions.organising.council_size import ballot_notes, council_size
 from ledger.questions.owed.debts import debts_around
 from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.scorecard import LineView, scorecard
+from ledger.questions.scoring.standings import in_order
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import asks_for_report
 
@@ -244,7 +245,7 @@ def sheet_in(
     arose = arose_on(ledger, state, cut)
     sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
     result = cluster.result
-    ranks = result.placing.ranks if row.kind == "RANKING" else {}
+    ranked = in_order(result.placing) if row.kind == "RANKING" else ()
     ties = [r for r in result.guidance.past if r.causation in state.positions]
     course = [version_view(r, versions) for r in state.past if type(r.facts) in COURSE]
     return HearingSheet(
@@ -280,8 +281,8 @@ def sheet_in(
             and r.causation == state.result
         },
         standings=tuple(
-            PeerPoints(unit=peer, points=total, rank=rank)
-            for peer, rank in ranks.items()
+            PeerPoints(unit=peer, points=total, rank=result.placing.ranks[peer])
+            for peer in ranked
             if (total := result.units[peer].score.figure) is not None
         ),
         tied=tied_units(result, state.matter),

@@ -5,7 +5,7 @@ end at their best for the disputed unit, or all at their worst. One that the cou
 counts at that figure in both.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import ROUND_FLOOR, Decimal
 from functools import cache
@@ -20,6 +20,7 @@ from ledger.kernel.values import Points, Value, viet
 from ledger.projections.eligibility import case as case_of
 from ledger.questions.disagreements.disputed import RATED, outside_fact
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
+from ledger.questions.supposing.shifts import shifts
 from ledger.questions.supposing.what_if import imagined
 from ledger.rulebook.placing import Placing
 
@@ -57,6 +58,10 @@ class StakeBand:
     holdings: tuple[Holding, ...]
     says: str = ""
     """Who gets what, as far as that differs anywhere."""
+
+
+Bands = Mapping[StakeBand, Placing]
+"""Bands in their order, each with the placing at its lowest figure."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -173,47 +178,43 @@ def stake_of(
         for lines in cases.values():
             lines.pop((unit, criterion), None)
 
-        def bands(lines: Lines) -> tuple[StakeBand, ...]:
-            at = cache(lambda points: holdings(cluster, {**lines, (unit, criterion): points}))
-            return _bands(at, min(figures), max(figures))
+        def bands(lines: Lines) -> Bands:
+            at = cache(lambda points: cluster.placing({**lines, (unit, criterion): points}))
+            return _bands(cluster, at, min(figures), max(figures))
 
     elif fact := outside_fact(dispute, read.below):
         changed = SupposedCluster(read, season, unit, _at_its_best(read, fact), [fact])
         label = "nếu được xếp loại cao nhất" if PartyRating.owns(fact.stream) else "nếu được bỏ"
 
-        def bands(lines: Lines) -> tuple[StakeBand, ...]:
-            ends = (("nếu giữ nguyên", cluster), (label, changed))
-            return tuple(StakeBand(label=says, holdings=holdings(of, lines)) for says, of in ends)
+        def bands(lines: Lines) -> Bands:
+            ends = {"nếu giữ nguyên": cluster.placing(lines), label: changed.placing(lines)}
+            return _two_bands(cluster, ends)
 
     elif matter.kind == "RANKING" and (tied := _tied(cluster, matter.unit)):
         unit = unit if unit in tied else tied[0]
 
-        def bands(lines: Lines) -> tuple[StakeBand, ...]:
-            return tuple(
-                StakeBand(
-                    label=says, holdings=_held(cluster, cluster.tie_broken(lines, unit, wins=wins))
-                )
-                for says, wins in (("nếu xếp sau", False), ("nếu được xếp trước", True))
-            )
+        def bands(lines: Lines) -> Bands:
+            lost, won = (cluster.tie_broken(lines, unit, wins=wins) for wins in (False, True))
+            return _two_bands(cluster, {"nếu xếp sau": lost, "nếu được xếp trước": won})
 
     else:
         return DisputeStake(claims=claims)
     best = bands(cases["BEST"])
     by_case = best, best if cases["BEST"] == cases["WORST"] else bands(cases["WORST"])
     suppositions = [
-        StakeSupposition(case=case, says=_supposed(cluster, cases, case), bands=found)
+        StakeSupposition(case=case, says=_supposed(cluster, cases, case), bands=(*found,))
         for case, found in zip(_CASES, by_case, strict=True)
     ]
     member = cluster.result.units.get(unit)
     unrated = bool(
         cluster.rules.party_levels and member and not case_of(member.known).facts.party_rating
     )
-    return _with_differences(suppositions, claims, unit).model_copy(update={"unrated": unrated})
+    stake = _with_differences(suppositions, {**by_case[0], **by_case[1]}, claims, unit)
+    return stake.model_copy(update={"unrated": unrated})
 
 
-def holdings(cluster: SupposedCluster, lines: Lines) -> tuple[Holding, ...]:
-    """Return who would get each award, the highest first, and then each grade."""
-    return _held(cluster, cluster.placing(lines))
+def _two_bands(cluster: SupposedCluster, ends: Mapping[str, Placing]) -> Bands:
+    return {StakeBand(label=says, holdings=_held(cluster, end)): end for says, end in ends.items()}
 
 
 def _tied(cluster: SupposedCluster, unit: str | None) -> list[str]:
@@ -223,6 +224,7 @@ def _tied(cluster: SupposedCluster, unit: str | None) -> list[str]:
 
 
 def _held(cluster: SupposedCluster, placing: Placing) -> tuple[Holding, ...]:
+    """Return who would get each award, the highest first, and then each grade."""
     rules = cluster.rules
     awards = (
         Holding(
@@ -309,12 +311,13 @@ def _supposed(
 
 
 def _bands(
-    at: Callable[[Decimal], tuple[Holding, ...]], lowest: Decimal, highest: Decimal
-) -> tuple[StakeBand, ...]:
+    cluster: SupposedCluster, at: Callable[[Decimal], Placing], lowest: Decimal, highest: Decimal
+) -> Bands:
     """Return the bands between two figures, by halving; more points never undo a change."""
+    held = cache(lambda points: _held(cluster, at(points)))
 
     def tips(low: Decimal, high: Decimal) -> list[Decimal]:
-        if at(low) == at(high):
+        if held(low) == held(high):
             return []
         middle = ((low + high) / 2).quantize(CENT, ROUND_FLOOR)
         return [high] if middle == low else [*tips(low, middle), *tips(middle, high)]
@@ -331,10 +334,12 @@ def _bands(
             return begins if low != lowest else f"{begins} đến {viet(high)}"
         return f"{f'{begins}, ' if low != lowest else ''}dưới {viet(high + CENT)}"
 
-    return tuple(
-        StakeBand(label=f"{label(low, high)} điểm", lowest=low, highest=high, holdings=at(low))
+    return {
+        StakeBand(
+            label=f"{label(low, high)} điểm", lowest=low, highest=high, holdings=held(low)
+        ): at(low)
         for low, high in spans
-    )
+    }
 
 
 def _at_its_best(read: Reckoning, fact: AnyRecorded) -> list[AnyRecorded]:
@@ -346,21 +351,30 @@ def _at_its_best(read: Reckoning, fact: AnyRecorded) -> list[AnyRecorded]:
 
 
 def _with_differences(
-    suppositions: Sequence[StakeSupposition], claims: tuple[PendingClaim, ...], unit: str
+    suppositions: Sequence[StakeSupposition],
+    placings: Bands,
+    claims: tuple[PendingClaim, ...],
+    unit: str,
 ) -> DisputeStake:
     """Return the stake, with what differs between bands.
 
     A unit may win in one supposition and lose in the other. Then the figure can decide in between.
     """
+
+    def at_stake(bands: Sequence[StakeBand]) -> set[tuple[str, str]]:
+        moved = (shift for b in bands[1:] for shift in shifts(placings[bands[0]], placings[b]))
+        return {(code, shift.unit) for shift in moved for code in shift.at_stake}
+
     groups = [one.bands for one in suppositions]
     every = (*chain(*groups),)
     if every[2:] or every[0].lowest != every[0].highest:
-        groups += [every] * any(one == unit for _, one in _differing(every))
-    differing = {pair for bands in groups for pair in _differing(bands)}
+        groups += [every] * any(one == unit for _, one in at_stake(every))
+    differing = {pair for bands in groups for pair in at_stake(bands)}
+    awards = {code for code, _ in differing}
 
     def says(band: StakeBand) -> str:
-        def whose(n: int, units: Sequence[str]) -> str:
-            return ", ".join(one for one in units if (n, one) in differing)
+        def whose(held: Holding, units: Sequence[str]) -> str:
+            return ", ".join(one for one in units if (held.award, one) in differing)
 
         parts = [
             f"{tied} bằng điểm ở suất {held.name}"
@@ -368,12 +382,13 @@ def _with_differences(
             else f"{inside} được xét {held.name}"
             if held.unlimited
             else f"{held.name} về {inside}"
-            for n, held in enumerate(band.holdings)
-            for inside, tied in ((whose(n, held.units), ""), ("", whose(n, held.tied)))
+            for held in band.holdings
+            for inside, tied in ((whose(held, held.units), ""), ("", whose(held, held.tied)))
             if inside or tied
         ]
         has_any = any(any(held.has(unit)) for held in band.holdings)
-        return "; ".join(parts if has_any else [*parts, f"{unit} không được xét khen thưởng"])
+        lacks = "không có suất" if placings[band].has_places else "không được xét"
+        return "; ".join(parts if has_any else [*parts, f"{unit} {lacks} khen thưởng"])
 
     return DisputeStake(
         suppositions=tuple(
@@ -381,20 +396,12 @@ def _with_differences(
             for one in suppositions
         ),
         claims=claims,
-        awards=tuple(every[0].holdings[n].award for n in sorted({n for n, _ in differing})),
+        awards=tuple(held.award for held in every[0].holdings if held.award in awards),
         units=tuple(sorted({one for _, one in differing}, key=lambda one: (one != unit, one))),
         tips=tuple(
             sorted({b.lowest for s in suppositions for b in s.bands[1:] if b.lowest is not None})
         ),
     )
-
-
-def _differing(bands: Sequence[StakeBand]) -> Iterator[tuple[int, str]]:
-    """Yield the awards, by their index, and the units that have them in only some bands."""
-    for n, held in enumerate(zip(*(band.holdings for band in bands), strict=True)):
-        for unit in {unit for one in held for unit in (*one.units, *one.tied)}:
-            if len({one.has(unit) for one in held}) > 1:
-                yield n, unit
 
 
 def _as_told(supposition: StakeSupposition) -> list[tuple[str, str]]:

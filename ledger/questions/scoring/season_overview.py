@@ -15,8 +15,7 @@ from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.scoring.notified import changed_after_notice
-from ledger.questions.scoring.standings import Standing, ranked
-from ledger.rulebook.placing import has_places
+from ledger.questions.scoring.standings import Standing, grants_of, ranked
 
 _PAST = {
     "SELF": {"SUBMITTED", "REVIEW", "REVIEWED", "AGREED", "VERIFIED", "CLOSED"},
@@ -106,7 +105,7 @@ def cluster_overview(read: Reckoning, season: str, code: str) -> ClusterOverview
     day = year.within(read.valid_on or date.max)
     rules = read.regulations.of(year, day)
     result = cluster_result(read, season, code, rules)
-    by_place = has_places(rules) and any(one.score is not NO_SCORE for one in result.staying)
+    by_place = result.has_places and any(one.score is not NO_SCORE for one in result.staying)
     return ClusterOverview(
         cluster=code,
         kind=str(cluster.kind),
@@ -118,7 +117,12 @@ def cluster_overview(read: Reckoning, season: str, code: str) -> ClusterOverview
             if result.went_unverified and one.card.waits_for_council(rules)
         ),
         rows=ranked(
-            result.members, result.scores, {}, rules, result.as_asked.placing if by_place else None
+            result.members,
+            result.scores,
+            {},
+            rules,
+            result.as_asked.placing if by_place else None,
+            grants_of(one.award for one in result.units.values()),
         ),
     )
 

@@ -2,17 +2,21 @@
 
 Units are ranked by the last complete layer of their scorecards, so that the start of a review
 changes no rank. The figure is the sum of the lines before it is limited to the scale (B.I), unless
-the season's regulation ranks by the limited total. Units with equal figures share a rank and are
-listed by code. A unit without a complete layer has no rank, and neither has one that left the
-cluster. Cards with different scales are ranked in per cent of their own scale.
+the season's regulation ranks by the limited total. Units with equal figures share a rank. They are
+listed as their tie for a place was broken, else by code. A unit without a complete layer has no
+rank, and neither has one that left the cluster. Cards with different scales are ranked in per cent
+of their own scale.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
 
+from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import Reckoning
@@ -62,6 +66,8 @@ class Standing(LayerPoints):
     """What it is ranked by, rounded down, where the cards have different scales."""
     grade: GradeOfUnit | None = None
     place: PlaceOfUnit | None = None
+    granted: tuple[str, ...] = ()
+    """The awards that it was granted and that are not cancelled."""
 
     @property
     def has_points(self) -> bool:
@@ -99,7 +105,7 @@ def standings(
 
 def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster: str) -> Standings:
     """Return the same from a reckoning, which may suppose events after `at`."""
-    streams = [Season.stream_id(season), Cluster.stream_id(cluster)]
+    streams = [Season.stream_id(season), Cluster.stream_id(cluster), Guidance.stream_id(season)]
     histories, valid_on = read.histories(streams, undated=True), read.valid_on
     year = Season.folded(streams[0], histories[streams[0]])
     state = Cluster.folded(streams[1], histories[streams[1]])
@@ -109,10 +115,15 @@ def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster
         raise Unknown(f"không có cụm, khối {cluster}")
     members, day = places(state, year, valid_on), year.within(valid_on or date.max)
     rules, placing = read.regulations.of(year, day), None
-    if depends_on_cluster(rules):
-        placing = cluster_result(read, season, cluster, rules).as_asked.placing
-    scores = unit_scores(read, season, tuple(unit for unit, _ in members))
-    rows = ranked(members, scores, member_names(read, members, day), rules, placing)
+    # Only a regulation or a quota paper gives places; without either, no verdict is worked out.
+    if depends_on_cluster(rules) or histories[streams[2]]:
+        result = cluster_result(read, season, cluster, rules)
+        placing = result.as_asked.placing if result.is_placed else None
+    units = tuple(unit for unit, _ in members)
+    own = read.histories([k.stream_id(season, unit) for unit in units for k in (Scorecard, Award)])
+    grants = grants_of(Award.folded(s, past) for s, past in own.items() if past and Award.owns(s))
+    scores = unit_scores(read, season, units)
+    rows = ranked(members, scores, member_names(read, members, day), rules, placing, grants)
     return Standings(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -134,6 +145,7 @@ def ranked(
     names: Mapping[str, str],
     rules: Regulation,
     placing: Placing | None = None,
+    grants: Mapping[str, tuple[str, ...]] | None = None,
 ) -> tuple[Standing, ...]:
     """Return members in order, as a regulation ranks them, with what a placing gives them."""
     staying = {unit: scores.get(unit, NO_SCORE) for unit, left_on in members if left_on is None}
@@ -151,14 +163,31 @@ def ranked(
             review=score.review, agreed=score.agreed, council=score.council, figure=score.figure,
             layer=score.whole_layer, uncut=score.uncut, lacking=score.lacking, left_on=left_on,
             position=score.position, out_of=score.scale,
-            grade=grades.get(unit), place=place.get(unit),
+            grade=grades.get(unit), place=place.get(unit), granted=(grants or {}).get(unit, ()),
         )  # fmt: skip
         points = score.ranks_by(rules)
         if in_per_cent and points is not None and score.scale:
             row = replace(row, percent=per_cent(points, score.scale))
         found.append((figures.get(unit, points), row))
-    found.sort(key=lambda f: (f[1].left_on is not None, f[0] is None, -(f[0] or 0), f[1].unit))
+    order = {unit: n for n, unit in enumerate(in_order(placing) if placing else ())}
+    found.sort(key=lambda f: (order.get(f[1].unit, 0), f[1].unit))
+    found.sort(key=lambda f: (f[1].left_on is not None, f[0] is None, -(f[0] or 0)))
     return tuple(row for _, row in found)
+
+
+def in_order(placing: Placing) -> list[str]:
+    """Return the ranked units, the first first; of equal ones, first who won a tie for a place."""
+    ahead = [
+        unit
+        for places in placing.awards.values()
+        for unit in places.order or (one for one in places.inside if one in places.tied)
+    ]
+    return sorted(dict.fromkeys((*ahead, *placing.ranks)), key=placing.ranks.__getitem__)
+
+
+def grants_of(awards: Iterable[Award]) -> dict[str, tuple[str, ...]]:
+    """Return by unit what stands granted."""
+    return {one.code(2): (*filter(one.granted, one.decisions),) for one in awards if one.decisions}
 
 
 def member_names(read: Reckoning, members: Sequence[MemberPlace], day: date) -> dict[str, str]:

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
+from itertools import chain
 from typing import NamedTuple
 
 from ledger.aggregates.conduct import Conduct
@@ -15,8 +16,15 @@ from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import OF_A_UNIT, MemberResult, own_results
-from ledger.projections.eligibility import case, verdicts
+from ledger.projections.cluster_result import (
+    NO_CLUSTER,
+    OF_A_UNIT,
+    result_among,
+    result_around,
+)
+from ledger.projections.rosters import MemberPlace
+from ledger.questions.supposing.shifts import Allotment, shifts
+from ledger.rulebook.placing import Placing, fill_places
 
 _JUDGED = (Scorecard, Conduct, Matters, PartyRating)
 """The kinds of streams on which it depends which award a unit may be proposed for."""
@@ -88,40 +96,39 @@ class AwardMoved(NamedTuple):
 
 
 def awards_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[AwardMoved, ...]:
-    """Return the units that events would let be proposed for another award than now.
+    """Return the units that events would give another award than now, their rivals included.
 
-    Units are left out whose points would be incomplete: nothing is decided about them then.
+    Units are left out that would lack points, or a fact for that award: nothing is decided then.
     """
     seasons = (k.part(e.stream, "season") for e in events for k in _JUDGED if k.owns(e.stream))
     if (season := next(seasons, None)) is None:
         return ()
+    both = before_and_after(ledger, events)
+    rules = both[1].regulations.of(both[1].state(Season, season), date.max)
 
-    def highest(read: Reckoning) -> dict[str, str | None]:
-        rules = read.regulations.of(read.state(Season, season), date.max)
-        members = own_results(read, season, units_concerned(events), rules)
-        return {unit: _highest(member) for unit, member in members.items()}
+    def placing(read: Reckoning, unit: str) -> Placing:
+        result = result_around(read, season, unit, rules) or result_among(
+            read, season, NO_CLUSTER, [MemberPlace(unit, None)], rules
+        )
+        if result.has_places:
+            return result.as_asked.placing
+        return fill_places([one.entrant for one in result.staying], rules)
 
-    before, after = map(highest, before_and_after(ledger, events))
-    return tuple(
-        AwardMoved(unit, None if was == _PENDING else was, after[unit], season)
-        for unit, was in before.items()
-        if after[unit] not in {_PENDING, was}
-    )
+    def highest(of: Allotment) -> str | None:
+        tied = (f"{rules.award_label(code)} (ngang nhau, chờ phân định)" for code in of.tied)
+        return next(chain(tied, map(rules.award_label, of.awards)), None)
 
-
-def _highest(member: MemberResult) -> str | None:
-    """Return the name of the highest award that a unit may be proposed for, or `_PENDING`."""
-    if not (member.known.at or member.has_facts):
-        return None
-    rules = member.rules
-    found = [verdict for _, verdict in verdicts(case(member.known), rules)]
-    awards = {verdict.award for verdict in found}
-    pending = any(verdict.headline == "PENDING" for verdict in found)
-    names = (rules.award_label(code) for code in rules.rank if code in awards)
-    return next(names, _PENDING if pending else None)
-
-
-_PENDING = ""
+    moved: list[AwardMoved] = []
+    compared: set[str] = set()
+    for unit in (unit for unit in units_concerned(events) if unit not in compared):
+        was, would = (placing(read, unit) for read in both)
+        compared.update(would.grounds)
+        for shift in (shift for shift in shifts(was, would) if shift.rank):
+            before, after = highest(shift.before), highest(shift.after)
+            verdicts = map(would.grounds[shift.unit].verdict, shift.after.awards)
+            if before != after and all(verdict.headline != "PENDING" for verdict in verdicts):
+                moved.append(AwardMoved(shift.unit, before, after, season))
+    return tuple(moved)
 
 
 def declared_errors(ledger: Ledger, events: Sequence[AnyRecorded]) -> dict[int, AnyRecorded]:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Scorecard
 from ledger.journal.journal import Cut, Journal
@@ -74,7 +75,8 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
         return LeftOut()
     kinds = [s for k in _KINDS for s in journal.streams(f"{k}/{scenario.season}/", cut)]
     clusters = journal.streams(Cluster.stream_prefix(), cut)
-    streams = dict.fromkeys([*kinds, *clusters, *(r.stream for r in named)])
+    guidance = Guidance.stream_id(scenario.season)
+    streams = dict.fromkeys([*kinds, *clusters, guidance, *(r.stream for r in named)])
     first = min(r.stands_at for r in journal.chosen(begins))
     events = journal.later(list(streams), first - _ACT, Cut(cut.position))
     outcome = consequences(events, there | citing, papers)

@@ -13,6 +13,7 @@ from typing import NamedTuple
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
 from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import (
@@ -45,7 +46,7 @@ from ledger.questions.awarding.place_views import (
     grade_of_unit,
     places_of_awards,
 )
-from ledger.questions.scoring.standings import Standing, member_names, ranked
+from ledger.questions.scoring.standings import Standing, grants_of, member_names, ranked
 from ledger.questions.supposing.foreseen import units_concerned
 from ledger.questions.supposing.left_out import Affected, left_out
 from ledger.questions.supposing.reprimanded_lines import reprimanded_lines
@@ -58,9 +59,10 @@ from ledger.questions.supposing.scenario import (
     UpholdDisagreement,
     WithdrawReprimand,
 )
+from ledger.questions.supposing.shifts import Allotment, Shift, allotment, shift_of
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import assess_each, grade_of
-from ledger.rulebook.placing import Placing, depends_on_cluster
+from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 
@@ -87,18 +89,27 @@ class UnitOutcome(Value):
 
 
 class UnitSupposed(Value):
-    """A unit before and after."""
+    """A unit before and after.
+
+    `changed`: its total, rank, award, open tie or grade differs, or what its own case rests on.
+    """
 
     unit: str
     before: UnitOutcome
     after: UnitOutcome
     changed: bool
+    shift: Shift
 
     def in_words(self) -> list[tuple[str, str, str]]:
         """Return its grade, its place and each award by name, each as it is and as it would be."""
         was, would = self.before.in_words(), self.after.in_words()
         lacking = "Quy định không có"
         return [(n, was.get(n, lacking), would.get(n, lacking)) for n in was | would]
+
+    @property
+    def reads_otherwise(self) -> bool:
+        """Whether its place or a conclusion would differ, not only the clauses cited."""
+        return self.shift.is_moved or (self.changed and any(a != b for _, a, b in self.in_words()))
 
 
 class ClusterSupposed(Value):
@@ -123,8 +134,16 @@ class Supposition(Answer):
     """Remaining decisions that relied on something the scenario changes."""
 
 
+class _Case(NamedTuple):
+    """A unit on one side. `own` is what is said of it whatever its rivals have."""
+
+    outcome: UnitOutcome
+    allotment: Allotment
+    own: tuple[object, ...]
+
+
 class _Outcomes(NamedTuple):
-    units: Mapping[str, UnitOutcome]
+    units: Mapping[str, _Case]
     clusters: Mapping[str, tuple[tuple[Standing, ...], tuple[PlacesOfAward, ...]]]
 
 
@@ -160,7 +179,7 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
         as_of=cut_view(at),
         valid_on=scenario.valid_on,
         season=scenario.season,
-        units=tuple(_unit(unit, was, would) for unit in everyone),
+        units=tuple(_unit(unit, was.units[unit], would.units[unit]) for unit in everyone),
         clusters=tuple(
             ClusterSupposed(
                 cluster=c,
@@ -223,7 +242,7 @@ def _units(read: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded])
                 stream = ReprimandBatch.stream_id(scenario.season, batch)
                 for recorded in read.histories([stream], undated=True)[stream]:
                     units += recorded.facts.concerns()
-    if not units and scenario.regulation:
+    if not units and (scenario.regulation or any(Guidance.owns(r.stream) for r in left_out)):
         cards = read.streams(Scorecard.stream_prefix(scenario.season))
         units = [Scorecard.part(stream, "unit") for stream in cards]
     elif not units:
@@ -330,11 +349,12 @@ def imagined(stream: str, event: Event, position: int) -> AnyRecorded:
     )
 
 
-def _unit(unit: str, before: _Outcomes, after: _Outcomes) -> UnitSupposed:
-    was, would = before.units[unit], after.units[unit]
-    under = {"regulation": was.regulation, "regulation_status": was.regulation_status}
-    changed = was != would.model_copy(update=under)
-    return UnitSupposed(unit=unit, before=was, after=would, changed=changed)
+def _unit(unit: str, was: _Case, would: _Case) -> UnitSupposed:
+    shift = shift_of(unit, was.allotment, would.allotment)
+    changed = shift.before != shift.after or was.own != would.own
+    return UnitSupposed(
+        unit=unit, before=was.outcome, after=would.outcome, changed=changed, shift=shift
+    )
 
 
 def _outcomes(
@@ -354,34 +374,42 @@ def _outcomes(
         """Drop a grade that was decided under another regulation."""
         return facts if is_adopted else facts._replace(grade=None)
 
-    def outcome(one: MemberResult, row: Standing | None, placing: Placing | None) -> UnitOutcome:
+    def case(
+        one: MemberResult, has: Allotment, row: Standing | None, full: Placing | None
+    ) -> _Case:
         facts, grade = graded(one.facts), row.grade if row else None
         if rules.grades and grade is None:
             grade = grade_of_unit(grade_of(facts, rules), facts, rules)
-        verdicts = assess_each(facts, rules, rules.requestable)
-        return UnitOutcome(
+        verdicts = [*assess_each(facts, rules, rules.requestable)]
+        outcome = UnitOutcome(
             figure=one.score.figure,
             layer=one.score.whole_layer,
             regulation=rules.id,
             regulation_status=status,
-            verdicts=verdict_views(verdicts, rules, placing, one.unit),
+            verdicts=verdict_views(verdicts, rules, full, one.unit),
             grade=grade,
             place=row.place if row else None,
         )
+        own = verdict_views(verdicts, rules, None, one.unit)
+        return _Case(outcome, has, (outcome.layer, own, grade))
 
-    outcomes, clusters = {}, {}
+    cases, clusters = {}, {}
+    day = read.state(Season, season, undated=True).within(read.valid_on or date.max)
     for cluster, members in rosters.items():
-        result, placing, full = result_among(read, season, cluster, members, rules), None, None
-        if depends_on_cluster(rules):
-            entrants = (one.entrant for one in result.staying)
-            supposed = {e.unit: e._replace(facts=graded(e.facts)) for e in entrants}
-            placing, full = result.as_asked.placing_with(supposed), result.placing_with(supposed)
-        day = read.state(Season, season, undated=True).within(read.valid_on or date.max)
-        rows = ranked(members, result.scores, member_names(read, members, day), rules, placing)
-        clusters[cluster] = rows, places_of_awards(placing, rules) if placing else ()
+        result = result_among(read, season, cluster, members, rules)
+        entrants = (one.entrant for one in result.staying)
+        supposed = {e.unit: e._replace(facts=graded(e.facts)) for e in entrants}
+        placing = result.as_asked.placing_with(supposed)
+        full = result.placing_with(supposed) if result.is_placed else None
+        names, grants = (
+            member_names(read, members, day),
+            grants_of(one.award for one in result.units.values()),
+        )
+        rows = ranked(members, result.scores, names, rules, placing, grants)
+        clusters[cluster] = rows, places_of_awards(placing, rules)
         for row in (row for row in rows if not row.left_on):
-            outcomes[row.unit] = outcome(result.units[row.unit], row, full)
-    others = own_results(read, season, (unit for unit in units if unit not in outcomes), rules)
-    return _Outcomes(
-        outcomes | {u: outcome(one, None, None) for u, one in others.items()}, clusters
-    )
+            cases[row.unit] = case(result.units[row.unit], allotment(placing, row.unit), row, full)
+    others = own_results(read, season, (unit for unit in units if unit not in cases), rules)
+    for unit, one in others.items():
+        cases[unit] = case(one, Allotment(total=one.score.figure), None, None)
+    return _Outcomes(cases, clusters)
