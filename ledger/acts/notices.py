@@ -89,7 +89,7 @@ def _unstated(events: Sequence[AnyRecorded]) -> Iterator[str]:
 
 
 def _lowered(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[str]:
-    """Yield from which higher award a nominee is lowered, or could be."""
+    """Yield to what a nominee will be lowered, and from which higher award it is or could be."""
     if type(e := r.facts) is not AwardNominated or e.verdict.headline != "DOWNGRADED":
         return
     season, unit = (Award.part(r.stream, part) for part in ("season", "unit"))
@@ -97,7 +97,12 @@ def _lowered(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[str]:
     if e.verdict.requested != e.level:
         higher = rules.award_name(e.verdict.requested)
         yield f"{unit} bị hạ mức từ {higher}; {lower} là mức đã hạ, không hạ thêm"
-    elif result := result_around(read(), season, unit, rules):
+        return
+    left = (
+        f"chỉ được xét {rules.award_name(to)}" if (to := e.verdict.award) else "không còn mức nào"
+    )
+    yield f"{unit} bị hạ mức: được suy tôn {lower} thì {left}"
+    if result := result_around(read(), season, unit, rules):
         first = result.open_placing.lowered.get(unit)
         if first and rules.rank[first] < rules.rank[e.level]:
             higher = rules.award_name(first)

@@ -229,6 +229,7 @@ def _share(rules: Regulation, share: ShareLimit | None) -> str | None:
     return _listed(
         [
             f"không quá {share.share} số đơn vị {whole}",
+            "tính riêng trong từng cụm, khối và làm tròn xuống",
             share.with_higher and "tính cả các mức cao hơn",
             share.least and f"ít nhất được {share.least}",
         ],
@@ -256,12 +257,19 @@ def _ballot(award: AwardRule) -> str | None:
     return says if must else f"{says}, nhưng không bắt buộc bỏ phiếu"
 
 
+def _without_request(award: AwardRule) -> str:
+    if not award.at_discretion:
+        return "chỉ có khi bị hạ mức"
+    by_rank = "xét theo thứ hạng cho đơn vị không có suất cao hơn"
+    return by_rank if award.is_limited else f"có khi bị hạ mức; được giao số lượng thì {by_rank}"
+
+
 def _awards(rules: Regulation) -> _Lines:
     for award in rules.awards:
         party = award.party_least and PARTY_LEVELS[award.party_least].lower()
         of_cluster = award.cluster_ballot_percent
         parts = [
-            award.lowered_only and "chỉ có khi bị hạ mức",
+            award.lowered_only and _without_request(award),
             award.beside and "được tặng cùng hình thức khác, không bị hạ mức",
             award.by_place and "xét theo thứ tự điểm từ cao xuống",
             _threshold(award) or (not award.lowered_only and "không đòi mốc điểm"),

@@ -49,6 +49,7 @@ class AwardPlaces(NamedTuple):
     places that nobody asked for; `number` is without them. `on_request`: it has no number, and
     is filled only with the units that are up for it. `used_by` have a higher place, and were
     granted this award of the office as well: each uses up one of `number`, and is not `inside`.
+    `rounded_away`: `number` is 0 only because a share of this cluster is less than one unit.
     """
 
     number: int | None
@@ -64,6 +65,12 @@ class AwardPlaces(NamedTuple):
     unasked: int = 0
     on_request: bool = False
     used_by: tuple[str, ...] = ()
+    rounded_away: bool = False
+
+    @property
+    def limit(self) -> int | None:
+        """The number that a step can exceed. A share may be meant of all clusters together."""
+        return None if self.rounded_away else self.number
 
 
 class Placing(NamedTuple):
@@ -133,14 +140,17 @@ def awards_on_request(rules: Regulation, quotas: Collection[str]) -> frozenset[s
     return omitted_awards(rules, quotas).union(above)
 
 
-def _by_rank(rules: Regulation, quotas: Collection[str]) -> list[AwardRule]:
-    """Return the awards of the ladder that a unit can reach without being lowered."""
+def open_awards(rules: Regulation, quotas: Collection[str] = ()) -> list[AwardRule]:
+    """Return the awards and titles that a unit can reach without being lowered."""
     return [
         a
         for a in rules.awards
-        if not a.beside
-        and (not a.lowered_only or (a.at_discretion and (a.is_limited or a.code in quotas)))
+        if not a.lowered_only or (a.at_discretion and (a.is_limited or a.code in quotas))
     ]
+
+
+def _by_rank(rules: Regulation, quotas: Collection[str]) -> list[AwardRule]:
+    return [award for award in open_awards(rules, quotas) if not award.beside]
 
 
 def comparable(
@@ -327,11 +337,15 @@ class _Cluster:
                 number, *within, (*waiting, *contending), moved_up, unnumbered, settled,
                 order=tuple(u for u in order if u in within.tied and within.state == "DECIDED"),
                 unasked=(quota or 0) - (number or 0), on_request=on_request, used_by=used_by,
+                rounded_away=self._is_rounded_away(award),
             )  # fmt: skip
         for award in awards[len(filled) :]:
             number = self._number(award, given)
             unnumbered = number is None and award.by_place
-            filled[award.code] = AwardPlaces(number, (), unnumbered=unnumbered, settled=False)
+            filled[award.code] = AwardPlaces(
+                number, (), unnumbered=unnumbered, settled=False,
+                rounded_away=self._is_rounded_away(award),
+            )  # fmt: skip
         return filled
 
     def _using(self, award: AwardRule, higher: Mapping[str, AwardPlaces]) -> Iterator[str]:
@@ -366,12 +380,25 @@ class _Cluster:
     def _number(self, award: AwardRule, higher: int) -> int | None:
         """Return how many units may get an award; None: no number is set."""
         numbers = [self.quotas.get(award.code, award.places)]
-        if award.at_most:
+        # A quota paper confirms what a share of less than one unit leaves open.
+        if award.at_most and not (award.code in self.quotas and self._is_tiny(award.at_most)):
             numbers.append(self._allowed(award.at_most, higher))
         return min((number for number in numbers if number is not None), default=None)
 
+    def _is_rounded_away(self, award: AwardRule) -> bool:
+        is_set = award.code in self.quotas or award.places == 0
+        return award.at_most is not None and not is_set and self._is_tiny(award.at_most)
+
+    def _is_tiny(self, limit: ShareLimit) -> bool:
+        whole = self._whole(limit)
+        return whole > 0 and not share_of(limit, whole)
+
     def _allowed(self, limit: ShareLimit, higher: int) -> int:
-        """Return the number that a share allows; a share of a grade is of that grade and above."""
+        """Return the number that a share allows."""
+        return max(share_of(limit, self._whole(limit)) - (higher if limit.with_higher else 0), 0)
+
+    def _whole(self, limit: ShareLimit) -> int:
+        """Return of how many units a share is; a share of a grade is of that grade and above."""
         ranks = self.rules.grade_rank
         among: Collection[str] = self.entrants
         if limit.of in ranks:
@@ -383,7 +410,7 @@ class _Cluster:
         count = len(among)
         if (title := self.titles.get(limit.of)) and title.number is not None:
             count = min(count, title.number)
-        return max(share_of(limit, count) - (higher if limit.with_higher else 0), 0)
+        return count
 
     def candidates(self, units: Sequence[str], code: str) -> list[Candidate]:
         """Return what some units contest an award or a grade with."""

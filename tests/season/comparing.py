@@ -90,7 +90,9 @@ def compare_register(ledger: Ledger, history: list[Fact], upto: int | None = Non
         }
         for a in found.awards
     }  # fmt: skip
-    same(f"register as of {upto}", (structure, awards), oracle_register.register(history, upto))
+    dropped = {(a.unit, a.level) for a in found.awards if a.dropped}
+    expected = oracle_register.register(history, upto, dropped)
+    same(f"register as of {upto}", (structure, awards), expected)
 
 
 def compare_lineage(ledger: Ledger, history: list[Fact]) -> None:

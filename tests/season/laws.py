@@ -39,6 +39,7 @@ from ledger.aggregates.award import (
     AwardProposed,
 )
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import Objections
 from ledger.aggregates.scorecard import ResultNotified, Scorecard
@@ -483,9 +484,16 @@ def verdicts(season: str, cluster: str, walk: Any) -> None:
         found = eligibility(walk.ledger, season, unit)
         fed_under = next(r["regulation"] for r in fed_rows if r["unit"] == unit)
         if not Excuse.OTHER_REGULATION.covers(found.regulation != fed_under):
+            rules = walk.ledger.regulations.by_id(found.regulation)
+            said = [(v.requested, v.headline, v.award) for v in found.verdicts]
+            numbered = {level for _, level in walk.ledger.state(Guidance, season).quotas}
+            for own in (a for a in rules.awards if a.at_discretion and a.code in numbered):
+                _, lowest, _ = said[-1]  # only a bar or a missing fact closes Giấy khen
+                is_open = lowest not in {"EXCLUDED", "DEFERRED", "PENDING"}
+                said.append((own.code, *(("ELIGIBLE", own.code) if is_open else (lowest, None))))
             alike(
                 f"verdicts on {unit} in {season}, and their feed",
-                [(v.requested, v.headline, v.award) for v in found.verdicts],
+                said,
                 [
                     (r["requested"], r["headline"], r["award"])
                     for r in fed_rows

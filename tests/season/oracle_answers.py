@@ -217,7 +217,7 @@ def falls_from(
     papers = of(known, "guidance issued")[-1:]
     for cluster in {m["cluster"] for m in memberships(known) if m["unit"] == unit}:
         numbers = {lv: n for f in papers for (c, lv), n in f["quotas"].items() if c == cluster}
-        offered = numbers.keys() & LADDER[:3] or LADDER[1:3]
+        offered = numbers.keys() or LADDER[1:3]
 
         def meets_award(other: str, award: str, offered: Any = offered) -> bool:
             against = {f[3] for f in eligibility(history, other)["verdicts"][award]["findings"]}

@@ -70,8 +70,21 @@ def places(candidates: list[Any], quota: int, order: list[str]) -> tuple[set[str
     return inside | set(chosen), "DECIDED", tied
 
 
-def register(history: list[Fact], upto: int | None = None) -> Any:
-    """Return the structure by cluster and level, and each award by unit and level."""
+def in_quota(known: list[Fact], unit: str, level: str, dropped: Any) -> set[str]:
+    """Return the stages that use a place: none of a dropped or denied award, no lowered nomination."""
+    award, so = award_of(known, unit), reached(known, unit, level)
+    decision = award["decided"].get(level)
+    is_denied = decision and (decision["cancelled"] or decision["outcome"] == "REFUSED")
+    if is_denied or (unit, level) in dropped:
+        return set()
+    return so if award["lowered"] in {None, level} else so - {"nominated"}
+
+
+def register(history: list[Fact], upto: int | None = None, dropped: Any = ()) -> Any:
+    """Return the structure by cluster and level, and each award by unit and level.
+
+    `dropped` are the units and levels whose nominations have ended.
+    """
     known = counting(history, upto)
     units = sorted({f["stream"].split("/")[2] for f in known if f["stream"].startswith("award/")})
     home = {u: cluster_in_register(known, u) for u in units}
@@ -86,9 +99,7 @@ def register(history: list[Fact], upto: int | None = None) -> Any:
         count = [sum(stage in up[u, level] for u in here) for stage in STAGES]
         quota = holds["quotas"].get((cluster, level))
         order = [f["order"] for f in of(known, "tie decided", cluster=cluster, level=level)]
-        # A nomination that was lowered leaves its place to the next unit.
-        fell = [u for u in here if award_of(known, u)["lowered"] not in {None, level}]
-        taking = {u: up[u, level] - ({"nominated"} if u in fell else set()) for u in here}
+        taking = {u: in_quota(known, u, level, dropped) for u in here}
         taken = max(sum(stage in so for so in taking.values()) for stage in STAGES)
         candidates = [(u, points[u], mostly_women(known, u, level)) for u in here if taking[u]]
         inside, tie, tied = places(
@@ -101,7 +112,7 @@ def register(history: list[Fact], upto: int | None = None) -> Any:
         (u, level): row
         for u in units
         for level in LADDER
-        if (row := award(known, u, level, structure.get((home[u], level))))
+        if (row := award(known, u, level, structure.get((home[u], level)), dropped))
     }
     for (u, level), row in awards.items():
         quota = holds["quotas"].get((home[u], level))
@@ -117,7 +128,9 @@ def mostly_women(known: list[Fact], unit: str, level: str) -> bool:
     return bool(100 * file["women"] >= 70 * file["people"])
 
 
-def award(known: list[Fact], unit: str, level: str, of_quota: Any) -> dict[str, Any] | None:
+def award(
+    known: list[Fact], unit: str, level: str, of_quota: Any, dropped: Any
+) -> dict[str, Any] | None:
     """Return one award as it stands, None when nothing was recorded of it."""
     so, decision = reached(known, unit, level), award_of(known, unit)["decided"].get(level)
     vote = last(known, unit, level, "voted", voters="COUNCIL")
@@ -140,17 +153,19 @@ def award(known: list[Fact], unit: str, level: str, of_quota: Any) -> dict[str, 
         "published": published["days"] if published else (None, None),
         "file": (file["state"], file["came"], file["late"]) if file else (None, None, False),
         "flagged": bool("granted" in so and decision and decision["flags"]),
-        "against": against(known, unit, level, (so, vote, published, standards, file, of_quota)),
+        "against": against(
+            known, unit, level, (so, vote, published, standards, file, of_quota), dropped
+        ),
     }
 
 
-def against(known: list[Fact], unit: str, level: str, steps: Any) -> set[str]:
+def against(known: list[Fact], unit: str, level: str, steps: Any, dropped: Any) -> set[str]:
     """Return what of an award does not fit (R-26)."""
     so, vote, *_, file, of_quota = steps
     found = miscounted(known, vote) if vote else set()
     if against_rules(known, unit, level, so):
         found.add("AGAINST_RULES")
-    if lowered_without_place(known, unit, level, so):
+    if lowered_without_place(known, unit, level, so, dropped):
         found.add("OUTSIDE_PLACES")
     if so & {"proposed", "granted"}:
         found |= left_out(level, steps) - taken_higher_up(known, unit, level)
@@ -161,12 +176,24 @@ def against(known: list[Fact], unit: str, level: str, steps: Any) -> set[str]:
             found.add(f"FILE_{file['state']}")
     if file and file["late"]:
         found.add("FILE_LATE")
-    if of_quota and of_quota[4] and so:
+    if of_quota and of_quota[4] and in_quota(known, unit, level, dropped):
         found.add("OVER_QUOTA")
+    if (unit, level) in dropped and of_quota and of_quota[0] is not None:
+        own, home = last(known, unit, level, "nominated"), cluster_in_register(known, unit)
+        before = {
+            f["awarded"]
+            for f in of(known, "proposed", "award decided", level=level)
+            if (f["on"], known.index(f)) < (own["on"], known.index(own))
+        }
+        rivals = (u for u in before - {unit} if cluster_in_register(known, u) == home)
+        if sum(bool(in_quota(known, u, level, ())) for u in rivals) >= of_quota[0]:
+            found.add("OVER_QUOTA")
     return found
 
 
-def lowered_without_place(known: list[Fact], unit: str, level: str, so: set[str]) -> bool:
+def lowered_without_place(
+    known: list[Fact], unit: str, level: str, so: set[str], dropped: Any
+) -> bool:
     """Tell whether it was lowered to this award from one whose quota has no room for it (R-20)."""
     own = [f["asked"] for f in of(known, "proposed", "award decided", awarded=unit, level=level)]
     is_on = "granted" in so or ("proposed" in so and level not in award_of(known, unit)["decided"])
@@ -187,6 +214,10 @@ def lowered_without_place(known: list[Fact], unit: str, level: str, so: set[str]
         return False
     units = {m["unit"] for m in memberships(known) if m["cluster"] == home}
     nominees = [u for u in units if award_of(known, u)["nominated"] == own[-1]]
+    for other in (u for u, of_level in dropped if of_level == own[-1] and u in nominees):
+        told = eligibility(known, other)
+        if not (told and any(f[3] == "LOWERS" for f in told["verdicts"][own[-1]]["findings"])):
+            nominees.remove(other)
     return not (
         falls_from(known, unit, level, None) or (unit in nominees and len(nominees) <= number)
     )

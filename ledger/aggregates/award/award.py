@@ -191,7 +191,12 @@ class Award(
         return frozenset(filter(stands.get, stands))
 
     def stages_in_quota(self, level: Level) -> frozenset[str]:
-        """Return those that take a place: a nomination that was lowered leaves it to the next."""
+        """Return those that take a place; a lowering, refusal or cancellation frees it.
+
+        So does the end of a nomination, which only the cluster shows: see `nominations`.
+        """
+        if self.status(level) in {"REFUSED", "CANCELLED"}:
+            return frozenset()
         has_fallen = level == self.nominated and self.lowered_to not in {None, level}
         return self.stages(level) - {"NOMINATED"} if has_fallen else self.stages(level)
 

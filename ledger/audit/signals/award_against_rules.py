@@ -10,6 +10,7 @@ from ledger.aggregates.award import AwardDecided
 from ledger.audit.signals.grants import nominations, standing_grants
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalKind, SignalView, Stake
+from ledger.questions.awarding.nominations import dropped_in
 from ledger.questions.working_year.findings.awards import is_lowered_twice, over_quota
 from ledger.rulebook.placing import depends_on_cluster
 
@@ -53,8 +54,9 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
 def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield the nominations against their verdict, and those that came when the number was full."""
     standing = [*nominations(record)]
-    units = record.result.units
-    taking = [r for r, unit in standing if units[unit.code].award.stages_in_quota(r.facts.level)]
+    units, dropped = record.result.units, dropped_in(record.result)
+    live = ((r, unit) for r, unit in standing if (unit.code, r.facts.level) not in dropped)
+    taking = [r for r, unit in live if units[unit.code].award.stages_in_quota(r.facts.level)]
     for r, unit in standing:
         level, rule = r.facts.level, record.rules.award(r.facts.level)
         number = record.result.quotas.get(level, rule.places) if rule else None

@@ -44,8 +44,8 @@ from ledger.projections.versions import mistaken
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
 from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
 from ledger.questions.awarding.lowering import lost_place, lowered_once
-from ledger.questions.awarding.nominations import is_passed_over, why_dropped
-from ledger.questions.awarding.place_views import outside_places
+from ledger.questions.awarding.nominations import came_too_late, dropped_among, is_passed_over
+from ledger.questions.awarding.place_views import ROUNDED_AWAY, outside_places
 from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
 from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
 from ledger.questions.organising.council_size import faults_of_count, head_count
@@ -416,13 +416,17 @@ def _lowered_once(read: Reckoning, cluster: str, member: MemberResult) -> Member
     return replace(member, award=lowered_once(award, home, histories, read.regulations.by_id))
 
 
-def award_remarks(result: ClusterResult, award: Award, level: Level) -> Iterator[str]:
+def award_remarks(
+    result: ClusterResult, award: Award, level: Level, placing: Placing | None
+) -> Iterator[str]:
     """Yield what no paper confirms of an award that is proposed or granted."""
     rules, rule = result.rules, result.rules.award(level)
     if not rule or award.status(level) not in {"PROPOSED", "GRANTED"}:
         return
     if result.quotas and not (level in result.numbered or rule.beside):
         yield f"{rule.name} nằm ngoài hướng dẫn hằng năm: văn bản đó không nêu số lượng mức này"
+    if placing and placing.awards[level].rounded_away:
+        yield f"{rule.name}: {ROUNDED_AWAY}"
     higher = rules.award(award.judged_from(level) or level) or rule
     is_confirmed = higher.code in {level, award.nominated_for, *result.numbered}
     if not (is_confirmed or rule.lowered_only):
@@ -446,17 +450,12 @@ class _ClusterRegister:
         awards = [member.award for member in listed.staying]
         self._steps = steps_in(r for award in awards for r in award.past)
         self._stored = read.histories([award.stream for award in awards])
-        self._dropped = {
-            (member.unit, level): why
-            for member in listed.staying
-            for level in member.award.levels
-            if (why := why_dropped(member, level, awards, placing))
-        }
+        self._dropped = dropped_among(listed, placing)
         self._names = recorded_names(r for one in (listed.guidance, *awards) for r in one.past)
         self._names |= {level: rules.award_label(level) for level in rules.rank}
         levels = {*listed.quotas, *(lv for one in awards for lv in one.levels if one.stages(lv))}
         if placing:
-            levels |= {level for level, of in placing.awards.items() if of.number is not None}
+            levels |= {level for level, of in placing.awards.items() if of.limit is not None}
         self.structure: Structure = {
             level: self._quota(level) for level in rules.in_order(levels) if listed.cluster
         }
@@ -465,12 +464,10 @@ class _ClusterRegister:
         listed, award = self._listed, self._rules.award(level)
         count = Counter(stage for one in listed.staying for stage in one.award.stages(level))
         placed = self._placing.awards.get(level) if self._placing else None
-        quota = placed.number if placed else listed.quotas.get(level)
-        ended = {unit for unit, of in self._dropped if placed and of == level}
-        taking = {one.unit: one.award.stages_in_quota(level) for one in listed.staying}
+        quota = placed.limit if placed else listed.quotas.get(level)
+        taking = {one.unit: self._taking(one, level) for one in listed.staying}
         taken = Counter(stage for stages in taking.values() for stage in stages)
-        ended |= {unit for unit in taking if not taking[unit]}
-        within = listed.within(level, quota, without=ended)
+        within = listed.within(level, quota, without={unit for unit in taking if not taking[unit]})
         tie = placed if award and placed and award.by_place and within.state == "NONE" else within
         row = QuotaView(
             cluster=listed.cluster,
@@ -489,19 +486,23 @@ class _ClusterRegister:
         )
         return row, frozenset(within.inside)
 
+    def _taking(self, member: MemberResult, level: Level) -> frozenset[str]:
+        is_dropped = (member.unit, level) in self._dropped
+        return frozenset() if is_dropped else member.award.stages_in_quota(level)
+
     def award(self, member: MemberResult, level: Level) -> AwardProgress:
         """Return the row of an award: its procedure, then its grounds, then its decision."""
         award, rules = member.award, self._rules
         quota, inside = self.structure.get(level, (None, frozenset()))
-        case = case_of_award(award, level, self._listed.guidance, over=quota.over if quota else 0)
+        dropped = self._dropped.get((member.unit, level))
+        excess = quota.over if quota and self._taking(member, level) else 0
+        if dropped and quota and quota.quota is not None:  # then the fault is its own only
+            excess = int(came_too_late(award, level, self._listed, quota.quota))
+        case = case_of_award(award, level, self._listed.guidance, over=excess)
         unknown = unrecorded(self._steps, self._stored[award.stream], level)
         case = case._replace(void=self._void(award, level), unrecorded=unknown)
-        awards = (one.award for one in self._listed.staying)
-        passed_over = bool(self._placing and is_passed_over(award, level, awards, self._placing))
-        dropped = self._dropped.get((member.unit, level))
-        if self._placing and dropped and quota:
-            case = case._replace(over=over(quota.nominated, quota.quota))
-        elif self._placing:
+        passed_over = is_passed_over(award, level, self._listed, self._placing)
+        if self._placing and not dropped:
             case = case._replace(outside=outside_places(self._placing, rules, member.unit, level))
         if (cluster := self._listed.cluster) and not case.outside:
             home = partial(cluster_result, self._read, member.season, cluster, rules)
@@ -519,7 +520,7 @@ class _ClusterRegister:
             beside=level in rules.titles,
             passed_over=passed_over,
             dropped=dropped,
-            remarks=(*award_remarks(self._listed, award, level),),
+            remarks=(*award_remarks(self._listed, award, level, self._placing),),
             within_quota=member.unit in inside if quota and quota.quota is not None else None,
             papers=fates(cited, noted_in(self._read)),
             contradictions=tuple(

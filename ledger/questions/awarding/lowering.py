@@ -14,6 +14,7 @@ from ledger.projections.cluster_result import ClusterResult, Histories, result_o
 from ledger.projections.inversions import days_of, happened_after
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import places
+from ledger.questions.awarding.nominations import dropped_in
 from ledger.rulebook.regulation import DEFAULT, Regulation
 
 
@@ -87,12 +88,18 @@ def lost_place(
     result, unit = home().as_asked, award.code(2)
     if unit not in (placing := result.open_placing).ranks:
         return None
-    grounds, number = placing.grounds[unit], result.placing.awards[higher].number
+    grounds, number = placing.grounds[unit], result.placing.awards[higher].limit
     if result.quotas and higher in result.omitted and not result.units[unit].is_up_for(higher):
         number = 0
     if number is None or not (grounds.lowers and grounds.admits(higher)):
         return None
-    nominees = [one.unit for one in result.staying if one.award.is_nominated(higher)]
+    dropped = dropped_in(result)
+    nominees = [
+        one.unit
+        for one in result.staying
+        if one.award.is_nominated(higher)
+        and (placing.grounds[one.unit].lowers or (one.unit, higher) not in dropped)
+    ]
     if _lowering_in(result, unit, level) or (unit in nominees and len(nominees) <= number):
         return None
     return f"Tính là hạ mức từ {rules.award_name(higher)}, mà theo thứ hạng đơn vị không có suất đó"

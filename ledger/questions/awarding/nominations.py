@@ -1,58 +1,126 @@
-"""When a nomination (suy tôn) ends without a proposal.
+"""When a nomination (suy tôn) ends without a proposal; it then uses no place.
 
 No event records that. It follows from the facts, so the nomination is on again if they change back.
 """
 
-from collections.abc import Collection, Iterable
+from collections.abc import Mapping
+from typing import Literal
 
 from ledger.aggregates.award import Award, AwardNominated, Level
-from ledger.projections.cluster_result import MemberResult
+from ledger.projections.cluster_result import ClusterResult, MemberResult
 from ledger.questions.awarding.award_grounds import AwardGrounds
 from ledger.questions.awarding.place_views import outside_places
-from ledger.rulebook.placing import Placing
+from ledger.rulebook.placing import Placing, depends_on_cluster
+
+Ending = Literal["OTHER_AWARD", "UNMET", "OUTSIDE", "PASSED_OVER"]
+ENDINGS: Mapping[Ending, str] = {
+    "OTHER_AWARD": "đơn vị đã được xét mức khác",
+    "UNMET": "đơn vị nay không đủ điều kiện",
+    "OUTSIDE": "đơn vị nay ở ngoài số được xét theo thứ hạng",
+    "PASSED_OVER": "chỉ tiêu đã dành cho đơn vị khác",
+}
+Dropped = Mapping[tuple[str, Level], str]
+"""By unit and award, why a nomination has ended, in Vietnamese."""
 
 
-def why_dropped(
-    member: MemberResult, level: Level, cluster: Collection[Award], placing: Placing | None
-) -> str | None:
-    """Return in Vietnamese why a mere nomination has ended; None while it is on, or went further.
+def dropped_in(result: ClusterResult) -> Dropped:
+    """Return the ended nominations of a whole cluster."""
+    goes_by_rank = result.has_nominations and depends_on_cluster(result.rules)
+    return dropped_among(result, result.placing if goes_by_rank else None)
+
+
+def dropped_among(units: ClusterResult, placing: Placing | None) -> Dropped:
+    """Return those of some units; `placing` is their cluster's, if the regulation goes by rank."""
+    return {
+        (member.unit, level): ENDINGS[ending]
+        for member in units.staying
+        for level in member.award.levels
+        if member.award.status(level) == "NOMINATED"
+        and (ending := _ending(member, level, units, placing))
+    }
+
+
+def _ending(
+    member: MemberResult, level: Level, units: ClusterResult, placing: Placing | None
+) -> Ending | None:
+    """Return how a mere nomination has ended; None while it is on.
 
     It ends at once if the unit can get nothing. If the unit only fell short of this award or its
-    places, it ends when the council has gone on with the cluster.
+    places, it ends when the council has gone on with the cluster. The office's own award often
+    comes first, so it ends only a nomination that can no longer lead to more.
     """
     award, rules = member.award, member.rules
-    if award.status(level) != "NOMINATED":
-        return None
     nomination = [r for r in award.judged(level) if type(r.facts) is AwardNominated][-1]
+    wanted = rules.award(level)
+    first = {a.code for a in rules.awards if wanted and a.may_precede(wanted)}
 
     def pursued_since(one: Award) -> set[Level]:
         later = {r.facts.level for r in one.judged() if r.order > nomination.order}
         rivals = later & {level} if level in rules.titles else later - {*rules.titles}
         return {code for code in rivals if one.stages(code) - {"NOMINATED"}}
 
-    if pursued_since(award):
-        return "đơn vị đã được xét mức khác"
-    grounds, went_on = AwardGrounds(member, nomination), any(map(pursued_since, cluster))
+    others = pursued_since(award)
+    if others - first or (others and _is_hopeless(member, level, units, placing)):
+        return "OTHER_AWARD"
+    grounds = AwardGrounds(member, nomination)
+    went_on = any(pursued_since(one.award) - first for one in units.staying)
     if grounds.is_unmet and (now := grounds.now):
         gets_nothing = now.award is None and now.headline not in {"PENDING", "DEFERRED"}
         if went_on or (gets_nothing and not _is_chosen(award, level)):
-            return "đơn vị nay không đủ điều kiện"
+            return "UNMET"
     if placing and went_on and outside_places(placing, rules, member.unit, level):
-        return "đơn vị nay ở ngoài số được xét theo thứ hạng"
-    if placing and is_passed_over(award, level, cluster, placing):
-        return "chỉ tiêu đã dành cho đơn vị khác"
-    return None
+        return "OUTSIDE"
+    return "PASSED_OVER" if is_passed_over(award, level, units, placing) else None
 
 
-def is_passed_over(award: Award, level: Level, cluster: Iterable[Award], placing: Placing) -> bool:
+def _is_hopeless(
+    member: MemberResult, level: Level, units: ClusterResult, placing: Placing | None
+) -> bool:
+    """Tell whether a nominee is lowered or unfit, or better nominees fill the quota."""
+    unfit = {one.unit for one in units.staying if not _is_fit(one, level)}
+    fitting = units.within(level, _number(level, units, placing), without=unfit)
+    return member.unit not in (*fitting.inside, *(fitting.tied if fitting.state == "OPEN" else ()))
+
+
+def _is_fit(member: MemberResult, level: Level) -> bool:
+    if not member.award.stages_in_quota(level):
+        return False
+    grounds = AwardGrounds(member, member.award.judged(level)[-1])
+    now = grounds.now
+    return not (grounds.is_unmet or (now and now.headline == "DOWNGRADED" and now.award != level))
+
+
+def is_passed_over(
+    award: Award, level: Level, units: ClusterResult, placing: Placing | None
+) -> bool:
     """Tell whether a nominee's places are all taken by units that came further than it did."""
-    number = placing.awards[level].number if level in placing.awards else None
+    number = _number(level, units, placing)
     if not number or award.status(level) != "NOMINATED" or _is_chosen(award, level):
         return False
-    return sum(_is_chosen(one, level) for one in cluster) >= number
+    return sum(_is_chosen(one.award, level) for one in units.staying) >= number
+
+
+def came_too_late(award: Award, level: Level, units: ClusterResult, number: int) -> bool:
+    """Tell whether a unit was nominated after others were proposed or granted for all places."""
+    nomination = award.judged(level)[-1]
+    chosen = (one.award for one in units.staying if one.award.stages_in_quota(level))
+    return number <= sum(
+        any(
+            type(r.facts) is not AwardNominated
+            and (r.on, r.order) < (nomination.on, nomination.order)
+            for r in one.judged(level)
+        )
+        for one in chosen
+        if one.stream != award.stream
+    )
+
+
+def _number(level: Level, units: ClusterResult, placing: Placing | None) -> int | None:
+    places = placing.awards.get(level) if placing else None
+    return places.limit if places else units.quotas.get(level)
 
 
 def _is_chosen(award: Award, level: Level) -> bool:
     ballot = award.procedure.of(level).ballots.get("COUNCIL")
     has_passed = bool(ballot and ballot[0]) and level not in award.decisions
-    return has_passed or bool(award.stages(level) - {"NOMINATED"})
+    return has_passed or bool(award.stages_in_quota(level) - {"NOMINATED"})

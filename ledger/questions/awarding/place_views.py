@@ -10,6 +10,7 @@ from ledger.rulebook.quota import TIES
 from ledger.rulebook.regulation import AwardRule, Regulation
 
 IN_PER_CENT = "Các phiếu có thang điểm khác nhau nên so theo phần trăm thang điểm của từng phiếu"
+ROUNDED_AWAY = "tỷ lệ tính riêng trong cụm, khối chưa đủ một suất; sổ không xác nhận được suất này"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -152,7 +153,8 @@ def outside_places(placing: Placing, rules: Regulation, unit: str, code: str) ->
         reached = unit in (*places.inside, *places.contending)
         if reached or places.unnumbered or placing.lowered.get(unit) == higher.code:
             return None
-    if not award.by_place or placing.awards[code].on_request:
+    places = placing.awards[code]
+    if not award.by_place or places.on_request or places.rounded_away:
         return None
     whose = "; ".join(_about_award(placing, award))
     return f"Đơn vị đứng thứ {placing.ranks[unit]}, ngoài số được xét theo thứ hạng: {whose}"
@@ -211,6 +213,9 @@ def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
     places = placing.awards[award.code]
     if places.unnumbered:
         yield "xét theo thứ hạng, nhưng hướng dẫn hằng năm chưa giao số lượng"
+        return
+    if places.rounded_away:
+        yield ROUNDED_AWAY
         return
     if places.on_request:
         yield "không có số lượng được giao, chỉ xét đơn vị được suy tôn"

@@ -437,7 +437,7 @@ class _Standing:
         """Yield where steps differ from the rules, and what no paper confirms."""
         among, award = self.among, self.member.award
         if self.granted:
-            yield from award_remarks(among.result, award, self.granted)
+            yield from award_remarks(among.result, award, self.granted, among.placing)
         if self.rules.awards and self.award and not (self.granted or self.otherwise):
             asked = award.proposed or award.nominated
             if asked and asked != self.award:

@@ -8,6 +8,7 @@ from typing import Any, get_args
 from psycopg import Connection
 
 from ledger.aggregates.award.procedure import FileState
+from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.events import EnteredInError
@@ -44,6 +45,7 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, CaseVerdict, UnitGrounds
+from ledger.rulebook.placing import open_awards
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 
 _ON_UNITS = ("scorecard", "conduct", "matter", "party-rating", "grade")
@@ -58,19 +60,26 @@ _GROUNDS = {
 _NOT_WAITING = {"PREPARED", "REPLACED", "GRANTED", "REFUSED", "CANCELLED"}
 
 
-def _former_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]]:
+def _further_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]]:
     """Yield seasons with the awards that their units had rows for under another regulation.
 
-    An adoption ends that, and so does declaring one an error.
+    An adoption ends that, and so does declaring one an error. An award that cannot be requested
+    is among them once a quota paper has numbered it: it has rows for as long as that holds.
     """
     journal = ledger.journal
-    for stream, history in journal.below(Season.stream_prefix(), until=cut).items():
+    histories = journal.below(Season.stream_prefix(), Guidance.stream_prefix(), until=cut)
+    for stream, history in ((s, h) for s, h in histories.items() if Season.owns(s)):
         season, before = stream.partition("/")[2], set[str]()
+        papers = (r.facts for r in histories.get(Guidance.stream_id(season), ()))
+        numbered = {q.level for e in papers if type(e) is AnnualGuidanceIssued for q in e.quotas}
         for n, recorded in enumerate(history, start=1):
             adopted = Season.folded(stream, history[:n]).regulations
             rules = [ledger.regulations.by_id(one.regulation) for one in adopted] or [regulation()]
-            now, then = {code for one in rules for code in one.requestable}, Cut(recorded.position)
+            now, then = {a.code for one in rules for a in open_awards(one)}, Cut(recorded.position)
             gone, before = before - now, now
+            if numbered - now:
+                more = {a.code for one in rules for a in open_awards(one, numbered)} - now
+                yield from ((season, code) for code in more)
             if gone and any(journal.streams(f"{kind}/{season}/", then) for kind in _ON_UNITS):
                 yield from ((season, code) for code in gone)
 
@@ -80,16 +89,17 @@ def of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
 
     `capped` are those that rank by totals as cut to the scale. `rules` and `requests` pair each
     regulation with each award that can be requested under it, `seasons` and `former` each season
-    with the awards that an adoption took from it.
+    with the awards that an adoption took from it or a quota paper gave it.
     """
     offered = ledger.regulations.offered()
-    former = list(_former_awards(ledger, cut))
+    former = list(_further_awards(ledger, cut))
+    pairs = [(rules.id, award.code) for rules in offered for award in open_awards(rules)]
     return {
         "seasons": [season for season, _ in former],
         "former": [code for _, code in former],
         "capped": [rules.id for rules in offered if rules.scale.ranked == "CAPPED"],
-        "rules": [rules.id for rules in offered for _ in rules.requestable],
-        "requests": [code for rules in offered for code in rules.requestable],
+        "rules": [rules for rules, _ in pairs],
+        "requests": [code for _, code in pairs],
     }
 
 
@@ -102,11 +112,14 @@ def _add_verdicts(
         units.setdefault(row["season"], set()).add(row["unit"])
     found: dict[tuple[str, str, str], Selected] = {}
     read = reckoning_on(ledger, connection, among)
+    asked = {row["requested"] for row in rows}
     for season, named in units.items():
         for unit, known in known_now(connection, season, sorted(named), among).known.items():
             of, conflicts = case(known), ground_conflicts(lambda: read, season, unit, known)
             grounds = UnitGrounds(of.facts, ledger.regulations.by_id(of.regulation))
-            for requested in grounds.rules.requestable:
+            needs_paper = any(a.at_discretion and a.code in asked for a in grounds.rules.awards)
+            quotas = read.state(Guidance, season).quotas if needs_paper else {}
+            for requested in (a.code for a in open_awards(grounds.rules, {c for _, c in quotas})):
                 v = grounds.verdict(requested)
                 found[season, unit, requested] = {
                     "headline": v.headline, "award": v.award, "merit": v.merit,
@@ -188,7 +201,7 @@ ELIGIBILITY = declare(
     "Điều kiện khen thưởng",
     "Kết luận về một đơn vị đối với một hình thức khen thưởng có thể đề nghị, "
     "chưa xét chỉ tiêu của cụm, khối. Mỗi đơn vị có nhiều dòng: hãy chọn một requested, hoặc đếm "
-    "các unit khác nhau.",
+    "các unit khác nhau. Giấy khen vốn chỉ có khi hạ mức thì có dòng trong năm được giao số lượng.",
     SEASON,
     UNIT,
     key("requested", "Mã hình thức khen thưởng được xét"),
@@ -234,7 +247,8 @@ ELIGIBILITY = declare(
     # Awards of a regulation that the season had before stay as deleted rows.
     select=f"""{sql.PLACED}, {_MARKED}
       select x.season, x.unit, r.requested,
-        greatest(x.moved, n.position, p.moved, own.moved, always.moved, shared.moved) as position,
+        greatest(x.moved, n.position, p.moved, own.moved, always.moved, shared.moved,
+          guided.moved) as position,
         {sql.OF_UNIT}
       from (
         select season, unit, max(position) as moved from (
@@ -255,6 +269,12 @@ ELIGIBILITY = declare(
         select n.season, max(moved) as moved from {{at}}season n
         join marked m on m.unit = '' and m.season in ('', n.season) group by 1
       ) shared on shared.season = x.season
+      left join (
+        select season, requested, max(notification_id) as moved
+        from unnest(%(seasons)s::text[], %(former)s::text[]) f (season, requested)
+        join (select originator_id, notification_id from {sql.events_of("guidance")}) g
+          on originator_id = 'guidance/' || season group by 1, 2
+      ) guided on guided.season = x.season and guided.requested = r.requested
       left join placed p on p.season = x.season and p.unit = x.unit where {sql.WANTED}""",
     fill=_add_verdicts,
 )._replace(across_seasons=("conduct", "matter", "paper", "reprimand"))

@@ -28,7 +28,7 @@ from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_grounds import AwardGrounds, case_without, facts_after, relied
 from ledger.questions.awarding.award_register import case_of_award
 from ledger.questions.awarding.lowering import lost_place, lowered_once
-from ledger.questions.awarding.nominations import why_dropped
+from ledger.questions.awarding.nominations import Dropped, dropped_in
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
 from ledger.questions.working_year.dossier import Dossier
@@ -207,7 +207,8 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
     placing = None
     if any(histories.values()) and depends_on_cluster(of.rules):
         placing = of.result.placing
-        quotas = {level: p.number for level, p in placing.awards.items() if p.number is not None}
+        quotas = {level: p.limit for level, p in placing.awards.items() if p.limit is not None}
+    dropped = dropped_in(of.result) if any(histories.values()) and (quotas or placing) else {}
     states = {unit: Award(stream=Award.stream_id(of.code, unit)) for unit in histories}
     since: dict[Level, AnyRecorded] = {}
     for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
@@ -215,7 +216,10 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
         states[unit] = states[unit].after(recorded)
         for level, quota in quotas.items():
             at_stage = Counter(
-                stage for state in states.values() for stage in state.stages_in_quota(level)
+                stage
+                for one, state in states.items()
+                if (one, level) not in dropped
+                for stage in state.stages_in_quota(level)
             )
             if max(at_stage.values(), default=0) > quota:
                 since.setdefault(level, recorded)
@@ -223,17 +227,17 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
                 yield _over(of, level, quota, first, recorded)
     for level, first in since.items():
         yield _over(of, level, quotas[level], first, None)
-    yield from _outside(of, placing)
+    yield from _outside(of, placing, dropped)
 
 
-def _outside(of: Dossier, placing: Placing | None) -> Iterator[Finding]:
+def _outside(of: Dossier, placing: Placing | None, dropped: Dropped) -> Iterator[Finding]:
     """Yield the awards that a unit is up for although its present place does not give them."""
     histories = _awards(of)
     states = {unit: _lowered_once(of, Award.stream_id(of.code, unit)) for unit in histories}
     for unit, history in histories.items():
         state = states[unit]
         for award in (award for award in of.rules.awards if state.stages(award.code)):
-            if placing and why_dropped(of.result.units[unit], award.code, states.values(), placing):
+            if (unit, award.code) in dropped:
                 continue
             says = outside_places(placing, of.rules, unit, award.code) if placing else None
             if says := says or lost_place(state, award.code, of.rules, lambda: of.result):
