@@ -16,8 +16,10 @@ from ledger.office.case_files.reading import signals_said
 from ledger.questions.answer import Moment
 from ledger.questions.awarding.award_faults import (
     FAULT_TITLES,
+    TASK_TITLES,
     awards_at_fault,
     awards_said,
+    awards_with_tasks,
     open_ends,
 )
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister
@@ -108,17 +110,21 @@ def short_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> ShortA
     """Return how far the awards of each level are, and those against the rules, the worst first."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
     ends = loose_ends(ledger, answer.season, as_of=as_of, valid_on=answer.valid_on)
-    faults = awards_at_fault(answer.awards, open_ends(answer.awards, ends))
+    faults = awards_at_fault(answer.awards)
+    tasks = awards_with_tasks(answer.awards, open_ends(answer.awards, ends))
     alike: dict[str, list[str]] = {}
     for award, codes in faults:
         alike.setdefault(FAULT_TITLES[codes[0]], []).append(award.unit)
     rows = [f"{len(units):>4}  {title}: {_places(units, names)}" for title, units in alike.items()]
-    foot = []
+    waiting: dict[str, list[str]] = {}
+    for award, codes in tasks:
+        waiting.setdefault(TASK_TITLES[codes[0]], []).append(award.unit)
+    foot = [f"Việc chưa xong. {task}: {_places(units, names)}." for task, units in waiting.items()]
     for level in dict.fromkeys(award.level_name for award in answer.awards):
         counts = Counter(AWARD_STATUSES[a.status] for a in answer.awards if a.level_name == level)
         foot.append(f"{level}: {', '.join(f'{n} {status}' for status, n in counts.most_common())}.")
     foot += (f"{names.get(of, of)}. {says}." for of, says in answer.unrecorded.items())
-    head = [awards_said(answer.awards, faults), _scope(ledger, answer)]
+    head = [awards_said(answer.awards, faults, tasks), _scope(ledger, answer)]
     return ShortAnswer(
         head, rows, foot, noun="loại sai sót", abridged=bool(foot or answer.structure)
     )

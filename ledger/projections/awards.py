@@ -91,8 +91,8 @@ class AwardDraft(StateDraft[Award]):
             self._row(facts.level)["returned_on"] = recorded.on
         elif step := _step(facts):
             self._row(facts.level).update(step)
-        for level, decision in self.state.decisions.items():
-            self.levels[level]["review_flagged"] = bool(decision.flags)
+        for level in self.state.decisions:
+            self.levels[level]["review_flagged"] = self.state.is_flagged(level)
         for level, row in self.levels.items():
             status = self.state.status(level)
             row["status"] = "REPLACED" if status == "PREPARED" and "nominated_on" in row else status

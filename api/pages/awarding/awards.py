@@ -15,8 +15,10 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
 from ledger.questions.awarding.award_faults import (
     FAULT_TITLES,
+    TASK_TITLES,
     awards_at_fault,
     awards_said,
+    awards_with_tasks,
     open_ends,
 )
 from ledger.questions.awarding.award_register import award_register
@@ -37,11 +39,12 @@ def awards_page(
     against: str = "",
     step: str = "",
     cluster: Annotated[str, Query(max_length=64)] = "",
+    waiting: str = "",
 ) -> Response:
     """Return the page of a season's award register.
 
-    It lists only the awards against the rules if `against`, those past a step if `step`, and those
-    of a cluster if one is asked for.
+    It lists only the awards against the rules if `against`, those with open tasks if `waiting`,
+    those past a step if `step`, and those of a cluster if one is asked for.
     """
     title = f"Sổ khen thưởng, năm {season}"
     answer = award_register(ledger, season, **cut._asdict())
@@ -52,9 +55,9 @@ def awards_page(
     awards = sorted(answer.awards, key=lambda a: (a.cluster or "", called(a.unit, names)))
     ends = loose_ends(ledger, season, **cut._asdict()) if awards else []
     still_open = open_ends(awards, ends)
-    faults = awards_at_fault(awards, still_open)
+    faults, tasks = awards_at_fault(awards), awards_with_tasks(awards, still_open)
     step = step if step in STEPS else ""
-    rows = [award for award, _ in faults] if against else awards
+    rows = [award for award, _ in (faults if against else tasks)] if against or waiting else awards
     rows = [award for award in rows if cluster in {"", award.cluster}]
     if step:
         past = {(a.unit, a.level) for a in chart.past(step)}
@@ -67,11 +70,14 @@ def awards_page(
         names=names,
         chart=chart,
         faults=faults,
-        heading=awards_said(awards, faults),
+        heading=awards_said(awards, faults, tasks),
         titles=FAULT_TITLES,
+        tasks=tasks,
+        task_titles=TASK_TITLES,
         still_open=still_open,
         shown=page_of(rows, asked._replace(cluster=cluster), {}),
         against="1" if against else "",
+        waiting="1" if waiting and not against else "",
         other_seasons=other_seasons(ledger, season) if against and cut == (None, None) else (),
         step=step,
         steps=STEPS,

@@ -87,8 +87,6 @@ def marks_of(award: AwardProgress, rules: Regulation, *, files: bool) -> dict[st
         "GRANTED": granted or None,
     }
     faults = {_STEP_OF.get(c.code, "CONDITIONS") for c in award.faults if c.code != MENDED}
-    if award.review_flagged:
-        faults.add("CONDITIONS")
     rule = rules.award(award.level)
     ahead = {*(rule.before if rule else ()), "CONDITIONS", "PROPOSED", "GRANTED"}
     if files:

@@ -156,7 +156,7 @@ def breaches(
                 why = f"Sau khi tặng, điểm từ {brief(then)} {way}\u00a0{brief(now)}."
                 yield Urgent(says, why, "Xem điểm đã đổi", "/awards/changed")
                 continue
-            why = "Căn cứ đã thay đổi sau khi tặng."
+            why = f"{moved.lapsed.says}." if moved.lapsed else "Căn cứ đã thay đổi sau khi tặng."
             why = f"Khi tặng, {moved.corrected.says}." if moved.corrected else why
             yield Urgent(says, why, "Xem hồ sơ", f"/units/{moved.unit}/scorecard")
         elif faulty:

@@ -248,7 +248,7 @@ class Award(
             state = state.after(recorded)
             for flag in (r for r in flags if r.position <= recorded.position):
                 decision = state.decisions.get(flag.facts.level)
-                if decision and flag.facts.because_of not in decision.flags:
+                if decision and (decision.cancelled or flag.facts.because_of not in decision.flags):
                     closed.setdefault(flag.position, recorded)
         return closed
 

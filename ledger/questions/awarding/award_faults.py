@@ -1,7 +1,11 @@
-"""Awards against the rules, the worst first, and the heading that counts them."""
+"""Awards against the rules, the worst first, and the heading that counts them.
+
+An award is «chưa đúng quy định» if it has `AwardProgress.faults`, and only then. What somebody must
+still do about it is an open task, and is counted apart.
+"""
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardProgress
 from ledger.questions.awarding.loose_ends import UNDECIDED, LooseEnd
@@ -9,16 +13,19 @@ from ledger.questions.owed.terms import DEBTS
 from ledger.questions.working_year.findings.kinds import TITLES
 
 FAULT_TITLES: dict[str, str] = {
-    "COMPLAINT_UPHELD": DEBTS["COMPLAINT_UPHELD"],
-    "MOVED_AFTER_AWARD": TITLES["MOVED_AFTER_AWARD"],
     LAPSED: "Nay không còn đủ điều kiện",
     "AGAINST_RULES": TITLES["AGAINST_RULES"],
     MENDED: "Khi xét chưa đủ điều kiện, nay đã đủ",
     **TITLES,
-    **{str(code): title for code, title in DEBTS.items() if code not in TITLES},
-    UNDECIDED: "Ý kiến khác nhau chưa giải quyết",
 }
 """The titles of faults, the worst first."""
+TASK_TITLES: dict[str, str] = {
+    **{str(code): title for code, title in DEBTS.items()},
+    "UNAPPLIED_REPRIMAND": TITLES["UNAPPLIED_REPRIMAND"],
+    UNDECIDED: "Ý kiến khác nhau chưa giải quyết",
+}
+"""The titles of open tasks, the most pressing first."""
+_Coded = tuple[AwardProgress, list[str]]
 _OpenEnds = dict[tuple[str, str], list[LooseEnd]]
 
 
@@ -36,33 +43,40 @@ def _bears_on(end: LooseEnd, award: AwardProgress) -> bool:
     return award.status != "CANCELLED" and not award.dropped
 
 
-def awards_at_fault(
-    awards: Sequence[AwardProgress], ends: _OpenEnds
-) -> list[tuple[AwardProgress, list[str]]]:
+def awards_at_fault(awards: Sequence[AwardProgress]) -> list[_Coded]:
     """Return the awards that have faults, each with their codes; both the worst first."""
-    faults = [(a, codes) for a in awards if (codes := _faults(a, ends[a.unit, a.level]))]
-    return sorted(faults, key=lambda pair: [*FAULT_TITLES].index(pair[1][0]))
+    return _coded(awards, lambda a: {one.code for one in a.faults}, FAULT_TITLES)
+
+
+def awards_with_tasks(awards: Sequence[AwardProgress], ends: _OpenEnds) -> list[_Coded]:
+    """Return the awards that have open tasks, each with their codes; both the most urgent first."""
+    return _coded(awards, lambda a: {end.code for end in ends[a.unit, a.level]}, TASK_TITLES)
+
+
+def _coded(
+    awards: Sequence[AwardProgress],
+    codes_of: Callable[[AwardProgress], set[str]],
+    titles: Mapping[str, str],
+) -> list[_Coded]:
+    order = [*titles].index
+    coded = [(award, sorted(codes, key=order)) for award in awards if (codes := codes_of(award))]
+    return sorted(coded, key=lambda pair: order(pair[1][0]))
 
 
 def awards_said(
-    awards: Sequence[AwardProgress], faults: Sequence[tuple[AwardProgress, list[str]]]
+    awards: Sequence[AwardProgress], faults: Sequence[_Coded], tasks: Sequence[_Coded] = ()
 ) -> str:
-    """Return how many awards are granted and how many have faults, as a heading."""
+    """Return how many awards are granted, have faults and have open tasks, as a heading."""
     if not awards:
         return "Chưa có đơn vị nào được suy tôn, đề nghị"
     noun = "đề nghị" if any(award.proposed_by for award in awards) else "trường hợp"
     kinds = Counter("suy tôn" if a.status == "NOMINATED" else noun for a, _ in faults)
     counted = ", ".join(f"{kinds[kind]} {kind}" for kind in (noun, "suy tôn") if kinds[kind])
     wrong = f"; {counted} chưa đúng quy định" if faults else ""
+    wrong += f"; {len(tasks)} trường hợp còn việc chưa xong" if tasks else ""
     if not (proposed := sum(award.is_proposal for award in awards)):
         units = {award.unit for award in awards if not award.dropped}
         return f"{len(units)} đơn vị đang được xét, chưa trình khen{wrong}"
     if granted := sum(award.status == "GRANTED" for award in awards):
         return f"Đã tặng {granted} trên {proposed} {noun}{wrong}"
     return f"{proposed} {noun} khen thưởng, chưa tặng{wrong}"
-
-
-def _faults(award: AwardProgress, ends: list[LooseEnd]) -> list[str]:
-    """Return the codes of what is wrong with an award, the worst first."""
-    codes = {one.code for one in award.faults} | {end.code for end in ends}
-    return [code for code in FAULT_TITLES if code in codes] if codes else []

@@ -215,13 +215,13 @@ class AwardGrounds:
 
     @property
     def has_lapsed(self) -> bool:
-        """Whether it is unmet and still pursued, and neither a step nor a flag says so.
+        """Whether it is unmet and still pursued, and no step says so; a review does not mend that.
 
         Nobody pursues it once it is refused or cancelled, or the unit went on to another award of
         the ladder.
         """
         award, level, titles = self.member.award, self.step.facts.level, self.member.rules.titles
-        if not self.is_unmet or award.against_rules(level) or award.is_flagged(level):
+        if not self.is_unmet or award.against_rules(level):
             return False
         if award.status(level) not in {"NOMINATED", "PROPOSED"}:
             return award.granted(level)

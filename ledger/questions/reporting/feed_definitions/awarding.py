@@ -295,7 +295,7 @@ AWARDS = declare(
         "Quyết định trái với kết luận về điều kiện lúc đó. Mọi điều chưa đúng quy định thì xem "
         "breaks_rules và luồng findings",
     ),
-    flag("review_flagged", "Cần xem xét lại"),
+    flag("review_flagged", "Đã tặng, cần xem xét lại; riêng việc này chưa phải là sai quy định"),
     day("nominated_on", "Ngày cụm, khối suy tôn đúng mức này; trống nếu hạ từ mức khác xuống"),
     day("proposed_on", "Ngày Hội đồng trình"),
     day("decided_on", "Ngày quyết định"),
