@@ -103,7 +103,8 @@ def record_command(
                 raise
             _say_reading(file, prefix, options=dry, brief=brief)
             if receipt is None:
-                say("không ghi gì thêm" if file.differences else "sổ đã có cả, không ghi lại")
+                is_left = file.differences or (file.form and file.form.leaves_out)
+                say("không ghi gì thêm" if is_left else "sổ đã có cả, không ghi lại")
             else:
                 _say_recorded(receipt, brief=brief)
                 is_behind |= dry and not receipt.again

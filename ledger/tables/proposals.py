@@ -28,6 +28,7 @@ from ledger.tables.names import (
     units_mentioned,
     without_own_place,
 )
+from ledger.tables.occasions import Occasion, occasion
 from ledger.tables.outsiders import OUTSIDE, listed_unit
 from ledger.tables.paper_head import is_signing, paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN
@@ -113,6 +114,8 @@ class ProposalList:
     left_out: list[str] = field(default_factory=list)
     faults: list[FileFault] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
+    occasions: dict[Proposal, Occasion] = field(default_factory=dict)
+    """What the paper says that each is for."""
 
 
 def read_proposals(
@@ -215,13 +218,22 @@ def proposals_in(
 ) -> ProposalList:
     """Return the proposals in the tables that were found; `bodies` has the ledger's names."""
     result = ProposalList(faults=table.faults, remarks=table.remarks)
-    for whole in table.parts:
+    heads = [paper_head(whole.sheet, whole.header).lines for whole in table.parts]
+    paper = [line for lines in heads for line in lines]
+    for whole, lines in zip(table.parts, heads, strict=True):
+        introducing = [line for line in lines if _granted_in(line)]
+        introducing = introducing[-1:] if "".join(introducing[-1:]).endswith(":") else introducing
         collectives: set[str] = set()
         for part in _tables(whole):
             of_paper = _award_of_paper(part, units, awards)
             listing = _List(table, units, bodies, result, awards, collectives, of_paper)
             for row in table.walk(part, sums=True, is_note=RowReading.is_signing):
+                known = len(result.proposals)
                 listing.read(row)
+                for one in result.proposals[known:]:
+                    cells = [words(cell) for cell in row.cells]
+                    above = [listing.award_above, *introducing]
+                    result.occasions[one] = occasion(cells, above, paper)
     table.name_left_out()
     return result
 

@@ -53,6 +53,8 @@ class FilledForm:
     """Whether the file has nothing for the form."""
     is_known: bool = False
     """Whether the ledger has all of it already, so that nothing is to be recorded."""
+    leaves_out: bool = False
+    """Whether its author has said of some rows that they do not belong in the ledger."""
     reason_in: Sequence[str] = ()
     """The fields that take the reason for what is sent otherwise; none if the form asks for it."""
     defaults: list[FormField] = field(default_factory=list)
@@ -107,6 +109,11 @@ class FilledForm:
             FormField(DEFAULT + key, kind, label, hint, sometimes=True, value=answer, groups=groups)
         )
         return answer
+
+    def leave_out(self, says: str) -> None:
+        """Say which rows are never recorded, and why."""
+        self.read.append(says)
+        self.leaves_out = True
 
     def leave(self, name: str, why: str) -> None:
         """Say why a unit is not recorded now, and let the file wait."""

@@ -83,6 +83,8 @@ class FilePlan:
         self.acts: list[PlannedAct] = []
         self.goes_on = False
         """Whether the file may have more to record once these are."""
+        self.is_unfinished = False
+        """Whether an earlier recording of this very file may have left rows that belong in it."""
 
     def compare(
         self,

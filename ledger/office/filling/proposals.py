@@ -1,12 +1,17 @@
 """Fill in a ballot, proposals or decisions on awards from the list in their paper."""
 
+from collections.abc import Callable
+from functools import partial
+
+from ledger.aggregates.season import Season
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed, with_values
 from ledger.office.filling.council_minutes import RULING, attendance_in, is_minutes
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from ledger.office.filling.plan import FilePlan
+from ledger.office.filling.plan import HEAD, FilePlan
 from ledger.office.filling.resent import decisions
+from ledger.office.filling.yearly_awards import ask_which_stands, is_early, of_the_year
 from ledger.tables.cells import words
 from ledger.tables.headings import plain
 from ledger.tables.paper_head import paper_head
@@ -30,15 +35,20 @@ def has_rulings(sheet: Sheet) -> bool:
     return is_minutes(paper_head(sheet)) and any(map(RULING.search, cells))
 
 
-def _read(table: TableReading, choices: Choices) -> tuple[ProposalList, list[Proposal]]:
-    """Return what a file has, and each award of a unit once."""
+def _read(
+    table: TableReading,
+    choices: Choices,
+    meant: Callable[[ProposalList], list[Proposal]] = lambda read: read.proposals,
+) -> tuple[ProposalList, list[Proposal]]:
+    """Return what a file has, and of the rows that are `meant` each award of a unit once."""
     settle_awards(table)
     table.name_ignored()
     names = choices.named_in_season(*choices.names("unit"))
     read = proposals_in(table, names, choices.names("award"), [*choices.names("body").values()])
     name_prose_grants(table, read, names, choices.names("award"))
-    listed = list({(one.unit, one.level): one for one in read.proposals}.values())
-    if twice := [str(one.line) for one in read.proposals if one not in listed]:
+    rows = meant(read)
+    listed = list({(one.unit, one.level): one for one in rows}.values())
+    if twice := [str(one.line) for one in rows if one not in listed]:
         table.remarks.append(f"bỏ qua dòng {', '.join(twice)}: đề nghị này được ghi lại ở dưới")
     return read, listed
 
@@ -119,15 +129,26 @@ def fill_ballot(table: TableReading, choices: Choices, typed: Typed) -> FilledFo
 def fill_decision(
     table: TableReading, choices: Choices, typed: Typed, plan: FilePlan | None = None
 ) -> FilledForm:
-    """Return the form of many decisions, in which the awards in a file are granted."""
-    read, listed = _read(table, choices)
-    units = {one.unit for one in listed}
+    """Return the form of many decisions, in which the year's awards in a file are granted."""
+    form = FilledForm(typed)
+    early = partial(is_early, plan.ledger.state(Season, choices.season) if plan else None)
+    day = plan.day if plan and early(plan.day) else None
+    read, listed = _read(table, choices, lambda read: of_the_year(table, form, read, choices, day))
+    units, same = {one.unit for one in listed}, list[Proposal]()
     if plan:
-        keys = [(one.unit, one.level) for one in listed]
-        taken = decisions.compare(plan, choices, keys, is_whole=not table.faults) | plan.same
-        listed = [one for one in listed if (one.unit, one.level) in taken]
+        keys, is_whole = [(o.unit, o.level) for o in listed], not (table.faults or form.leaves_out)
+        taken, held = decisions.compare(plan, choices, keys, is_whole=is_whole, is_early=early)
+        if not plan.unanswered:
+            ask_which_stands(table, form, plan, choices, held)
+        if plan.has_rows and not any(key[0] == HEAD for key in plan.changed):
+            same = [one for one in listed if (one.unit, one.level) in plan.same]
+        if same and not plan.paper:
+            says = "nếu tệp là quyết định khác thì ghi số của nó ở đầu tệp, rồi gửi lại"
+            form.leave_out(f"{len(same)} dòng sổ đã có, không ghi lại; {says}")
+            same = []
+        plan.is_unfinished |= any(not choices.is_granted(*key) for key in taken)
+        listed = [o for o in listed if (o.unit, o.level) in taken and not plan.goes_on]
     new = [one for one in listed if not choices.is_granted(one.unit, one.level)]
-    new = [one for one in new if not (plan and (one.unit, one.level) in plan.same)]
     present, fields = Filled(typed), dict[str, str]()
     rows = {
         (present.value(f"lines.{n}.unit"), present.value(f"lines.{n}.level")): n
@@ -138,10 +159,10 @@ def fill_decision(
         row |= {"about": one.level, "level": one.level}
         at = rows.get((one.unit, one.level), n)
         fields |= {f"lines.{at}.{part}": value for part, value in row.items()}
-    form = FilledForm(with_values(typed, fields))
-    form.read.append(f"{len(units)} đơn vị được tặng")
-    _told(form, read, listed, new, "quyết định")
-    form.is_known = bool(units) and not new and not read.faults
+    form.typed = with_values(typed, fields)
+    form.read[:0] = [f"{len(units)} đơn vị được tặng"] if units else []
+    _told(form, read, [*same, *new], new, "quyết định")
+    form.is_known = bool(read.proposals) and not new and not read.faults
     return form
 
 

@@ -107,7 +107,8 @@ class WholeFile(UnderstoodTable):
         self.ledger, self.files, self.holder = ledger, [self.file], self.file.holder(act)
         self.read(answered(self._answers, preview := Preview()))
         plan, self.differences = self.plan, self.plan.lines
-        if events and not (plan.answer or plan.reason):  # a retry; its answers may be missing
+        # A retry; its answers may be missing.
+        if events and not (plan.answer or plan.reason or plan.is_unfinished):
             self._expect_stored(ledger, signed)
             self.remarks += plan.notes
             return Receipt(events, again=True)
@@ -137,7 +138,8 @@ class WholeFile(UnderstoodTable):
                     beside=[p.storing for p in step.papers], along=() if receipts else noted,
                 )
             )  # fmt: skip
-            if vars(step.body).get("corrects") and (steps or self.plan.goes_on):
+            is_correction = vars(step.body).get("corrects") or step.act == "event.declare-error"
+            if is_correction and (steps or self.plan.goes_on):
                 steps = self._steps_left(signed, receipts)  # the entries have other positions now
         return _receipt(receipts, notices)
 

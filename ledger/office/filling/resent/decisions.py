@@ -1,6 +1,7 @@
 """A decision on awards that is sent again. A row is one award of one unit."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
+from datetime import date
 from functools import partial
 
 from ledger.acts.correcting.requests import Known
@@ -22,18 +23,33 @@ _GRANTED = "GRANTED"
 _OUTCOMES = names_of(AwardDecided.model_fields["outcome"].annotation)
 
 
-def compare(plan: FilePlan, choices: Choices, listed: Sequence[Key], *, is_whole: bool) -> set[Key]:
-    """Plan a file's awards, each a unit and a level; return those for the act's own form."""
+def compare(
+    plan: FilePlan,
+    choices: Choices,
+    listed: Sequence[Key],
+    *,
+    is_whole: bool,
+    is_early: Callable[[date | None], bool],
+) -> tuple[set[Key], dict[PaperEntry, Collection[Key]]]:
+    """Plan a file's awards, each a unit and a level.
+
+    Return those for the act's own form, and by their entries those that other papers have granted.
+    An early decision and a late one are two papers, though they name the same units.
+    """
     names, awards = choices.named_in_season(*choices.names("unit")), choices.names("award")
     rows = dict.fromkeys(listed, _row(_GRANTED))
     histories = plan.ledger.journal.below(Award.stream_prefix(choices.season)).values()
+    entries = entries_in(histories, (AwardDecided,))
     own = of_paper(
         plan,
-        entries_in(histories, (AwardDecided,)),
+        entries,
         shares_a_row=lambda events: any(key in rows for key in _rows(events)),
-        is_probable=lambda entry: any(
-            rows.get(key) == row and choices.is_granted(*key)
-            for key, row in _rows(entry.events).items()
+        is_probable=lambda entry: (
+            (is_early(plan.day) or not is_early(entry.lead.on))
+            and any(
+                rows.get(key) == row and choices.is_granted(*key)
+                for key, row in _rows(entry.events).items()
+            )
         ),
     )
     entered = {entry: _rows(entry.events) for entry in own}
@@ -50,9 +66,11 @@ def compare(plan: FilePlan, choices: Choices, listed: Sequence[Key], *, is_whole
         omitted=[key for of in entered.values() for key in of],
         may_go=granted if is_whole else (),
     )
-    if plan.answer == NEW:
-        says = "muốn thay quyết định trước thì ghi «Hủy quyết định khen thưởng», rồi ghi tệp này"
-        plan.notes += [says] if any(choices.is_granted(*key) for key in listed) else []
+    holders = {key: entry for entry in entries for key in _rows(entry.events)}
+    held: dict[PaperEntry, Collection[Key]] = {}
+    for key in (key for key in listed if choices.is_granted(*key)):
+        if plan.answer == NEW or holders[key] not in own:
+            held[holders[key]] = (*held.get(holders[key], ()), key)
     taken = {key for key in listed if plan.takes(key)}
     added = [key for key in listed if key in taken and not choices.is_granted(*key)]
     for entry in own if plan.corrects else ():
@@ -60,7 +78,7 @@ def compare(plan: FilePlan, choices: Choices, listed: Sequence[Key], *, is_whole
             patch = partial(_patch, plan, entry, added)
             plan.acts.append(correction(plan, entry, "award.decide-all", patch))
             taken, added = taken - {*added}, []
-    return taken
+    return taken, held
 
 
 def _row(outcome: str) -> Row:
