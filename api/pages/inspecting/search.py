@@ -33,6 +33,7 @@ HEADINGS = {
     "dispute": "Ý kiến khác nhau",
     "paper": "Văn bản",
     "criterion": "Tiêu chí",
+    "reason": "Văn bản chỉ được nêu trong lý do",
 }
 """The kinds of what is found."""
 
@@ -73,6 +74,7 @@ def ways(hit: Hit) -> list[Way]:
     own = {
         "person": [Way("Vai trò và việc đã ghi", f"/persons/{code}")],
         "paper": [Way("Các việc dựa trên văn bản này", f"/documents/{code}")],
+        "reason": [Way("Việc có lý do này", f"/events/{hit.at}")],
     }
     of_season = {
         "unit": [

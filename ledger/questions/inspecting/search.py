@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
+from itertools import takewhile
 from operator import itemgetter
 from typing import Any
 
@@ -22,7 +23,9 @@ from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.persons import NOBODY, Seer
 
 KINDS = ("unit", "cluster", "leader", "body", "council", "person", "dispute", "paper", "criterion")
-"""What can be found, in the order of the answer."""
+"""What can be found by its words, in the order of the answer."""
+REASON = "reason"
+"""The last kind: an event whose reason has the number of a paper that no event names otherwise."""
 SHOWN = 12
 """How many things of a kind an answer holds; with more, the words should say more."""
 _LOOKED_AT = 1_000
@@ -61,6 +64,13 @@ _PAPERS_FOUND = f"""
      group by words order by length(words), 1 desc limit {_COMPARED}
 """  # noqa: S608 — likewise
 """One event for each set of documents in which the words are."""
+_IN_TEXTS = f"""
+    select position from ledger.erasable where position <= %s and encode(body, 'escape') ~ %s
+     order by 1 desc limit {_LOOKED_AT}
+"""  # noqa: S608 — likewise
+"""Reasons can be erased, so no read model has their words."""
+_NUMBER = re.compile(r"[0-9]+[a-z]?")
+_AFTER_NUMBER = frozenset({"ngay", "cua", "ve", "nam"})
 _OF_BODIES = frozenset({"person", "leader", "dispute"})
 _SEASONS = """
     select code, array_agg(season order by starts_on desc) from (
@@ -129,11 +139,14 @@ def search(ledger: Ledger, asked: str, *, as_of: Moment = None, to: Seer = NOBOD
         begun = False
         found = _found(ledger, connection, words, cut.position, begun=False)
         found["person"] += _persons_named(connection, words, to)
-        if not any(found.values()):
+        cited = [] if found["paper"] else _in_reasons(ledger, connection, words, cut)
+        if not (cited or any(found.values())):
             begun, found = True, _found(ledger, connection, words, cut.position, begun=True)
     found |= {kind: _rightly_spelt(ledger, found[kind], as_of) for kind in NAMED}
     hits = [_closest(kind, found[kind], asked) for kind in KINDS if found[kind]]
     hits = _completed(ledger, hits, cut)
+    if cited:
+        hits.append(Hits(kind=REASON, found=tuple(cited[:SHOWN]), more=len(cited) > SHOWN))
     return answer.model_copy(
         update={"begun": begun, "event": _event(ledger, asked, cut.position), "hits": tuple(hits)}
     )
@@ -180,6 +193,33 @@ def _papers(
         for recorded in ledger.journal.chosen(positions)
         for code, paper in papers_of(recorded.facts, recorded.source).items()
         if all(lexeme in paper.words for lexeme in lexemes)
+    ]
+
+
+def _in_reasons(
+    ledger: Ledger, connection: Connection[Any], words: Sequence[str], cut: Cut
+) -> list[Hit]:
+    """Return the events whose reasons cite the first number among some words, the latest first."""
+    at = next((n for n, word in enumerate(words) if _NUMBER.fullmatch(word)), None)
+    if at is None:
+        return []
+    number, symbol = words[at], {*takewhile(lambda w: w not in _AFTER_NUMBER, words[at + 1 :])}
+    citing = re.compile(
+        rf"(?i)(?<![\w/])0*{number} ?(?:/ ?|-)(?:\d{{4}}/)?[^\W\d][\w/&-]*"
+        rf"|\b(?:văn bản|công văn|quyết định|thông báo)(?: số)? 0*{number}\b(?! ?[/-])"
+    )
+    likely = connection.execute(_IN_TEXTS, (cut.position, f"(?i)[^0-9]0*{number}[^0-9]"))
+    found = []
+    for recorded in ledger.journal.chosen([position for (position,) in likely])[::-1]:
+        reason = vars(recorded.facts).get("reason") or vars(recorded.facts).get("reasons") or ""
+        papers = (one for one in citing.findall(reason) if symbol <= {*words_of(one)})
+        if paper := next(papers, None):
+            found.append((recorded, paper))
+    histories = ledger.journal.histories([*{r.stream for r, _ in found[:SHOWN]}], cut)
+    void = frozenset[int]().union(*map(mistaken, histories.values()))
+    return [
+        Hit(kind=REASON, code=str(at), says=paper, at=at, is_void=at in void)
+        for at, paper in ((r.position, paper) for r, paper in found)
     ]
 
 
