@@ -1,7 +1,7 @@
 """Who is in which cluster in a season, and which streams of the season bear on a cluster."""
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import date
 from operator import attrgetter
 from typing import NamedTuple
@@ -51,6 +51,18 @@ def rosters(
         for code, cluster in sorted(read.states(Cluster, undated=True).items())
         if cluster.council == year.council and (members := places(cluster, year, on))
     }
+
+
+def last_clusters(members: Mapping[str, Sequence[MemberPlace]]) -> dict[str, str]:
+    """Return by unit the cluster in which it stays, or which it left last."""
+    stays = ((left or date.max, unit, code) for code, of in members.items() for unit, left in of)
+    return {unit: cluster for _, unit, cluster in sorted(stays)}
+
+
+@reckoned
+def clusters_by_unit(read: Reckoning, season: str) -> Mapping[str, str]:
+    """Return the `last_clusters` of a season, on the reckoning's day."""
+    return last_clusters(rosters(read, season, read.valid_on))
 
 
 @reckoned

@@ -52,7 +52,9 @@ def test_an_awaited_rating_that_turns_out_well_asks_for_no_review(office):
     assert [one.strength for one in told(office, "AWARD_MOVED")] == ["WEAK"]
 
 
-@pytest.mark.parametrize(("day", "then"), [(22, ([], True)), (23, (["AGAINST_RULES"], False))])
+@pytest.mark.parametrize(
+    ("day", "then"), [(22, (["AGAINST_RULES_NOW"], True)), (23, (["AGAINST_RULES"], False))]
+)
 def test_a_day_corrected_to_that_of_the_decision_brings_its_verdict(office, day, then):
     quotas = [{"cluster": "C1", "level": "CITY_FLAG", "number": 1}]
     office.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
@@ -67,7 +69,7 @@ def test_a_day_corrected_to_that_of_the_decision_brings_its_verdict(office, day,
     act.body["corrects"] = {"position": position, "reason": "gõ nhầm ngày"}
     office.put(act.name, CITY, date(2024, 12, day), **act.path, **act.body)
     assert state(office) == then
-    if not then[0]:
+    if day == 22:
         (shown,) = told(office, "OVERRIDE")
         assert "28/12/2024" in shown.says
         assert "22/12/2024" in shown.says

@@ -30,7 +30,7 @@ router = page_router()
 
 
 @router.get("/seasons/{season}/awards")
-def awards_page(
+def awards_page(  # noqa: PLR0913, PLR0917 — the page's filters
     request: Request,
     ledger: Asked,
     season: Code,

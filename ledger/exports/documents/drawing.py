@@ -65,7 +65,7 @@ from ledger.questions.organising.directory import (
 from ledger.questions.organising.districts import districts
 from ledger.questions.organising.persons import NOBODY, Seer
 from ledger.questions.owed.on_disputes import referral_of
-from ledger.questions.scoring.explanation import Explanation, explained
+from ledger.questions.scoring.explanation import Explanation, explained, in_its_cluster
 from ledger.questions.scoring.scorecard import card_in
 from ledger.questions.working_year.year import meetings_in
 from ledger.rulebook.regulation import Regulation
@@ -471,7 +471,7 @@ class Drawing:
             name = self._names.get(unit, unit)
             lacking = "gửi điểm tự chấm" if self._rules.scoring.self else "được chấm điểm"
             raise Refused(f"{name} chưa {lacking}, nên chưa lập được phiếu")
-        return card
+        return in_its_cluster(self._read, card)
 
     def _result(self, unit: str) -> UnitResult:
         return result_on_card(self._ledger, self._card(unit))

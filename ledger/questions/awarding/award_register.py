@@ -39,7 +39,7 @@ from ledger.projections.cluster_result import (
     histories_of,
     result_among,
 )
-from ledger.projections.rosters import MemberPlace, places
+from ledger.projections.rosters import MemberPlace, last_clusters, places
 from ledger.projections.versions import mistaken
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
 from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
@@ -357,13 +357,9 @@ def quotas_and_awards(read: Reckoning, season: str, regulation: str) -> QuotasAn
 
 @reckoned
 def homes(read: Reckoning, season: str) -> Mapping[str, str]:
-    """Return the cluster under which each unit is listed: where it stays, or one that it left."""
-    year, of_unit = read.state(Season, season), dict[str, str]()
-    for code, cluster in sorted(read.states(Cluster).items()):
-        for unit, left_on in places(cluster, year) if cluster.council == year.council else ():
-            if left_on is None or unit not in of_unit:
-                of_unit[unit] = code
-    return of_unit
+    """Return the cluster under which each unit is listed: where it stays, or which it left last."""
+    year, clusters = read.state(Season, season), read.states(Cluster).items()
+    return last_clusters({c: places(of, year) for c, of in clusters if of.council == year.council})
 
 
 @reckoned

@@ -1,6 +1,6 @@
 """Query: the one list of what is owed in a season. It is derived; no event records a debt."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import replace
 from datetime import date
 
@@ -11,7 +11,7 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
-from ledger.projections.rosters import bearing_on, rosters
+from ledger.projections.rosters import bearing_on, clusters_by_unit, rosters
 from ledger.questions.disagreements.dispute_list import Leaders
 from ledger.questions.owed.on_awards import award_debts
 from ledger.questions.owed.on_cards import card_debts, withdrawal_debts
@@ -32,20 +32,12 @@ def debts(
 
 def debts_around(read: Reckoning, season: str, today: date, unit: str) -> list[Debt]:
     """Return the debts of a unit's cluster."""
-    return debts(read, season, today, [_homes(read, season).get(unit)])
-
-
-@reckoned
-def _homes(read: Reckoning, season: str) -> Mapping[str, str]:
-    """Return the cluster in which each unit stays, or which it left last."""
-    members = rosters(read, season, read.valid_on).items()
-    stays = sorted((left or date.max, unit, code) for code, of in members for unit, left in of)
-    return {unit: cluster for _, unit, cluster in stays}
+    return debts(read, season, today, [clusters_by_unit(read, season).get(unit)])
 
 
 @reckoned
 def _of_cluster(read: Reckoning, season: str, cluster: str | None, on: date) -> tuple[Debt, ...]:
-    homes, prefix = _homes(read, season), Dispute.stream_prefix(season)
+    homes, prefix = clusters_by_unit(read, season), Dispute.stream_prefix(season)
     leaders = Leaders(read, read.state(Season, season), on)
     awarded = () if cluster else read.streams(Award.stream_prefix(season))
     units = [*homes, *(Award.part(stream, "unit") for stream in awarded)]

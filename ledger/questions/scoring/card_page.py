@@ -33,7 +33,7 @@ from ledger.questions.awarding.eligibility import Eligibility, eligibilities_at
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import NamesView, names_in_season
 from ledger.questions.scoring.charges import charges_of
-from ledger.questions.scoring.explanation import Explanation, explained
+from ledger.questions.scoring.explanation import Explanation, explained, in_its_cluster
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands_of_card
 from ledger.questions.scoring.scorecard import card
@@ -135,9 +135,10 @@ def card_page(
     year = Season.folded(of_season, around.get(of_season, ()))
     rules = ledger.regulations.of(year, valid_on or ledger.today())
     award = Award.folded(of_award, [r for r in awards if of.cut.keeps(r)])
+    shown = explained(ledger, of, season, unit, valid_on=valid_on, around=around)
     return CardPage(
         charged=charges_of(ledger, season, unit, of.cut) if rules.tariffs else None,
-        explained=explained(ledger, of, season, unit, valid_on=valid_on, around=around),
+        explained=in_its_cluster(ledger.reckoning(Cut(of.cut.position, valid_on)), shown),
         papers=papers,
         disagreements=disagreements,
         awards=_awards(award, rules, [r for r in of.history if of.cut.keeps(r)]),

@@ -42,11 +42,13 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import lines_set, movements
 from ledger.aggregates.scorecard.statement import POSTING_KINDS, Posting, PostingKind, statement
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, DocumentRef, Points
 from ledger.ledger import Ledger
 from ledger.projections.reprimand_citations import rests_on
+from ledger.projections.rosters import clusters_by_unit
 from ledger.projections.versions import GRACE, FactVersions, as_corrected
 from ledger.questions.answer import (
     Answer,
@@ -309,6 +311,12 @@ _SHARED = (
     "season", "unit", "cluster", "stage", "version", "figure", "layer", "lacking", "totals",
     "reach", "sums", "uncut", "scale", "card_scale", "parts",
 )  # fmt: skip
+
+
+def in_its_cluster(read: Reckoning, card: Explanation) -> Explanation:
+    """Return a card under the cluster that ranks its unit; it may have another one's criteria."""
+    cluster = clusters_by_unit(read, card.season).get(card.unit, card.cluster)
+    return card if cluster == card.cluster else card.model_copy(update={"cluster": cluster})
 
 
 def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:

@@ -147,7 +147,7 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     histories = ledger.journal.histories([own], cut, whole=True)
     card = Scorecard.folded(own, histories[own])
     about = [one.row for one in own_disagreements(ledger, season, unit)]
-    cluster = next(iter(clusters_of(ledger, season, unit)), None)
+    cluster = next(reversed(clusters_of(ledger, season, unit)), None)
     lines = own_lines(card, about, _names(ledger, card))
     total, lacking = card.sum(Layer.COUNCIL)
     return OwnCard(

@@ -414,18 +414,21 @@ def duties_by_cluster(
 
 
 def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[str, ...]:
-    """Return the clusters that ever had a member, or a given one, in a season of its council."""
+    """Return the clusters that ever had a member, or a given one, in a season of its council.
+
+    Those of a unit are in the order in which it last joined them.
+    """
     with ledger.glancing() as connection:
         return tuple(
             cluster
             for (cluster,) in connection.execute(
-                "select distinct c.cluster from reading.season s"
+                "select c.cluster from reading.season s"
                 " join reading.cluster c on c.council = s.council"
                 " join reading.member m on m.cluster = c.cluster"
                 " where s.season = %s and (%s::text is null or m.unit = %s)"
                 " and m.from_day <= s.ends_on and coalesce(m.to_day, s.starts_on) >= s.starts_on"
-                " order by 1",
-                (season, unit, unit),
+                " group by 1 order by max(m.from_day) filter (where m.unit = %s), 1",
+                (season, unit, unit, unit),
             )
         )
 

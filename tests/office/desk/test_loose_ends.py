@@ -58,7 +58,7 @@ def test_a_reprimand_never_deducted_is_named_up_to_the_proposal(ward, at_desk):
     confirm(clerk, check)
     ward.put("award.propose", COUNCIL, level="GK-PHUONG", document=PAPER, **ward.of(A))
     awards = clerk.read(f"/seasons/{SEASON}/awards").main.text
-    assert "Chưa đúng quy định 1" in awards
+    assert "Chưa đúng quy định 0 Còn việc chưa xong 1" in awards
     assert OWED in awards
     assert OWED in clerk.read(f"/seasons/{SEASON}/papers").main.text
 
