@@ -130,6 +130,7 @@ def generated(rules, rng):
 
     units = {unit: member(unit) for unit in "ABCDEFG"}
     quotas = {("C", code): rng.randrange(3) for code in rules.requestable if rng.random() < 0.6}
+    quotas |= {("C", a.code): 1 for a in rules.awards if a.at_discretion and len(quotas) > 1}
     ties = {("C", code): [*units] for code in rules.requestable if rng.random() < 0.3}
     return ClusterResult(
         cluster="C", rules=rules, guidance=SimpleNamespace(quotas=quotas, ties=ties),

@@ -28,6 +28,7 @@ def answers_hold(season, cluster, walk):
         if answer.obstacles and answer.wanted in (
             *result.rules.requestable,
             *result.rules.grade_rank,
+            *result.numbered,
         ):
             obstacles_decide(result, member.unit, answer.wanted, answer.obstacles)
         elif not (answer.obstacles or (places and (places.unasked or places.on_request))):
@@ -37,6 +38,17 @@ def answers_hold(season, cluster, walk):
 def obstacles_decide(result, unit, wanted, obstacles):
     """Expect that it qualifies with all conditions met and not with fewer; a gap is to a holder."""
     met = {one.fact: one.needed for one in obstacles if not one.holder and one.fact != "quota"}
+    placing = result.open_placing
+    if met and len(met) < len(obstacles):  # it was lowered to this award, and is beaten there
+        fell, grounds = placing.lowered[unit], placing.grounds[unit]
+        assert grounds.admits(wanted)
+        assert result.rules.rank[grounds.at_best(fell)[1]] <= result.rules.rank[wanted]
+        assert qualifies(result, unit, fell, met), (unit, fell, obstacles)
+        holders = [one.holder for one in obstacles if one.holder]
+        assert all(placing.ranks[holder] <= placing.ranks[unit] for holder in holders)
+        return
+    if not met and (places := placing.awards.get(wanted)) and places.used_by:
+        assert all(user in obstacles[0].says for user in places.used_by), obstacles
     assert qualifies(result, unit, wanted, met), (unit, wanted, obstacles)
     # A grade or a title may be lacking just because of another condition.
     fewer = [{f: met[f] for f in met if f != unmet} for unmet in met.keys() - {"grade", "lacks"}]
@@ -45,7 +57,6 @@ def obstacles_decide(result, unit, wanted, obstacles):
         some.pop("grade", None)
         assert not qualifies(result, unit, wanted, some), (unit, wanted, some, obstacles)
     for gap in (one for one in obstacles if one.holder):
-        placing = result.placing_with({}, result.room_for_all)
         assert not met
         assert placing.ranks[gap.holder] <= placing.ranks[unit]
         if all(places.settled for places in placing.awards.values()) and not placing.lowered:

@@ -67,24 +67,26 @@ def changed_traits(then: AwardOutcome, now: AwardOutcome) -> Traits:
     """Return what a unit gained or lost.
 
     Getting what it stood to get is no change, nor is the place that comes or goes with its right
-    to compete for an award.
+    to compete for an award. A place for Giấy khen needs no such right.
     """
     competes = {*then.open} & {*now.open} if then.left == now.left else set()
-    unlimited = () if then.inside or then.tied or then.outside else then.open
+    placed = {code for o in (then, now) for code in (*o.inside, *o.tied, *o.outside)}
+    free = placed - {*then.open, *now.open} if then.left == now.left else set()
+    is_unlimited = then.open and not (then.inside or then.tied or then.outside)
+    unlimited = (*then.open, *free) if is_unlimited else ()
     expected = {
         "inside": unlimited,
         "tied": unlimited,
         "nominated": now.nominated,
-        "granted": [a for o in (then, now) for a in o.open if a not in o.outside],
+        "granted": [a for o in (then, now) for a in (*o.open, *o.inside) if a not in o.outside],
         "graded": (then.grade, now.grade),
     }
     had, has = traits_of(then), traits_of(now)
     lost = {(part, code) for part, code in had - has if part != "waiting"}
     gained = {(part, code) for part, code in has - had if code not in expected.get(part, ())}
-    of_place = "inside", "tied", "outside", "waiting"
-    return {
-        (part, code) for part, code in lost | gained if part not in of_place or code in competes
-    }
+    counts = dict.fromkeys(("inside", "tied"), competes | free)
+    counts |= {"outside": competes | free if is_unlimited else competes, "waiting": competes}
+    return {(part, code) for part, code in lost | gained if code in counts.get(part, (code,))}
 
 
 @reckoned

@@ -4,14 +4,14 @@ No other facts are supposed, so nothing is said of what it would get without the
 """
 
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import ROUND_CEILING, Decimal
 from typing import Literal
 
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Points, viet, viet_whole
 from ledger.projections.cluster_result import ClusterResult
-from ledger.questions.awarding.place_views import why_outside
+from ledger.questions.awarding.place_views import used_places, why_outside
 from ledger.rulebook.eligibility import EligibilityFinding, UnitGrounds, exclusion
 from ledger.rulebook.placing import Placing
 
@@ -78,14 +78,31 @@ class Contender:
         """Return the next higher rung; one that a quota paper omits or sets to zero is skipped."""
         higher = [code for code in reversed(self.ladder) if not self.covers(rung, code)]
         if self.rules.awards:
-            offered = {*self.rules.requestable} - self.result.omitted
+            offered = {*self.rules.requestable} - self.result.omitted | self._ranked_for
             offered |= {code for code, units in self.result.requests.items() if self.unit in units}
             higher = [c for c in higher if c in offered and self.result.quotas.get(c) != 0]
         return next(iter(higher), None)
 
+    @property
+    def _ranked_for(self) -> set[str]:
+        """The awards that nobody requests, but that go by rank because they have a number."""
+        return {a.code for a in self.rules.awards if a.at_discretion} & self.result.numbered
+
     def obstacles(self, wanted: str) -> list[Obstacle]:
-        """Return the unit's own unmet conditions for a rung; without any, its gap to a place."""
-        return self.unmet(wanted) or [*self._outranked(wanted)]
+        """Return the unit's own unmet conditions for a rung; without any, its gap to a place.
+
+        A unit that is lowered to that rung and beaten there has both the lowering and the gap.
+        """
+        fell, grounds = self.placing.lowered.get(self.unit), self.placing.grounds[self.unit]
+        is_left = fell and self.covers(grounds.at_best(fell)[1], wanted) and grounds.admits(wanted)
+        if not (fell and is_left and (beaten := [*self._outranked(wanted)])):
+            return self.unmet(wanted) or [*self._outranked(wanted)]
+        name = self.rules.award_label(fell)
+        lowering = (
+            replace(one, gist=f"bị hạ mức từ {name} ({one.gist})", says=f"{one.says} từ {name}")
+            for one in self.unmet(fell, ("LOWERS",))
+        )
+        return [*lowering, *beaten]
 
     def unmet(self, wanted: str, effects: Collection[str] = AGAINST) -> list[Obstacle]:
         """Return the conditions alone, each by its gravest finding."""
@@ -138,11 +155,11 @@ class Contender:
             return
         guided = wanted in self.result.quotas and self.rules.cite(clause_about("award.quota"))
         clauses = (guided or self.ladder[wanted].clause,)
+        used = f", {used_places(places)}" if places and places.used_by else ""
         if not (holders := [other for other in holders if other != unit]):
-            gist = "cụm, khối không có suất"
-            yield Obstacle(
-                kind="BAR", fact="quota", gist=gist, says=gist.capitalize(), clauses=clauses
-            )
+            gist = f"cụm, khối đã hết suất{used}" if used else "cụm, khối không có suất"
+            says = gist[0].upper() + gist[1:]
+            yield Obstacle(kind="BAR", fact="quota", gist=gist, says=says, clauses=clauses)
             return
         last = max(reversed(holders), key=placing.ranks.__getitem__)
         own, its = (self.result.units[one].entrant for one in (unit, last))
@@ -150,10 +167,11 @@ class Contender:
         if placing.in_per_cent and own.facts.scale and its.facts.scale:
             theirs = theirs * own.facts.scale / its.facts.scale
         gap = (theirs - mine).quantize(CENT, ROUND_CEILING)
-        has_other = places and its.facts.holds and wanted not in its.facts.holds
+        is_denied = wanted in its.facts.lacks
+        has_other = places and wanted not in its.facts.holds and (its.facts.holds or is_denied)
         who = f"theo thứ hạng, suất đó là của {last}" if has_other else last
         gist = f"kém suất cuối {viet_whole(gap)} điểm ({who})"
-        says = f"có {number} suất; {last} ở suất cuối, hơn đơn vị {viet(gap)} điểm"
+        says = f"có {number} suất{used}; {last} ở suất cuối, hơn đơn vị {viet(gap)} điểm"
         if not gap:
             gist = says = f"ngang điểm ở suất cuối ({last})"
         if places and unit in {*places.tied} - {*places.contending}:

@@ -62,6 +62,7 @@ _OF_AWARDS = (
     ("granted", "được tặng", "không còn được tặng"),
 )
 _OUTSIDE = ("nay ngoài số suất", "không còn ngoài số suất")
+_IN_CONTEST = ("nay ngoài số suất", "không còn xét theo suất")
 _OF_GRADES = (("grade", "xếp loại theo quy định"), ("graded", "xếp loại đã quyết định"))
 _HAVING = {
     "left": "không ở cụm, khối nào", "open": "được xét", **dict(_OF_GRADES), "inside": "có suất",
@@ -356,16 +357,21 @@ def before_and_now(
     def said(side: Baseline | OutcomeHistory) -> str:
         has, verbs = traits_of(side.outcome), defaultdict(list)
         shown = has & change | {t for t in has if t[0] in {"inside", "tied", "granted"}}
-        placeless = {"granted"} if side.outcome.inside or side.outcome.tied else {"granted", "open"}
-        shown |= has & {("outside", code) for part, code in change if part in placeless}
+        is_placed, still_open = side.outcome.inside or side.outcome.tied, side.outcome.open
+        missed = (c for part, c in change if part != "open") if is_placed else side.outcome.outside
+        shown |= has & {("outside", code) for code in missed}
         for part, words in ({"granted": ""} | _HAVING if granted else _HAVING).items():
             names = grades if part in dict(_OF_GRADES) else awards
             if part in dict(shown):
                 verbs[", ".join(names[c] for c in names if (part, c) in shown)].append(words)
             elif part == "open" and part in dict(change):
-                left = (code for code in side.outcome.open if code not in side.outcome.outside)
-                rest = ", ".join(awards[code] for code in left)
-                verbs[f"{words} {rest or 'khen thưởng'}"].append("chỉ" if rest else "không")
+                # Giấy khen is not among the open awards, so «only» and «none» may not be true.
+                is_all = still_open and all(
+                    code in still_open for _, code in shown if code in awards
+                )
+                codes = still_open if is_all else [c for c in awards if (part, c) in change]
+                what = ", ".join(awards[code] for code in codes)
+                verbs[f"xét {what}"].append("chỉ được" if is_all else "chưa đủ điều kiện")
         points = "Chưa có" if side.total is None else viet(side.total)
         parts = (f"{', '.join(words)} {what}".strip() for what, words in verbs.items())
         return "; ".join([f"{points} điểm", *parts])
@@ -407,7 +413,10 @@ def differences(
     said: list[tuple[bool | None, str]] = []
     for part, gains, loses in _OF_AWARDS:
         was, now = getattr(before, part), getattr(after, part)
-        won, lost = [c for c in now if c not in was], [c for c in was if c not in now]
+        won = [c for c in now if c not in was]
+        # The end of a lowering does not close Giấy khen.
+        stay = [a.code for a in rules[0].awards if a.at_discretion and part == "open" and won]
+        lost = [c for c in was if c not in (*now, *stay)]
         new, old = (", ".join(awards.get(code, code) for code in codes) for codes in (won, lost))
         if part == "inside" and won and lost:
             rose = _rises(lost[0], won[0], rules[0].rank)
@@ -423,8 +432,10 @@ def differences(
             said.append((_rises(was, now, rules[0].grade_rank), f"{words} từ {old} thành {new}"))
     if before.left != after.left:
         said.append((before.left, "rời cụm, khối" if after.left else "vào lại cụm, khối"))
-    said = said or [  # only a number was set or lifted
+    said = said or [  # only a number was set or lifted, or Giấy khen was opened or closed
         (a in before.outside, f"{_OUTSIDE[a in before.outside]} {awards.get(a, a)}")
+        if a in after.open
+        else (None, f"{_IN_CONTEST[a in before.outside]} {awards.get(a, a)}")
         for a in sorted({*before.outside} ^ {*after.outside})
     ]
     if {*after.waiting} & {*before.open} - {*before.waiting}:

@@ -62,6 +62,7 @@ class AwardOutcome(NamedTuple):
     of them that need such a fact. `inside` are the awards with a number that its place gives it,
     `tied` those for which it is in an open tie. `grade` is the rules', `graded` the decided one.
     `outside` are the open awards whose number it misses. `left`: no cluster has it any more.
+    Nobody requests Giấy khen, so only lowering makes it `open`; all units compete for its number.
     """
 
     open: tuple[str, ...] = ()
@@ -210,12 +211,17 @@ class KnownYear:
         if home and stays and (home.quotas or depends_on_cluster(rules)):
             home = home.as_asked if self.ceilings is None else home
             own, filled = _chances(home.placing.grounds[unit].facts, rules), home.placing.awards
+            grounds, ranks = home.placing.grounds[unit], home.placing.ranks
+            unrequested = (
+                a.code for a in rules.awards if a.at_discretion and a.code not in own.open
+            )
+            sought = (*own.open, *filter(grounds.admits, unrequested if unit in ranks else ()))
             own = own._replace(
                 inside=tuple(
                     a for a, p in filled.items() if unit in p.inside and p.number is not None
                 ),
                 tied=tuple(a for a, p in filled.items() if unit in p.contending),
-                outside=_outside(unit, own.open, home.placing, rules.titles),
+                outside=_outside(unit, sought, home.placing, rules.titles),
             )
         else:
             own = _chances(member.entrant.facts, rules)

@@ -64,8 +64,9 @@ def result_steps(
     card: Explanation,
     cluster: str | None,
     obstacles: Sequence[Obstacle],
+    background: Sequence[int] = (),
 ) -> tuple[ResultStep, ...]:
-    """Return the changes of points, the facts behind obstacles, and the decisions.
+    """Return the changes of points, the facts behind obstacles and remarks, and the decisions.
 
     Changes keep the order of the statement, in which they add up. The rest joins them by day.
     """
@@ -80,7 +81,7 @@ def result_steps(
         others = {**_barred_above(result.as_asked.placing, card.unit), **moved}
         decisive.update(sorted(moved)[-1:] if is_lost else ())
     moves = [*_moves(card, dict(_deciding(read, card, cluster, obstacles)))]
-    positions = {*bars, *others, *_decisions(read, card.season, card.unit)}
+    positions = {*bars, *background, *others, *_decisions(read, card.season, card.unit)}
     positions |= {e.position for p in card.postings for e in (*p.withdrawals, *p.amendments)}
     positions -= {step.event.position for step in moves}
     chosen = sorted(read.chosen(positions) if positions else (), key=lambda r: (r.on, r.order))

@@ -18,6 +18,7 @@ from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_a
 from ledger.projections.rosters import MemberPlace, bearing_on, rosters
 from ledger.questions.answer import Answer, CutView, Moment
 from ledger.questions.awarding.award_register import award_remarks
+from ledger.questions.awarding.background import background
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts_in
 from ledger.questions.awarding.lowering import unconfirmed_lowering
@@ -44,6 +45,12 @@ name_codes(
 _CLOSING = ("EXCLUDES", "DEFERS")
 _ENDED = {"CANCELLED": "bị hủy quyết định tặng", "DEFERRED": "có quyết định chưa xét tặng"}
 
+_DENIED = {
+    "REFUSED": "nhưng không được tặng",
+    "DEFERRED": "nhưng chưa được xét tặng",
+    "CANCELLED": "nhưng quyết định tặng đã bị hủy",
+}
+
 
 @dataclass(frozen=True, kw_only=True)
 class Rival:
@@ -66,6 +73,7 @@ class UnitResult(Answer):
     `stopped_at` is the step towards it that the unit has not passed. `open` tells ties and awaited
     facts. `taken_by` is the rival in the last place. `layer` is that of the `total`.
     `says` is the answer and `has` what the unit gets; both follow the unit's name.
+    `background` are the positions of the facts among the `remarks` that are no obstacle now.
     `owed` is what somebody must still do until the decisions about it have taken effect.
     """
 
@@ -93,6 +101,7 @@ class UnitResult(Answer):
     layer: str | None = None
     stopped_at: AwardStop | None = None
     owed: tuple[Debt, ...] = ()
+    background: tuple[int, ...] = ()
 
 
 def unit_result(
@@ -118,7 +127,8 @@ def result_on_card(ledger: Ledger, card: Explanation) -> UnitResult:
     """Return the same for the point in time of a whole card that is at hand."""
     read = ledger.reckoning(Cut(card.as_of.position, card.valid_on))
     fields = _fields(read, card.season, card.unit)
-    steps = result_steps(ledger, read, card, fields["cluster"], fields.get("obstacles", ()))
+    obstacles, behind = fields.get("obstacles", ()), fields.get("background", ())
+    steps = result_steps(ledger, read, card, fields["cluster"], obstacles, behind)
     owed = _owed(ledger, read, card.season, card.unit)
     return UnitResult(as_of=card.as_of, valid_on=card.valid_on, steps=steps, owed=owed, **fields)
 
@@ -154,7 +164,7 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     claims = {
         "Ý kiến khác nhau về đơn vị chưa giải quyết xong" for m in pending if m and m.unit == unit
     }
-    says = own.says + own.ranked_by
+    says, behind = own.says + own.ranked_by, [*background(read, own.among, own.award, own.wanted)]
     return fields | {
         "rank": own.among.placing.ranks.get(unit) if home else None, "award": own.award,
         "by_rules": own.by_rules, "wanted": own.wanted, "provisional": own.provisional,
@@ -162,7 +172,8 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
         "stopped_at": own.stop(own.wanted)[0], "obstacles": own.obstacles,
         "otherwise": own.otherwise,
         "open": (*dict.fromkeys(own.open()), *claims),
-        "remarks": (*own.remarks(),),
+        "remarks": (*own.remarks(), *dict.fromkeys(one.says for one in behind)),
+        "background": tuple(sorted({at for one in behind for at in one.positions})),
         "rivals": (*own.rivals(),), "taken_by": own.taken_by,
     }  # fmt: skip
 
@@ -179,6 +190,7 @@ class _Standing:
         self.among, self.rules, self.unit = among, among.rules, among.unit
         self.member, self.places = among.result.units[self.unit], among.placing.awards
         self.grants = {unit: self._decided(unit) for unit in among.result.units}
+        self.proposed = self._proposed()
         self.granted, self.by_rules = self.grants[self.unit], among.sure
         self.steps = steps_in(r for one in among.result.staying for r in one.award.past)
         self.denial = "" if self.granted or not self.by_rules else self._denial(self.by_rules)
@@ -226,6 +238,12 @@ class _Standing:
         decided = facts.holds if self.rules.awards else (facts.grade,)
         return next((code for code in self.among.ladder if code in decided), None)
 
+    def _proposed(self) -> str | None:
+        """Return the last proposal on the ladder; one for the office's own award replaces none."""
+        levels = [level for _, level in self.member.award.proposals if level in self.among.ladder]
+        above = [level for level in levels if self.rules.grantor(level) != "DISTRICT"]
+        return next(reversed(above or levels), None)
+
     def _number(self, code: str) -> int | None:
         is_set = code in self.places and code not in self.among.unnumbered
         return self.places[code].number if is_set else None
@@ -239,7 +257,7 @@ class _Standing:
         held, among = self.granted, self.among
         if not held or any(among.covers(code, held) for code in (self.by_rules, *self.ties)):
             return []
-        if held not in (*self.rules.requestable, *self.rules.grade_rank):
+        if held not in (*self.rules.requestable, *self.rules.grade_rank, *among.result.numbered):
             return among.unmet(held, _CLOSING)
         is_lowered = unconfirmed_lowering(among.result, self.unit, held)
         return among.unmet(held, _CLOSING) if is_lowered else among.obstacles(held)
@@ -270,7 +288,10 @@ class _Standing:
             return "BALLOT", lost
         grounds = self.among.placing.grounds.get(self.unit)
         is_deferred = grounds and grounds.verdict(code).headline == "DEFERRED"
-        never = "không" if result.is_decided and not is_deferred else "chưa"
+        # The office's own award often comes first, and closes the way to no other.
+        decided = (self.rules.award(c) for one in result.staying for c in one.award.decisions)
+        is_decided = any(not (one and one.may_precede(rule)) for one in decided)
+        never = "không" if is_decided and not is_deferred else "chưa"
         as_high = [c for c in self.among.ladder if self.among.covers(c, code)]
         is_up = any(map(self.member.is_up_for, as_high))
         if "NOMINATED" in rule.before and result.has_nominations and not is_up:
@@ -278,11 +299,13 @@ class _Standing:
             return "NOMINATION", lower or f"{never} được cụm, khối suy tôn"
         is_due = is_up and "PROPOSED" in rule.before
         is_due |= any(level == code for one in result.staying for _, level in one.award.proposals)
-        if (is_due or award.proposed) and award.proposed not in as_high:
-            lower = award.proposed and f"chỉ được đề nghị {self._name(award.proposed)}"
+        if (is_due or self.proposed) and self.proposed not in as_high:
+            asked = self.rules.award(self.proposed or "")
+            only = "mới" if asked and asked.may_precede(rule) and not is_decided else "chỉ"
+            lower = self.proposed and f"{only} được đề nghị {self._name(self.proposed)}"
             says = lower or f"{never} được đề nghị khen thưởng"
             return "PROPOSAL", says if "NOT_PROPOSED" in self.steps else ""
-        return "DECISION" if is_up or result.is_decided else None, ""
+        return "DECISION" if is_up or is_decided else None, ""
 
     def _denial(self, code: str) -> str:
         """Return what kept an award from the unit, once a decision has closed the way to it."""
@@ -323,14 +346,22 @@ class _Standing:
             said.append(f"xếp loại: {grade.says}")
         if not self.among.ladder:
             return "không có khen thưởng hay xếp loại để xét"
-        return "; ".join(said) or f"{self._not} được khen thưởng"
+        # A unit whose place went to another may still be up for a lower award.
+        is_up = self.denial and any(map(self._is_awaited, self.among.ladder))
+        return "; ".join(said) or f"{'chưa' if is_up else self._not} được khen thưởng"
+
+    def _is_awaited(self, code: str) -> bool:
+        is_asked = self.member.award.status(code) in {"NOMINATED", "PROPOSED"}
+        return is_asked and not self._denial(code)
 
     @property
     def _not(self) -> str:
         is_open = any(not self._denial(code) for code in self.ties)
-        if self.rules.awards and self.wanted:
-            verdict = self.among.placing.grounds[self.unit].verdict(self.wanted)
-            is_open |= "DEFERRED" in {verdict.headline, self.member.award.status(self.wanted)}
+        if self.rules.awards and (code := self.wanted or next(reversed(self.among.ladder))):
+            effects = {finding.effect for finding in self.among.findings(code)}
+            is_open |= "DEFERS" in effects and "EXCLUDES" not in effects and not self.award
+            is_open |= self.among.placing.grounds[self.unit].verdict(code).headline == "DEFERRED"
+            is_open |= self.member.award.status(code) == "DEFERRED"
         return "chưa" if self.provisional or is_open or not self.is_scored else "không"
 
     @property
@@ -349,7 +380,7 @@ class _Standing:
     def says(self) -> str:
         """The answer in one line: what the unit has or has lost, then why it has no more."""
         if not (self.is_scored or self.member.award.decisions or self.granted):
-            return "chưa có điểm"
+            return "chưa có điểm" + (f"; {self._why_no_more}" if self.barred else "")
         more, ended = self._why_no_more, "; ".join(self._ended())
         if not (held := self.granted):
             has = ""
@@ -418,8 +449,11 @@ class _Standing:
     def open(self) -> Iterator[str]:
         """Yield the ties and the awaited facts that can still change the result."""
         for code in self.ties:
-            if code in self.among.ladder and all(
-                self.among.covers(self.grants[u], code) for u in self.places[code].contending
+            if code in self.among.ladder and (
+                self.among.covers(self.by_rules, code)
+                or all(
+                    self.among.covers(self.grants[u], code) for u in self.places[code].contending
+                )
             ):
                 continue
             others = ", ".join(u for u in self.places[code].contending if u != self.unit)
@@ -439,9 +473,9 @@ class _Standing:
         if self.granted:
             yield from award_remarks(among.result, award, self.granted, among.placing)
         if self.rules.awards and self.award and not (self.granted or self.otherwise):
-            asked = award.proposed or award.nominated
+            asked = self.proposed or award.nominated
             if asked and asked != self.award:
-                yield f"Mức đã {'đề nghị' if award.proposed else 'suy tôn'} là {self._name(asked)}"
+                yield f"Mức đã {'đề nghị' if self.proposed else 'suy tôn'} là {self._name(asked)}"
             if self._holders(self.award):
                 yield f"Quyết định tặng {self._name(self.award)} đã ghi chưa có tên đơn vị"
             elif not self.provisional:
@@ -475,16 +509,17 @@ class _Standing:
         for unit in dict.fromkeys([*among.placing.ranks, *self.grants]):
             granted, placed = self.grants[unit], among.gets(among.placing, unit)
             tied = [code for code in contested if unit in self.places[code].contending]
-            if unit == self.unit or not (tied or {granted, placed} & {*contested}):
-                continue
-            said = [f"được tặng {self._name(granted)}"] if granted else []
             rival = among.result.units[unit]
+            held = [c for c in contested if c in rival.entrant.facts.holds]
+            if unit == self.unit or not (tied or held or placed in contested):
+                continue
+            names = map(self._name, dict.fromkeys([granted, *held]) if granted else ())
+            said = [f"được tặng {' và '.join(names)}"] if granted else []
             grant = rival.award.decisions.get(granted or "")
             if grant and (then := grant.verdict.points) and then != rival.score.figure:
                 said[0] += f" khi sổ ghi {viet_whole(then)} điểm"
             if placed and self._number(placed) and not among.covers(granted, placed):
-                is_denied = placed in among.result.units[unit].award.decisions
-                how = "nhưng không được tặng" if is_denied else "theo quy định"
+                how = _DENIED.get(rival.award.status(placed), "theo quy định")
                 said.append(f"có suất {self._name(placed)} {how}")
             yield Rival(
                 unit=unit, total=among.result.scores[unit].figure, award=granted or placed,
