@@ -95,7 +95,7 @@ def test_a_third_flag_is_shown_beforehand_and_a_tie_goes_by_the_ballots(stand, a
         ("OUTSIDE_PLACES", B),
     }
     proposed = [row for row in levels(at_desk(COUNCIL.person).read(PROPOSALS)) if row[1] != "TT"]
-    assert proposed == [(A, "CO"), (B, "GK"), (C, "CO"), (D, "GK")]
+    assert proposed == [(A, "CO"), (C, "CO"), (B, "GK"), (D, "GK")]  # C won the tie
 
 
 def test_the_standings_do_not_call_an_award_the_highest_beside_those_by_place(stand, at_desk):  # noqa: F811
