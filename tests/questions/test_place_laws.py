@@ -1,5 +1,6 @@
 """Places, Giấy khen included: the laws on seeded clusters, and what uses or frees a place."""
 
+from datetime import UTC, datetime
 from random import Random
 from typing import get_args
 
@@ -16,12 +17,18 @@ from ledger.aggregates.award.wording import Wording
 from ledger.aggregates.conduct import ShortcomingFound
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.audit.signals.award_against_rules import award_against_rules
+from ledger.ledger import AsOf
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.eligibility import case
 from ledger.questions.awarding.award_grounds import relied
 from ledger.questions.awarding.award_register import quotas_and_awards
 from ledger.questions.awarding.nominations import ENDINGS, Ending
+from ledger.questions.awarding.outcomes import cluster_outcomes
 from ledger.questions.awarding.place_views import places_of_awards
+from ledger.questions.awarding.unit_result import _fields
+from ledger.questions.disagreements.supposed_cluster import SupposedCluster
+from ledger.questions.scoring.standings import standings_in
+from ledger.questions.supposing.shifts import allotment
 from ledger.questions.working_year.findings.awards import over_quota
 from ledger.regulation_files.summary import summary
 from ledger.rulebook.regulation import from_text, regulation
@@ -45,6 +52,12 @@ class Contest(Played):
                 as_of=LAST, covers=[unit], document=PAPER,
             )  # fmt: skip
             self.add(f"party-rating/2024/DB-{unit}", rated)
+
+    def status(self, *_):
+        return "IN_FORCE"
+
+    def chosen(self, positions):
+        return [r for history in self.known.values() for r in history if r.position in positions]
 
     def result(self):
         return cluster_result(self.reckoning(), "2024", "C1")
@@ -106,6 +119,33 @@ def drawn(rules, seed):
     if rng.random() < 0.3:
         del numbers[rng.choice([flag, merit])]
     return contest, numbers
+
+
+@pytest.mark.parametrize("rules", RULES.values(), ids=RULES)
+def test_all_readers_give_a_unit_the_same_place(rules):
+    seen = set()
+    for seed in range(12):
+        contest, numbers = drawn(rules, seed)
+        contest.quotas(**numbers)
+        first = min((ranks := contest.result().placing.ranks), key=ranks.get)
+        if seed % 3 == 1:
+            contest.nominate(first, rules.awards[-3].code)
+        if seed % 3:
+            contest.decide(first, rules.awards[-1].code)
+        read, at = contest.reckoning(), AsOf(contest.position, datetime(2025, 1, 1, tzinfo=UTC))
+        table = standings_in(None, read, at, "2024", "C1")
+        outcomes = cluster_outcomes(read, "2024", "C1", LAST)
+        heard = SupposedCluster(read, "2024", first).placing({})
+        for row in table.rows:
+            unit, where = row.unit, (seed, row.unit)
+            listed = tuple(one.level for one in table.places if unit in one.inside)
+            assert row.place.awards == listed == allotment(heard, unit).awards, where
+            outcome, numbered = outcomes[unit].outcome, tuple(c for c in listed if c in numbers)
+            assert (outcome.inside, bool(outcome.tied)) == (numbered, row.place.tied), where
+            if not row.place.tied:  # its answer then says what it keeps if it loses
+                assert _fields(read, "2024", unit)["by_rules"] == next(iter(listed), None), where
+            seen.update(listed)
+    assert seen >= {award.code for award in rules.awards[-3:]}
 
 
 @pytest.mark.parametrize("rules", RULES.values(), ids=RULES)
