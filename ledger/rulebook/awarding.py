@@ -98,13 +98,13 @@ class Contradiction(NamedTuple):
     """False if it only says that a step is not recorded."""
 
 
-def not_recorded(codes: Collection[str]) -> str:
+def not_recorded(codes: Collection[str], steps: dict[str, str] = STEP_NAMES) -> str:
     """Return in Vietnamese that the ledger lacks some steps.
 
     >>> not_recorded({"NOT_PROPOSED", "NOT_NOMINATED"})
     'Chưa ghi nhận trong sổ: suy tôn, trình khen'
     """
-    names = (name for code, name in STEP_NAMES.items() if code in codes)
+    names = (name for code, name in steps.items() if code in codes)
     return f"Chưa ghi nhận trong sổ: {', '.join(names)}"
 
 

@@ -96,7 +96,8 @@ def test_without_the_day_a_summary_lists_and_counts_what_it_would_with_it(office
     unsaid = findings_of_season(ledger, "2024")
     office.put(ACT, STANDING, council="HD", kept_from="2025-03-01")
     said = findings_of_season(ledger, "2024")
-    assert [f.finding for f in borne_out(unsaid.findings)] == [f.finding for f in said.findings]
+    listed = [f.finding for f in said.findings if not f.is_unrecorded_step]
+    assert [f.finding for f in borne_out(unsaid.findings)] == listed
     assert stays <= {f.finding for f in borne_out(said.findings)}
     folded = [f for f in unsaid.findings if f.before_ledger and f.finding != "FEW_SESSIONS"]
     assert unsaid.unrecorded_duties == said.unrecorded_duties == len(folded)
@@ -126,7 +127,14 @@ def test_the_terminal_tells_unrecorded_steps_once_for_a_cluster(office):
     answer = findings_of_season(ledger, "2024")
     steps = [
         FindingView(
-            finding=code, clause=None, rule="", says="", cluster="C1", unit=unit, arose_on=answer.on
+            finding=code,
+            clause=None,
+            rule="",
+            says="",
+            cluster="C1",
+            unit=unit,
+            arose_on=answer.on,
+            is_unrecorded_step=True,
         )
         for code in ("NOT_PROPOSED", "NOT_NOMINATED")
         for unit in UNITS

@@ -9,8 +9,10 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from fastapi.testclient import TestClient
 
 from tests.cli.readme import readme_commands, readme_sessions
+from tests.pages.conftest import application
 from tests.server import CLONE
 
 AS = "--as", "lan:PNV:STANDING_BODY"
@@ -88,6 +90,11 @@ def test_the_example_has_no_serious_finding_no_signal_and_no_assumed_fact(run, r
     findings = json.loads(run("findings", "2024", "--json"))["findings"]
     assert [f for f in findings if f["serious"] or "Chưa ghi nhận" not in f["says"]] == []
     assert "Không thấy dấu hiệu nào" in run("signals", "2024")
+    app = application(stand.ledger, demo=False)
+    cookies = {"thidua-session": app.state.identity.sessions.begin("lan")}
+    page = TestClient(app, cookies=cookies).get("/seasons/2024/matters?valid_on=2024-12-31").text
+    assert "Chưa ghi nhận trong sổ" in page
+    assert "Không có việc cần xem" in page
     assert "Đã tặng 3 trên 3" in run("awards", "2024")
     assert "vì cán bộ, công chức, viên chức của đơn vị bị khởi tố" in run("explain", "2024", "MAI")
     assert "45/UBND-VP: đã áp dụng, trừ 5 điểm" in run("explain", "2024", "CUC")

@@ -31,6 +31,13 @@ class ClerkFromTheTop(Clerk):
                 first.click()
             left.pop(meant[0])(self)
 
+    def expect_nothing_red(self, season: str) -> None:
+        """No row of «Cần xem» is red, or calls anything strong."""
+        assert self.page.goto(urljoin(self.page.url, f"/seasons/{season}/matters")).ok
+        assert "việc cần xem" in self.page.inner_text("h1")
+        assert self.page.locator(".to-see .tags .down").count() == 0
+        assert "Dấu hiệu mạnh" not in self.page.content()
+
     def expect_nothing_left(self, season: str) -> None:
         """No file and no task waits, and nothing awaits a verification."""
         assert self.page.goto(urljoin(self.page.url, "/")).ok

@@ -210,5 +210,6 @@ def test_a_block_that_agrees_at_its_conference_is_true_to_its_papers(browser):
         clerk.expect_nothing_left("2026")
         check_entries(clerk)
         check_results(clerk)
+        clerk.expect_nothing_red("2026")
         assert clerk.clicks <= MOST_CLICKS
         clerk.page.context.close()

@@ -289,6 +289,7 @@ def test_a_year_with_three_typos_is_true_to_its_papers_and_is_restored(browser, 
         print("Clicks:", clerk.clicks)  # noqa: T201 — shown with -s
         clerk.expect_nothing_left(str(YEAR))
         check_record(clerk)
+        clerk.expect_nothing_red(str(YEAR))
         assert clerk.clicks <= MOST_CLICKS
         clerk.home("Sao lưu", "Sao lưu ngay")
         backup = Path(clerk.page.locator("main pre").first.inner_text())

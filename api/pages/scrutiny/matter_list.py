@@ -23,7 +23,7 @@ from ledger.audit.scrutiny.matters import (
     override_remark,
 )
 from ledger.audit.signals.override_list import OverrideFilter, bodies_concerned, ranked_overrides
-from ledger.audit.signals.query import read_record, signals
+from ledger.audit.signals.query import SignalsView, read_record, signals
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
@@ -145,7 +145,17 @@ def matters_page(
     if season and cluster:
         found = findings_of_cluster(ledger, season, cluster, **cut._asdict())
     units, findings = wanted.unit.split(","), found.findings if found else ()
-    unrecorded = unrecorded_steps(f for f in findings if not wanted.unit or f.unit in units)
+    seen = answer.signals if isinstance(answer, SignalsView) else ()
+    unrecorded = unrecorded_steps(
+        (f for f in findings if not wanted.unit or f.unit in units),
+        (
+            (s.cluster, s.unrecorded)
+            for s in seen
+            if s.unrecorded
+            and cluster in {"", s.cluster}
+            and (not wanted.unit or s.units[0] in units)
+        ),
+    )
     if found and found.unrecorded_duties and not wanted.unit:
         unrecorded[""] = unrecorded_duties_said(found.unrecorded_duties)
 

@@ -11,6 +11,7 @@ from ledger.aggregates.award import Award, AwardCancelled
 from ledger.audit.scrutiny.comparisons import UnitMoved, units_moved
 from ledger.audit.scrutiny.same_matters import SIGNAL_OF
 from ledger.audit.signals.overriding import is_harmless, is_strong
+from ledger.audit.signals.postdated import POSTDATED
 from ledger.audit.signals.record import SeasonRecord, cluster_record
 from ledger.audit.signals.view import SignalView
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -24,6 +25,7 @@ from ledger.questions.inspecting.overrides import Override
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.calendar import FindingView
+from ledger.questions.working_year.findings.kinds import ABSENCE, basis_of
 from ledger.questions.working_year.harm import by_harm, kind_of, topic_name, topic_of
 
 RemarkSource = Literal["finding", "cancellation", "override", "crossing", "signal", "outcome"]
@@ -35,7 +37,7 @@ TAGS: dict[RemarkSource, str] = {
     "signal": "Khác thường",
     "outcome": "Đổi kết quả",
 }
-CURED = "Đã khắc phục"
+CURED, UNRECORDED = "Đã khắc phục", "Chưa ghi nhận"
 _STRONG, _NOTABLE, _MINOR, _LATE = range(4)
 _AGAINST_AWARDS = frozenset({"AWARD_AGAINST_RULES", "AGAINST_BALLOT"})
 _Events = Mapping[int, AnyRecorded]
@@ -150,7 +152,7 @@ def matters_of(
     record, outcomes, read = checks.record, checks.outcomes, checks.outcomes.read
     said: dict[str, list[object]] = defaultdict(list)
     for signal in sorted(checks.signals, key=lambda signal: (-signal.points, signal.key)):
-        said[signal.cluster].append(signal)
+        said[signal.cluster] += [] if signal.unrecorded else [signal]
     for finding in (one for one in checks.findings if not one.is_unrecorded_step):
         said[finding.cluster or ""].append(finding)
     for moved in outcomes.moved(since) if since else ():
@@ -222,7 +224,8 @@ def _events(read: Reckoning, season: str, cluster: str) -> _Events:
 
 
 def _of_signal(signal: SignalView, events: _Events) -> CheckRemark:
-    weak = _MINOR if signal.changes_nothing else _NOTABLE
+    is_usual = signal.routine and signal.signal == POSTDATED.code
+    weak = _MINOR if signal.changes_nothing or is_usual else _NOTABLE
     return CheckRemark(
         "signal", signal, _STRONG if signal.strength == "STRONG" else weak, [signal.signal],
         signal.title, signal.units, [events[at] for at in signal.positions if at in events],
@@ -242,9 +245,10 @@ def _of_finding(
         # It is the cluster's, unless a signal says the same of one unit.
         same = (s for s in signals if s.signal == SIGNAL_OF.get(finding.finding))
         units = [s.units[0] for s in same if cited[-1].position in s.positions][:1]
+    tag = UNRECORDED if basis_of(finding.finding) == ABSENCE else ""
     return CheckRemark(
         "finding", finding, weight, (topic, finding.finding, kind.code), topic_name(topic) or "",
-        units, cited, tag=CURED if finding.cured_on else "",
+        units, cited, tag=CURED if finding.cured_on else tag,
     )  # fmt: skip
 
 

@@ -12,6 +12,7 @@ AGAINST_BALLOT = SignalKind(
     "AGAINST_BALLOT",
     "Khen thưởng khi không đủ phiếu",
     "Đã bỏ phiếu lại mà sổ chưa ghi, hoặc ghi nhầm số phiếu.",
+    rests_on="FACT",
 )
 
 

@@ -18,6 +18,7 @@ AWARD_AGAINST_RULES = SignalKind(
     "AWARD_AGAINST_RULES",
     "Khen thưởng khác kết quả xét theo quy định",
     "Khi quyết định đã có văn bản hoặc số liệu mà sổ chưa ghi.",
+    rests_on="FACT",
 )
 
 

@@ -17,6 +17,7 @@ AWARD_MOVED = SignalKind(
     "AWARD_MOVED",
     "Căn cứ thay đổi sau khi đã khen thưởng",
     "Cấp quyết định đã xem lại và giữ nguyên khen thưởng.",
+    rests_on="FACT",
 )
 
 

@@ -16,6 +16,7 @@ BACKDATED = SignalKind(
     "BACKDATED",
     "Ghi sau thông báo, đề ngày trước",
     "Giấy tờ được nhập vào sổ không theo thứ tự; hãy so với tổng điểm trong thông báo.",
+    rests_on="FACT",
 )
 
 

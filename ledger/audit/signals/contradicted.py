@@ -28,6 +28,7 @@ CONTRADICTED = SignalKind(
     "CONTRADICTED",
     "Điểm tối đa, nhưng sổ ghi khác",
     "Việc đã làm trên giấy mà chưa ghi vào sổ; bảng tiêu chí vẫn cho đủ điểm trường hợp này.",
+    rests_on="ABSENCE",
 )
 _GUESSED = "; việc cần đối chiếu chỉ là đoán theo tên tiêu chí"
 _IN_TIME = frozenset({"IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "SPECIAL", "DONE"})

@@ -17,6 +17,7 @@ COPIED = SignalKind(
     "COPIED",
     "Hai bảng tự chấm trùng nhau",
     "Mẫu tự chấm được điền sẵn; tiêu chí chỉ có ít mức điểm.",
+    rests_on="FACT",
 )
 _FEWEST_PARTIAL = 5
 _STRONG_PARTIAL, _STRONG_DIFFERING = 8, 2

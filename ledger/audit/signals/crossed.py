@@ -44,6 +44,7 @@ CROSSED = SignalKind(
     "CROSSED",
     "Qua mốc, đổi kết quả xét khen thưởng",
     "Minh chứng đến muộn, hoặc sửa một chỗ ghi nhầm.",
+    rests_on="FACT",
 )
 NEAR = 2
 LEAST_RAISE = 5

@@ -16,6 +16,7 @@ INTERESTED_VOTE = SignalKind(
     "INTERESTED_VOTE",
     "Kết quả biểu quyết nhờ phiếu của người trong cuộc",
     "Quy định không buộc thành viên đó đứng ngoài, và Hội đồng đã biết.",
+    rests_on="FACT",
 )
 
 

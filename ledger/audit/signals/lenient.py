@@ -17,6 +17,7 @@ LENIENT = SignalKind(
     "LENIENT",
     "Cụm, khối rà soát khác hẳn nơi khác",
     "Cụm, khối dùng bảng tiêu chí khác; các đơn vị đã cùng soát điểm trước khi gửi.",
+    rests_on="FACT",
 )
 _FEWEST_CLUSTERS = 3
 _LEVEL = Fraction(1, 20)

@@ -60,7 +60,10 @@ from ledger.questions.working_year.findings.kinds import kind_by_code
 from ledger.rulebook.regulation import Regulation
 
 OVERRIDE = SignalKind(
-    "OVERRIDE", "Ghi đè việc đã ghi", "Việc trước đúng là ghi nhầm, hoặc văn bản đến muộn."
+    "OVERRIDE",
+    "Ghi đè việc đã ghi",
+    "Việc trước đúng là ghi nhầm, hoặc văn bản đến muộn.",
+    rests_on="FACT",
 )
 EffectKind = Literal["OUTCOME", "FINDING", "SIGNAL", "MATTER", "SCORING", "STATEMENT", "REMARK"]
 EFFECT_KINDS: dict[EffectKind, str] = {

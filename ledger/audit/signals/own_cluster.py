@@ -11,6 +11,7 @@ OWN_CLUSTER = SignalKind(
     "OWN_CLUSTER",
     "Ghi thay ở cụm, khối mà Thường trực cũng dự thi đua",
     "Việc ghi thay đúng với văn bản được dẫn.",
+    rests_on="FACT",
 )
 
 

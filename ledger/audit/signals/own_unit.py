@@ -14,6 +14,7 @@ OWN_UNIT = SignalKind(
     "OWN_UNIT",
     "Đơn vị rà soát được lợi hơn thành viên",
     "Đơn vị tự chấm khiêm tốn, hoặc nắm bảng điểm rõ hơn các đơn vị khác.",
+    rests_on="FACT",
 )
 ABOVE_MEDIAN = 5
 LEAST_NET = 5

@@ -24,6 +24,7 @@ PASSED_OVER = SignalKind(
     "PASSED_OVER",
     "Suy tôn bỏ qua đơn vị xếp trên",
     "Hội nghị có lý do ghi trong biên bản, hoặc chưa ghi hết các đơn vị được suy tôn.",
+    rests_on="FACT",
 )
 
 

@@ -1,7 +1,9 @@
 """POSTDATED: an act cites a paper that is dated after it, in its field or else in its title."""
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import date
 from itertools import product
 
@@ -14,17 +16,21 @@ from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_STAKE, STAKES, SignalKind, SignalView
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.values import DocumentRef, printed_day, viet_day
+from ledger.kernel.values import DocumentRef, fold_marks, printed_day, viet_day
 from ledger.questions.answer import documents_of
 
 POSTDATED = SignalKind(
     "POSTDATED",
     "Văn bản đề ngày sau việc dẫn nó",
     "Văn bản được ký sau cuộc họp, hoặc gõ nhầm ngày.",
+    rests_on="FACT",
 )
 _CITING: tuple[type[State], ...] = (Scorecard, Award, Conduct)
 _NOTICE_DAYS = 7
-"""The council's conclusions are announced after its session, usually within so many days."""
+"""A sitting's conclusions are written down after it, usually within so many days."""
+_OF_A_SITTING = re.compile(
+    r"^(thong bao|ket luan|bien ban|nghi quyet)|(^|/\s*)(tb|kl|bb|nq)\b|\d-(tb|kl|bb|nq)/"
+)
 
 
 def postdated(record: ClusterRecord) -> Iterator[SignalView]:
@@ -53,11 +59,11 @@ def postdated(record: ClusterRecord) -> Iterator[SignalView]:
         changes, points = moved[main.code]
         others = f" và {len(units) - 1} đơn vị khác" if len(units) > 1 else ""
         is_notice = (
-            paper.printed.casefold().startswith("thông báo")
-            and all(r.author.role is Role.COUNCIL for r, _ in cited)
+            _OF_A_SITTING.search(fold_marks(paper.printed)) is not None
+            and all(_is_of_sitting(r) for r, _ in cited)
             and (day - min(r.on for r, _ in cited)).days <= _NOTICE_DAYS
         )
-        yield POSTDATED.seen(
+        signal = POSTDATED.seen(
             f"Việc ngày {viet_day(first.on)} của {main.name}{others} dẫn một văn bản mà "
             f"{(day - first.on).days} ngày sau mới ban hành: {paper.printed}.",
             cluster=cluster,
@@ -69,3 +75,10 @@ def postdated(record: ClusterRecord) -> Iterator[SignalView]:
             stake=stakes[main.code],
             figures=main.figures(changes),
         )
+        yield replace(signal, routine=is_notice)
+
+
+def _is_of_sitting(r: AnyRecorded) -> bool:
+    """Tell whether a sitting can have done it; on a card, only the council or a meeting can."""
+    is_decided = r.author.role is Role.COUNCIL or vars(r.facts).get("meeting")
+    return bool(is_decided) or not Scorecard.owns(r.stream)

@@ -13,6 +13,7 @@ RIVAL = SignalKind(
     "RIVAL",
     "Đơn vị sát điểm bị giảm nhiều nhất",
     "Đơn vị tự chấm quá cao; hãy xem cơ quan khác có giảm điểm của đơn vị này không.",
+    rests_on="FACT",
 )
 NEAREST = 2
 UNDER_MEDIAN = 5

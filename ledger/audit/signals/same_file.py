@@ -13,7 +13,10 @@ from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.values import DocumentRef, fold_marks
 
 SAME_FILE = SignalKind(
-    "SAME_FILE", "Một tệp, nhiều đơn vị dùng", "Việc các đơn vị làm chung; gửi nhầm tệp."
+    "SAME_FILE",
+    "Một tệp, nhiều đơn vị dùng",
+    "Việc các đơn vị làm chung; gửi nhầm tệp.",
+    rests_on="FACT",
 )
 _MOST_UNITS = 3
 _KEY_DIGITS = 16

@@ -14,6 +14,7 @@ SIGNED_LATE = SignalKind(
     "SIGNED_LATE",
     "Văn bản ký số muộn hơn ngày đề",
     "Bản giấy đã ký từ trước; chữ ký số là của lần sao y hoặc số hóa.",
+    rests_on="FACT",
 )
 _DAYS = 7
 _KEY_DIGITS = 16

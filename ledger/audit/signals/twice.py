@@ -11,7 +11,10 @@ from ledger.audit.signals.view import NO_POINTS, SignalFigure, SignalKind, Signa
 from ledger.kernel.values import viet
 
 TWICE = SignalKind(
-    "TWICE", "Một văn bản, trừ điểm hai lần", "Một văn bản nêu hai lỗi khác nhau của đơn vị."
+    "TWICE",
+    "Một văn bản, trừ điểm hai lần",
+    "Một văn bản nêu hai lỗi khác nhau của đơn vị.",
+    rests_on="FACT",
 )
 
 

@@ -22,6 +22,7 @@ UNEVEN = SignalKind(
     "UNEVEN",
     "Phê bình, nhắc nhở trừ điểm không đều",
     "Lỗi nặng hơn hoặc nhẹ hơn các trường hợp khác; đơn vị đã tự trừ mà không dẫn văn bản.",
+    rests_on="FACT",
 )
 _FEWEST = 3
 _STRONG_FROM = 5

@@ -1,6 +1,7 @@
 """UNEXPLAINED: changes with neither a reason nor a document."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.stake import from_to
@@ -8,13 +9,29 @@ from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.values import signed, viet
 
 UNEXPLAINED = SignalKind(
-    "UNEXPLAINED", "Thay đổi điểm không ghi lý do", "Lý do có trong biên bản giấy, chưa ghi vào sổ."
+    "UNEXPLAINED",
+    "Thay đổi điểm không ghi lý do",
+    "Lý do có trong biên bản giấy, chưa ghi vào sổ.",
+    rests_on="ABSENCE",
 )
 LEAST = 5
 
 
 def unexplained(record: ClusterRecord) -> Iterator[SignalView]:
-    """Yield one signal for each unit with such changes; strong if enough points decide an award."""
+    """Yield one signal for each unit with such changes; strong if enough points decide an award.
+
+    Where most units have them and no change has a reason, the cluster does not enter reasons.
+    """
+    found, units = [*_of_units(record)], record.units.values()
+    is_common = 2 * len(found) > max(len(units), 2)
+    if is_common and not any(change.explained for unit in units for change in unit.changes):
+        found = [
+            replace(s, strength="WEAK", routine=True, unrecorded="lý do đổi điểm") for s in found
+        ]
+    yield from found
+
+
+def _of_units(record: ClusterRecord) -> Iterator[SignalView]:
     for unit in record.units.values():
         changes, points = unit.lasting([change for change in unit.changes if not change.explained])
         if not changes:

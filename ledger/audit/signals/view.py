@@ -3,9 +3,12 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
-from typing import Literal, NamedTuple
+from typing import Annotated, Literal, NamedTuple
+
+from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
+from ledger.questions.working_year.findings.kinds import Basis
 
 Strength = Literal["STRONG", "WEAK"]
 STRENGTHS: dict[Strength, str] = {"STRONG": "mạnh", "WEAK": "yếu"}
@@ -64,6 +67,8 @@ class SignalView:
     figures: tuple[SignalFigure, ...] = ()
     routine: bool = False
     """Honest review often does this; it is weak, and comes after all other signals."""
+    unrecorded: Annotated[str, Field(exclude=True)] = ""
+    """What the ledger has for nobody in the cluster, if the signal rests only on that."""
 
     @property
     def changes_nothing(self) -> bool:
@@ -94,11 +99,12 @@ NO_STAKE = Stake()
 
 
 class SignalKind(NamedTuple):
-    """A kind of signal: its code, its Vietnamese name, and the innocent explanation to rule out."""
+    """A kind of signal: its code, its Vietnamese name, the innocent explanation, and its basis."""
 
     code: str
     title: str
     rule_out: str
+    rests_on: Basis
 
     def seen(  # noqa: PLR0913 — the fields of a signal
         self,

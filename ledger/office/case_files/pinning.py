@@ -19,7 +19,7 @@ from ledger.questions.inspecting.history import event
 from ledger.questions.organising.directory import directory
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.working_year.calendar import FindingView, findings_of_season
-from ledger.questions.working_year.findings.kinds import TITLES, kind_by_code
+from ledger.questions.working_year.findings.kinds import TITLES, basis_of, kind_by_code
 
 STORED_SIGNAL = TypeAdapter(SignalView)
 """Pins are read for ever, so a new field of a signal needs a default."""
@@ -108,7 +108,8 @@ def finding_as_signal(finding: FindingView) -> SignalView:
     wording = crc32(re.sub(r"[\d.]+ ngày", "", finding.says).encode())  # days overdue grow
     where = finding.unit or ("" if finding.positions else finding.cluster)
     about = finding.finding, where, finding.arose_on, *finding.positions[:1], wording
-    return SignalKind("FINDING", title, "Việc đã làm trên giấy mà chưa ghi vào sổ.").seen(
+    rule_out = "Việc đã làm trên giấy mà chưa ghi vào sổ."
+    return SignalKind("FINDING", title, rule_out, basis_of(finding.finding)).seen(
         f"{finding.says}{cured}.",
         cluster=finding.cluster or "",
         units=[finding.unit] if finding.unit else [],

@@ -13,15 +13,24 @@ from itertools import chain, groupby
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
-from ledger.aggregates.award import AwardReviewFlagged
+from ledger.aggregates.award import AwardNominated, AwardReviewFlagged
 from ledger.aggregates.council import Council
-from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.dispute import DisagreementRaised, Dispute, PositionStated
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import EntryObjected, Objections
 from ledger.aggregates.paper import same_paper
-from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard import (
+    ChangesConfirmed,
+    CriterionAdjusted,
+    ResultNotified,
+    ReviewCompleted,
+    ReviewOpened,
+    Scorecard,
+    ScoresAgreed,
+    SelfScoreSubmitted,
+)
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor
@@ -67,6 +76,11 @@ _GROUNDS: Mapping[str, tuple[Sequence[str], Sequence[str]]] = {
 kinds of streams as far as they are about its unit or about none, and those about any member."""
 _EXCHANGES = ("dispute", "complaint", "inquiry", "scorecard.explanation")
 """Begin the topics of events by which bodies answer each other."""
+_STEPS = {
+    ReviewOpened, ReviewCompleted, ChangesConfirmed, ResultNotified, ScoresAgreed,
+    DisagreementRaised, PositionStated,
+}  # fmt: skip
+"""What only tells how the procedure went."""
 _BY_POSITION = attrgetter("position")
 
 
@@ -350,10 +364,20 @@ def _from_one_paper(one: AnyRecorded, other: AnyRecorded) -> bool:
 
 def _is_first_entry(act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> bool:
     """Tell whether an act only brings a paper in, soon after the decision was entered."""
-    has_paper = any(r.source or documents_of(r.facts) or vars(r.facts).get("meeting") for r in act)
-    return has_paper and all(
+    return any(map(_has_paper, act)) and all(
         n.rested and not n.earlier and is_soon(n.event, n.rested) for n in links
     )
+
+
+def _has_paper(r: AnyRecorded) -> bool:
+    return bool(r.source or documents_of(r.facts) or vars(r.facts).get("meeting"))
+
+
+def _is_no_ground(r: AnyRecorded) -> bool:
+    """Tell whether an event leaves all points, facts and places as they were."""
+    if type(r.facts) is CriterionAdjusted:
+        return r.facts.before == r.facts.after
+    return Meeting.owns(r.stream) or type(r.facts) in _STEPS
 
 
 class _Settled:
@@ -466,7 +490,26 @@ class _Settled:
         if other and self.is_asked(r):
             self.overriding.add(r.position)  # whoever changes it again goes over the same
             return self._backdated(r, r.on)
+        if other and self._is_only_entered(other):
+            return None
         return other._replace(earlier=earlier) if other and earlier else other or link
+
+    def _is_only_entered(self, link: OverrideLink) -> bool:
+        """Tell whether a body's paper is entered with its day, and changes no later day's ground.
+
+        A vote, notice or decision that is made again goes over the first, whoever enters it.
+        """
+        kind, r, earlier, _ = link
+        if not (r.entered_for and r.dated and _has_paper(r)) or r.corrects or head_count(r):
+            return False
+        if kind == "OTHERS" or (earlier and _settles(r)):
+            return False
+        day, void = min(_day(r), r.on), mistaken(self.mending)
+        rested = (one for one in self._rested(r, 0) if one.position not in void)
+        later = [one for one in rested if one.on > day or (one.on == day and not is_soon(r, one))]
+        if type(r.facts) is AwardNominated:  # long afterwards, it could cover a grant without one
+            return all(is_soon(r, one) for one in later)
+        return not later or _is_no_ground(r)
 
     def _over(self, r: AnyRecorded, earlier: AnyRecorded) -> OverrideLink | None:
         rested = _weightiest(self._relied(r, earlier, self._since(earlier)))

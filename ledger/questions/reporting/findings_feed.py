@@ -30,7 +30,7 @@ from ledger.questions.working_year.calendar import (
     findings_of_season,
 )
 from ledger.questions.working_year.findings.duties import missed
-from ledger.questions.working_year.findings.kinds import kind_by_code
+from ledger.questions.working_year.findings.kinds import TITLES, kind_by_code
 
 _OF_DUTY = (
     text(
@@ -111,7 +111,7 @@ def _rows(ledger: Ledger, season: SeasonListed, answer: FindingsView) -> Iterato
     duties, no_duty = dict(_duties(ledger, answer, names)), {c.name: None for c in _OF_DUTY}
     for number, f in enumerate(answer.findings, 1):
         kind = kind_by_code(f.finding)
-        title = "Chưa ghi nhận" if f.is_unrecorded_step else kind.titles.get(f.finding, kind.name)
+        title = "Chưa ghi nhận" if f.is_unrecorded_step else TITLES.get(f.finding, kind.name)
         about = [code for code in (f.unit, f.cluster) if code]
         yield {
             "season": season.season, "number": number, "season_name": season.name,

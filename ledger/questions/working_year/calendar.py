@@ -27,6 +27,7 @@ from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.duties.duty import DAY_NOT_KNOWN, NOT_KNOWN
 from ledger.questions.working_year.findings import Finding, findings
+from ledger.questions.working_year.findings.absences import LACKING_NAMES
 from ledger.questions.working_year.findings.complaints import decided_below
 from ledger.questions.working_year.findings.conflicts import conflicting_grounds
 from ledger.questions.working_year.findings.duties import missed, voided_before_ledger
@@ -34,7 +35,7 @@ from ledger.questions.working_year.findings.impossible import impossible_streams
 from ledger.questions.working_year.findings.kinds import kind_by_code
 from ledger.questions.working_year.findings.signed_papers import of_signed_papers
 from ledger.questions.working_year.findings.year import as_of_its_day
-from ledger.rulebook.awarding import STEP_NAMES, not_recorded
+from ledger.rulebook.awarding import not_recorded
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 
@@ -101,20 +102,23 @@ class FindingView:
     serious: bool = False
     """Whether it bears on an award, a grade or a score, and says more than «not recorded»."""
     as_unknown: Annotated[str, Field(exclude=True)] = ""
-
-    @property
-    def is_unrecorded_step(self) -> bool:
-        """Whether it only says that the ledger has a step towards awards for nobody."""
-        return self.finding in STEP_NAMES and not self.serious
+    is_unrecorded_step: Annotated[bool, Field(exclude=True)] = False
+    """Whether it only says that the ledger has a step for nobody in the cluster."""
 
 
-def unrecorded_steps(found: Iterable[FindingView]) -> dict[str, str]:
-    """Return one sentence for each cluster whose steps towards awards are not recorded."""
+def unrecorded_steps(
+    found: Iterable[FindingView], more: Iterable[tuple[str, str]] = ()
+) -> dict[str, str]:
+    """Return one sentence for each cluster that has steps for nobody; `more` are named already."""
     codes: dict[str, set[str]] = {}
     for one in found:
         if one.is_unrecorded_step and not one.cured_on:
             codes.setdefault(one.cluster or "", set()).add(one.finding)
-    return {cluster: not_recorded(lacking) for cluster, lacking in codes.items()}
+    names = dict(LACKING_NAMES)
+    for cluster, name in more:
+        codes.setdefault(cluster, set()).add(name)
+        names[name] = name
+    return {cluster: not_recorded(lacking, names) for cluster, lacking in codes.items()}
 
 
 class Calendar(Answer):
@@ -463,6 +467,7 @@ def _finding_view(finding: Finding, cluster: str) -> FindingView:
         cluster=cluster, unit=finding.unit, positions=finding.positions,
         arose_on=finding.arose_on, cured_on=finding.cured_on, cured_by=finding.cured_by,
         serious=kind_by_code(finding.code).serious and not finding.only_unrecorded,
+        is_unrecorded_step=finding.only_unrecorded,
     )  # fmt: skip
 
 

@@ -14,6 +14,10 @@ from ledger.questions.working_year.findings.kinds import kind_by_code
 
 _DECISIONS = {"AwardDecided", "AwardCancelled", "GradeDecided"}
 _VOTES = {"AwardNominated", "AwardBallotRecorded", *_DECISIONS}
+_STEPS = {
+    "ReviewOpened", "ReviewCompleted", "ChangesConfirmed", "ResultNotified", "ScoresAgreed",
+    "DisagreementRaised", "PositionStated",
+}  # fmt: skip
 _NOTICES = {"ResultNotified", "ScoresAgreed", "DisagreementEscalated", "CouncilDecisionIssued"}
 _WHICH = ("level", "voters", "criterion", "layer", "code", "unit", "proposed_by")
 
@@ -46,11 +50,15 @@ def is_ordinary(
 
     It takes back nothing of another body. It neither takes back nor repeats what a notice, vote or
     decision on its unit followed. It is not dated before a decision on an award in its cluster.
+    A body's paper, entered with its day, repeats nothing for a notice or vote of that day or before,
+    and may be late if it only tells how the procedure went.
     """
     past = ledger.journal.chosen(range(1, act[0].position))
     rates = any(_name(r) == "PartyRatingRecorded" for r in act)
     for r in (r for r in act if r.facts.nature != "DERIVED"):
         takes_back = type(r.facts) in {EnteredInError, NameCorrected}
+        is_paper = r.entered_for and r.dated and not (takes_back or r.corrects)
+        is_step = is_paper and (r.stream.startswith("meeting/") or _name(r) in _STEPS)
         if takes_back:
             earlier = [past[r.facts.position - 1]]
             if (earlier[0].entered_for or earlier[0].by.body) != r.by.body:
@@ -61,6 +69,8 @@ def is_ordinary(
                 earlier = []
         units = {*units_of(r)}
         for one in past[earlier[-1].position - 1 :] if earlier else ():
+            if is_paper and _name(r) not in {*_VOTES, *_NOTICES} and (is_step or one.on <= r.on):
+                continue
             is_near = not units or units & {*units_of(one)}
             if (_name(one) in _VOTES and is_near) or (
                 _name(one) in _NOTICES and one.stream == r.stream
@@ -70,7 +80,7 @@ def is_ordinary(
         decided = (one for one in standing(past) if _name(one) in _DECISIONS)
         # A rating registers a missing organisation from the season's first day; it backdates nothing.
         day = r.on if rates else min(r.on, vars(r.facts).get("from_day") or r.on)
-        if any(day < one.on and rivals & {*units_of(one)} for one in decided):
+        if not is_step and any(day < one.on and rivals & {*units_of(one)} for one in decided):
             return False
     return True
 

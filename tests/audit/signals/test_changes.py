@@ -317,7 +317,7 @@ def test_a_change_is_backdated_if_recorded_after_the_notice_and_dated_before(
 
 
 def seen(code, unit, *positions, strong=False, stake="NONE", points=1):
-    return SignalKind(code, "", "").seen(
+    return SignalKind(code, "", "", "FACT").seen(
         "",
         cluster="C1",
         units=[unit],

@@ -277,6 +277,24 @@ def test_a_paper_dated_before_the_decision_is_weak_for_fourteen_days(desk):
     assert desk.listed_if_late(late, LATER) == ["BACKDATED OUTCOME"]
 
 
+FOR_HEAD = {"by": STANDING, "on_behalf_of": HEAD.body, "source": MINUTES}
+
+
+@pytest.mark.parametrize(("day", "listed"), [(19, ["ANEW"]), (20, []), (21, [])])
+def test_a_bodys_own_paper_overrides_only_a_notice_of_a_later_day(desk, day, listed):
+    desk.notify(on=date(2024, 12, 20))
+    desk.adjust("380", "379", on=date(2024, 12, day), **FOR_HEAD)
+    assert desk.listed() == listed
+
+
+def test_a_bodys_own_paper_is_an_override_once_it_objects(desk):
+    desk.notify(on=date(2024, 12, 20))
+    entry = desk.adjust("380", "379", on=date(2024, 12, 21), **FOR_HEAD)
+    desk.put("event.object", member(HEAD.body), entry=entry, reason="biên bản không ghi thế")
+    assert desk.listed() == ["CONTESTED"]
+    assert signals(desk.stand.ledger, "2024").signals[0].key == f"OVERRIDE~{entry}"
+
+
 def test_a_leaving_is_backdated_by_its_act_even_if_its_day_is_still_ahead(desk):
     desk.grant()
     desk.put(

@@ -22,12 +22,9 @@ from ledger.aggregates.dispute import (
     CouncilBallotRecorded,
     CouncilDecisionIssued,
     CouncilDecisionNotified,
-    DisagreementEscalated,
     DisagreementRaised,
     DisagreementReopened,
     DisagreementSentBack,
-    DisagreementSettled,
-    DisagreementWithdrawn,
     Dispute,
     Flaw,
     decision_flaws,
@@ -58,6 +55,7 @@ from ledger.questions.organising.in_force import out_of_date_in
 from ledger.questions.scoring.notified import corrected_after
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import CONFERENCES, Duty, duties
+from ledger.questions.working_year.findings.absences import DISPUTE_ENDS, shared_marked
 from ledger.questions.working_year.findings.awards import (
     awards,
     by_their_days,
@@ -97,7 +95,7 @@ def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding,
     idle = {r.position for r in flags if (r.stream, r.facts.level) not in decided}
     never_sealed = (f for f in miscounted(of) if f.arose_on <= of.on)
     found = (
-        *by_their_days(of, findings_to_seal(of, known)),
+        *shared_marked(of, by_their_days(of, findings_to_seal(of, known))),
         *never_sealed,
         *as_of_its_day(of, [*unflagged(of), *corrected_notices(of), *resized(of)]),
     )
@@ -308,7 +306,9 @@ def _not_escalated(
     for start in starts:
         if start.on > day:
             continue
-        ends = [r for r in history if isinstance(r.facts, _ENDS) and r.position > start.position]
+        ends = [
+            r for r in history if isinstance(r.facts, DISPUTE_ENDS) and r.position > start.position
+        ]
         if any(r.on <= day for r in ends):
             continue
         yield Finding(
@@ -556,7 +556,6 @@ def _ours(of: Dossier, recorded: AnyRecorded) -> bool:
 
 
 AGAIN = "luân phiên không được quy định cụ thể; ghi để biết"
-_ENDS = (DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, CouncilDecisionIssued)
 
 PARTS: tuple[Callable[[Dossier], Iterator[Finding]], ...] = (
     quorum, against_concurrence, absences, composition, contents, without_session,

@@ -1,0 +1,79 @@
+"""Not recorded is not not done: the findings on a step of which a whole cluster has no record.
+
+An office may take a step without entering it. A gap says something about a unit only where the
+ledger has that step elsewhere in its cluster.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import replace
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import MemberAdmitted
+from ledger.aggregates.dispute import (
+    CouncilDecisionIssued,
+    CouncilDecisionNotified,
+    DisagreementEscalated,
+    DisagreementSettled,
+    DisagreementWithdrawn,
+)
+from ledger.aggregates.meeting import AttendanceDetailed, ContentRecorded, MeetingHeld
+from ledger.aggregates.scorecard import ChangesConfirmed, ScoresAgreed
+from ledger.kernel.events import Event
+from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.findings.finding import Finding
+from ledger.rulebook.awarding import STEP_NAMES
+
+DISPUTE_ENDS = (
+    DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, CouncilDecisionIssued,
+)  # fmt: skip
+
+
+class LackingStep(NamedTuple):
+    """What a kind of finding misses, in Vietnamese, and whether a cluster has any record of it."""
+
+    name: str
+    is_recorded: Callable[[Dossier], bool]
+
+
+def _any(kind: str, *classes: type[Event]) -> Callable[[Dossier], bool]:
+    return lambda of: next(of.of(classes, kind), None) is not None
+
+
+def _has_deputy(of: Dossier) -> bool:
+    return any(
+        vars(r.facts).get("with_deputy") or isinstance(r.facts, ChangesConfirmed)
+        for r in of.of(Event, "scorecard")
+    )
+
+
+def _has_observer(of: Dossier) -> bool:
+    return any(r.facts.council_observer for r in of.of(AttendanceDetailed, "meeting"))
+
+
+def _has_next_cluster(of: Dossier) -> bool:
+    last = of.cluster.to_day or of.ends_on
+    admitted = (r.facts for r in of.elsewhere if isinstance(r.facts, MemberAdmitted))
+    return any(e.to_day is None or e.to_day > last for e in admitted)
+
+
+LACKING: Mapping[str, LackingStep] = {
+    "WITHOUT_DEPUTY": LackingStep("cấp phó cùng rà soát", _has_deputy),
+    "NOT_AGREED": LackingStep("thống nhất điểm", _any("scorecard", ScoresAgreed)),
+    "NOT_ESCALATED": LackingStep("báo cáo ý kiến khác nhau", _any("dispute", *DISPUTE_ENDS)),
+    "DECISION_NOT_TOLD": LackingStep(
+        "thông báo quyết định của Hội đồng", _any("dispute", CouncilDecisionNotified)
+    ),
+    "FEW_SESSIONS": LackingStep("các hội nghị", _any("meeting", MeetingHeld)),
+    "NOT_TREATED": LackingStep("nội dung hội nghị", _any("meeting", ContentRecorded)),
+    "NO_OBSERVER": LackingStep("đại diện Hội đồng dự họp", _has_observer),
+    "WITHOUT_CLUSTER": LackingStep("cụm, khối mới của các đơn vị", _has_next_cluster),
+}
+"""By the code of the finding. Steps towards awards are judged in `awarding/recorded_steps.py`."""
+LACKING_NAMES = {code: step.name for code, step in LACKING.items()} | STEP_NAMES
+
+
+def shared_marked(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
+    """Yield findings; an open one on a step that the cluster has nowhere is `only_unrecorded`."""
+    for one in found:
+        step = None if one.cured_on or one.before_ledger else LACKING.get(one.code)
+        yield replace(one, only_unrecorded=True) if step and not step.is_recorded(of) else one
