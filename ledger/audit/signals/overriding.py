@@ -55,7 +55,7 @@ from ledger.questions.inspecting.overrides import (
 )
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.working_year.dossier import cluster_dossier
-from ledger.questions.working_year.findings import findings
+from ledger.questions.working_year.findings import Finding, findings
 from ledger.questions.working_year.findings.kinds import kind_by_code
 from ledger.rulebook.regulation import Regulation
 
@@ -107,7 +107,7 @@ class _Seen(NamedTuple):
     removable: Mapping[object, OverrideEffect]
     rules: Regulation
     minor: Mapping[object, OverrideEffect]
-    """All signals; a weak one counts only if it goes with a fact that is voided or corrected."""
+    """All signals, and findings not on awards; they count if a voiding or correction ends them."""
     known: KnownYear | None
 
     def outcome_under(self, unit: str, cluster: str, ceilings: Mapping[str, int]) -> AwardOutcome:
@@ -290,34 +290,23 @@ def _final_ceilings(read: Reckoning, season: str, cluster: str) -> tuple[tuple[s
 @reckoned
 def _removed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[OverrideEffect]:
     """Return the weak signals, and the findings on anything but awards, that went with a change."""
-
-    def at(position: int) -> dict[object, OverrideEffect]:
-        asked = season, span.cluster, on, position
-        return {**_other_findings(read, *asked), **_seen(read, *asked).minor}
-
-    first, last = map(at, span.mended)
-    if not (gone := first.keys() - last.keys()):
+    first, last = (_seen(read, season, span.cluster, on, at) for at in span.mended)
+    if not (gone := first.minor.keys() - last.minor.keys()):
         return []
-    before, after = map(at, span.own)
-    gone -= after.keys() | _seen(read, season, span.cluster, on, span.own[0]).removable.keys()
-    return [effect for key, effect in before.items() if key in gone]
+    before, after = (_seen(read, season, span.cluster, on, at) for at in span.own)
+    gone -= after.minor.keys() | before.removable.keys()
+    return [effect for key, effect in before.minor.items() if key in gone]
 
 
-@reckoned
-def _other_findings(
-    read: Reckoning, season: str, cluster: str, on: date, position: int
-) -> dict[object, OverrideEffect]:
-    """Return a cluster's findings, cured ones too, by code, unit and number; none on awards."""
-    then = read.at(position)
-    if cluster not in rosters(then, season, on) or cluster not in then.states(Cluster):
-        return {}
-    found, counted = dict[object, OverrideEffect](), Counter[object]()
-    for f in findings(cluster_dossier(then, season, cluster, on)):
+def _other_findings(found: Sequence[Finding]) -> dict[object, OverrideEffect]:
+    """Return findings, cured ones too, by code, unit and number; none on awards."""
+    effects, counted = dict[object, OverrideEffect](), Counter[object]()
+    for f in found:
         if (kind := kind_by_code(f.code)).code != "AWARDS":
             counted[f.code, f.unit] += 1
             effect = OverrideEffect("SCORING" if kind.serious else "REMARK", f.unit, f.says)
-            found[f.code, f.unit, counted[f.code, f.unit]] = effect
-    return found
+            effects[f.code, f.unit, counted[f.code, f.unit]] = effect
+    return effects
 
 
 def _reworded(read: Reckoning, override: Override) -> Iterator[OverrideEffect]:
@@ -372,12 +361,12 @@ def _seen(read: Reckoning, season: str, cluster: str, on: date, position: int) -
     then = read.at(position)
     year, histories = then.state(Season, season), then.histories(streams_of(then, season, cluster))
     removable = {key: one for h in histories.values() for key, one in _pending(standing(h))}
-    members, minor = (
-        dict(rosters(then, season, on).get(cluster, ())),
-        dict[object, OverrideEffect](),
-    )
+    members = dict(rosters(then, season, on).get(cluster, ()))
+    exists = cluster in rosters(then, season, on) and cluster in then.states(Cluster)
+    found = findings(cluster_dossier(then, season, cluster, on)) if exists else ()
+    minor = _other_findings(found)
     if record := season_record(then, season, on, members).clusters.get(cluster):
-        removable |= _award_findings(record)
+        removable |= _award_findings(record, found)
         for signal in signals_within(then, record):
             unit = next(iter(signal.units), None)
             if signal.strength == "STRONG":
@@ -412,7 +401,9 @@ def _pending(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEf
             yield (subject, n), OverrideEffect("MATTER", unit, r.facts.words())
 
 
-def _award_findings(record: ClusterRecord) -> dict[object, OverrideEffect]:
+def _award_findings(
+    record: ClusterRecord, found: Sequence[Finding]
+) -> dict[object, OverrideEffect]:
     """Return the open findings on awards and grades, by code, unit and award."""
     steps = record.dossier.of(Event, "award", "grade")
     levels = {r.position: getattr(r.facts, "level", None) for r in steps}
@@ -420,7 +411,7 @@ def _award_findings(record: ClusterRecord) -> dict[object, OverrideEffect]:
         (f.code, f.unit, *map(levels.get, f.positions[:1])): OverrideEffect(
             "FINDING", f.unit, f.says
         )
-        for f in (findings(record.dossier, ()) if levels else ())
+        for f in (found if levels else ())
         if f.cured_on is None and kind_by_code(f.code).code == "AWARDS" and not f.only_unrecorded
     }
 
