@@ -309,11 +309,13 @@ class _Cluster:
             if number is None and award.by_place and not on_request:
                 break
             unnumbered = number is None and award.by_place and not self.quotas
-            # Those who lose an open tie above stand before all others here; who they are is open.
+            # The losers of an open tie above keep seats here, after any unit with a better rank.
             waiting = tuple(unit for unit in undecided if unit in units)
             used_by = tuple(self._using(award, filled)) if number else ()
             free = len(units) if number is None else max(number - len(used_by), 0)
-            held = min(losers, len(waiting), free)
+            tied_at = min((self.ranks[unit] for unit in waiting), default=0)
+            ahead = sum(self.ranks[u] < tied_at for u in units) if waiting else 0
+            held = min(losers, len(waiting), max(free - ahead, 0))
             others = self.candidates([u for u in units if u not in undecided], award.code)
             order = self.decided.get(award.code, ())
             within, contending = contest(others, free - held, order, self.rules)

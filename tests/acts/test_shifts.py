@@ -150,6 +150,15 @@ def test_a_tie_for_giay_khen_is_at_stake_and_its_order_is_shown(office):
     assert reopened == {B: (LOCAL,), C: (LOCAL,)}
 
 
+def test_a_tie_for_the_flag_takes_no_lower_award_from_a_unit_that_ranks_higher(office):
+    contest(office, {A: 370, B: 350, C: 348}, unrated=[A], **{FLAG: 1, MERIT: 1})
+    office.rated(A, "GOOD")
+    about = {"kind": "SCORE", "unit": C, "criterion": "I.1", "claimed": "352", "reason": "sai"}
+    office.put("dispute.raise", member(C), code="YK", **about, **CLUSTER)
+    stake = hearing_sheet(office.stand.ledger, "2024", "YK").stake
+    assert (stake.awards, stake.units) == ((FLAG,), (C, B))
+
+
 def test_the_clusters_page_shows_grants_else_places(office, at_desk):  # noqa: F811
     contest(office, {A: 370, B: 365, C: 360, D: 355}, **{FLAG: 1, MERIT: 1, LOCAL: 1})
     client = at_desk(STANDING.person).client
