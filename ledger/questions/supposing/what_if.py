@@ -98,7 +98,7 @@ class UnitSupposed(Value):
     before: UnitOutcome
     after: UnitOutcome
     changed: bool
-    shift: Shift
+    shift: Shift = Shift(unit="")
 
     def in_words(self) -> list[tuple[str, str, str]]:
         """Return its grade, its place and each award by name, each as it is and as it would be."""
