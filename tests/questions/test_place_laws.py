@@ -309,6 +309,7 @@ def test_a_share_that_rounds_to_nothing_leaves_a_grant_unconfirmed():
     contest.decide("A", "CO-TP")
     assert not contest.accused()
     assert "chưa đủ một suất" in contest.rows()["A", "CO-TP"].remarks[0]
+    assert "nhưng" not in _fields(contest.reckoning(), "2024", "A")["says"]
     assert "tính riêng trong từng cụm, khối" in str(summary(contest.rules))
     contest.quotas(**{"CO-TP": 1})
     assert (contest.places()["CO-TP"], contest.rows()["A", "CO-TP"].remarks) == ("A", ())

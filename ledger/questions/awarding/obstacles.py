@@ -151,13 +151,15 @@ class Contender:
         else:
             number = next((one.number for one in facts.beyond if one.grade == wanted), None)
             holders = [u for u in placing.ranks if placing.grades[u].highest == wanted]
-        if number is None or facts.points is None:
+        is_tiny = places and places.rounded_away
+        if number is None or facts.points is None or (is_tiny and wanted in facts.holds):
             return
         guided = wanted in self.result.quotas and self.rules.cite(clause_about("award.quota"))
         clauses = (guided or self.ladder[wanted].clause,)
         used = f", {used_places(places)}" if places and places.used_by else ""
         if not (holders := [other for other in holders if other != unit]):
             gist = f"cụm, khối đã hết suất{used}" if used else "cụm, khối không có suất"
+            gist = "tỷ lệ tính riêng trong cụm, khối chưa đủ một suất" if is_tiny else gist
             says = gist[0].upper() + gist[1:]
             yield Obstacle(kind="BAR", fact="quota", gist=gist, says=says, clauses=clauses)
             return
