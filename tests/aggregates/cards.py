@@ -68,7 +68,10 @@ def scored(criterion, after, by):
 
 
 def adjusted(criterion, before, after, layer="REVIEW"):
-    return CriterionAdjusted(criterion=criterion, before=before, after=after, layer=layer)
+    meeting = "meeting/2024/TB-1" if layer == "AGREED" else None
+    return CriterionAdjusted(
+        criterion=criterion, before=before, after=after, layer=layer, meeting=meeting
+    )
 
 
 OPENED = (submitted(), ReviewOpened(submission=1))

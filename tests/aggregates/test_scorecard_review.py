@@ -10,8 +10,10 @@ from ledger.aggregates.scorecard import (
     ExplanationGiven,
     ExplanationRequested,
     Layer,
+    ReviewCompleted,
     SelfScoreMissing,
 )
+from ledger.aggregates.scorecard.review import Adjustment
 from tests.aggregates.cards import (
     AGREED,
     APPLIED,
@@ -160,6 +162,37 @@ def test_a_meeting_may_move_again_what_a_meeting_settled():
     settled = (*REVIEWED, adjusted("I.1", "590", "595", layer="AGREED"))
     event = adjust(seen="595.00", meeting="meeting/2024/TB-1")(state(*settled))
     assert event.before == Decimal("595.00")
+
+
+@pytest.mark.parametrize(
+    ("history", "has_agreement", "layer"),
+    [
+        (REVIEWED, True, "AGREED"),
+        ((*SCORED, adjusted("P.1", "0", "-2")), True, "AGREED"),
+        (REVIEWED, False, "REVIEW"),
+        (SCORED, True, "REVIEW"),
+        ((*SCORED, ReviewCompleted(total="930.00", implied=True)), True, "REVIEW"),
+    ],
+)
+def test_minutes_leave_a_recorded_review_alone_and_stand_in_for_a_missing_one(
+    history, has_agreement, layer
+):
+    assert adjust(by_meeting=True, has_agreement=has_agreement)(state(*history)).layer == layer
+
+
+def test_the_head_may_still_change_a_line_of_minutes_that_locked_nothing():
+    minuted = adjust(by_meeting=True)(state(*REVIEWED))
+    lines = [
+        Adjustment("II.1", Decimal(19), Decimal(20), "thiếu", (MINUTES,)),
+        Adjustment("I.1", Decimal(580), Decimal(585), "thiếu", (MINUTES,)),
+        Adjustment("II.2", Decimal(28), Decimal(30), "thiếu", (MINUTES,)),
+    ]
+    events = state(*REVIEWED, minuted).adjust_all(lines)
+    assert [(e.layer, e.total) for e in events] == [
+        ("REVIEW", 929), ("AGREED", 919), ("REVIEW", 927),
+    ]  # fmt: skip
+    assert minuted.is_of_meeting
+    assert not events[1].is_of_meeting
 
 
 # Reprimands

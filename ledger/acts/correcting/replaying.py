@@ -42,6 +42,7 @@ from ledger.aggregates.organisation import Dissolved, Divided, Inherited
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
+    CriterionAdjusted,
     Layer,
     ReprimandApplied,
     ReprimandReversed,
@@ -207,7 +208,7 @@ def decided_again(
     action, was = reproduced(step, present)
     facts: Event = step.facts
     # On a rewritten card these are always computed again, because verifiers check them.
-    checked = {"total", "before" if isinstance(facts, Move) else ""}
+    checked = {"total", *running(facts), "before" if isinstance(facts, Move) else ""}
     checked |= {"lines"} if isinstance(facts, CouncilScoreDetermined) else set()
     summed = checked & vars(facts).keys() if step.stream in other.rewritten else set()
     if action is None and summed:
@@ -314,7 +315,9 @@ def differing(one: Event, other: Event) -> list[str]:
 
 
 def running(facts: Event) -> tuple[str, ...]:
-    """Return the field with the total that the ledger adds to a change of lines; nobody gave it."""
+    """Return the fields that the ledger adds to a change of lines; nobody gave them."""
+    if isinstance(facts, CriterionAdjusted):
+        return "total", "layer"
     fields = vars(facts)
     return ("total",) if "total" in fields and fields.keys() & {"criterion", "lines"} else ()
 

@@ -222,6 +222,7 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
             meeting=at,
             explanation=explanation,
             by_meeting=_by_meeting(desk, meeting),
+            has_agreement=desk.scope.rules.scoring.agreed,
             with_deputy=with_deputy,
             conflict=conflict(desk, unit),
         ),
@@ -284,6 +285,7 @@ def adjust_all(  # noqa: PLR0913 — each is a field of the body
             adjusted,
             meeting=at,
             by_meeting=_by_meeting(desk, meeting),
+            has_agreement=desk.scope.rules.scoring.agreed,
             with_deputy=with_deputy,
             conflict=conflict(desk, unit),
         )

@@ -377,9 +377,14 @@ class CriterionAdjusted(
     for_other: RaisedForOther = None
     reason: StatedText = None
 
+    @property
+    def is_of_meeting(self) -> bool:
+        """Return whether a meeting changed the review; a head can also change an agreed layer."""
+        return self.layer == "AGREED" and bool(self.meeting or self.by_meeting)
+
     def happens_under(self) -> str | None:
-        """Return the clause: at the preparatory meeting, that of the agreement."""
-        return clause_about("score.agree") if self.layer == "AGREED" else super().happens_under()
+        """Return the clause: at a meeting, that of the agreement."""
+        return clause_about("score.agree") if self.is_of_meeting else super().happens_under()
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
@@ -387,7 +392,7 @@ class CriterionAdjusted(
             own = _CHAIR_RAISED if self.conflict else ""
             moved = f"từ {viet(self.before)} thành {viet(self.after)} điểm"
             return f"{THE_MEETING} chấm tiêu chí {self.criterion}: {moved}{own}"
-        where = "tại họp trừ bị " if self.layer == "AGREED" else ""
+        where = "tại họp trừ bị " if self.meeting else ""
         return (
             f"Điều chỉnh {where}tiêu chí {self.criterion}:"
             f" từ {viet(self.before)} thành {viet(self.after)} điểm"

@@ -33,7 +33,7 @@ def head_alone(events: Iterable[AnyRecorded]) -> HeadAlone:
     joined_by: list[AnyRecorded] = []
     for recorded in sorted(events, key=lambda r: r.position):
         match recorded.facts:
-            case CriterionAdjusted(layer="REVIEW") | ReprimandApplied() as moved:
+            case CriterionAdjusted(meeting=None) | ReprimandApplied() as moved:
                 # The Head's own word that a meeting decided does not replace the Deputy.
                 if moved.by_meeting and recorded.by.role != "HEAD":
                     continue

@@ -212,26 +212,29 @@ class Review(Computing):
         meeting: str | None = None,
         explanation: int | None = None,
         by_meeting: bool | None = None,
+        has_agreement: bool = True,
         relies_on: Sequence[int] = (),
         with_deputy: bool = False,
         conflict: Conflicted = None,
-        beside: Mapping[str, Decimal] | None = None,
-        summed: Decimal | None = None,
+        summed: tuple[str, Decimal] | None = None,
         for_other: bool = False,
     ) -> CriterionAdjusted:
         """Change the points of a criterion, of which the author saw `seen`.
 
-        At a preparatory meeting this changes the agreed layer, otherwise the review. With
-        `measured`, a corrected result, `points` must be what the formula gives. Without it they are
-        the author's own and are not computed again. `beside` are points that the same act has just
-        set on other criteria, for the total. `summed` saves adding up all lines again: it is the
-        exact sum of the layer just before this change, given only where the total is that sum.
-        A figure that is `by_meeting` is a conflict only if it raises the chair's own unit.
+        A named meeting changes the agreed layer. So do minutes (`by_meeting`) that follow a review,
+        if the regulation `has_agreement`; minutes without an earlier review stand in for it.
+
+        With `measured`, a corrected result, `points` must be what the formula gives. Without it
+        they are the author's own and are not computed again. `summed` is a layer with its exact sum
+        just before this change, which saves adding up all lines again. A figure that is
+        `by_meeting` is a conflict only if it raises the chair's own unit.
         """
         self._under_review("điều chỉnh")
         leaf = self._leaf(criterion)
-        layer = Layer.AGREED if meeting else Layer.REVIEW
-        if criterion in self.settled and not meeting:
+        is_agreed = bool(meeting) or criterion in self.settled
+        is_agreed = is_agreed or bool(by_meeting and has_agreement and self._was_reviewed)
+        layer = Layer.AGREED if is_agreed else Layer.REVIEW
+        if criterion in self.settled and not meeting and self.meeting_that_set(criterion):
             raise Refused(
                 f"tiêu chí {criterion} đã sửa tại cuộc họp, chỉ cuộc họp sửa lại được",
                 under=AGREEMENT,
@@ -267,13 +270,13 @@ class Review(Computing):
             field="explanation",
         )
         faults.refuse()
-        if summed is None:
-            new_total = self._with(criterion, points, layer, beside)
+        if summed and summed[0] == layer:
+            new_total = self.scale.cut(summed[1] - standing + points)
         else:
-            new_total = self.scale.cut(summed - standing + points)
+            new_total = self._with(criterion, points, layer)
         return CriterionAdjusted(
             criterion=criterion,
-            layer="AGREED" if meeting else "REVIEW",
+            layer="AGREED" if is_agreed else "REVIEW",
             before=standing,
             after=points,
             total=new_total,
@@ -290,12 +293,28 @@ class Review(Computing):
             reason=reason,
         )
 
+    @property
+    def _was_reviewed(self) -> bool:
+        """Return whether the card has a step of a review that no minutes brought with them."""
+        return any(
+            (type(e) is ReviewCompleted and not e.implied)
+            or (isinstance(e, CriterionAdjusted | ReprimandApplied) and not e.by_meeting)
+            for e in (r.facts for r in self.past)
+        )
+
+    def meeting_that_set(self, criterion: str) -> str | None:
+        """Return the last meeting that an adjustment of a line named, if the line is settled."""
+        past = (r.facts for r in reversed(self.past) if criterion in self.settled)
+        own = (e for e in past if type(e) is CriterionAdjusted and e.criterion == criterion)
+        return next((e.meeting for e in own if e.meeting), None)
+
     def adjust_all(
         self,
         adjustments: Sequence[Adjustment],
         *,
         meeting: str | None = None,
         by_meeting: bool | None = None,
+        has_agreement: bool = True,
         with_deputy: bool = False,
         conflict: Conflicted = None,
     ) -> tuple[CriterionAdjusted, ...]:
@@ -308,11 +327,10 @@ class Review(Computing):
             field="lines",
         )
         events: list[CriterionAdjusted] = []
-        beside: dict[str, Decimal] = {}
-        summed = None
+        card, summed = self, None
         for n, adjustment in enumerate(adjustments):
             with faults.at("lines", n):
-                adjusted = self.adjust(
+                adjusted = card.adjust(
                     adjustment.criterion,
                     adjustment.points,
                     seen=adjustment.seen,
@@ -320,15 +338,16 @@ class Review(Computing):
                     documents=adjustment.documents,
                     meeting=meeting,
                     by_meeting=by_meeting,
+                    has_agreement=has_agreement,
                     explanation=adjustment.explanation,
                     with_deputy=with_deputy,
                     conflict=conflict,
-                    beside=beside,
                     summed=summed,
                     for_other=adjustment.for_other,
                 )
-                beside[adjusted.criterion] = adjusted.after
-                summed = adjusted.total if self.summing.is_sum(adjusted.total) else None
+                is_agreed, total = adjusted.layer == "AGREED", adjusted.total
+                card = card._moved(adjusted.criterion, adjusted.after, settled=is_agreed)
+                summed = (adjusted.layer, total) if total and self.summing.is_sum(total) else None
                 events.append(adjusted)
         faults.refuse()
         return tuple(events)

@@ -243,7 +243,7 @@ def unit_record(
         by_hand = type(event) in {CriterionScored, CriterionAdjusted}
         judged = by_hand and r.author.role in reviewers and not deduction
         prompted = (
-            (type(event) is CriterionAdjusted and event.layer == "AGREED")
+            (type(event) is CriterionAdjusted and event.is_of_meeting)
             or (type(event) is CouncilScoreDetermined and event.dispute is not None)
             or spoke.get(criterion, r.stands_at) < r.stands_at
         )

@@ -319,7 +319,7 @@ def _events_on(record: ClusterRecord, unit: str, step: OutcomeStep) -> Sequence[
 
 
 def _at_meeting(unit: UnitRecord) -> list[ScoreChange]:
-    return [c for c in unit.judged if getattr(c.event.facts, "layer", None) == "AGREED"]
+    return [c for c in unit.judged if getattr(c.event.facts, "is_of_meeting", False)]
 
 
 def _in_review(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:

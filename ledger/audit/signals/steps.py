@@ -114,7 +114,7 @@ def _weight(record: ClusterRecord, step: OutcomeStep, ordinary: Collection[int])
         if all(Award.owns(r.stream) for r in step.events):
             return "MEETING" if role in _INTERESTED else None
         if any(
-            type(one) is ScoresAgreed or (type(one) is CriterionAdjusted and one.layer == "AGREED")
+            type(one) is ScoresAgreed or (type(one) is CriterionAdjusted and one.is_of_meeting)
             for one in facts
         ):
             return "MEETING"

@@ -8,7 +8,6 @@ from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import (
     TAKES,
     CardStage,
-    CriterionAdjusted,
     Layer,
     RecomputationFlagged,
     Scorecard,
@@ -46,9 +45,8 @@ def setting(
             amount = points - card.figures(Layer.AGREED)[criterion]
             del asked["points"]
             asked |= {"withdrawal": withdrawal, "amount": viet_whole(amount)}
-        for e in (r.facts for r in card.past if isinstance(r.facts, CriterionAdjusted)):
-            if e.meeting and e.criterion == criterion in card.settled:
-                asked["meeting"] = Meeting.part(e.meeting, "meeting")
+        if meeting := card.meeting_that_set(criterion):
+            asked["meeting"] = Meeting.part(meeting, "meeting")
         return leaders.reviewer(cluster), OwedAct(act, asked)
     if card.is_determinable(leaders.rules):
         asked |= {"withdrawals": withdrawal} if withdrawal else {}

@@ -104,6 +104,7 @@ class Played:
 
     def adjust(self, unit, points, line="I", *, on=REVIEW_DAY, by=HEAD, **more) -> int:
         before, after = self._move(unit, line, points)
+        more |= {"by_meeting": True} if more.get("layer") == "AGREED" else {}
         event = CriterionAdjusted(
             criterion=line, before=before, after=after, reason="theo minh chứng", **more
         )
