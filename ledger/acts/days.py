@@ -237,7 +237,7 @@ def _moves_lines(event: Event) -> bool:
 
 def _followed(event: Event, past: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
     """Yield the last event of each kind that an event follows, and those it names by position."""
-    for kind in event.follows:
+    for kind in event.comes_after():
         about = (r for r in reversed(past) if isinstance(r.facts, kind) and _alike(r.facts, event))
         if (last := next(about, None)) is not None:
             yield last

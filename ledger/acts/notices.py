@@ -10,7 +10,15 @@ from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.paper import same_numbered
 from ledger.aggregates.party_rating import PartyRating
-from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard import (
+    CriterionAdjusted,
+    CriterionScored,
+    ReprimandApplied,
+    ReprimandReversed,
+    Scorecard,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.scorecard.movements import is_early, lines_set
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
@@ -34,12 +42,14 @@ from ledger.questions.awarding.ground_conflicts import (
     out_of_order,
     quoted,
 )
+from ledger.questions.disagreements.disputed import adjusted_after_keeping, keeping_decisions
 
 _OF_ANY_SEASON = {"party-organisation", "paper", "conduct", "matter", "reprimand"}
 _MOST = 5
 """How many notices an act gets on what it brings: one recall can touch every unit."""
 _TOLD_ALL = {AwardNominated, AwardProposed, AwardDecided, GradeDecided, EnteredInError}
 """Their authors hear of all open conflicts of their units."""
+_OF_CLUSTER = {CriterionScored, CriterionAdjusted, ReprimandApplied, ReprimandReversed}
 
 
 def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
@@ -60,6 +70,7 @@ def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     cards = {r.stream for r in events if type(r.facts) is EnteredInError} - streams
     histories = read().histories(sorted(cards)).values() if cards else ()
     notices += (says for card in histories for says in _remainders(card, events[0].position))
+    notices += _against_council(read, events)
     for r in (r for r in events if r.dated):
         notices += (one.says for one in _of_criteria(read, r) if r.position in one.positions)
     notices += (says for r in events for says in _lowered(read, r))
@@ -107,6 +118,36 @@ def _lowered(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[str]:
         if first and rules.rank[first] < rules.rank[e.level]:
             higher = rules.award_name(first)
             yield f"{unit} bị hạ mức. Nếu cụm, khối đã hạ từ {higher}, hãy ghi suy tôn {higher}"
+
+
+def _against_council(read: Callable[[], Reckoning], events: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield the lines that some events change although the council has decided or kept them."""
+    changes = defaultdict[str, list[AnyRecorded]](list)
+    for r in events:
+        is_resent = type(r.facts) is SelfScoreSubmitted and r.facts.submission > 1
+        if is_resent or type(r.facts) in _OF_CLUSTER:
+            changes[r.stream].append(r)
+    for stream, history in read().histories([*changes]).items() if changes else ():
+        season, unit = Scorecard.part(stream, "season"), Scorecard.part(stream, "unit")
+        for r in changes[stream] if any(is_early(r.facts) for r in history) else ():
+            early = Scorecard.folded(
+                stream, [e for e in standing(history) if e.order < r.order]
+            ).early
+            for _, code, _, after, _ in lines_set(r.facts):
+                if early.get(code, after) != after:
+                    yield (
+                        f"Hội đồng đã quyết định tiêu chí {code} của đơn vị {unit} là "
+                        f"{viet(early[code])} điểm; sổ ghi lại mức {viet(after)} điểm, nhưng vẫn "
+                        "tính theo điểm của Hội đồng"
+                    )
+        for dispute in keeping_decisions(read(), season):
+            is_its = dispute.matter and dispute.matter.unit == unit
+            line = adjusted_after_keeping(read(), dispute) if is_its else None
+            if line and any(r.position in line.positions for r in changes[stream]):
+                yield (
+                    f"Hội đồng đã giữ nguyên tiêu chí {line.criterion} của đơn vị {unit} (ý kiến "
+                    f"{dispute.code(2)}); hãy ghi lại {viet(line.kept)} điểm, hoặc mở lại ý kiến"
+                )
 
 
 def _remainders(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:

@@ -50,5 +50,5 @@ class OldCardDraft(CardDraft):
 
     def standing(self, sums: list[Decimal | None]) -> tuple[Decimal | None, str | None]:
         """Return the card's current total and its layer."""
-        last = self.reached - 1
+        last = len(Layer) - 1 if self.card.early else self.reached - 1
         return (sums[last], [*Layer][last].value) if self.reached else (None, None)

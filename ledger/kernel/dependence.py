@@ -35,6 +35,8 @@ class Dependence(NamedTuple):
     in_scenarios: bool
     only_with: str = ""
     """A field without which the event does not rest on it."""
+    unless: str = ""
+    """A field with which it does not."""
 
 
 def needs(

@@ -26,6 +26,7 @@ from ledger.aggregates.grade import UnitGrade, grade_stream
 from ledger.aggregates.matter import MatterOpened, Matters
 from ledger.aggregates.party_rating import PartyRating, Status
 from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT, TAKES
 from ledger.aggregates.season import Season
 from ledger.journal.event_rows import BEGINNING
 from ledger.journal.journal import Cut, Journal
@@ -319,9 +320,12 @@ class KnownFacts(NamedTuple):
     """The total of the self-score."""
     marks: Sequence[tuple[str, str]] = ()
     """The streams in which its grounds may conflict, each with its periods as JSON."""
+    stage: str | None = None
 
 
 NOTHING_KNOWN = KnownFacts(None, None, 0, 0, ())
+_OPEN = TAKES | OPEN_FOR_UNIT
+"""The stages in which the cluster can still change lines, whatever the council has decided."""
 
 
 def case(known: KnownFacts, on: date | None = None) -> UnitCase:
@@ -349,7 +353,7 @@ def case(known: KnownFacts, on: date | None = None) -> UnitCase:
         inspections=conduct.inspections,
         disciplines=conduct.disciplines,
         prosecutions=conduct.prosecutions,
-        points_provisional=known.layer != "COUNCIL",
+        points_provisional=known.layer != "COUNCIL" or known.stage in _OPEN,
         points_positions=(known.at,) if known.at else (),
         party_positions=rated.positions if rated else (),
         rated_by=rating.rated_by if rating else None,
@@ -451,7 +455,7 @@ def known_of(row: Sequence[Any] | None, facts: Sequence[tuple[str, int]]) -> Kno
     card = SCORE.by_name(row)
     return KnownFacts(
         card["figure"], card["layer"], card["rests_on"], card["position"], facts, card["scale"],
-        card["zero"], card["self"],
+        card["zero"], card["self"], stage=card["stage"],
     )  # fmt: skip
 
 
@@ -465,18 +469,18 @@ class Now(NamedTuple):
     """False if no disagreement of the season is about one of the units, at present."""
 
 
-_NO_CARD = (None, None, 0, 0, None, False, None)
+_NO_CARD = (None, None, 0, 0, None, False, None, None)
 _NOW = (
     "select h.position, coalesce(e.recorded_at, {beginning}),"
     " exists (select from reading.dispute d where d.season = %(season)s and d.unit {of}),"
     " k.* from ledger.head h"
     " left join ledger.events e on e.notification_id = h.position left join ("
     " select s.unit, s.figure, s.layer, s.rests_on, s.position as moved, null as facts,"
-    "  s.scale, s.zero, s.self"
+    "  s.scale, s.zero, s.self, s.stage"
     "  from {{at}}score s where s.season = %(season)s and s.unit {of}"
-    " union all select f.unit, null, null, null, f.position, f.facts, null, null, null"
+    " union all select f.unit, null, null, null, f.position, f.facts, null, null, null, null"
     "  from {{at}}eligibility_fact f where f.season = %(season)s and f.unit {about}"
-    " union all select m.unit, null, m.source, null, null, m.periods, null, null, null"
+    " union all select m.unit, null, m.source, null, null, m.periods, null, null, null, null"
     "  from {{at}}ground_mark m where m.unit {about} and m.periods is not null"
     "  and (m.season = '' or m.season = %(season)s)"
     ") k on true"
@@ -508,22 +512,24 @@ def known_now(
     facts: dict[str, list[tuple[str, int]]] = {}
     marks: dict[str, list[tuple[str, str]]] = {}
     said: set[str] = set()
-    for _, _, _, unit, figure, layer, rests_on, moved, contents, scale, zero, own in rows:
+    for _, _, _, unit, figure, layer, rests_on, moved, contents, scale, zero, own, stage in rows:
         if contents and layer:  # a mark has its source in that column
             marks.setdefault(unit, []).append((layer, contents))
             continue
         if contents is not None:
             facts.setdefault(unit, []).append((contents, moved))
         elif unit is not None:
-            cards[unit] = (figure, layer, rests_on, moved, scale, zero, own)
+            cards[unit] = (figure, layer, rests_on, moved, scale, zero, own, stage)
         if rests_on or contents not in {None, NOTHING_SAID}:
             said.add(unit)
     of_season = facts.pop(SEASON_ITSELF, [])
     known: dict[str, KnownFacts] = {}
     for unit in dict.fromkeys([*cards, *facts]):
         if unit in said:
-            points, layer, at, moved, scale, zero, own = cards.get(unit, _NO_CARD)
+            points, layer, at, moved, scale, zero, own, stage = cards.get(unit, _NO_CARD)
             about = [*facts.get(unit, []), *of_season]
             marked = [*marks.get(unit, ()), *marks.get(EVERY, ())]
-            known[unit] = KnownFacts(points, layer, at, moved, about, scale, zero, own, marked)
+            known[unit] = KnownFacts(
+                points, layer, at, moved, about, scale, zero, own, marked, stage
+            )
     return Now(known, *rows[0][:3])

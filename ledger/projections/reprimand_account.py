@@ -5,8 +5,8 @@ amount is exact. Where a step leaves that open, the account gives the least and 
 paper can still hold, and never guesses. Disciplines use the same fold.
 """
 
-from collections.abc import Container, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Collection, Container, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from itertools import groupby
 from typing import Literal
@@ -21,6 +21,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
+from ledger.aggregates.scorecard.movements import is_early
 from ledger.aggregates.scorecard.statement import Posting, statement
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, Event
@@ -112,6 +113,13 @@ class Account:
         """The points that it may hold."""
         return sum((line.most for line in self.lines.values()), NOTHING)
 
+    def of_lines(self, criteria: Collection[str]) -> "Account":
+        """Return what remains of it when all lines but some begin anew."""
+        if not (lines := {code: cost for code, cost in self.lines.items() if code in criteria}):
+            return Account()
+        deductions = [one for one in self.deductions if one.criterion in criteria]
+        return replace(self, deductions=deductions, lines=lines)
+
     def most_of(self, criterion: str) -> Decimal:
         """Return the points that it may hold of one line."""
         return self.lines[criterion].most if criterion in self.lines else NOTHING
@@ -143,21 +151,26 @@ def accounts(card: Scorecard, grounds: Iterable[ScoreGround]) -> Accounts:
     books = {ground: Account() for ground in papers}
     cited = {r.position: named for r in card.past if (named := citations(r.facts, books))}
     lines: dict[str, _Line] = {}
+    decided = set[str]()  # the lines of early decisions, which a new self-score keeps
     for _, (*postings,) in groupby(
         statement(card.past) if cited else (), lambda p: p.event.position
     ):
         event = postings[0].event
         named = cited.get(event.position, [])
         if isinstance(sent := event.facts, SelfScoreSubmitted):
-            books = {ground: Account() for ground in papers}
             leaves = sent.summing().leaves
+            decided &= leaves.keys()
+            books |= {ground: account.of_lines(decided) for ground, account in books.items()}
             lines = {
                 n.criterion: _Line(n.criterion, leaves[n.criterion], books, n.points, n.points)
                 for n in sent.lines
-            }
-            for code in dict.fromkeys(str(one.criterion) for one in named):
+            } | {code: lines[code] for code in decided}
+            for code in dict.fromkeys(
+                str(n.criterion) for n in named if n.criterion not in decided
+            ):
                 lines[code].begin(event, lines[code].now, _on(code, named))
             continue
+        decided |= {str(p.criterion) for p in postings if is_early(sent)}
         cuts = sum(p.kind == "CHANGE" and p.amount < 0 for p in postings)
         for posting in postings:
             line = lines[str(posting.criterion)]

@@ -1,7 +1,8 @@
 """Read model of points: each unit's points in each layer and on each criterion.
 
 `score_line` has a row for each criterion with points, `score` one for each scorecard with its
-totals. A layer is None until the card has reached it, and where a figure is missing. Units are
+totals. A layer is None until the card has reached it, and where a figure is missing; an early
+decision begins the council's layer while lower ones are still None. Units are
 ranked by `whole_sum`: the sum of `whole_layer`, the last complete layer, before it is limited to
 the scale. A criterion that the card no longer has keeps an empty row, so that clients of the feed
 learn of its removal. `scale` is the card's points in all; `zero` says that a criterion other than
@@ -91,7 +92,8 @@ class CardDraft(RowBuilder):
         e, at, before, reached = recorded.facts, recorded.position, self.card, self.reached
         self.card = card = before.after(recorded)
         if type(e) is CouncilScoreDetermined:  # it begins its layer, though it verifies nothing
-            self.reached, lines = len(_LAYERS), [line.criterion for line in e.lines]
+            self.reached = reached if e.early else len(_LAYERS)
+            lines = [line.criterion for line in e.lines]
         elif type(e) in BEGIN_A_STAGE:
             self.reached = _REACHED.get(card.stage, reached)
             lines = [*before.leaves, *card.leaves] if type(e) is SelfScoreSubmitted else []
@@ -101,7 +103,8 @@ class CardDraft(RowBuilder):
             return
         self.at = at
         if type(e) is not SelfScoreSubmitted:
-            lines = [*card.leaves.keys() & (lines if self.reached == reached else card.leaves)]
+            has_same_layers = (self.reached, bool(card.early)) == (reached, bool(before.early))
+            lines = [*card.leaves.keys() & (lines if has_same_layers else card.leaves)]
         self.changed |= dict.fromkeys(lines, at)
 
     def succeed(self, before: RowBuilder, position: int) -> None:
@@ -117,9 +120,10 @@ class CardDraft(RowBuilder):
     def finish(self) -> None:
         """Write the rows; `rests_on` is the last event that counts."""
         card, key, changed = self.card, (self.season, self.unit), self.changed
-        layers = [card.figures(layer) for layer in _LAYERS[: self.reached]]
-        unreached = [dict[str, Decimal]()] * (len(_LAYERS) - self.reached)
-        columns = (map(figures.get, card.leaves) for figures in (*layers, *unreached))
+        layers = {layer: card.figures(layer) for layer in _LAYERS[: self.reached]}
+        if card.early and card.leaves:
+            layers[Layer.COUNCIL] = card.figures(Layer.COUNCIL)
+        columns = (map(layers.get(layer, {}).get, card.leaves) for layer in _LAYERS)
         self.rows["score_line"] = {
             (*key, c): [n, leaf.type, leaf.max, leaf.scored_by, *points, changed[c]]
             for n, ((c, leaf), *points) in enumerate(
@@ -131,22 +135,23 @@ class CardDraft(RowBuilder):
             row = [card.stage.value, *self._totals(layers), self._has_zero(layers), self.at]
             self.rows["score"][key] = [*row, known[-1] if known and known[:-1] == row else self.at]
 
-    def _totals(self, layers: list[dict[str, Decimal]]) -> list[object]:
+    def _totals(self, layers: dict[Layer, dict[str, Decimal]]) -> list[object]:
         """Return the columns from `self` to `scale`. A layer that lacks a line has no total."""
         leaves, summing = self.card.leaves, self.card.summing
-        totals: list[Decimal | None] = [None] * len(_LAYERS)
+        totals: dict[Layer, Decimal | None] = dict.fromkeys(_LAYERS)
         lacking, whole = 0, list[object]((None, None))
-        for n, figures in enumerate(layers):
+        for layer, figures in layers.items():
             if not (lacking := len(leaves.keys() - figures.keys())) and leaves:
                 summed = summing.uncut({c: figures[c] for c in leaves})
-                totals[n], whole = summing.scale.cut(summed), [_LAYERS[n].value, summed]
-        last = len(layers) - 1
-        standing = (totals[last], _LAYERS[last].value) if layers else (None, None)
-        return [*totals, *standing, lacking, *whole, summing.scale.total if leaves else None]
+                totals[layer], whole = summing.scale.cut(summed), [layer.value, summed]
+        last = next(reversed(layers), None)
+        standing = (totals[last], last.value) if last else (None, None)
+        scale = summing.scale.total if leaves else None
+        return [*totals.values(), *standing, lacking, *whole, scale]
 
-    def _has_zero(self, layers: list[dict[str, Decimal]]) -> bool | None:
+    def _has_zero(self, layers: dict[Layer, dict[str, Decimal]]) -> bool | None:
         """Tell whether a criterion, bonus and deductions aside, has 0 in the layer that stands."""
-        leaves, figures = self.card.leaves, layers[-1] if layers else {}
+        leaves, figures = self.card.leaves, [*layers.values()][-1] if layers else {}
         without_points = [c for c in leaves if c not in figures or not figures[c]]
         if self.card.is_total_only and not without_points:
             return None

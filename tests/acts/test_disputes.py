@@ -101,12 +101,9 @@ def test_a_decision_takes_the_figure_the_council_saw_or_nothing_is_recorded(offi
 
 
 @pytest.mark.clause("B.II.4")
-def test_a_decision_that_names_lines_waits_for_the_clusters_lock(office):
+def test_a_decision_that_names_no_line_lets_the_figure_stand_and_sets_none(office):
     office.reviewed(A)
     escalated(office)
-    says = office.refused(Refused, "dispute.decide", COUNCIL, effects=[EFFECT], **DECISION, **OF)
-    assert "đã thống nhất tại họp trừ bị" in says.says
-    # What names no line can be decided at once: the disputed figure stands.
     office.put("dispute.decide", COUNCIL, **DECISION, **OF)
     assert dispute(office).outcome == "STANDS"
     assert office.score(A)["council"] is None
@@ -206,8 +203,8 @@ def test_a_claim_is_rejected_before_the_lock_by_keeping_its_line(office):
     office.reviewed(A)
     escalated(office)
     stale = {**EFFECT, "points": "73", "seen": "73"}
-    office.refused(Refused, "dispute.decide", COUNCIL, effects=[stale], **DECISION, **OF)
-    kept = {**EFFECT, "points": "75"}
+    office.refused(Conflict, "dispute.decide", COUNCIL, effects=[stale], **DECISION, **OF)
+    kept = {"unit": A, "criterion": "I.3", "points": "75"}
     receipt = office.put("dispute.decide", COUNCIL, effects=[kept], **DECISION, **OF)
-    assert (dispute(office).outcome, len(receipt.events)) == ("STANDS", 1)
-    assert "chưa bị khóa" in receipt.notices[-1]
+    assert (dispute(office).outcome, len(receipt.events)) == ("STANDS", 2)
+    assert office.card(A).early == {"I.3": 75}

@@ -362,9 +362,15 @@ def test_a_second_determination_starts_from_the_first():
     assert second.lines[0].before == Decimal("585.00")
 
 
-@pytest.mark.parametrize("history", [(), SCORED, REVIEWED])
-def test_the_council_determines_nothing_before_the_clusters_lock(history):
-    card(*history).when(determine({"I.1": "585"}, {"I.1": "590"})).refused(under="B.II.3")
+def test_the_council_determines_nothing_on_a_card_without_figures():
+    card().when(determine({"I.1": "585"}, {"I.1": "590"})).refused(under="B.II.3")
+
+
+@pytest.mark.parametrize("history", [SCORED, REVIEWED])
+def test_a_determination_before_the_clusters_lock_is_early_and_leaves_the_stage(history):
+    event = determine({"I.1": "585"}, {"I.1": "590"})(state(*history))
+    assert (event.early, event.verifies) == (True, None)
+    assert state(*history, event).stage is state(*history).stage
 
 
 def test_the_council_still_determines_a_card_closed_after_the_lock():

@@ -117,9 +117,9 @@ class Season:
         steps: dict[str, list[Callable[[str, Any], Put]]] = {
             "EMPTY": [self.submit] * 6 + [self.miss],
             "MISSING": [self.submit],
-            "SUBMITTED": [self.open_review] * 6 + [self.submit, self.send_back],
+            "SUBMITTED": [self.open_review] * 6 + [self.submit, self.send_back, self.determine],
             "RETURNED": [self.submit],
-            "REVIEW": [self.complete] * 3 + [self.adjust, self.ask, self.explain],
+            "REVIEW": [self.complete] * 3 + [self.adjust, self.ask, self.explain, self.determine],
             "REVIEWED": [self.agree] * 5
             + [self.adjust] * 3
             + [self.ask, self.notify, self.adjust_all],

@@ -84,11 +84,18 @@ class Accounts:
         self._stories: dict[Any, Any] = {}
         own = [f for f in known if f.get("card") == unit]
         for n, f in enumerate(own, 1):
-            if f["what"] == "self-scored":
-                self.lines = {k: Line(points) for k, points in f["lines"].items()}
-                self._stories = {}
             c = card_of(own[:n], unit)
-            if f["what"] == "scored" and f["criterion"] in self.lines:
+            if f["what"] == "self-scored":
+                kept = {k: line for k, line in self.lines.items() if k in c.early}
+                self.lines = {k: Line(points) for k, points in f["lines"].items()} | kept
+                for story in self._stories.values():
+                    story.lines = [k for k in story.lines if k in kept]
+                self._stories = {p: story for p, story in self._stories.items() if story.lines}
+            if f["what"] in {"scored", *MOVES} and f["criterion"] in c.early.keys() & self.lines:
+                now = self.lines[f["criterion"]].now  # the council's figure does not move
+                if f["what"] != "scored":
+                    self._moved(f | {"seen": now, "points": now}, c.leaves[f["criterion"]])
+            elif f["what"] == "scored" and f["criterion"] in self.lines:
                 line = self.lines[f["criterion"]]
                 line.now = line.highest = f["points"]
             elif f["what"] in MOVES and f["criterion"] in self.lines:

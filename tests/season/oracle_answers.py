@@ -8,7 +8,7 @@ from tests.rulebook.oracle import allot
 from tests.season.oracle_awards import award_of, granted
 from tests.season.oracle_conduct import count, record_of
 from tests.season.oracle_facts import ENDS, SEASON, STARTS, Fact, counting, meets, memberships, of
-from tests.season.oracle_figures import card_of, point, summed, total
+from tests.season.oracle_figures import card_of, layers_of, point, summed, total
 from tests.season.oracle_papers import rating_for
 from tests.season.oracle_registers import matters
 
@@ -25,7 +25,7 @@ def scorecard(history: list[Fact], unit: str, upto: int | None = None) -> Any:
     if not any(f["stream"] == f"scorecard/{SEASON}/{unit}" for f in known):
         return None
     c = card_of(counting(history, upto), unit)
-    reached = LAYERS[: c.reached]
+    reached = layers_of(c)
     lines = {
         criterion: tuple(point(c, criterion, x) if x in reached else None for x in LAYERS)
         for criterion in c.leaves
@@ -37,7 +37,7 @@ def scorecard(history: list[Fact], unit: str, upto: int | None = None) -> Any:
         "totals": tuple(total(c, x) if x in reached else None for x in LAYERS),
         "figure": total(c, last) if last else None,
         "layer": last,
-        "lacking": {k for k, line in lines.items() if last and line[c.reached - 1] is None},
+        "lacking": {k for k, line in lines.items() if last and line[LAYERS.index(last)] is None},
     }
 
 
@@ -45,7 +45,7 @@ def ranked_by(history: list[Fact], unit: str, upto: int | None = None) -> Any:
     """Return what a unit is ranked by: the last layer that lacks no figure, its total, and the sum
     of its lines, which alone tells apart who went beyond the scale."""
     c = card_of(counting(history, upto), unit)
-    whole = [x for x in LAYERS[: c.reached] if total(c, x) is not None]
+    whole = [x for x in layers_of(c) if total(c, x) is not None]
     return (whole[-1], total(c, whole[-1]), summed(c, whole[-1])) if whole else (None, None, None)
 
 

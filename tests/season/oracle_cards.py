@@ -147,9 +147,11 @@ def meeting_for(known: list[Fact], act: Any, scope: Any, no: Any) -> Fact | None
     return meeting
 
 
-def as_seen(standing: Decimal | None, seen: Any, no: Any) -> None:
+def as_seen(standing: Decimal | None, seen: Any, no: Any, decided: Decimal | None = None) -> None:
     """Object unless an act's author names the figure that stands: none named is a fault of the act,
-    another one a conflict."""
+    another one a conflict. The one that the council has `decided` will do too."""
+    if seen is not None and Decimal(str(seen)) == decided:
+        return
     if standing != (None if seen is None else Decimal(str(seen))):
         no(422 if seen is None else 409)
 
@@ -169,7 +171,7 @@ def moved_line(known: list[Fact], c: Any, line: dict[str, Any], act: Any, no: An
         if standing is None:
             no(422, "B.II.2")
         else:
-            as_seen(standing, line.get("seen"), no)
+            as_seen(standing, line.get("seen"), no, c.council.get(criterion))
         if line.get("measured") is not None:
             told = measured_line(known, c, act, leaf, no)
         elif not in_range(leaf, points):
@@ -226,7 +228,7 @@ def apply_reprimand(history: Any, known: list[Fact], act: Any, _s: Any, no: Any)
         return []
     standing, included = point(c, criterion, "AGREED"), None
     if "points" in b or b.get("seen") is not None:
-        as_seen(standing, b.get("seen"), no)
+        as_seen(standing, b.get("seen"), no, c.council.get(criterion))
     if "points" in b:
         points = Decimal(str(b["points"]))
     elif standing is None:
@@ -302,7 +304,7 @@ def reverse(history: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list
         return []
     leaf, standing = c.leaves[cost.line], point(c, cost.line, "AGREED")
     if "points" in b or b.get("seen") is not None:
-        as_seen(standing, b.get("seen"), no)
+        as_seen(standing, b.get("seen"), no, c.council.get(cost.line))
     if "points" in b:
         points = Decimal(str(b["points"]))
     else:

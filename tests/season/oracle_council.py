@@ -6,7 +6,7 @@ from typing import Any
 from tests.season.oracle_account import everywhere
 from tests.season.oracle_cards import as_seen, fact, may_answer, may_move
 from tests.season.oracle_facts import Fact, of
-from tests.season.oracle_figures import LOCKED, card_of, in_range, point
+from tests.season.oracle_figures import card_of, in_range, is_open, point
 
 
 def verify(_h: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:
@@ -17,9 +17,8 @@ def verify(_h: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]
 
 
 def council_lines(c: Any, lines: list[tuple[str, Any, Any]], no: Any) -> dict[str, Decimal]:
-    """Return lines as the council sets them: (criterion, points, seen), once the cluster has locked
-    the card."""
-    if c.stage not in LOCKED and c.closed_from not in LOCKED:
+    """Return lines as the council sets them: (criterion, points, seen), on any card with figures."""
+    if is_open(c) and not c.leaves:
         no(422, "B.II.3")
     found = {}
     for criterion, points, seen in lines:
@@ -55,7 +54,8 @@ def determine(history: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> li
         no(422)
     if not all(may_answer(history, known, act.path["unit"], w) for w in answers):
         no(422, "C.3-2")
-    return [fact(act, "determined", lines=lines, seen=seen, papers=papers, answers=answers)]
+    set_ = {"lines": lines, "seen": seen, "early": is_open(c)}
+    return [fact(act, "determined", papers=papers, answers=answers, **set_)]
 
 
 def heirs(known: list[Fact], unit: str) -> set[str]:

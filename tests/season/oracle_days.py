@@ -6,6 +6,7 @@ is concluded. Every act of a season names its day, so every day counts.
 """
 
 from datetime import date
+from decimal import Decimal
 from typing import Any
 
 from tests.season.oracle_facts import Fact, held
@@ -96,6 +97,12 @@ def firsts(known: list[Fact], fact: Fact, act: Any) -> list[Fact]:
     """Return what had to come before a fact: the last of each kind, and what the act names."""
     here = [f for f in known if f["stream"] == fact["stream"]]
     kinds, same = SAME.get(fact["what"], (FIRST.get(fact["what"], ()), ""))
+    if fact["what"] == "determined" and fact["early"]:
+        kept = all(
+            fact["seen"].get(k) is not None and Decimal(str(fact["seen"][k])) == points
+            for k, points in fact["lines"].items()
+        )
+        kinds = () if kept else ("self-scored",)
     found = []
     for kind in kinds:
         alike = [f for f in here if f["what"] == kind and (not same or f[same] == fact[same])]

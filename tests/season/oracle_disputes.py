@@ -7,7 +7,7 @@ from typing import Any
 from tests.season.oracle_cards import fact as on_card
 from tests.season.oracle_council import council_lines
 from tests.season.oracle_facts import SEASON, Fact, day_of_season, held, of, of_year, roster
-from tests.season.oracle_figures import LOCKED, card_of, in_range, point
+from tests.season.oracle_figures import card_of, in_range, is_open, point
 from tests.season.oracle_rights import stead
 
 A_I_3 = "A.I.3"
@@ -189,8 +189,7 @@ def decide(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
         no(422, A_I_3)
     if {unit for unit, _ in named} - set(of_year(known, scope.cluster)):
         no(422, "A.I.1")
-    if d.matter and named == [d.matter[2:]] and keeps_before_lock(known, effects[0]):
-        effects, named = [], []
+    effects = [e | {"seen": e["points"]} if keeps_before_lock(known, e) else e for e in effects]
     moves = any(
         e.get("seen") is None or Decimal(str(e["seen"])) != Decimal(str(e["points"]))
         for e in effects
@@ -213,6 +212,7 @@ def decide(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
             no(422, "B.II.3")
         lines = council_lines(c, mine, no)
         set_ = {"lines": lines, "seen": {k: seen for k, _, seen in mine}, "by_dispute": code}
+        set_ |= {"early": is_open(c)}
         made.append(on_card(act, "determined", unit=unit, papers=[], answers=[], **set_))
     return made
 
@@ -220,7 +220,7 @@ def decide(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
 def keeps_before_lock(known: list[Fact], effect: Any) -> bool:
     """Tell whether a line stays as it is, on a card that the cluster has not locked."""
     c, criterion = card_of(known, effect["unit"]), effect["criterion"]
-    if c.stage in LOCKED or c.closed_from in LOCKED or criterion not in c.leaves:
+    if not is_open(c) or criterion not in c.leaves:
         return False
     told = {Decimal(str(effect[n])) for n in ("points", "seen") if effect.get(n) is not None}
     return told == {point(c, criterion, "COUNCIL")}

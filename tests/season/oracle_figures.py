@@ -26,11 +26,11 @@ UNMOVED = {
 """What is said of a card and moves nothing on it."""
 
 
-def card_of(known: list[Fact], unit: str) -> Any:  # noqa: C901, PLR0912 — one case per fact
+def card_of(known: list[Fact], unit: str) -> Any:  # noqa: C901, PLR0912, PLR0915 — one case per fact
     """Return a card as the counting facts leave it, each layer beside the others."""
     c = SimpleNamespace(
         stage="EMPTY", closed_from=None, reached=0, sent=0, leaves={}, own={}, review={},
-        meeting={}, council={}, papers={}, answered=set(), requests={}, explanations={}, moved_at=0,
+        meeting={}, council={}, early={}, papers={}, answered=set(), requests={}, explanations={}, moved_at=0,
         entered={}, exact={}, due={}, outcome=None, cluster=None, group=None,
     )  # fmt: skip
     for f in known:
@@ -41,7 +41,11 @@ def card_of(known: list[Fact], unit: str) -> Any:  # noqa: C901, PLR0912 — one
             c.stage, c.sent, c.leaves = "SUBMITTED", c.sent + 1, f["leaves"]
             c.own = dict(f["lines"])
             # What was moved before was moved on other figures.
-            c.review, c.meeting, c.council, c.papers, c.answered = {}, {}, {}, {}, set()
+            c.review, c.meeting = {}, {}
+            # Not so what the council decided meanwhile.
+            c.early = {k: points for k, points in c.early.items() if k in c.leaves}
+            c.council, c.answered = dict(c.early), c.answered if c.early else set()
+            c.papers = {paper: at for paper, at in c.papers.items() if at[1] in c.early}
             c.entered, c.exact, c.due = dict(f["entered"]), dict(f["exact"]), {}
             c.cluster, c.group, c.outcome = f["cluster"], f["group"], None
         elif what in STAGES:
@@ -60,8 +64,12 @@ def card_of(known: list[Fact], unit: str) -> Any:  # noqa: C901, PLR0912 — one
         elif what == "determined":
             # Deciding a line begins the council's layer, and verifies no card.
             verified = (c.closed_from if c.stage == "CLOSED" else c.stage) == "VERIFIED"
-            c.reached = 4
-            c.stage, c.closed_from = "VERIFIED" if verified else "AGREED", None
+            if f["early"]:  # the cluster goes on, from the council's figure
+                c.early.update(f["lines"])
+                c.meeting.update({k: p for k, p in f["lines"].items() if k in c.meeting})
+            else:
+                c.reached = 4
+                c.stage, c.closed_from = "VERIFIED" if verified else "AGREED", None
             c.council.update(f["lines"])
             c.due = {k: p for k, p in c.due.items() if k not in f["lines"]}
             c.papers |= dict.fromkeys(f["papers"], (f["at"], next(iter(f["lines"]))))
@@ -87,6 +95,19 @@ def card_of(known: list[Fact], unit: str) -> Any:  # noqa: C901, PLR0912 — one
     return c
 
 
+def is_open(c: Any) -> bool:
+    """Tell whether the cluster has not locked a card."""
+    return c.stage not in LOCKED and c.closed_from not in LOCKED
+
+
+def layers_of(c: Any) -> list[str]:
+    """Return the layers that a card has; an early decision begins the council's."""
+    every = ("SELF", "REVIEW", "AGREED", "COUNCIL")
+    return [
+        x for n, x in enumerate(every) if n < c.reached or (x == "COUNCIL" and c.early and c.leaves)
+    ]
+
+
 def point(c: Any, criterion: str, layer: str) -> Decimal | None:
     """Return a line's points in a layer; none is ever written over another (house of four
     layers)."""
@@ -96,7 +117,7 @@ def point(c: Any, criterion: str, layer: str) -> Decimal | None:
     reviewed = c.review.get(criterion, named)
     if layer == "REVIEW":
         return reviewed
-    agreed = c.meeting.get(criterion, reviewed)
+    agreed = c.meeting.get(criterion, c.early.get(criterion, reviewed))
     return agreed if layer == "AGREED" else c.council.get(criterion, agreed)
 
 

@@ -39,7 +39,6 @@ from ledger.projections.reprimand_citations import cites
 from ledger.questions.disagreements.dispute import DisputeProgress, dispute_progress, voided_steps
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
-from ledger.questions.disagreements.hindrances import vote_awaits_card
 from ledger.questions.disagreements.roll_call import member_names, present_at
 from ledger.questions.disagreements.stake_words import answer_of, at_figure, question_of
 from ledger.questions.inspecting.attribution import objections_at
@@ -89,11 +88,9 @@ def hearing_page(
     answer = hearing_sheet(ledger, season, dispute, tried=figure, **cut._asdict())
     now = cut.as_of is None and cut.valid_on is None
     path = f"/seasons/{season}/disputes"
-    is_held_up = now and answer.ballot and vote_awaits_card(ledger, season, dispute)
-    decidable = answer.decidable and not is_held_up
     hats = {
         act: _hat(ledger, caller.person, act, answer.council) if now and possible else None
-        for act, possible in ((BALLOT, answer.votable), (DECISION, decidable))
+        for act, possible in ((BALLOT, answer.votable), (DECISION, answer.decidable))
     }
     vote, decision = (reopened(ledger, hats[act], act, request) for act in (BALLOT, DECISION))
     motion = motion_of(answer, figure)

@@ -7,12 +7,10 @@ from api.desk.awarding.award_ballots import AWARD_BALLOT
 from api.desk.disagreements.roll_form import HOLD
 from api.desk.hats import Hat
 from api.pages.rendering import address, called
-from ledger.acts.scope import scope_of
 from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import takes
 from ledger.questions.disagreements.dispute import dispute_progress
 from ledger.questions.disagreements.dispute_list import disputes
-from ledger.questions.disagreements.hindrances import review_to_agree, vote_awaits_card
 from ledger.questions.disagreements.roll_call import is_council_session
 from ledger.questions.disagreements.stake import agenda_order, stakes_of
 from ledger.questions.organising.clauses import rules_at_hand
@@ -33,8 +31,6 @@ def after_act(
     """
     if act == HOLD and is_council_session(ledger, place["season"], place["meeting"]):
         return [("Chương trình phiên họp", hat.link(f"/seasons/{place['season']}/session"))]
-    if act == "dispute.escalate":
-        return before_decision(ledger, hat, place)
     if act not in IN_SESSION:
         return []
     season, heard, steps = place["season"], place.get("dispute", ""), []
@@ -48,9 +44,7 @@ def after_act(
             form = hat.offer(ledger, SEND_BACK, season=season, dispute=heard, meeting=meeting)
             steps += [("Ghi điều cần làm rõ và hạn", form)] if form else []
         elif hat.may(DECISION) or hat.enters(DECISION):
-            decide = ("Ghi quyết định về ý kiến này", f"{_sheet(season, heard)}#decide")
-            waits = vote_awaits_card(ledger, season, heard)
-            steps += before_decision(ledger, hat, place) if waits else [decide]
+            steps.append(("Ghi quyết định về ý kiến này", f"{_sheet(season, heard)}#decide"))
     if act == DECISION and not ballot and hat.enters(DECISION):  # typed from the minutes
         rows = disputes(ledger, season, state="OPEN").disputes
         waiting = [r for r in rows if takes(ledger, act, {"season": season, "dispute": r.dispute})]
@@ -58,16 +52,6 @@ def after_act(
             form = hat.form_of(DECISION, season=season, dispute=row.dispute)
             steps.append((f"Ghi quyết định về ý kiến của {called(row.raised_by, names)}", form))
     return [*steps, next_matter(ledger, hat, season, heard, meeting, names)]
-
-
-def before_decision(ledger: Ledger, hat: Hat, place: Mapping[str, str]) -> list[tuple[str, str]]:
-    """Return the role's way to the agreement without which the council sets no disputed points."""
-    season, act = place["season"], "cluster.agree-scores"
-    if (last := review_to_agree(ledger, season, place["dispute"])) is None:
-        return []
-    cluster = scope_of(ledger, last, last.on).cluster
-    form = hat.offer(ledger, act, season=season, cluster=cluster)
-    return [("Ghi việc thống nhất điểm trước", form)] if form else []
 
 
 def next_matter(

@@ -13,7 +13,6 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, page_router
 from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
 from api.desk.correcting.correcting_slip import correcting_slip
-from api.desk.disagreements.onward import DECISION, before_decision
 from api.desk.forms.beside_tables import LETTER, ballot_form, with_letter
 from api.desk.forms.charges import charged, with_tariff
 from api.desk.forms.made_codes import as_proposed, with_code_folded, with_row_codes_folded
@@ -188,7 +187,6 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         place=place,
         besides=besides,
         hindrance=choices.hindrance,
-        first_steps=before_decision(ledger, hat, form.place) if form.act == DECISION else (),
         charged=charged(ledger, form.act, form.place),
         ballot=ballot_ahead(ledger, form.place["season"], choices.rules, filled) if votes else None,
         verified=cards_to_verify(ledger, form),

@@ -309,12 +309,14 @@ def shown(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineSho
     for layer, name in LAYER_FIELDS.items():
         points: Decimal | None = getattr(line, name)
         given = last.get(layer)
+        if layer == "AGREED" and not given and points not in {None, before}:
+            given = last.get("COUNCIL")  # the agreement starts from an early decision
         giver = given or giver
         moved = given is not None and layer != "SELF" and points != before
         moved = moved and not any(step.is_first and step.position == given for step in line.steps)
         if layer in layers:
             cells.append((points, giver if points is not None else None, moved))
-        before = points
+        before = before if points is None and line.council is not None else points
     surplus = any(p and line.max is not None and p > line.max for p, _, _ in cells)
     later = [step for step in line.steps if step.layer != "SELF" and not step.is_first]
     if not later:

@@ -638,8 +638,8 @@ class Decided(Value):
     may=(COUNCIL,),
     stream=DISPUTE,
     locks=(
-        "Trên phiếu đã thống nhất, điểm Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa "
-        "được; chỉ một quyết định khác của Hội đồng thay được."
+        "Điểm Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa được; chỉ một quyết "
+        "định khác của Hội đồng thay được."
     ),
     then=("dispute.notify",),
     offer=Offering(
@@ -647,7 +647,7 @@ class Decided(Value):
         meetings=IN_SESSION,
     ),
 )
-def decide(  # noqa: PLR0913, PLR0915 — each is a field of the body
+def decide(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
     season: SeasonCode,
     dispute: Code,
@@ -681,13 +681,8 @@ def decide(  # noqa: PLR0913, PLR0915 — each is a field of the body
 ) -> Receipt:
     """Decide the disagreement and determine every line that it names, in one transaction.
 
-    Our reading of A.I.3 with B.II.4 (R-04, R-14): a disagreement about points comes to the council
-    when the preparatory meeting could not settle it. That meeting agrees the card and leaves the
-    line unsettled, so the card is locked and the council sets the line itself. If the card is not
-    agreed yet, a decision that changes lines is refused, because the cluster can still change them.
-    Lines that the council leaves unchanged may be named too; they are then determined as they are.
-    Before the card is agreed, a decision may name only the disputed line, unchanged. That rejects
-    the claim and does not lock the line.
+    The council may decide at any time (A.I.3), also before the cluster has agreed the card. Lines
+    that it leaves unchanged may be named too; they are then determined as they are.
 
     `order` breaks the tie that a disagreement on a ranking is about, as `guidance.decide-tie` does.
     """
@@ -696,8 +691,7 @@ def decide(  # noqa: PLR0913, PLR0915 — each is a field of the body
     stream = DISPUTE.format(season=season, dispute=dispute)
     known = desk.state(Dispute, stream)
     held = _session(desk, season, meeting, known)
-    is_early = not (reprimands or withdrawals) and _keeps_unagreed(desk, season, known, effects)
-    effects = () if is_early else effects
+    effects = tuple(_with_seen(desk, season, line) for line in effects)
     lines = [
         Effect(unit=e.unit, criterion=e.criterion, before=e.seen, after=e.points) for e in effects
     ]
@@ -767,9 +761,7 @@ def decide(  # noqa: PLR0913, PLR0915 — each is a field of the body
     )
 
     receipt = desk.record([decided, *cards, *ties], relies_on=read)
-    if is_early:
-        says = "Hội đồng giữ nguyên điểm; phiếu chưa thống nhất nên điểm này chưa bị khóa"
-    elif tied and not (order or effects):
+    if tied and not (order or effects):
         says = "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi"
     elif outcome not in {None, "STANDS"} and not (effects or fact or order):
         says = "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi"
@@ -803,16 +795,14 @@ def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named
     return ""
 
 
-def _keeps_unagreed(desk: Desk, season: str, dispute: Dispute, effects: Sequence[Decided]) -> bool:
-    """Tell whether a decision only keeps the disputed line of a card that is not agreed yet."""
-    matter = dispute.matter
-    if not matter or [(e.unit, e.criterion) for e in effects] != [(matter.unit, matter.criterion)]:
-        return False
-    [line] = effects
+def _with_seen(desk: Desk, season: str, line: Decided) -> Decided:
+    """Return a line with `seen`, which may be left out where it keeps an open card's figure."""
+    if line.seen is not None:
+        return line
     card = desk.ledger.state(Scorecard, season, line.unit)
-    figure = card.figure(line.criterion, Layer.COUNCIL)
-    is_kept = line.points == figure and line.seen in {None, figure}
-    return is_kept and not card.is_determinable(desk.scope.rules)
+    is_kept = line.points == card.figure(line.criterion, Layer.COUNCIL)
+    is_open = not card.is_determinable(desk.scope.rules)
+    return line.model_copy(update={"seen": line.points}) if is_kept and is_open else line
 
 
 @act(

@@ -14,7 +14,7 @@ from ledger.acts.scoring.cited_numbers import CitedNumbers
 from ledger.acts.scoring.determining import CitedPapers, Withdrawals, determining
 from ledger.acts.scoring.scorecards import CARD, OF_UNIT
 from ledger.aggregates.scorecard import CardStage, Scorecard, ScoresAgreed
-from ledger.aggregates.scorecard.stages import LOCKED, before_agreement, before_council
+from ledger.aggregates.scorecard.stages import LOCKED, TAKES, before_agreement, before_council
 from ledger.aggregates.scorecard.terms import ForOther, Unsettled
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.fields import Called
@@ -145,8 +145,8 @@ class Determined(Value):
         "định khác của Hội đồng thay được."
     ),
     offer=Offering(
-        stages=lambda rules: before_council(rules) | LOCKED | {CardStage.CLOSED},
-        cards=Scorecard.is_determinable,
+        stages=lambda _: TAKES | LOCKED | {CardStage.RETURNED, CardStage.CLOSED},
+        cards=lambda card, _: card.leaves,
     ),
 )
 def determine(  # noqa: PLR0913 — each is a field of the body

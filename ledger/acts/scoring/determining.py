@@ -1,4 +1,4 @@
-"""The decision that sets a locked card's lines, with the reprimands that it deducts or returns.
+"""The council's decision on a card's lines, with the reprimands that it deducts or returns.
 
 The council's determination, a verification and the decision on a disagreement all make it here.
 """

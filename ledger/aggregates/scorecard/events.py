@@ -822,7 +822,8 @@ class CouncilScoreDetermined(
 ):
     """The council determined lines on a document, or its standing body did in verifying them.
 
-    `dispute` names the disagreement it decided.
+    `dispute` names the disagreement it decided. An `early` one came before the cluster was done:
+    it leaves the card's stage alone, and rests on none of the cluster's steps.
     """
 
     follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
@@ -844,7 +845,8 @@ class CouncilScoreDetermined(
             why="dẫn văn bản ghi tại sự kiện số {}",
         ),
         ON_THE_SELF_SCORE,
-        *steps(*follows),
+        *steps(SelfScoreSubmitted),
+        *(step._replace(unless="early") for step in steps(ScoresAgreed, ReviewCompleted)),
     )
     nature = "DECISION"
     asked_as = (("after", "points"),)
@@ -862,7 +864,14 @@ class CouncilScoreDetermined(
     cited_numbers: Annotated[tuple[Text, ...] | None, Called("Trừ theo văn bản số")] = None
     """Reprimands that no batch need have yet."""
     for_other: RaisedForOther = None
+    early: Annotated[Literal[True] | None, Called("Trước khi cụm, khối chấm xong")] = None
     reason: StatedText = None
+
+    def comes_after(self) -> tuple[type[Event], ...]:
+        """Return what it follows. An early one that only keeps lines may precede a resubmission."""
+        if not self.early:
+            return self.follows
+        return (SelfScoreSubmitted,) if any(f.after != f.before for f in self.lines) else ()
 
     def happens_under(self) -> str | None:
         """Return the clause: where a disagreement was decided, that of disagreements."""
@@ -891,7 +900,8 @@ class CouncilScoreDetermined(
             f"{f.criterion} từ {viet(f.before)} thành {viet(f.after)}" for f in self.lines
         )
         did = "Thường trực thẩm định" if self.by_standing_body else "Hội đồng quyết định"
-        return f"{did} theo {self.document.printed}: {moves}"
+        when = ", trước khi cụm, khối chấm xong" if self.early else ""
+        return f"{did} theo {self.document.printed}{when}: {moves}"
 
 
 class ScorecardClosed(

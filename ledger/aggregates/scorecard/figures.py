@@ -99,7 +99,8 @@ class Figures(State):
     `own` are those of the self-score, `moved` those set in the review, `settled` at the preparatory
     meeting, and `determined` by the council. `counting` is the part of `own` that still counts in
     the review: the criteria that the unit scores itself. If the unit sent nothing, `own` is empty
-    and `counting` has the reviewer's first points.
+    and `counting` has the reviewer's first points. `early` is what the council determined before
+    the cluster was done; the agreement starts from it, and a new self-score keeps it.
 
     For criteria with a formula, `entered` is the unit's result, `exact` the computed value as long
     as nobody has set other points, and `due` what a locked card would get now. `answered` gives for
@@ -121,6 +122,7 @@ class Figures(State):
     moved: Lines = field(default_factory=dict)
     settled: Lines = field(default_factory=dict)
     determined: Lines = field(default_factory=dict)
+    early: Lines = field(default_factory=dict)
     reprimands: Mapping[Paper, Applied] = field(default_factory=dict)
     answered: Mapping[int, int] = field(default_factory=dict)
     requests: Mapping[int, str] = field(default_factory=dict)
@@ -144,6 +146,11 @@ class Figures(State):
         """Return whether the card has a total and no points by criterion."""
         return not self.own and is_total_only(self.leaves)
 
+    @property
+    def is_locked(self) -> bool:
+        """Return whether the card was agreed or verified, even if it has been closed since."""
+        return self.stage in LOCKED or self.closed_from in LOCKED
+
     def figures(self, layer: Layer) -> dict[str, Decimal]:
         """Return the known points of a layer, at any stage of the card.
 
@@ -166,7 +173,7 @@ class Figures(State):
     def _set_in(self, layer: Layer) -> tuple[Lines, ...]:
         """Return the points that make up a layer; later ones replace earlier ones."""
         if layer is _AGREED:
-            return self.counting, self.moved, self.settled
+            return self.counting, self.moved, self.early, self.settled
         if layer is _REVIEW:
             return self.counting, self.moved
         if layer is _SELF:
@@ -245,6 +252,11 @@ class Figures(State):
         if self.stage not in OPEN_FOR_HEAD:
             raise WrongStage(f"chưa {act} được: {self.stands()}", under=SELF_SCORE_FIRST)
 
+    def _as_seen(self, criterion: str, seen: Decimal | None) -> None:
+        """Refuse a change whose author saw neither the cluster's points nor the council's."""
+        if seen is None or seen != self.determined.get(criterion):
+            same(criterion, self.figure(criterion, _AGREED), seen)
+
     def _leaf(self, criterion: str) -> Leaf:
         return leaf_of(self.leaves, criterion, "criterion")
 
@@ -312,6 +324,7 @@ class Figures(State):
                 return card.but(moved={**self.moved, c: points}, figures_at=at)
             case SelfScoreSubmitted() as e:
                 summing = e.summing()
+                early = {c: points for c, points in self.early.items() if c in summing.leaves}
                 return self.but(
                     stage=CardStage.SUBMITTED,
                     submission=e.submission,
@@ -331,9 +344,14 @@ class Figures(State):
                     # opened by error, say, and declared so.
                     moved={},
                     settled={},
-                    determined={},
-                    reprimands={},
-                    answered={},
+                    determined=early,
+                    early=early,
+                    reprimands={
+                        paper: applied
+                        for paper, applied in self.reprimands.items()
+                        if early.keys() & applied.criteria
+                    },
+                    answered=self.answered if early else {},
                     outcome=None,
                     entered={
                         line.criterion: line.key or line.measured or ""
@@ -391,9 +409,13 @@ class Figures(State):
             case CouncilScoreDetermined() as e:
                 now = {f.criterion: f.after for f in e.lines}
                 cited = {(r.batch, r.code): Applied(at, tuple(now)) for r in e.reprimands}
-                return self.but(
-                    stage=after_determination(self.stage, self.closed_from, verifies=e.verifies),
-                    closed_from=None,
+                if e.early:
+                    settled = {c: now.get(c, points) for c, points in self.settled.items()}
+                    card = self.but(early={**self.early, **now}, settled=settled)
+                else:
+                    stage = after_determination(self.stage, self.closed_from, verifies=e.verifies)
+                    card = self.but(stage=stage, closed_from=None)
+                return card.but(
                     determined={**self.determined, **now},
                     reprimands={**self.reprimands, **cited},
                     answered={**self.answered, **dict.fromkeys(e.relies_on, at)},

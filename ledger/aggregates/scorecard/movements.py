@@ -49,6 +49,11 @@ def moves_by_amount(facts: Event) -> bool:
     return isinstance(facts, ReprimandReversed)
 
 
+def is_early(facts: Event) -> bool:
+    """Tell whether an event is a determination made before the cluster was done."""
+    return type(facts) is CouncilScoreDetermined and bool(facts.early)
+
+
 def is_set_after(card: Scorecard, criterion: str, event: AnyRecorded) -> bool:
     """Tell whether a line was set anew after an event, even to the points that it had."""
     later = (line for r in card.past if r.order > event.order for line in lines_set(r.facts))

@@ -32,7 +32,6 @@ from ledger.aggregates.scorecard.figures import (
     REVIEW,
     SELF_SCORE_FIRST,
     must,
-    same,
 )
 from ledger.aggregates.scorecard.joint_changes import head_alone
 from ledger.aggregates.scorecard.reprimand_references import Paper, Withdrawal
@@ -249,7 +248,7 @@ class Review(Computing):
             )
         faults, how = Faults(), None
         with faults.at():
-            same(criterion, standing, seen)
+            self._as_seen(criterion, seen)
         with faults.at():
             if measured is None:
                 leaf.check(criterion, points)
@@ -383,7 +382,7 @@ class Review(Computing):
             self._unapplied(document.printed, everywhere, "document")
         if seen is not None or points is not None:
             with faults.at():
-                same(criterion, standing, seen)
+                self._as_seen(criterion, seen)
         faults.check(
             amount is not None or (points is not None and not included),
             "phải ghi số điểm trừ theo văn bản", under=REPRIMANDS, field="amount",
@@ -455,7 +454,7 @@ class Review(Computing):
         standing, faults = self.figure(criterion, Layer.AGREED), Faults()
         if seen is not None or points is not None:
             with faults.at():
-                same(criterion, standing, seen)
+                self._as_seen(criterion, seen)
         faults.check(
             amount is not None or points is not None,
             "phải ghi số điểm trả lại", under=REPRIMANDS, field="amount",

@@ -17,6 +17,9 @@ Where a criterion is scored against the cluster's best unit, a new result of
 that unit changes other cards too (LineRecomputed); after the lock it is only flagged there
 (RecomputationFlagged).
 
+The council may also determine lines before that (A.I.3). Such an early decision leaves the stage
+alone; the cluster goes on, and the council's figure counts whatever it does to the line (ADR 72).
+
 After SelfScoreMissing the reviewer may enter the first points. They stand in the layer REVIEW, and
 SELF stays empty.
 
@@ -314,7 +317,7 @@ class Scorecard(
         return ScoreVerified(total=sum_, lacking=lacking, document=document)
 
     def is_determinable(self, rules: Regulation) -> bool:
-        """Tell whether the card has come far enough for the council to set its lines."""
+        """Tell whether the card has left the cluster; until then a determination is early."""
         return not {self.stage, self.closed_from}.isdisjoint(LOCKED | before_council(rules))
 
     def determine(  # noqa: PLR0913 — each is a fact of the event
@@ -333,7 +336,7 @@ class Scorecard(
         cited_numbers: Sequence[str] = (),
         for_other: bool = False,
     ) -> CouncilScoreDetermined:
-        """Determine lines by the council, after the cluster's lock, even after an award (R-27).
+        """Determine lines by the council, on any card with figures, even after an award (R-27).
 
         `papers` are reprimand documents that it applies to the lines. `withdrawals` are those of
         documents that cost points earlier; the decision answers them (R-28).
@@ -342,8 +345,9 @@ class Scorecard(
         rules = rules or regulation()
         if by_standing_body:
             self._open_to_standing_body(figures, rules)
-        if not self.is_determinable(rules):
-            says = f"Hội đồng chỉ quyết định điểm của phiếu {_ready(rules)}; {self.stands()}"
+        early = not self.is_determinable(rules)
+        if early and not self.leaves:
+            says = f"Hội đồng chỉ quyết định điểm của phiếu đã có điểm; {self.stands()}"
             raise WrongStage(says, under=COUNCIL)
         faults = Faults()
         paper = faults.basis(
@@ -395,7 +399,8 @@ class Scorecard(
                 for _, ((batch, code), *_), line, amount in papers
             ),
             relies_on=(*relies_on, *(w.position for w in withdrawals)),
-            verifies=LOCKED.isdisjoint({self.stage, self.closed_from}) or None,
+            verifies=not (early or self.is_locked) or None,
+            early=early or None,
             by_standing_body=by_standing_body or None,
             cited_numbers=tuple(cited_numbers) or None,
             for_other=True

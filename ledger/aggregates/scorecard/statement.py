@@ -61,7 +61,8 @@ def statement(history: Sequence[AnyRecorded]) -> Iterator[Posting]:
     """Yield the postings of a card's valid events, in the order in which the card takes them.
 
     Until a line has the figure of its scorer, the unit's own counts. Without a valid self-score
-    there are no postings. A change that a higher layer hides is taken back by a remainder.
+    there are no postings. A change that a higher layer hides is taken back by a remainder, but one
+    that the council's early figure hides moves nothing.
     """
     card = Scorecard(stream=history[0].stream if history else "")
     lines: dict[str, Decimal] = {}
@@ -74,7 +75,7 @@ def statement(history: Sequence[AnyRecorded]) -> Iterator[Posting]:
         card = card.after(recorded)
         if type(facts) is SelfScoreSubmitted:
             kind: PostingKind = "RESUBMISSION" if lines else "FIRST"
-            lines = {line.criterion: line.points for line in facts.lines}
+            lines = {line.criterion: line.points for line in facts.lines} | {**card.early}
             summing = card.summing
             is_plain, summed = summing.is_plain, summing.uncut(lines)
             was, total = total, summing.scale.cut(summed)
@@ -84,6 +85,10 @@ def statement(history: Sequence[AnyRecorded]) -> Iterator[Posting]:
             if layer == "AGREED":
                 settled.add(code)
             if code not in lines:
+                continue
+            if code in card.early and layer != "COUNCIL":
+                kept = lines[code]
+                yield Posting(recorded, "CHANGE", layer, code, kept, kept, NOTHING, total)
                 continue
             steps: tuple[tuple[PostingKind, Decimal | None], ...] = (
                 ("REMAINDER", seen),

@@ -110,8 +110,8 @@ class _Account:
         card = card_of(history)
         outcome = [
             f"Điểm {name}: {say.value(card.total(layer), 'number') or 'chưa đủ'}"
-            for layer, name in zip(LAYERS[: card.reached], _LAYER_NAMES, strict=False)
-            if layer != "SELF" or not card.unsent
+            for layer, name in zip(LAYERS, _LAYER_NAMES, strict=True)
+            if layer in card.layers and (layer != "SELF" or not card.unsent)
         ]
         heard = [e for s in self.whole if s.startswith("dispute/") for e in self.streams[s]]
         for e in filter(self.is_step, [*heard, *self.streams[f"award/{season}/{self.unit}"]]):

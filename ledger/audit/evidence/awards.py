@@ -163,7 +163,7 @@ _CHANGES: dict[str, tuple[tuple[str, ...], Callable[[dict[str, Any], str], Groun
 def case_of(events: Sequence[Shown], about: dict[str, str], card: ReplayedCard) -> ReplayedCase:
     """Return a unit's case from the bundle's events."""
     season, unit = about["season"], about["unit"]
-    current = ("SELF", "REVIEW", "AGREED", "COUNCIL")[card.reached - 1]
+    current = card.layers[-1] if card.reached else "COUNCIL"
     case = ReplayedCase(points=card.total(current) if card.reached else None)
     if card.lines:
         case.scale, case.zero = points(card.scale["total"]), card.has_zero(current)

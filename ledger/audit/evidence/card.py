@@ -5,6 +5,8 @@ Each layer starts with the figures of the one below it and changes some. The rev
 unit's figures only on lines that the unit itself scores (B.II). A total is the exact sum of its
 lines within the limits of the card's scale, rescaled if some criteria do not apply (R-10).
 If the unit sent nothing, the first figures are the review's, and its own layer is empty.
+An early determination leaves the stage alone. The agreement starts from it, and a new self-score
+keeps it.
 Events declared entered in error do not count. This does not share code with the ledger on purpose,
 so that two independent programs must agree.
 """
@@ -79,9 +81,16 @@ class ReplayedCard:
         self.own: dict[str, Decimal] = {}
         self.unsent = False
         self.set_in: dict[str, dict[str, Decimal]] = {}
+        self.early: dict[str, Decimal] = {}
         self.computed: set[str] = set()
         self.rescaling: dict[str, Any] | None = None
         self.scale: dict[str, Any] = _SHIPPED_SCALE
+
+    @property
+    def layers(self) -> tuple[str, ...]:
+        """The layers that the card has reached; the last one stands."""
+        ahead = ("COUNCIL",) if self.early and self.lines else ()
+        return tuple(dict.fromkeys((*LAYERS[: self.reached], *ahead)))
 
     def figures(self, layer: str) -> dict[str, Decimal]:
         """Return the known points of each line in a layer."""
@@ -91,6 +100,7 @@ class ReplayedCard:
             code: own for code, own in self.own.items() if self.lines[code]["scored_by"] == "SELF"
         }
         for one in LAYERS[1 : LAYERS.index(layer) + 1]:
+            known.update(self.early if one == "AGREED" else {})
             known.update(self.set_in.get(one, {}))
         return known
 
@@ -148,9 +158,7 @@ class ReplayedCard:
         elif topic == "line-recomputed.v1":
             self._recomputed(facts)
         elif topic == "council-score-determined.v1":
-            for line in facts["lines"]:
-                self._set("COUNCIL", line["criterion"], line["after"])
-            self.stage, self.reached = "VERIFIED", 4
+            self._determined(facts)
         elif topic in _MOVES:
             self._set(str(layer_of(event, self)), facts["criterion"], facts["after"])
             self._how(topic, facts)
@@ -167,10 +175,22 @@ class ReplayedCard:
         self.lines = {line["criterion"]: line for line in facts["lines"]}
         self.own = {code: points(line["points"]) for code, line in self.lines.items()}
         self.unsent = bool(facts.get("unsent"))
-        self.set_in = {}
+        self.early = {code: decided for code, decided in self.early.items() if code in self.lines}
+        self.set_in = {"COUNCIL": dict(self.early)}
         self.computed = {code for code, line in self.lines.items() if line.get("computed")}
         self.rescaling = facts.get("rescaling")
         self.scale = facts.get("scale", _SHIPPED_SCALE)
+
+    def _determined(self, facts: dict[str, Any]) -> None:
+        for line in facts["lines"]:
+            code = line["criterion"]
+            self._set("COUNCIL", code, line["after"])
+            if facts.get("early"):
+                self.early[code] = points(line["after"])
+                if self.where(code) == "AGREED":
+                    self._set("AGREED", code, line["after"])
+        if not facts.get("early"):
+            self.stage, self.reached = "VERIFIED", 4
 
     def _set(self, layer: str, criterion: str, given: str) -> None:
         self.set_in.setdefault(layer, {})[criterion] = points(given)
@@ -200,12 +220,13 @@ class ReplayedCard:
     def as_result(self) -> dict[str, Any]:
         """Return the scorecard in the format of a bundle's result, with all layers reached."""
         layers = {}
-        for layer in LAYERS[: self.reached] if self.lines else ():
+        for layer in self.layers if self.lines else ():
             known, total = self.figures(layer), self.total(layer)
             lines = {code: str(known[code]) for code in self.lines if code in known}
             if lines:  # a unit that sent nothing has no layer of its own
                 layers[layer] = {"lines": lines} | ({} if total is None else {"total": str(total)})
-        return {"layers": layers, "stage": self.stage}
+        is_decided = self.stage == "AGREED" and "COUNCIL" in layers
+        return {"layers": layers, "stage": "VERIFIED" if is_decided else self.stage}
 
 
 def _within(summed: Decimal, limit: str | None) -> Decimal:

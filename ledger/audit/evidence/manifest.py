@@ -1,6 +1,7 @@
 """The manifest of a bundle: its subject, its parts, and what was left out and why."""
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from hashlib import sha256
 from typing import Any, Self
@@ -12,6 +13,8 @@ MANIFEST = "manifest.json"
 """The part that lists all other parts."""
 
 FORMAT = "thidua-evidence-bundle/v1"
+WITH_EARLY = "thidua-evidence-bundle/v2"
+"""The format of a bundle with an early determination, which verifiers of `v1` would miscount."""
 
 WHOLE, PART = "whole", "part"
 """Whether all events of a stream are included, up to the version recorded when the bundle was made.
@@ -42,6 +45,7 @@ class Manifest:
     files: dict[str, str]
     withheld: tuple[int, ...] = ()
     erased: dict[int, int] | None = None
+    format: str = FORMAT
 
     @classmethod
     def parse(cls, data: bytes) -> Self:
@@ -50,8 +54,8 @@ class Manifest:
         if fields.keys() != _FIELDS:
             odd = ", ".join(sorted(fields.keys() ^ _FIELDS))[:200]
             raise MalformedText(MANIFEST, f"thừa hoặc thiếu mục: {odd}")
-        if fields["format"] != FORMAT:
-            raise MalformedText(MANIFEST, f"không phải {FORMAT}")
+        if fields["format"] not in (FORMAT, WITH_EARLY):
+            raise MalformedText(MANIFEST, f"không phải {FORMAT} hay {WITH_EARLY}")
         if not isinstance(fields["origin"], str):
             raise MalformedText(f"{MANIFEST}, origin", "không phải chuỗi chữ")
         streams = _texts(fields, "streams")
@@ -73,6 +77,7 @@ class Manifest:
             files,
             tuple(_position(position, "withheld") for position in withheld),
             _erased(fields["erased"]),
+            fields["format"],
         )
 
     def written(self) -> bytes:
@@ -82,7 +87,7 @@ class Manifest:
                 "about": self.about,
                 "erased": {str(p): order for p, order in (self.erased or {}).items()},
                 "files": self.files,
-                "format": FORMAT,
+                "format": self.format,
                 "made": self.made,
                 "origin": self.origin,
                 "size": self.size,
@@ -90,6 +95,12 @@ class Manifest:
                 "withheld": list(self.withheld),
             }
         )
+
+
+def format_of(events: Iterable[tuple[str, dict[str, Any]]]) -> str:
+    """Return the format that a bundle must state, from the topics and facts of its events."""
+    decided = (facts for topic, facts in events if topic == "scorecard.council-score-determined.v1")
+    return WITH_EARLY if any(facts.get("early") for facts in decided) else FORMAT
 
 
 def digests(parts: dict[str, bytes]) -> dict[str, str]:

@@ -18,6 +18,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
+from ledger.aggregates.scorecard.movements import is_early
 from ledger.aggregates.scorecard.statement import Posting, statement
 from ledger.audit.signals.view import NO_POINTS, SignalFigure
 from ledger.kernel.actors import Role
@@ -219,7 +220,9 @@ def unit_record(
     facts = member.facts._replace(points=None, zero=False)
     self_score, *since = (r for r in card.past if r.position >= card.submitted_at)
     notice = next((r for r in since if type(r.facts) is ResultNotified), None)
-    postings = tuple(statement([self_score, *since]))
+    # An early decision counts on top of a self-score that was sent after it.
+    early = [r for r in card.past if r.position < card.submitted_at and is_early(r.facts)]
+    postings = tuple(statement([*early, self_score, *since]))
     moves = list(_moves(postings))
     books, season = accounts_on(card, papers), card.code(1)
     charged = tuple(

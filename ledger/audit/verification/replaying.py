@@ -73,7 +73,7 @@ class _Totals:
             self._known is not None
             and self._known[:2] == (layer, before.figures_at)
             and standing is not None
-            and (layer is _AGREED or e.criterion not in before.settled)
+            and (layer is _AGREED or e.criterion not in {**before.early, **before.settled})
         ):
             found = self._known[2] + e.after - standing
         summing = after.summing

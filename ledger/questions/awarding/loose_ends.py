@@ -17,6 +17,7 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     ScoreVerified,
 )
+from ledger.aggregates.scorecard.movements import is_early
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.refusals import Unknown
@@ -71,7 +72,7 @@ def _ends(
             about = f" về tiêu chí {row.criterion}" if row.criterion else ""
             says = f"còn ý kiến khác nhau{about} chưa giải quyết"
             ends.append(LooseEnd(row.unit or row.raised_by, UNDECIDED, says))
-    owed = (d for d in debts(read, season, ledger.today()) if d.code != "HEARING_HINDERED")
+    owed = debts(read, season, ledger.today())
     return [*dict.fromkeys(ends), *(LooseEnd(d.unit, d.code, d.says, d) for d in owed)]
 
 
@@ -79,7 +80,7 @@ def left_open(ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView) -
     """Yield in words what a rehearsal's events leave open about the units that they settle."""
     settled: dict[str, dict[str, None]] = {}
     for event in events:
-        if isinstance(event.facts, _SETTLING):
+        if isinstance(event.facts, _SETTLING) and not is_early(event.facts):
             kind = STREAMS[kind_of(event.stream)]
             season, unit = kind.part(event.stream, "season"), kind.part(event.stream, "unit")
             settled.setdefault(season, {})[unit] = None

@@ -181,7 +181,9 @@ def _of_season(ledger: Ledger, unit: str, own: OwnSeason, cut: Cut) -> YearOfUni
         year,
         points=row.figure,
         out_of=row.out_of or SCALE,
-        provisional=not (is_closed or row.layer == "COUNCIL" or is_past(row, "COUNCIL")),
+        provisional=not (
+            is_closed or is_past(row, "AGREED" if row.layer == "COUNCIL" else "COUNCIL")
+        ),
         position=row.position,
         rank=row.rank,
         ranked=sum(one.rank is not None for one in rows),

@@ -7,6 +7,7 @@ highest.
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from decimal import Decimal
+from typing import NamedTuple
 
 from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.dispute import (
@@ -19,7 +20,7 @@ from ledger.aggregates.dispute import (
 from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import CouncilScoreDetermined, Layer, Scorecard
+from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Layer, Scorecard
 from ledger.aggregates.scorecard.movements import is_set_after, movements
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -123,8 +124,50 @@ def declined_referral(read: Reckoning, dispute: Dispute) -> str | None:
 _KEPT_FACTS = {"party-rating": "xếp loại", "reprimand": "văn bản phê bình, nhắc nhở"}
 
 
+class KeptLine(NamedTuple):
+    """A line that the council kept, the points that it should have, and the adjustments since."""
+
+    card: Scorecard
+    criterion: str
+    kept: Decimal
+    positions: tuple[int, ...]
+
+
+def adjusted_after_keeping(read: Reckoning, dispute: Dispute) -> KeptLine | None:
+    """Return the disputed line, if a decision without points kept it and the cluster moved it."""
+    matter, decision = dispute.matter, dispute.decision if dispute.is_decided else None
+    if not (decision and matter and matter.unit and (code := matter.criterion)):
+        return None
+    if matter.kind != "SCORE" or dispute.outcome != "STANDS" or decision.effects:
+        return None
+    card = read.state(Scorecard, dispute.code(1), matter.unit)
+    ending = next(r for r in dispute.past if r.position == dispute.result)
+    since = {
+        r.position: e.after - e.before
+        for r in card.past
+        if type(e := r.facts) is CriterionAdjusted and e.criterion == code
+        if (r.on if r.dated and ending.dated else ending.on, r.order) > (ending.on, ending.order)
+    }
+    now, moved = card.figure(code, Layer.COUNCIL), sum(since.values())
+    if now is None or not moved or code in card.determined:
+        return None
+    return KeptLine(card, code, now - moved, (*since,))
+
+
+@reckoned
+def keeping_decisions(read: Reckoning, season: str) -> tuple[Dispute, ...]:
+    """Return a season's disagreements on points that the council decided without naming any."""
+    decided = (d for d in read.states(Dispute, season).values() if d.is_decided)
+    return tuple(d for d in decided if d.decision and not d.decision.effects)
+
+
 def unapplied_lines(read: Reckoning, dispute: Dispute) -> Iterator[tuple[Scorecard, str, Decimal]]:
-    """Yield the points that were agreed or decided, unless their line has them or was set anew."""
+    """Yield the points that were agreed or decided, unless their line has them or was set anew.
+
+    Points that the council kept without naming them are owed again once the cluster adjusts them.
+    """
+    if line := adjusted_after_keeping(read, dispute):
+        yield line.card, line.criterion, line.kept
     for ending in (r for r in dispute.past if dispute.is_closed and r.position == dispute.result):
         match ending.facts:
             case CouncilDecisionIssued(effects=effects):

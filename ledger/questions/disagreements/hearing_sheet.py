@@ -151,8 +151,8 @@ class HearingSheet(Answer):
 
     `sessions` are those of the council since the matter arose, at which it can have been heard;
     `session` is the last of them. `votable` and `decidable` tell whether a ballot and a decision
-    can still be recorded. `waits_for` is what others must do first, in order, before the council
-    can decide the disputed points. `course` has the reports, results and reopenings of all rounds,
+    can still be recorded. `waits_for` is the report that the cluster must make before the council
+    can decide. `course` has the reports, results and reopenings of all rounds,
     and `fact` is the disputed rating or document of another body. `effects` are the lines that the
     decision set, and `orders` the ties that it broke, by award. One on a ranking has
     the cluster's `standings`, and the `tied` units that its decision can order. `owed` are its
@@ -268,7 +268,7 @@ def sheet_in(
         council_size=council_size(read, season, valid_on or ledger.today()),
         votable=state.votable,
         decidable=state.is_decidable(needs_report=asks_for_report(rules)),
-        waits_for=hindrances(ledger, year, row, scored, cut),
+        waits_for=hindrances(rules, row),
         stake=stake_of(read, state, tried, cluster),
         course=tuple(sorted((*course, *map(event_view, ties)), key=lambda e: e.order)),
         fact=event_view(read.chosen([row.fact_at])[0]) if row.fact_at else None,

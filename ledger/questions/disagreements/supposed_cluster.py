@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from decimal import Decimal
 
-from ledger.aggregates.scorecard import CouncilScoreDetermined, Figure, Layer, Scorecard
+from ledger.aggregates.scorecard import Figure, Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
@@ -16,7 +16,7 @@ from ledger.projections.cluster_result import (
     result_around,
 )
 from ledger.projections.rosters import MemberPlace
-from ledger.questions.supposing.what_if import SUPPOSED_PAPER, imagined
+from ledger.questions.supposing.what_if import imagined, supposed_decision
 from ledger.rulebook.placing import Placing
 
 Lines = Mapping[tuple[str, str], Decimal]
@@ -67,7 +67,7 @@ class SupposedCluster:
             if of == unit and (before := self.figure(of, criterion)) != points
         )
         if figures and (unit, figures) not in self._members:
-            decided = CouncilScoreDetermined(lines=figures, document=SUPPOSED_PAPER)
+            decided = supposed_decision(self.result.units[unit].card, figures)
             at = self._read.cut.position + len(self._coming) + 1
             event = imagined(Scorecard.stream_id(self._season, unit), decided, at)
             read = self._read.supposing([*self._coming, event], self._without)

@@ -37,9 +37,10 @@ def setting(
     """Return who can set a line now, and how; None if the card is unsent, or closed unfinished."""
     unit = {"unit": card.code(2)}
     asked: dict[str, str | int] = {**unit, "criterion": criterion, "points": viet_whole(points)}
-    if card.stage is CardStage.SUBMITTED:
+    is_councils = criterion in card.determined
+    if card.stage is CardStage.SUBMITTED and not is_councils:
         return leaders.reviewer(cluster), OwedAct("scorecard.open-review", unit)
-    if card.stage in TAKES:
+    if card.stage in TAKES and not is_councils:
         act = "scorecard.reverse-reprimand" if withdrawal else "scorecard.adjust"
         if withdrawal:
             amount = points - card.figures(Layer.AGREED)[criterion]
@@ -48,7 +49,7 @@ def setting(
         if meeting := card.meeting_that_set(criterion):
             asked["meeting"] = Meeting.part(meeting, "meeting")
         return leaders.reviewer(cluster), OwedAct(act, asked)
-    if card.is_determinable(leaders.rules):
+    if is_councils or card.is_determinable(leaders.rules):
         asked |= {"withdrawals": withdrawal} if withdrawal else {}
         return leaders.owes(Role.COUNCIL, None), OwedAct("scorecard.determine", asked)
     return None

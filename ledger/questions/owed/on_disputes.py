@@ -1,4 +1,4 @@
-"""Debts on disagreements: what holds up the council, and what an ending has not yet brought."""
+"""Debts on disagreements: what an ending has not yet brought."""
 
 from collections.abc import Iterator, Sequence
 from functools import partial
@@ -8,7 +8,6 @@ from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, Effect, Ma
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD
-from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
@@ -16,7 +15,6 @@ from ledger.kernel.values import viet_whole
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.disagreements.dispute_list import Leaders, referred_to
 from ledger.questions.disagreements.disputed import outside_fact, returned_papers, unapplied_lines
-from ledger.questions.disagreements.hindrances import card_hindrances
 from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.owed.on_cards import setting
 from ledger.questions.owed.terms import Debt, OwedAct
@@ -94,17 +92,6 @@ def dispute_debts(
         fact=state.positions[0], cause=state.result,
     )  # fmt: skip
     reopen = OwedAct("dispute.reopen", place)
-    if state.is_with_council and matter.unit and matter.criterion:
-        card = read.state(Scorecard, season, matter.unit)
-        # In a closed season no card moves on; the council can still decide without points.
-        is_closed = read.state(Season, season).closed
-        for first in () if is_closed else card_hindrances(leaders, cluster, card)[:1]:
-            yield debt(
-                code="HEARING_HINDERED", cause=state.positions[-1], debtor=first.owed_by,
-                says=f"Hội đồng chưa quyết định được điểm tiêu chí {matter.criterion}",
-                step=first.says,
-                ways=(OwedAct(first.act, {"cluster": cluster or "", "unit": matter.unit}),),
-            )  # fmt: skip
     for card, criterion, points in unapplied_lines(read, state):
         who, way = setting(leaders, cluster, card, criterion, points) or (None, None)
         how = "Hội đồng đã quyết định" if state.is_decided else "đã thống nhất"

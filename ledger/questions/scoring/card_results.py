@@ -56,11 +56,11 @@ def card_results(
 
 
 def _changes(versions: FactVersions) -> tuple[PointsChange, ...]:
-    """Return the changes that count: a self-score that is sent again begins the card anew."""
+    """Return the changes that count: a self-score sent again leaves only the council's."""
     found: list[PointsChange] = []
     for row in statement([*versions.events.values()]):
         if row.criterion is None:
-            found.clear()
+            found = [change for change in found if change.layer == "COUNCIL"]
         elif row.kind != "REMAINDER" and (row.amount or row.is_first):
             change = PointsChange(
                 criterion=row.criterion, layer=row.layer, after=row.after,

@@ -63,6 +63,7 @@ def rested_on(recorded: AnyRecorded, *, is_needed: bool, in_scenarios: bool) -> 
     facts = recorded.facts
     for on, same in _dependences(facts.__class__):
         applies = not on.only_with or getattr(facts, on.only_with)
+        applies = applies and not (on.unless and getattr(facts, on.unless))
         if applies and (on.is_needed, on.in_scenarios) == (is_needed, in_scenarios):
             agreeing = [(theirs, getattr(facts, own)) for own, theirs in same]
             for stream in _at(facts, on.within) if on.within else [recorded.stream]:

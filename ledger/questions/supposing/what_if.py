@@ -273,17 +273,23 @@ def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded
 SUPPOSED_PAPER = DocumentRef(printed="giả định")
 
 
+def supposed_decision(card: Scorecard, lines: Sequence[Figure]) -> CouncilScoreDetermined:
+    """Return a decision of the council on some lines, which leaves an open card open."""
+    early = not card.is_locked or None
+    return CouncilScoreDetermined(lines=tuple(lines), document=SUPPOSED_PAPER, early=early)
+
+
 def _setting(card: Scorecard, code: str, points: Decimal) -> Event:
     """Return an event that sets a line in the layer that has it, and leaves the card's stage."""
+    if code in card.determined:
+        figure = Figure(criterion=code, before=card.determined[code], after=points)
+        return supposed_decision(card, [figure])
     if card.stage is CardStage.SUBMITTED:  # only the self-score counts yet
         *_, sent = (e for r in card.past if type(e := r.facts) is SelfScoreSubmitted)
         own = {"points": points}
         lines = (n.model_copy(update=own) if n.criterion == code else n for n in sent.lines)
         return sent.model_copy(update={"lines": tuple(lines)})
     before = card.figures(Layer.COUNCIL)[code]
-    if code in card.determined:
-        figure = Figure(criterion=code, before=before, after=points)
-        return CouncilScoreDetermined(lines=(figure,), document=SUPPOSED_PAPER)
     layer: AdjustedLayer = "AGREED" if code in card.settled else "REVIEW"
     return CriterionAdjusted(criterion=code, layer=layer, before=before, after=points)
 
@@ -316,7 +322,7 @@ def _event(
                 before=card.figure(criterion, Layer.COUNCIL),
                 after=points,
             )
-            return card.stream, CouncilScoreDetermined(lines=(figure,), document=SUPPOSED_PAPER)
+            return card.stream, supposed_decision(card, [figure])
         case RateParty(unit=unit, level=level):
             rating = PartyRatingRecorded(
                 level=level,

@@ -42,7 +42,6 @@ from ledger.questions.awarding.award_register import (
     award_register,
 )
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
-from ledger.questions.disagreements.hindrances import vote_awaits_card
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import is_former_standing_body
@@ -321,8 +320,6 @@ def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the disagreements in which a role has a step, the longest waiting first."""
     for row in disputes(ledger, season).disputes:
         signs = row.voted and by.role in {Role.COUNCIL, Role.STANDING_BODY}
-        if signs and vote_awaits_card(ledger, season, row.dispute):
-            continue  # the card's next step is somebody's debt
         if step := _step_of(row, by):
             says = f"Ý kiến khác nhau về {_MATTERS[row.kind].format(row.criterion)}: {step}"
             yield Turn(

@@ -101,15 +101,11 @@ def test_the_sheet_says_who_must_do_what_before_the_points_can_be_decided(office
 
     office.submitted(A)
     disagree(office)
-    agreement = (HEAD_UNIT, "thống nhất điểm của đơn vị tại họp trừ bị")
-    review = (HEAD_UNIT, "hoàn thành rà soát điểm của đơn vị")
-    assert waits() == [review, agreement, (HEAD_UNIT, "báo cáo Hội đồng")]
+    assert waits() == [(HEAD_UNIT, "báo cáo Hội đồng")]
     report(office)
-    assert waits() == [review, agreement]
+    assert waits() == []
     lead = at_desk(COUNCIL.person).read(SHEET).main.one("p", class_="lead").text
-    assert f"chờ Phường {HEAD_UNIT} {review[1]}, rồi {agreement[1]}." in lead
-    with pytest.raises(Refused, match="đã thống nhất tại họp trừ bị"):
-        decide(office)
+    assert "Chờ Hội đồng từ" in lead
 
 
 def test_a_disagreement_on_an_agreed_card_waits_for_nothing(heard):

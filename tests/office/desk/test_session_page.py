@@ -111,8 +111,8 @@ def test_the_agenda_says_what_a_matter_waits_for_and_from_whom(office, clerk):
     disagree(office)
     office.put("dispute.escalate", HEAD, season="2024", dispute="YK-01", reason="Chưa thống nhất")
     agenda = clerk.read(SESSION).main.one("ol", class_="agenda").text
-    assert "Chưa đổi điểm được: chờ" in agenda
-    assert "thống nhất điểm của đơn vị tại họp trừ bị" in agenda
+    assert "Chờ Hội đồng" in agenda
+    assert "thống nhất điểm" not in agenda
 
 
 def test_a_roll_call_that_was_wrong_opens_with_its_members_and_can_be_taken_back(sat, clerk):

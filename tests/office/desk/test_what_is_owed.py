@@ -281,7 +281,6 @@ def test_every_ending_of_a_disagreement(office, matter, start):
             office.pay(row.debtor, acts, way, None if way else row.typed, dispute=code)
             assert bool(declined(office, code)) == bool(way)
         else:
-            office.pay_all()  # an open card is agreed first
             with pytest.raises(Refused):
                 step(office, "decide", code, outcome=code)
             decide_points(office, 70 if code == "ACCEPTED" else 72, code=code, outcome=code)

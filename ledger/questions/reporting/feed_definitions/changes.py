@@ -15,8 +15,19 @@ from typing import Any
 from psycopg import Connection
 
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
-from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed, SelfScoreSubmitted
-from ledger.aggregates.scorecard.movements import SETTING_TOPICS, LineMovement, lines_set, movements
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    ReprimandApplied,
+    ReprimandReversed,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.scorecard.movements import (
+    SETTING_TOPICS,
+    LineMovement,
+    is_early,
+    lines_set,
+    movements,
+)
 from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.mapper import decode
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -58,6 +69,10 @@ from ledger.rulebook.scale import NOTHING
 _SUBMITTED = SelfScoreSubmitted.topic
 _BY_HISTORY = {ReprimandApplied.topic, ReprimandReversed.topic}
 """The events whose changes depend on all earlier ones."""
+_EARLY = f"""
+  select originator_id from ledger.events where originator_id = any(%s)
+    and topic = '{CouncilScoreDetermined.topic}' and position('"early":true' in state) > 0"""
+"""Those of some cards on which an early decision may hide later changes."""
 _STORED = f"""
   select topic, state, notification_id from ledger.events where notification_id = any(%s)
   union all select e.* from unnest(%s::text[], %s::int8[]) w (stream, first), lateral (
@@ -78,6 +93,7 @@ Change = tuple[AnyRecorded, LineMovement, Decimal]
 def _changes(history: Sequence[AnyRecorded]) -> Iterator[Change]:
     """Yield the postings by event and line; a self-score sent again changes lines that differ."""
     own: dict[str, Decimal] = {}
+    decided = set[str]()
     postings = [*statement(history)]
     # A change keeps its row when the self-score with its line is void.
     posted = {(row.event.position, row.criterion) for row in postings}
@@ -91,9 +107,10 @@ def _changes(history: Sequence[AnyRecorded]) -> Iterator[Change]:
             move = LineMovement(act.layer, code, None if act.is_first else act.before, act.after)
             yield act.event, move, sum((row.amount for row in rows if row is not act), NOTHING)
             own |= {code: act.after} if act.layer == "SELF" else {}
+            decided |= {code} if is_early(act.event.facts) else set()
             continue
         moves = lines_set(act.event.facts)
-        for move in moves:
+        for move in (move for move in moves if move.criterion not in decided):
             if own and (before := own.get(move.criterion)) != move.after:
                 yield act.event, move._replace(before=before), NOTHING
         own = {move.criterion: move.after for move in moves}
@@ -104,6 +121,8 @@ def _add_changes(
 ) -> None:
     """Add what the events say. Of a card's history, only what its rows depend on is read."""
     whole = {row["stream"] for row in rows if row["corrected"] or row["topic"] in _BY_HISTORY}
+    others = [*{row["stream"] for row in rows} - whole]
+    whole |= {stream for (stream,) in connection.execute(_EARLY, [others], prepare=False)}
     resent = {row["stream"] for row in rows if row["topic"] == _SUBMITTED} - whole
     first = dict.fromkeys(whole, 0)
     for row in (row for row in rows if row["stream"] in resent):

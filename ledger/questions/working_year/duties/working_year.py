@@ -479,7 +479,7 @@ def verification(of: Dossier) -> Iterator[Duty]:
         stream = Scorecard.stream_id(of.code, unit)
         looked: list[AnyRecorded] = [
             *of.of(ScoreVerified, stream),
-            *of.of(CouncilScoreDetermined, stream),
+            *(r for r in of.of(CouncilScoreDetermined, stream) if not r.facts.early),
         ]
         yield duty(
             of, "VERIFICATION", name, clause, _standing(of), when, done_by(looked), unit=unit

@@ -21,6 +21,7 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     ScoreVerified,
 )
+from ledger.aggregates.scorecard.movements import is_early
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Points, counted, viet, viet_day
 from ledger.projections.reprimand_account import LineCost, accounts
@@ -209,7 +210,8 @@ def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge])
             says = f"{one.says} đã trừ {taken} điểm, mức là {viet(one.points)} điểm"
             differences.append((days.get(one.application.position, of.on), says))
     if to_apply and not differences and card.stage in _PAST_REVIEW:
-        ended = min(r.on for r in card.past if isinstance(r.facts, _ENDS_REVIEW))
+        ends = (r for r in card.past if isinstance(r.facts, _ENDS_REVIEW))
+        ended = min(r.on for r in ends if not is_early(r.facts))
         named = "; ".join(f"{one.says}: {viet(one.points)}" for one in due)
         says = f"đã trừ {viet(deducted)} điểm, mức là {viet(in_all(due))} điểm ({named})"
         differences.append((max(ended, *(one.on for one in due)), says))
