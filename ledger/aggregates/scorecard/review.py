@@ -269,7 +269,7 @@ class Review(Computing):
             field="explanation",
         )
         faults.refuse()
-        if summed and summed[0] == layer:
+        if summed and summed[0] == layer and criterion not in self.early:
             new_total = self.scale.cut(summed[1] - standing + points)
         else:
             new_total = self._with(criterion, points, layer)
