@@ -250,7 +250,7 @@ def _put(act: Callable[[], Receipt]) -> Receipt:
 def _shown(action: Action, path: dict[str, str], receipt: Receipt) -> AnyRecorded:
     """Return the act's last event on the stream that If-Match is about, or else its last event."""
     stream = action.stream.format(**path) if action.stream else None
-    return next((e for e in reversed(receipt.events) if e.stream == stream), receipt.events[-1])
+    return max(receipt.events, key=lambda event: (event.stream == stream, event.position))
 
 
 async def no_precondition(

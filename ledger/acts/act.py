@@ -19,7 +19,7 @@ from pydantic import BaseModel, ConfigDict, TypeAdapter, ValidationError, create
 
 from ledger.acts.consequences import consequences
 from ledger.acts.context import ActContext
-from ledger.acts.days import day_fields, in_order, overruling_nothing
+from ledger.acts.days import day_fields, in_order, not_behind, overruling_nothing
 from ledger.acts.judging import judged
 from ledger.acts.needed import NeededWhen, Reason, list_needed
 from ledger.acts.offering import ALWAYS, OFFERS, Offering, offer_of
@@ -84,6 +84,8 @@ class Desk(ActContext):
     """Whether the figures are from a meeting's minutes; None until a table or correction says."""
     replays: bool = False
     """Whether the act is decided in a stored entry's place, where old conflicts block nothing."""
+    minds_days: bool = False
+    """Whether a decision that goes by points of a later day raises `Behind`."""
     _cards: dict[str, int] = field(default_factory=dict, init=False)
     """The versions of the cards read so far. A copy, as for a part or a retry, starts empty."""
 
@@ -163,6 +165,8 @@ class Desk(ActContext):
         decision = in_order(act.decision, on, dated=dated)
         if not self.replays:
             decision = overruling_nothing(decision, act.under(self.mandate), void)
+        if self.minds_days and act.kind is Scorecard:
+            decision = not_behind(decision, self.mandate.on)
         return replace(act, decision=decision)
 
 
@@ -305,6 +309,7 @@ def act(  # noqa: PLR0913 — each is a fact of the table
             **fields,
             **(_ENTERED if entered_rights(row, may) else {}),
             **(_CORRECTING if records else {}),
+            **(_INSERTING if any(topic in records for topic in _ON_CARDS) else {}),
         )
         if unmarked := [".".join(d.path) for d in day_fields(body) if d.mark is None]:
             raise TypeError(f"act {name}: {unmarked} must be a PastDay or an EffectiveDay")
@@ -378,7 +383,22 @@ _IN_PLACE = Called("Sửa sai", "Chỉ nêu khi việc này thay cho một lần
 _CORRECTING: Mapping[str, Any] = {
     "corrects": (Annotated[Corrects | None, _IN_PLACE, JUDGES_OTHERS], None)
 }
-ENVELOPE = ("on", "on_behalf_of", *_ENTERED, *_CORRECTING)
+_LATE = Called(
+    "Ghi vào đúng ngày",
+    "Khi phiếu đã có việc của ngày muộn hơn: ghi vào trước các việc đó, hay ghi sau cùng.",
+)
+_KEEP_AGREED = Called(
+    "Giữ điểm đã thống nhất",
+    "Khi ghi vào trước biên bản: giữ điểm của biên bản, hay để điểm đó đổi theo.",
+)
+_INSERTING: Mapping[str, Any] = {
+    "late": (Annotated[bool | None, _LATE], None),
+    "keep_agreed": (Annotated[bool | None, _KEEP_AGREED], None),
+}
+"""The further fields of an act that can be put before a card's steps of later days."""
+_ON_CARDS = ("scorecard.", "dispute.council-decision-issued", "dispute.disagreement-settled")
+"""Such an act records one of these."""
+ENVELOPE = ("on", "on_behalf_of", *_ENTERED, *_CORRECTING, *_INSERTING)
 """The fields of a body that an act's function does not take."""
 
 

@@ -15,6 +15,8 @@ from typing import Annotated, Any, NamedTuple, TypeVar, Union, get_args, get_ori
 from pydantic import BaseModel
 
 from ledger.acts.judging import events_of
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.movements import starts_from
 from ledger.journal.journal import Decided, Mandate
 from ledger.kernel.actors import Role
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event, State, standing
@@ -116,6 +118,30 @@ def in_order(
     return decide
 
 
+class Behind(Exception):  # noqa: N818 — it is no error: the act may belong further up
+    """A dated act goes by points that a step of a later day has set."""
+
+
+def is_later(step: AnyRecorded, day: date) -> bool:
+    """Tell whether somebody dated a step after a day."""
+    return step.facts.nature != "DERIVED" and (stated_day(step) or day) > day
+
+
+def not_behind(
+    decision: Callable[[S], Decided | Sequence[Decided]], on: date
+) -> Callable[[S], Decided | Sequence[Decided]]:
+    """Return a decision on a card that raises `Behind` where it is."""
+
+    def decide(card: S) -> Decided | Sequence[Decided]:
+        decided = decision(card)
+        later = [r.facts for r in card.past if r.on > on and is_later(r, on)]
+        if any(starts_from(event, step) for step in later for event in events_of(decided)):
+            raise Behind
+        return decided
+
+    return decide
+
+
 def overruling_nothing(
     decision: Callable[[S], Decided | Sequence[Decided]], under: Mandate, void: set[int]
 ) -> Callable[[S], Decided | Sequence[Decided]]:
@@ -128,7 +154,8 @@ def overruling_nothing(
         try:
             decided = decision(state)
         except Refused as refused:
-            if under.dated and (later := _in_the_way(decision, state, under.on)):
+            is_card = Scorecard.owns(state.stream)  # it takes a late paper at its own day
+            if under.dated and not is_card and (later := _in_the_way(decision, state, under.on)):
                 *others, last = refused.errors
                 refused.tell([*others, last._replace(says=f"{last.says}. {_way_round(later)}")])
             raise
@@ -218,7 +245,7 @@ def out_of_order(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[AnyRecor
     Their day was not stated, or they only set a figure. So pages ask, and no act is refused.
     """
     histories, later = ledger.journal.histories([*{r.stream for r in events}]), {}
-    for new in (r for r in events if r.facts.follows and not r.corrects):
+    for new in (r for r in events if r.facts.follows and r.stands_at == r.position):
         past, line = standing(histories[new.stream]), getattr(new.facts, "criterion", None)
         figures = (r for r in past if hasattr(r.facts, "after") and hasattr(r.facts, "criterion"))
         used = (r for r in figures if new.facts.goes_by_total or r.facts.criterion == line)

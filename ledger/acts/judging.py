@@ -150,6 +150,7 @@ def would_record(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> 
                     clause=mandate.clause_of(event),
                     act_from=head + 1,
                     corrects=mandate.corrects,
+                    inserted_at=mandate.inserted_at,
                     facts=event,
                 )
             )

@@ -4,25 +4,29 @@ from collections.abc import Container, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from datetime import date
+from functools import partial
+from operator import attrgetter
 from typing import Any, NamedTuple
 
 from pydantic import BaseModel
 
 from ledger.acts.act import (
     ACTIONS,
+    ENVELOPE,
     PRIVATE,
     Action,
-    Corrects,
     Desk,
     carry_out,
     scope_named,
     versions_seen,
 )
 from ledger.acts.correcting.in_place import correct
+from ledger.acts.correcting.late_papers import as_copied, at_its_day
+from ledger.acts.correcting.replaying import renumbered
 from ledger.acts.damaged_texts import damaged_texts
 from ledger.acts.days import after, ahead
 from ledger.acts.faults import lacking, placed
-from ledger.acts.judging import Sound, judging
+from ledger.acts.judging import Judging, Sound, judging
 from ledger.acts.kept_files import unkept_files
 from ledger.acts.notices import notices_on
 from ledger.acts.policy import TABLE, Scope
@@ -34,6 +38,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.fields import fields_with
 from ledger.kernel.refusals import Conflict, Faults, LedgerError, Moved, Refused, Stale
 from ledger.ledger import Ledger
+from ledger.questions.inspecting.entry import positions_named
 
 TRIES = 4
 """How often an act is tried when streams that it relied on change meanwhile."""
@@ -66,31 +71,48 @@ def put(
             "by": by.model_dump(mode="json"),
         }
     )
-    fields = dict(body)
-    day: date | None = fields.pop("on")
+    envelope = vars(body)
+    day: date | None = envelope["on"]
     mandate = Mandate(
         by=by,
         on=day or ledger.today(),
-        on_behalf_of=fields.pop("on_behalf_of"),
-        represented=fields.pop("represented", None),
-        source=fields.pop("source", None),
+        on_behalf_of=envelope["on_behalf_of"],
+        represented=envelope.get("represented"),
+        source=envelope.get("source"),
         command=command,
         dated=True if day else None,
     )
-    fields.pop("corrects", None)
     if first := ledger.journal.first_answer(mandate, content):
-        return first
-    request = _Request(action, action.located(path), body, fields, version)
+        return _own_first(first)
+    where, body = _as_it_stands(ledger, action.located(path), body)
+    fields = {name: value for name, value in body if name not in ENVELOPE}
+    request = _Request(action, where, body, fields, version)
     try:
         receipt = _submit(request, Desk(ledger, mandate, Scope(), content))
     except LedgerError:
         # The same command may have been recorded in the meantime.
         if first := ledger.journal.first_answer(mandate, content):
-            return first
+            return _own_first(first)
         raise
     if not ledger.journal.has_read_models:  # the acts of a series have no receipts
         return receipt
-    return receipt._replace(notices=(*receipt.notices, *notices_on(ledger, receipt.events)))
+    receipt = receipt._replace(notices=(*receipt.notices, *notices_on(ledger, receipt.events)))
+    return receipt if isinstance(ledger.journal, Judging) else _own_first(receipt)
+
+
+def _own_first(receipt: Receipt) -> Receipt:
+    """Return a receipt in which a late paper precedes what only made room for it."""
+    return receipt._replace(events=tuple(sorted(receipt.events, key=attrgetter("makes_room"))))
+
+
+def _as_it_stands(
+    ledger: Ledger, where: dict[str, Any], body: BaseModel
+) -> tuple[dict[str, Any], BaseModel]:
+    """Return a path and a body that name the copy of each step which a late paper has moved."""
+    in_path = {name: at for name, at in where.items() if type(at) is int}
+    moved = as_copied(ledger, [*in_path.values(), *positions_named(body)])
+    where = where | {name: moved[at] for name, at in in_path.items() if at in moved}
+    return where, renumbered(body, moved) if moved else body
 
 
 class _Request(NamedTuple):
@@ -116,9 +138,7 @@ def _submit(request: _Request, desk: Desk) -> Receipt:
                 scope = scope_named(
                     action, desk.ledger, request.where, request.fields, desk.mandate
                 )
-                if corrects := vars(request.body).get("corrects"):
-                    return _in_place(request, desk, corrects)
-                return _decide(request, replace(desk, scope=replace(scope, act=action.name)))
+                return _placed(request, replace(desk, scope=replace(scope, act=action.name)))
         except LedgerError as answer:
             tries_left -= 1
             if isinstance(answer, Moved) and tries_left:
@@ -129,17 +149,24 @@ def _submit(request: _Request, desk: Desk) -> Receipt:
             raise
 
 
-def _in_place(request: _Request, desk: Desk, corrects: Corrects) -> Receipt:
-    """Decide an act where a wrong entry stood, and record it in that one's place."""
-    action = request.action
+def _placed(request: _Request, desk: Desk) -> Receipt:
+    """Record an act where it belongs: in a wrong entry's place, at its own day, or last."""
+    action, given = request.action, vars(request.body)
+    # A series has no read models, and brings its papers in order.
+    has_day = "late" in given and desk.mandate.dated and desk.ledger.journal.has_read_models
+    if not (has_day or given.get("corrects")):
+        return _decide(request, desk)
 
     def decide(then: Desk) -> Receipt:
         scope = scope_named(action, then.ledger, request.where, request.fields, then.mandate)
         there = replace(then, scope=replace(scope, act=action.name))
         return _decide(request._replace(version=None), there)
 
-    versions = versions_seen(action, desk.ledger, request.where, request.version)
-    return correct(replace(desk, versions=versions), action, corrects, decide)
+    seen = partial(versions_seen, action, desk.ledger, request.where, request.version)
+    if corrects := given.get("corrects"):
+        return correct(replace(desk, versions=seen()), action, corrects, decide)
+    choices = {name: given[name] for name in ("late", "keep_agreed")}
+    return at_its_day(desk, partial(_decide, request), decide, seen, **choices)
 
 
 def _unusable_parts(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:

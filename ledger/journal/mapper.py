@@ -65,6 +65,7 @@ class Mandate:
     clerk: Actor | None = None
     """Who enters the act, while it is decided as that of `by`; `Act.under` swaps the two."""
     corrects: InPlace | None = None
+    inserted_at: int | None = None
 
     def clause_of(self, event: Event) -> str | None:
         """Return the clause of the regulation in force that an event falls under."""
@@ -140,7 +141,9 @@ class Sealer:
 
 _SALT = 32
 """The length of a salt in bytes. An event and its erasable part each have their own."""
-_OPTIONAL = ("on_behalf_of", "command", "correlation", "causation", "regulation", "dated")
+_OPTIONAL = (
+    "on_behalf_of", "command", "correlation", "causation", "regulation", "dated", "inserted_at",
+)  # fmt: skip
 """The fields of a mandate that are stored only if they are given."""
 
 

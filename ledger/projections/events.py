@@ -46,8 +46,8 @@ EVENT = Table(
 each on a line, and `words` the words of all of them, with their codes. `lowered` and `raised` are
 the sums of the points that its lines lost and gained; both are None unless the event changed a
 figure. `voids` is what it declares entered in error. `behalf` is the body for which it was
-recorded, and `represented` that body's role. `stands_at` is set if a correction recorded it;
-`recorded_on` is the day of a step's first entry."""
+recorded, and `represented` that body's role. `stands_at` is set if a correction recorded it, or if
+it was inserted. `recorded_on` is the day of a step's first entry."""
 
 _SEASONED = 3
 """Streams with a season have three parts or more, kind, season, code; but for its own."""
@@ -112,7 +112,7 @@ class EventDraft(RowBuilder):
                 facts.position if type(facts) is EnteredInError else None,
                 envelope["on_behalf_of"],
                 envelope["represented"] and envelope["represented"]._value_,
-                corrects and recorded.stands_at,
+                recorded.stands_at if corrects else envelope["inserted_at"],
                 position,
             ]
 

@@ -2,7 +2,8 @@
 
 A correction (ADR 51) voids an event and records its replacement, in whichever stream. It also
 records later steps anew. Those are carried copies: nobody typed them. Histories, overrides, signals
-and papers pair events here, when they read them, so nothing is stored.
+and papers pair events here, when they read them, so nothing is stored. A paper that is typed late
+(ADR 66) is a first entry, and the steps of later days are carried after it.
 """
 
 import re
@@ -138,8 +139,9 @@ class FactVersions:
         if (first := self.first_told(r)) is None:
             return str(r.facts.words())
         parts = _compared(first.facts.words(), r.facts.words())
+        since = "có văn bản ghi muộn" if r.makes_room else "sửa sai"
         return "".join(
-            was if now is None else f"{was} (sau khi sửa sai: {'' if was else 'thêm '}{now})"
+            was if now is None else f"{was} (sau khi {since}: {'' if was else 'thêm '}{now})"
             for was, now in parts
         )
 
@@ -155,7 +157,9 @@ class FactVersions:
             if new.corrects and new.corrects.changes:
                 found.append(Revision(new, f"đã sửa: {'; '.join(new.corrects.changes)}", moves))
             elif old and (said := _differences(old.facts.words(), new.facts.words())):
-                found.append(Revision(new, f"tính lại khi sửa một việc trước đó: {said}", moves))
+                found.append(Revision(new, f"{why_carried(new)}: {said}", moves))
+            elif new.makes_room and not old:
+                found.append(Revision(new, "sổ thêm khi ghi muộn một văn bản trước đó", moves))
             elif old and _documents(old) != _documents(new):
                 found.append(Revision(new, "văn bản được dẫn đã được sửa chi tiết", moves))
         if (later := self.replacement(r)) and later.corrects and is_moved(self.fact(r), later):
@@ -178,6 +182,8 @@ class FactVersions:
         copies, hidden = _by_replaced(self.events.values()), set[int]()
         for r in (r for r in declared if r.corrects):
             old, new = self.events.get(r.facts.position), copies.get((r.facts.position, r.act))
+            if new is None and r.makes_room:  # the late paper took this step itself
+                hidden |= {r.position, *([] if r.position in self.voiders else [r.facts.position])}
             if new is None or (by_unit and old and is_moved(old, new)):
                 continue
             hidden.add(r.position)
@@ -204,7 +210,7 @@ class FactVersions:
 
         A replacement that lies outside these events stands in for the voiding that it caused here.
         """
-        for r in act:
+        for r in (r for r in act if not r.makes_room):
             if type(r.facts) is not EnteredInError:
                 yield from () if carried_from(r) else [r]
             elif r.corrects:
@@ -261,7 +267,8 @@ class FactVersions:
 
     def _goes_along(self, r: AnyRecorded, act: Sequence[AnyRecorded]) -> bool:
         """Tell whether a declaration only takes back a correction's voiding or carried copy."""
-        return bool(self.undoing([r]) or (carried_from(self.fact(r)) and self.undoing(act)))
+        is_carried = carried_from(fact := self.fact(r)) or fact.makes_room
+        return bool(self.undoing([r]) or (is_carried and self.undoing(act)))
 
     def _undoes_move(self, r: AnyRecorded) -> bool:
         undone = self.undoing([r])
@@ -278,6 +285,16 @@ def carried_from(recorded: AnyRecorded) -> int | None:
     return (
         corrects.replaced[-1] if corrects and corrects.replaced and not corrects.changes else None
     )
+
+
+def why_carried(copy: AnyRecorded) -> str:
+    """Return in Vietnamese why a step was worked out again."""
+    return f"tính lại khi {'ghi muộn một văn bản' if copy.makes_room else 'sửa một việc'} trước đó"
+
+
+def is_inserted(recorded: AnyRecorded) -> bool:
+    """Tell whether an event is the first entry of a step that was put before later ones."""
+    return bool(recorded.inserted_at and not recorded.corrects)
 
 
 def typist(recorded: AnyRecorded) -> Actor:

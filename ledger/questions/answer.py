@@ -92,6 +92,8 @@ class RevisionView:
     says: str
     moves_figure: bool
     """Whether it changed points or a count, or whose they are."""
+    is_late: bool = False
+    """Whether nothing was corrected: it follows a paper that was typed late."""
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
@@ -132,6 +134,8 @@ class EventView:
     voided_by: int | None = None
     corrects: InPlace | None = None
     """Given if a correction recorded it in the place of another event."""
+    inserted_at: int | None = None
+    """Given if it was typed late, at `recorded_at`, and stands after this position."""
     revisions: tuple[RevisionView, ...] = ()
     """The corrections that changed this step, or took it from its unit; the oldest first."""
     replaced_by: int | None = None
@@ -140,11 +144,9 @@ class EventView:
     @property
     def order(self) -> tuple[int, int]:
         """Return the key by which events are sorted as they happened."""
-        is_step = self.topic != EnteredInError.topic
-        return (
-            self.corrects.stands_at if self.corrects and is_step else self.position,
-            self.position,
-        )
+        if self.corrects and self.topic != EnteredInError.topic:
+            return self.corrects.stands_at, self.position
+        return self.inserted_at or self.position, self.position
 
     @property
     def first_recorded_at(self) -> datetime:
@@ -251,7 +253,7 @@ def version_fields(recorded: AnyRecorded, versions: FactVersions) -> dict[str, A
         fields["revisions"] = tuple(
             RevisionView(
                 position=r.position, by=_by(by.person, by.body, by.role, r.regulation),
-                recorded_at=r.recorded_at, says=says, moves_figure=moves,
+                recorded_at=r.recorded_at, says=says, moves_figure=moves, is_late=r.makes_room,
             )
             for r, says, moves in versions.revisions(recorded)
             for by in [(r.corrects or r).by]

@@ -84,6 +84,7 @@ def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Resp
 def latest(request: Request, ledger: Asked, hat: Worn) -> Response:
     """Return the latest acts that a role may correct, each as its first event and a count."""
     listed = acts_to_mend(ledger, hat.actor.person)
+    listed = [[r for r in act if not r.makes_room] or act for act in listed]
     listed = [[r for r in act if r.corrects and r.corrects.changes] or act for act in listed]
     names = names_now(ledger)
     named_by = [min(act, key=lambda r: bool(vars(r.facts).get("implied"))) for act in listed]
@@ -116,7 +117,7 @@ def show(
     if wants_form and (form := _form(ledger, hat, named, whole="whole" in asked)):
         form = form._replace(typed=_as_offered(form.typed, asked, named))
         return slip(request, ledger, hat, form, Filled(form.typed))
-    is_part = ("whole" in asked or named.causation) and not named.corrects
+    is_part = ("whole" in asked or named.causation or named.inserted_at) and not named.corrects
     likely: Along = "ACT" if is_part or isinstance(named.facts, EnteredInError) else "DEPENDENT"
     filled = Filled([("name", asked.get("name", ""))])
     return _page(request, ledger, hat, named, along or likely, filled)

@@ -36,7 +36,15 @@ from ledger.kernel.fields import names_something, values_in
 from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.inspecting.entry import positions_named
-from ledger.questions.supposing.causes import Key, Need, gives, leanings, needs, rested_on
+from ledger.questions.supposing.causes import (
+    Key,
+    Need,
+    given_before,
+    gives,
+    leanings,
+    needs,
+    rested_on,
+)
 from ledger.questions.supposing.consequences import ExclusionCause
 from ledger.questions.supposing.resting import resting
 
@@ -194,7 +202,11 @@ def _fallen(
     while True:
         out = {*gone, *fallen}
         lost = {key: at[-1] for key, at in entries.items() if out.issuperset(at)}
-        givers, leaning, known = dict(lost), dict[int, ExclusionCause](), len(fallen)
+        givers, leaning, known = (
+            given_before(events) | lost,
+            dict[int, ExclusionCause](),
+            len(fallen),
+        )
         for recorded in events:
             if (position := recorded.position) not in out and position > since:
                 needed = (n for n in _needs(recorded, givers) if joined(n[0], position))

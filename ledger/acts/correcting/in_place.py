@@ -90,6 +90,8 @@ from ledger.questions.organising.directory import names_now
 
 Steps = Sequence[AnyRecorded]
 TO_THE_COUNCIL = "Hãy đưa việc này ra Hội đồng TĐKT quyết định"
+_SEND_AGAIN = "sau đó hãy gửi lại tệp biên bản và sửa sai theo tệp ấy"
+_KEEP_AGREED = "hãy ghi với «Giữ điểm đã thống nhất»"
 _COMPUTED = (LineRecomputed, RecomputationFlagged)
 
 
@@ -105,7 +107,7 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
     if named.facts.nature == "DERIVED":
         raise Refused(f"sự kiện số {position} do phần mềm tự ghi", field="corrects")
     act = journal.with_its_act(_first_entry(ledger, named))
-    begins = act[0].position
+    begins, act = act[0].position, [r for r in act if not r.makes_room]
     act += [r for r in copies_from(ledger, begins) if r.corrects and r.corrects.act_from == begins]
     void = voided(journal.errors([*{r.stream for r in act}], Cut(LAST_POSITION)))
     events = [
@@ -130,13 +132,19 @@ def is_single_adjustment(ledger: Ledger, step: AnyRecorded) -> bool:
     """Tell whether a step is an adjustment whose figure no table, minutes or formula gave."""
     if not isinstance(e := step.facts, CriterionAdjusted) or e.by_meeting or e.computed:
         return False
-    act = ledger.journal.with_its_act(_first_entry(ledger, step))
-    return len([r for r in act if r.facts.nature != "DERIVED" and acts_that_record([r])]) == 1
+    return len(typed_with(ledger, step)) == 1
+
+
+def typed_with(ledger: Ledger, step: AnyRecorded) -> list[AnyRecorded]:
+    """Return what was typed in the act that first entered a step."""
+    act = (r for r in ledger.journal.with_its_act(_first_entry(ledger, step)) if not r.makes_room)
+    return [r for r in act if r.facts.nature != "DERIVED" and acts_that_record([r])]
 
 
 def adjustments_moved(ledger: Ledger, events: Steps) -> Steps:
     """Return the single adjustments whose starting points a correction changes."""
-    copies = ((ledger.journal.at(at), r) for r in events if (at := carried_from(r)))
+    corrected = (r for r in events if not r.makes_room)
+    copies = ((ledger.journal.at(at), r) for r in corrected if (at := carried_from(r)))
     return [
         old
         for old, new in copies
@@ -155,7 +163,7 @@ def agreements_moved(ledger: Ledger, events: Steps) -> list[str]:
     return [
         f"tổng điểm của {names_now(ledger)[Scorecard.part(new.stream, 'unit')]} đã thống nhất ngày "
         f"{viet_day(new.on)} đổi từ {viet(old.total)} thành {viet(new.facts.total)}; nếu biên bản "
-        "ghi điểm cũ, sau đó hãy gửi lại tệp biên bản và sửa sai theo tệp ấy"
+        f"ghi điểm cũ, {_KEEP_AGREED if new.makes_room else _SEND_AGAIN}"
         for old, new in copies
         if isinstance(old, ScoresAgreed) and old.total != new.facts.total
         if not (new.source and new.source.printed in mended)
@@ -189,7 +197,7 @@ def correct(
         require(ledger, "Sửa sai", None, (RECORDER,), by, today.on, replace(scope, recorded=typed))
     faults = Faults()
     if action not in acts_that_record(wrong):
-        raise Refused(f"«{action.says}» không ghi việc {_said(first)}", field="corrects")
+        raise Refused(f"«{action.says}» không ghi việc {said(first)}", field="corrects")
     faults.basis(corrects.reason, "sửa sai phải nêu lý do", path=("corrects", "reason"))
 
     gone = {r.position for r in wrong}
@@ -211,7 +219,7 @@ def correct(
 
     mandate = replace(today, regulation=scope.regulation, rules=scope.rules)
     desk = replace(desk, mandate=mandate, scope=replace(scope, act=action.name))
-    rewriting = _Rewriting(desk, present, past, keep_size=corrects.keep_size)
+    rewriting = Rewriting(desk, present, past, keep_size=corrects.keep_size)
     rewriting.pair(wrong, right.events, after, keep_files=bool(corrects.keep_files))
     for _, steps in groupby(later, first_acts(later)):
         for step in steps:
@@ -286,7 +294,7 @@ def _date_back_the_role(past: Past, typed: AnyRecorded) -> None:
         )
 
 
-class _Rewriting:
+class Rewriting:
     """The past as it is rewritten step by step. An event keeps its old position until the end."""
 
     def __init__(self, desk: Desk, present: Past, past: Past, *, keep_size: bool | None) -> None:
@@ -338,30 +346,29 @@ class _Rewriting:
             new = made.model_copy(update=own | {"facts": facts})
             behind = (after, old, wrong[0], places.get(new.stream))
             place = places[new.stream] = max(filter(None, behind), key=attrgetter("order"))
-            said = (
+            changed = (
                 changes(*map(without_files, (old, new)))
                 if keep_files and old
                 else changes(old, new)
             )
-            if not said and old and old is place:
+            if not changed and old and old is place:
                 self._unchanged.add(old.position)
                 continue
-            self._mended += [(old or wrong[0], new)] if said else []
+            self._mended += [(old or wrong[0], new)] if changed else []
             by = new.by.model_copy(update={"person": self._desk.mandate.by.person})
             corrects = self._in_place(old, old or wrong[0]).model_copy(
-                update={"stands_at": place.stands_at, "changes": said}
+                update={"stands_at": place.stands_at, "changes": changed}
             )
+            late = (old or wrong[0]).inserted_at if Scorecard.owns(new.stream) else None
             self._coming[place.position].append(
-                new.model_copy(update={"by": by, "corrects": corrects})
+                new.model_copy(update={"by": by, "corrects": corrects, "inserted_at": late})
             )
         self._mended += [(old, right[0] if right else old) for old in left]
         for recorded in chain(*self._mended):
             if not self._meets_the_lock(recorded) and Scorecard.owns(recorded.stream):
                 below_the_lock(self._desk, recorded)
         if self._is_locked and left:
-            raise Refused(
-                f"phiếu đã khóa; muốn bỏ {_said(left[0])} thì chọn «Việc này không hề có»"
-            )
+            raise Refused(f"phiếu đã khóa; muốn bỏ {said(left[0])} thì chọn «Việc này không hề có»")
         if not self._mended:
             raise Refused("nội dung không khác gì lần đã ghi; hãy sửa chỗ ghi nhầm")
         for old in (r for r in wrong if r.subject not in {new.subject for new in right}):
@@ -445,10 +452,9 @@ class _Rewriting:
     def acts(self, reason: str | None) -> list[Act[Any]]:
         """Return the declarations, then the new events. The first declaration causes the others."""
         desk, acts = self._desk, list[Act[Any]]()
-        replaced = {r.position for r in self.new}
         for old in self.void:
             declare = partial(Chronicle.declare_error, position=old.position, reason=reason)
-            corrects = self._in_place(None, old) if old.position in replaced else None
+            corrects = self._in_place(None, old) if self._is_carried(old) else None
             mandate = replace(desk.mandate, corrects=corrects)
             acts.append(
                 Act(Chronicle, old.stream, declare, caused_by=0 if acts else None, mandate=mandate)
@@ -464,6 +470,7 @@ class _Rewriting:
             mandate = Mandate(
                 by=r.by, on=r.on, dated=r.dated, on_behalf_of=r.on_behalf_of, source=r.source,
                 represented=r.represented, causation=r.causation, corrects=corrects,
+                inserted_at=r.inserted_at,
                 regulation=r.regulation, rules=desk.ledger.regulations.by_id(r.regulation),
             )  # fmt: skip
             cause = nth.get(r.causation or 0)
@@ -471,6 +478,10 @@ class _Rewriting:
                 Act(Chronicle, r.stream, deciding(r.facts), caused_by=cause, mandate=mandate)
             )
         return acts
+
+    def _is_carried(self, old: AnyRecorded) -> bool:
+        """Tell whether a void step lives on in a new event."""
+        return any(r.position == old.position for r in self.new)
 
     def _again(self, step: AnyRecorded) -> Event | None:
         """Return what a later step says now; None if the ledger would no longer derive it."""
@@ -482,7 +493,7 @@ class _Rewriting:
             facts = decided_again(step, self._present, self._past, keep_size=keep_size)
         except LedgerError as refusal:
             way = TO_THE_COUNCIL if e.nature == "DECISION" else "Hãy sửa hoặc bỏ việc đó trước"
-            says = f"sửa như vậy thì việc {_said(step)} không còn ghi được: {refusal.says}. {way}"
+            says = f"sửa như vậy thì việc {said(step)} không còn ghi được: {refusal.says}. {way}"
             raise Refused(says, under=refusal.under) from None
         names = differing(e, facts)
         is_anothers = step.by.body != self._desk.mandate.by.body
@@ -490,7 +501,7 @@ class _Rewriting:
         if (e.nature == "DECISION" and names) or (is_anothers and moves_points):
             whose = "là quyết định" if e.nature == "DECISION" else f"do {step.by.body} tự ghi"
             raise Refused(
-                f"sửa như vậy sẽ làm đổi {_said(step)}, mà việc đó {whose}. {TO_THE_COUNCIL}",
+                f"sửa như vậy sẽ làm đổi {said(step)}, mà việc đó {whose}. {TO_THE_COUNCIL}",
                 under=clause_about("score.council"),
             )
         if moves_points:
@@ -498,7 +509,7 @@ class _Rewriting:
         if moves_points and isinstance(e, Move) and isinstance(facts, Move):
             unit, stood = Scorecard.part(step.stream, "unit"), stood_before(step, self._present)
             if how := resized(e, facts, stood):
-                self.notices.append(f"{unit}: việc {_said(step)} {how}")
+                self.notices.append(f"{unit}: việc {said(step)} {how}")
         return facts
 
     def _meets_the_lock(self, changed: AnyRecorded) -> bool:
@@ -648,7 +659,7 @@ def _must_be_unused(ledger: Ledger, old: AnyRecorded, wrong: Steps) -> None:
     of = falling(ledger, old.position, "DEPENDENT")
     for position in sorted(of.along.keys() - {r.position for r in wrong})[:1]:
         says = (
-            f"việc {_said(of.events[position])} dựa vào lần ghi này. Hãy sửa hoặc bỏ việc đó trước"
+            f"việc {said(of.events[position])} dựa vào lần ghi này. Hãy sửa hoặc bỏ việc đó trước"
         )
         raise Refused(says)
 
@@ -659,5 +670,6 @@ def _figures(facts: Event, names: Sequence[str]) -> list[Decimal]:
     return [value for *_, value in values_in(only) if isinstance(value, Decimal)]
 
 
-def _said(step: AnyRecorded) -> str:
+def said(step: AnyRecorded) -> str:
+    """Return how a refusal or a notice names a step."""
     return f"«{step.facts.words()}» ngày {viet_day(step.on)} (sự kiện số {step.position})"

@@ -81,6 +81,8 @@ class Past(Judging):
         self.ledger.journal, self.ledger.kept = self, Kept(self.recorder)
         self.ledger.regulations = ledger.regulations.knowing(self)
         self.before = (0, 0)
+        self._entered = (0, 0)
+        """Where a late step was entered: it saw all streams but cards up to there."""
         self.read: Histories = {}
         """The streams that were read, as they are stored."""
         self.asked: set[str] = set()
@@ -94,6 +96,8 @@ class Past(Judging):
         """Stand just before an event, on the day on which it was first entered."""
         today = step.first_recorded_at.astimezone(VIETNAM).date()
         self.before, self.ledger.today = step.order, lambda: min(today, self.stored.today())
+        first = (*(step.corrects.replaced if step.corrects else ()), step.position)[0]
+        self._entered = (first if step.inserted_at else 0, 0)
 
     def relied_on(self, near: Collection[str]) -> dict[str, int]:
         """Return the versions of what was read, and of streams where a near step could be added.
@@ -124,10 +128,11 @@ class Past(Judging):
         return {
             stream: self.rewritten[stream]
             if stream in self.rewritten
-            else tuple(
-                r for r in standing(self.read[stream], self._without) if r.order < self.before
-            )
+            else tuple(r for r in standing(self.read[stream], self._without) if r.order < before)
             for stream in streams
+            for before in [
+                self.before if Scorecard.owns(stream) else max(self.before, self._entered)
+            ]
         }
 
     def below(self, *prefixes: str, until: Cut | None = None) -> Histories:
@@ -203,7 +208,7 @@ def decided_again(
 ) -> Event:
     """Return what a step says in another past. LedgerError: only there it would be refused.
 
-    `keep_size`: the step is an adjustment that keeps its size, and not its figure.
+    `keep_size`: the step keeps its size, even if it would otherwise keep its figure.
     """
     action, was = reproduced(step, present)
     facts: Event = step.facts
@@ -233,14 +238,18 @@ def decided_again(
     facts = facts.model_copy(update={n: getattr(after.facts, n) for n in (*names, *summed)})
     if not (keep_size or isinstance(facts, ReprimandApplied | ReprimandReversed)):
         return facts
-    facts = facts.model_copy(update=_figures(step, after.facts.criterion, present, other))
+    facts = facts.model_copy(
+        update=_figures(step, after.facts.criterion, present, other, keep_size=keep_size)
+    )
     card = _card(step, other).after(step.model_copy(update={"facts": facts}))
     layer = Layer.AGREED if after.facts.criterion in card.settled else Layer.REVIEW
     is_same = not (summed or differing(step.facts, facts))
     return facts.model_copy(update={"total": step.facts.total if is_same else card.sum(layer)[0]})
 
 
-def _figures(step: AnyRecorded, criterion: str, present: Past, other: Past) -> dict[str, Any]:
+def _figures(
+    step: AnyRecorded, criterion: str, present: Past, other: Past, *, keep_size: bool
+) -> dict[str, Any]:
     """Return the figures of a step that moves a line, in another past.
 
     If an earlier correction reduced the step, its first version gives the intended figures.
@@ -258,7 +267,7 @@ def _figures(step: AnyRecorded, criterion: str, present: Past, other: Past) -> d
         figure = typed.facts.after
         if before is not None and _is_chained(step, present):  # the next row has the cell's figure
             figure = min(figure, before)
-        return stored if is_unmoved else applied_from(e, card, before, figure)
+        return stored if is_unmoved else applied_from(e, card, before, figure, keep_size=keep_size)
     size = e.after - e.before
     if isinstance(e, ReprimandReversed):
         held = _held(step, other, criterion)

@@ -75,7 +75,7 @@ def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
         return [ACTIONS["dispute.settle"]]
     if _is_verification(events):
         return [ACTIONS[_VERIFICATION], *acts]
-    return [ACTIONS[_TABLE], *acts] if _is_table(events) else acts
+    return [ACTIONS[_TABLE], *acts] if is_table(events) else acts
 
 
 def leading(events: Sequence[AnyRecorded]) -> AnyRecorded:
@@ -124,7 +124,7 @@ def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) ->
         clusters = {scope_of(ledger, r, r.on).cluster for r in events}
         whole["all_clusters"] = len(clusters) > 1 or None
     if action.name == _TABLE:
-        return whole | (_of_table(events) if _is_table(events) else {"table": []})
+        return whole | (_of_table(events) if is_table(events) else {"table": []})
     return whole | (_of_papers(events) if action.name == "cluster.submit-scores" else {})
 
 
@@ -180,7 +180,7 @@ def _of_tie(events: Sequence[AnyRecorded]) -> Known:
     return {}
 
 
-def _is_table(events: Sequence[AnyRecorded]) -> bool:
+def is_table(events: Sequence[AnyRecorded]) -> bool:
     """Tell whether events are steps of a cluster's table that no simpler act records together."""
     steps = [_IN_TABLE.get(r.topic.rpartition(".")[0]) for r in events]
     is_entry = steps == ["first", "opened"] and events[0].facts.entered_by

@@ -26,7 +26,12 @@ def shifted(card: Scorecard, criterion: str, before: Decimal, by: Decimal) -> di
 
 
 def applied_from(
-    stored: ReprimandApplied, card: Scorecard, before: Decimal | None, figure: Decimal
+    stored: ReprimandApplied,
+    card: Scorecard,
+    before: Decimal | None,
+    figure: Decimal,
+    *,
+    keep_size: bool = False,
 ) -> dict[str, Any]:
     """Return an application's figures from other points; `figure` is the one that a table states.
 
@@ -35,7 +40,7 @@ def applied_from(
     code, size = stored.criterion, stored.size
     if before is None:
         raise Refused(f"tiêu chí {code} chưa có điểm để trừ")
-    if size is not None and not stored.keeps_figure:
+    if size is not None and (keep_size or not stored.keeps_figure):
         figure = _within(card, code, before - (NOTHING if stored.included else size))
     elif figure > before:
         raise Refused(

@@ -42,6 +42,13 @@ def lines_set(facts: Event, settled: Container[str] = ()) -> Sequence[LineMoveme
     return read(facts, settled) if read else ()
 
 
+def starts_from(facts: Event, other: Event) -> bool:
+    """Tell whether an event goes by points that another sets: on the same line, or in its total."""
+    lines = {line.criterion for line in lines_set(other)}
+    own = {line.criterion for line in lines_set(facts)}
+    return bool(lines & own or (lines and facts.goes_by_total))
+
+
 def moves_by_amount(facts: Event) -> bool:
     """Tell whether an event was given the points that it moves, and not its line's new figure."""
     if isinstance(facts, ReprimandApplied):

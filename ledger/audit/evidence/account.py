@@ -188,6 +188,8 @@ class _Account:
         yield from self.fate(e)
         for link in self.links(e, "earlier") if not self.later[e.position] else ():
             yield f"BỊ GHI ĐÈ {by(self.at[link['event']])}"
+        if "inserted_at" in e.envelope:
+            yield "GHI MUỘN, vào trước các việc có ngày muộn hơn"
         if changes := _correction(e).get("changes"):
             yield f"SỬA SAI {by(e)}: {'; '.join(changes)}"
         own = (self.at[p] for p in _replaced(e) if p in self.at and self.at[p].stream == e.stream)
@@ -196,7 +198,7 @@ class _Account:
         if first and not is_running and (told := first.facts.get("total")) not in {None, total}:
             yield (
                 f"TỔNG KHI ĐÓ là {told.replace('.', ',')} (sự kiện số {first.position}); "
-                f"tổng trong mục này được tính lại khi sửa sai {by(e)}"
+                f"tổng trong mục này được tính lại khi {_rewritten(e)} {by(e)}"
             )
         for link in self.links(e):
             ends = {link.get("rested"): "sau", link.get("earlier"): "lên"}
@@ -227,6 +229,8 @@ class _Account:
         gone = self.voided_by.get(e.position)
         if successor := self.successor(e):
             yield f"{'được chép lại' if _is_copy(successor) else 'ĐÃ SỬA'} {self.by(successor)}"
+        elif gone and _correction(gone).get("late"):
+            yield f"một văn bản ghi muộn đã làm bước này, ghi {self.by(gone)}"
         elif gone:
             yield f"VÔ HIỆU: bị tuyên bố ghi nhầm {self.by(gone)}"
         for n in self.later[e.position]:
@@ -249,7 +253,7 @@ class _Account:
         recorded = _local(envelope["recorded_at"])
         if first := _correction(e).get("first_recorded_at"):
             was = "".join(f" (sự kiện số {position})" for position in _replaced(e)[:1])
-            recorded = f"{_local(first)}{was}, ghi lại khi sửa sai lúc {recorded}"
+            recorded = f"{_local(first)}{was}, ghi lại khi {_rewritten(e)} lúc {recorded}"
         yield f"Đề ngày {day_said(envelope['on'])}; ghi sổ lúc {recorded}"
         if paper := envelope.get("source"):
             yield f"Ghi theo văn bản {say.value(paper, '')}"
@@ -288,6 +292,10 @@ def _unlike(one: Shown, other: Shown) -> dict[str, Any]:
 
 def _correction(e: Shown) -> dict[str, Any]:
     return dict(e.envelope.get("corrects", {}))
+
+
+def _rewritten(e: Shown) -> str:
+    return "có văn bản ghi muộn" if _correction(e).get("late") else "sửa sai"
 
 
 def _replaced(e: Shown) -> list[Any]:

@@ -57,7 +57,8 @@ class Shown(NamedTuple):
     @property
     def order(self) -> tuple[int, int]:
         """Return the key by which events are sorted as they happened; no correction moves it."""
-        return self.envelope.get("corrects", {}).get("stands_at", self.position), self.position
+        place = self.envelope.get("inserted_at", self.position)
+        return self.envelope.get("corrects", {}).get("stands_at", place), self.position
 
 
 def hex_line(data: bytes, place: str) -> bytes:

@@ -121,7 +121,7 @@ class _Seen(NamedTuple):
 def effects_of(read: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
     """Return what an override changed, the weightiest first, without what was mended as a slip."""
     events = (link.event for link in override.links)
-    is_change = any(r.corrects or type(r.facts) is EnteredInError for r in events)
+    is_change = any(r.corrects or r.inserted_at or type(r.facts) is EnteredInError for r in events)
     asked = (_changed, _removed) if is_change else (_changed,)
     changed = (
         e for s in override.spans for ask in asked for e in ask(read, override.season, s, on)
@@ -219,7 +219,8 @@ def override_deed(override: Override) -> str:
     new, old = (f"việc «{r.facts.called_in_short}»" for r in (event, earlier or event))
     if undone := override.undoes:
         did = "khôi phục" if undone.is_again else "bỏ"
-        return f"{did} lần sửa việc «{undone.fact.facts.called_in_short}»"
+        what = f"lần sửa việc «{undone.fact.facts.called_in_short}»"
+        return f"{did} {'một văn bản ghi muộn' if undone.declaration.makes_room else what}"
     if earlier and type(earlier.facts) is EnteredInError:
         return "khôi phục một việc đã bỏ"
     if kind == "BACKDATED" and rested and not override.losing:
@@ -227,7 +228,7 @@ def override_deed(override: Override) -> str:
     if NameRegister.owns(event.stream) and not earlier:
         return f"sửa hoặc xóa họ tên một {'thành viên đã biểu quyết' if rested else 'người'}"
     did = _did(override.links[0], new, old)
-    if kind == "OTHERS":
+    if kind in {"OTHERS", "LATE"}:
         return did
     is_itself = rested == earlier or (
         rested and replaces(override.links[0]) and rested.topic == event.topic
@@ -236,7 +237,10 @@ def override_deed(override: Override) -> str:
 
 
 def _did(link: OverrideLink, new: str, old: str) -> str:
-    kind, event, earlier, _ = link
+    kind, event, earlier, rested = link
+    if kind == "LATE" and rested:
+        later = f"«{rested.facts.called_in_short}» ngày {viet_day(rested.on)}"
+        return f"ghi muộn {new} ngày {viet_day(event.on)}, vào trước {later}"
     if type(event.facts) in {EnteredInError, NameCorrected}:
         return f"gạch bỏ {old}" if type(event.facts) is EnteredInError else "sửa tên"
     if ErasureRegister.owns(event.stream):

@@ -56,7 +56,7 @@ def net_effect(ledger: Ledger, events: Sequence[AnyRecorded]) -> NetEffect:
     net = NetEffect([], [], [])
     for r in events:
         if not isinstance(r.facts, EnteredInError):
-            (net.carried if carried_from(r) else net.changed).append(r)
+            (net.carried if carried_from(r) or r.makes_room else net.changed).append(r)
         elif not r.corrects:
             net.dropped.append(ledger.journal.at(r.facts.position))
     return net

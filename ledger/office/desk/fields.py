@@ -56,7 +56,7 @@ SEEN = "seen"
 """The field for the figure that somebody saw. People never type it: the desk knows it."""
 OWN_ADDRESS = "secret_sha256"
 """The field for the hash of a secret that the desk makes, and shows to its author only."""
-_LEFT_OUT = frozenset({"sha256", SEEN, "corrects"})
+_LEFT_OUT = frozenset({"sha256", SEEN, "corrects", "late", "keep_agreed"})
 """Fields that nobody fills in on a page."""
 _OF_CLERKS = ("represented", "source")
 """Fields that a form has only where it knows that the standing body enters the act."""

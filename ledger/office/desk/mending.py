@@ -183,7 +183,7 @@ def voiding_of(ledger: Ledger, named: AnyRecorded) -> int | None:
 def correction_at(ledger: Ledger, position: int) -> list[AnyRecorded]:
     """Return all events of the correction that has one at a position. Unknown: none has."""
     events = ledger.journal.with_its_act(ledger.journal.at(position))
-    in_place = any(r.corrects for r in events)
+    in_place = any(r.corrects and not r.makes_room for r in events)
     if not in_place and not isinstance(events[0].facts, EnteredInError | NameCorrected):
         raise Unknown(f"sự kiện số {position} không phải là một lần sửa sai")
     return events

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
-from itertools import groupby
+from itertools import chain, groupby
 
 from ledger.aggregates.award import Award, Level, Verdict, contradicts
 from ledger.aggregates.award.award import needs_review
@@ -67,7 +67,8 @@ def corrected_total(
             kept[r.position] = r
     before = [*kept.values()]
     points = _total(before)
-    fix = next((r for r in _giving_the_total(before) if r.corrects), None)
+    fix = next((r for r in _giving_the_total(before) if r.corrects or r.inserted_at), None)
+    fix = fix if fix and fix.corrects else None  # a late paper shows no slip: the total moved
     if points is None or points == went_by or fix is None or fix.position < stands_at:
         return None
     valid = standing(before)
@@ -98,7 +99,9 @@ def _giving_the_total(card: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
         act = [*events]
         card = card[: -len(act)]
         if (before := _total(card)) != after == total:
-            yield next((r for r in act if r.corrects and r.corrects.changes), act[0])
+            own = (r for r in reversed(act) if not r.makes_room) if act[-1].makes_room else ()
+            changed = (r for r in act if r.corrects and r.corrects.changes)
+            yield next(chain(changed, own), act[0])
         after = before
 
 

@@ -13,7 +13,7 @@ from ledger.aggregates.objection import EntryObjected, Objections, is_objected_w
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, Recorded, standing
-from ledger.kernel.values import LAST_POSITION, Value
+from ledger.kernel.values import LAST_POSITION, VIETNAM, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.versions import carried_from
 from ledger.questions.answer import Answer, CutView, EventView, Moment, ObjectionView
@@ -45,11 +45,17 @@ def attribution(
     typed = f"ghi thay {behalf or event.on_behalf_of}" if event.on_behalf_of else ""
     is_entered = event.represented or (event.on_behalf_of and event.author.role != event.by.role)
     against = ", ".join(str(one.position) for one in objections if event.position in one.events)
+    typed, late = "Thường trực ghi thay" if is_entered else typed, ""
+    if event.inserted_at:
+        late = f"ghi muộn ngày {viet_day(event.first_recorded_at.astimezone(VIETNAM).date())}"
+    corrected = "đã tính lại" if event.revisions else ""
+    if any(not one.is_late for one in event.revisions) or (
+        event.corrects and event.corrects.changes
+    ):
+        corrected = "đã sửa"
     return Attribution(
-        typed="Thường trực ghi thay" if is_entered else typed,
-        corrected="đã sửa"
-        if event.revisions or (event.corrects and event.corrects.changes)
-        else "",
+        typed=", ".join(filter(None, (typed, late))),
+        corrected=corrected,
         void=f"vô hiệu theo sự kiện số {event.voided_by}" if event.voided_by else "",
         contested=f"{CONTESTED} tại sự kiện số {against}" if against else "",
     )
@@ -73,7 +79,9 @@ def _raised(ledger: Ledger) -> tuple[list[AnyRecorded], dict[int, ObjectionView]
     copies = copies_from(ledger, 0) if raised else []
     for r in raised:
         entry, body = journal.at(r.facts.entry), r.by.body
-        act = (one for one in journal.with_its_act(entry) if not carried_from(one))
+        act = (
+            one for one in journal.with_its_act(entry) if not (carried_from(one) or one.makes_room)
+        )
         streams = {one.position: one.stream for one in act if is_objected_with(one, entry, body)}
         for copy in copies:
             if copy.corrects and streams.keys() & copy.corrects.replaced:

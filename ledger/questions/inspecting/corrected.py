@@ -52,7 +52,8 @@ def corrected_figures(
             for r, says, moves_figure in versions.revisions(step):
                 if moves_figure and r.corrects and (r.corrects.changes or step.facts.settles):
                     day = viet_day(r.recorded_at.astimezone(VIETNAM).date())
-                    note = f"{', '.join(about)}, {says} ({r.corrects.by.body} sửa ngày {day})."
+                    did = "ghi" if r.makes_room else "sửa"
+                    note = f"{', '.join(about)}, {says} ({r.corrects.by.body} {did} ngày {day})."
                     yield step, for_officials(note, names)
 
 

@@ -4,6 +4,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from typing import NamedTuple
 
+from pydantic import BaseModel
+
 from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import Scorecard
@@ -186,7 +188,7 @@ def _may_follow(ledger: Ledger, recorded: AnyRecorded) -> Sequence[AnyRecorded]:
     return ledger.journal.chosen([row[0] for row in rows]) if rows else ()
 
 
-def positions_named(facts: Value) -> Iterator[int]:
+def positions_named(facts: BaseModel) -> Iterator[int]:
     """Yield every place in the journal that an event's facts name, in records inside it too."""
     places = fields_with(type(facts), EVENT)
     for name in type(facts).model_fields:

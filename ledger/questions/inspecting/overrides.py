@@ -24,6 +24,7 @@ from ledger.aggregates.paper import same_paper
 from ledger.aggregates.scorecard import (
     ChangesConfirmed,
     CriterionAdjusted,
+    Layer,
     ResultNotified,
     ReviewCompleted,
     ReviewOpened,
@@ -31,6 +32,7 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreSubmitted,
 )
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor
@@ -43,6 +45,8 @@ from ledger.projections.versions import (
     FactVersions,
     Undoing,
     carried_from,
+    figures_of,
+    is_inserted,
     is_moved,
     is_soon,
     mistaken,
@@ -54,13 +58,14 @@ from ledger.questions.inspecting.asked_steps import is_asked_for
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.season_streams import ELSEWHERE, parts_of, season_of, streams_of
 
-OverrideKind = Literal["OTHERS", "ANEW", "BACKDATED", "CONTESTED", "OWN"]
+OverrideKind = Literal["OTHERS", "ANEW", "BACKDATED", "CONTESTED", "OWN", "LATE"]
 OVERRIDE_KINDS: dict[OverrideKind, str] = {
     "OTHERS": "bỏ hoặc sửa việc của nơi khác",
     "ANEW": "đổi việc đã thông báo, bỏ phiếu hoặc quyết định",
     "BACKDATED": "ghi sau quyết định, đề ngày trước",
     "CONTESTED": "ghi thay, bị phản đối",
     "OWN": "tự sửa việc của mình",
+    "LATE": "ghi muộn, làm đổi việc có ngày muộn hơn",
 }
 name_codes(OverrideKind, OVERRIDE_KINDS)
 
@@ -306,7 +311,8 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
         contested = (r for r in act if r.position in entries and r.entered_for and past.bears(r))
         span, mended = ((act[0].act_from or act[0].position) - 1, act[-1].position), {*retyped}
         if links := links or [OverrideLink("CONTESTED", r) for r in contested]:
-            is_clerical = _is_first_entry(act, links) or past.restores_own(links)
+            is_first = _is_first_entry(act, links) and not past.unsettled_by(act)
+            is_clerical = is_first or past.restores_own(links)
             if all(map(past.mends_slip, links)):
                 mended |= {link.earlier.act for link in links if link.earlier}
                 if all(is_soon(link.event, link.rested) for link in links if link.rested):
@@ -437,6 +443,9 @@ class _Settled:
         """Return how the events of the next act override; failing that, what they correct."""
         links, plain = [], []
         for r in self.versions.done_in(act):
+            if is_inserted(r):
+                links += self._late(r, act)
+                continue
             earlier = self.versions.meant(r)
             if r.facts.nature == "DERIVED" or (earlier and not _is_open_to_change(earlier)):
                 continue
@@ -451,6 +460,44 @@ class _Settled:
             elif is_listed:
                 plain.append(OverrideLink("OWN", r, earlier))
         return links or plain
+
+    def unsettled_by(self, act: Sequence[AnyRecorded]) -> dict[str, AnyRecorded]:
+        """Return by card the notice, lock or decision whose points a late paper moves."""
+        found = {}
+        for stream, r in {r.stream: r for r in act if is_inserted(r)}.items():
+            card = [one for one in self.at.values() if one.stream == stream]
+            before, after = (
+                Scorecard.folded(stream, [one for one in card if one.position < end])
+                for end in (act[0].position, act[-1].position + 1)
+            )
+            moved = [
+                old
+                for old, new in self._carried(stream, act)
+                if new.facts.settles and figures_of(old) != figures_of(new)
+            ]
+            if before.figures(Layer.COUNCIL) != after.figures(Layer.COUNCIL):
+                void = mistaken(self.mending)
+                rested = (one for one in self._rested(r, 0) if one.position not in void)
+                moved += (one for one in rested if one.on >= r.on and one.act != r.act)
+            if weightiest := _weightiest(moved):
+                found[stream] = weightiest
+        return found
+
+    def _late(self, r: AnyRecorded, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
+        """Return how a late paper changes what was settled, or the size of a later step."""
+        if _is_no_ground(r):
+            return []
+        added = [one for one in act if one.stream == r.stream and _is_added(one)]
+        resized = [old for old, new in self._carried(r.stream, act) if _sizes(old) != _sizes(new)]
+        over = self.unsettled_by(act).get(r.stream) or next(iter((*resized, *added)), None)
+        return [OverrideLink("LATE", r, None, over)] if over else []
+
+    def _carried(
+        self, stream: str, act: Sequence[AnyRecorded]
+    ) -> Iterator[tuple[AnyRecorded, AnyRecorded]]:
+        """Yield each step of a stream that an act records anew, with its copy."""
+        copies = (r for r in act if r.stream == stream and r.facts.nature != "DERIVED")
+        return ((old, r) for r in copies if carried_from(r) and (old := self.versions.meant(r)))
 
     def bears(self, r: AnyRecorded) -> bool:
         """Tell whether an event is of the season, or of a register before the season's end."""
@@ -576,6 +623,15 @@ class _Settled:
         keys = r.stream, kind, *((kind, unit) for unit in units or [None])
         found = (one for key in keys for one in self.resting.get(key, ()) if one.position >= since)
         return sorted(found, key=_BY_POSITION)
+
+
+def _sizes(r: AnyRecorded) -> list[object]:
+    return [line.after - (line.before or 0) for line in lines_set(r.facts)]
+
+
+def _is_added(r: AnyRecorded) -> bool:
+    """Tell whether an event keeps a meeting's figure after a late paper."""
+    return r.makes_room and type(r.facts) is CriterionAdjusted and not carried_from(r)
 
 
 def _settles(r: AnyRecorded) -> bool:

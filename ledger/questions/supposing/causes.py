@@ -5,11 +5,12 @@ times or from equal figures. A decision does not need the figures that it was ba
 finds those decisions.
 """
 
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterator, Sequence
 from functools import cache
 from typing import Any
 
 from ledger.aggregates.conduct import Conduct, ConductAttributed
+from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.dependence import Dependence, SameFields
 from ledger.kernel.events import TOPICS, AnyRecorded, Event
 from ledger.kernel.fields import Link, marks_of
@@ -31,6 +32,19 @@ def gives(recorded: AnyRecorded) -> Iterator[Key]:
         yield topics, recorded.stream, *((name, getattr(facts, name)) for name in names)
     if isinstance(facts, ConductAttributed):
         yield ("act", act_of(recorded), facts.code)
+
+
+def given_before(events: Sequence[AnyRecorded]) -> dict[Key, int]:
+    """Return what late papers need from other streams than cards, though they stand before it."""
+    return {
+        key: giver.position
+        for late in events
+        if late.inserted_at
+        for wanted in [{key for key, _ in (*needs(late, ()), *leanings(late))}]
+        for giver in events
+        if giver.position < late.position and not Scorecard.owns(giver.stream)
+        for key in wanted.intersection(gives(giver))
+    }
 
 
 def needs(recorded: AnyRecorded, given: Container[Key]) -> Iterator[Need]:

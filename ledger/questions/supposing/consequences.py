@@ -13,7 +13,7 @@ from ledger.aggregates.conduct import ConductAttributed
 from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
 from ledger.questions.inspecting.entry import positions_named
-from ledger.questions.supposing.causes import Key, gives, leanings, needs, rested_on
+from ledger.questions.supposing.causes import Key, given_before, gives, leanings, needs, rested_on
 
 Paper = tuple[str, str]
 """A reprimand document: its batch's stream and its code."""
@@ -58,7 +58,7 @@ def _read(
     spared: Mapping[int, ExclusionCause],
 ) -> Outcome:
     """Return the result of one pass in order; events in `spared` stay, with the reason there."""
-    givers: dict[Key, int] = {}
+    givers = given_before(events)
     out = set(gone)
     left: dict[int, ExclusionCause] = {}
     leaning: dict[int, ExclusionCause] = {}
