@@ -66,12 +66,22 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.journal.journal import Act, Cut, Mandate, Receipt
 from ledger.kernel.actors import Role
-from ledger.kernel.events import STREAMS, AnyRecorded, Chronicle, Event, InPlace, standing, voided
+from ledger.kernel.events import (
+    STREAMS,
+    AnyRecorded,
+    Chronicle,
+    Event,
+    InPlace,
+    standing,
+    viet_stream,
+    voided,
+)
 from ledger.kernel.fields import values_in
 from ledger.kernel.refusals import (
     Conflict,
     Faults,
     LedgerError,
+    Moved,
     NotAllowed,
     Refused,
     Unjustified,
@@ -452,8 +462,14 @@ class Rewriting:
     def acts(self, reason: str | None) -> list[Act[Any]]:
         """Return the declarations, then the new events. The first declaration causes the others."""
         desk, acts = self._desk, list[Act[Any]]()
+
+        def declaring(old: AnyRecorded, chronicle: Chronicle) -> Event:
+            if chronicle.version != len(self._past.read.get(old.stream, chronicle.history)):
+                raise Moved(f"{viet_stream(old.stream)}: vừa có thay đổi", stream=old.stream)
+            return chronicle.declare_error(old.position, reason=reason)
+
         for old in self.void:
-            declare = partial(Chronicle.declare_error, position=old.position, reason=reason)
+            declare = partial(declaring, old)
             corrects = self._in_place(None, old) if self._is_carried(old) else None
             mandate = replace(desk.mandate, corrects=corrects)
             acts.append(

@@ -1,0 +1,235 @@
+"""The laws of papers that are typed late (ADR 66), over shuffled orders and case by case."""
+
+# ruff: noqa: S311 — seeded draws are no secrets
+
+from datetime import date
+from decimal import Decimal
+from random import Random
+
+import pytest
+
+from ledger.aggregates.scorecard import CardStage, Layer
+from ledger.audit.signals.query import signals
+from ledger.kernel.refusals import Conflict, Refused, WrongStage
+from ledger.projections.versions import is_inserted
+from ledger.questions.answer import event_view
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.inspecting.attribution import attribution
+from ledger.questions.inspecting.overrides import overrides_in
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.working_year.calendar import findings_of_season
+from tests.acts.conftest import DEPUTY, HEAD, STANDING, A, member, together
+from tests.acts.dated_papers import C1, SENT, B, Clerk, Paper, december, said_by
+
+REVIEW = Paper("review", december(2), {(A, "I.1"): "-10", (B, "I.2"): "-4"})
+SMALL = Paper("deduction", december(3), {(A, "P.1"): "-2"}, "VB1")
+SECOND = Paper("review", december(5), {(A, "I.1"): "-3"})
+LARGE = Paper("deduction", december(9), {(A, "P.1"): "-5"}, "VB2")
+MINUTES = Paper("preparatory", december(10), {(B, "II.1"): "2"})
+PAPERS = [REVIEW, SMALL, SECOND, LARGE, MINUTES]
+
+
+def drawn(rng, meeting):
+    """Return consistent papers in the order of their days, which share some lines."""
+    where = [(unit, line) for unit in (A, B) for line in ("I.1", "I.2", "II.1")]
+
+    def cuts(many):
+        return {at: -rng.randint(1, 9) for at in rng.sample(where, many)}
+
+    *reviews, decided = rng.sample(range(3, 10), 4)
+    papers = [
+        Paper("review", december(2), cuts(3)),
+        Paper("review", december(reviews[0]), cuts(2)),
+        *(Paper("deduction", december(day), {(A, "P.1"): -day}, f"VB{day}") for day in reviews[1:]),
+        Paper(meeting, december(10), cuts(2)),
+        Paper("decision", december(rng.choice([decided, 14])), {(rng.choice([A, B]), "I.3"): -4}),
+    ]
+    return sorted(papers, key=lambda one: one.day)
+
+
+def reported(ledger):
+    """Return the open findings and the signals, without what names their events."""
+    found = findings_of_season(ledger, "2024").findings
+    open_ones = {(f.finding, f.unit) for f in found if not f.cured_on}
+    return open_ones | {(s.signal, *s.units) for s in signals(ledger, "2024").signals}
+
+
+def shape(clerk):
+    """Return the cards' steps without their positions."""
+    return [[(r.on, r.facts.words()) for r in clerk.card(unit).past] for unit in (A, B)]
+
+
+def undo(office, receipt):
+    first = receipt.events[0].position
+    return office.put("event.declare-error", STANDING, position=first, along="ACT", reason="nhầm")
+
+
+SHUFFLES = [
+    pytest.param(seed, meeting, marks=[pytest.mark.rotates(only_pinned=True)] * (seed > 3))
+    for seed in range(40)
+    for meeting in ("preparatory", "conference")
+]
+
+
+@pytest.mark.parametrize(("seed", "meeting"), SHUFFLES)
+def test_papers_in_any_order_give_each_day_its_own_lines_and_stage(office, seed, meeting):
+    rng = Random(f"{seed}{meeting}")
+    papers = drawn(rng, meeting)
+    clerk, known = Clerk(office, papers), {}
+    for one in rng.sample(papers, len(papers)):
+        before = shape(clerk)
+        receipt = clerk.type(one)  # law 1
+        if any(map(is_inserted, receipt.events)) and rng.random() < 0.4:
+            undo(office, receipt)
+            assert shape(clerk) == before  # law 8
+            receipt = clerk.type(one)
+        assert not receipt.events[0].makes_room
+        known[receipt.position] = clerk.points()
+    for day in (SENT, *(one.day for one in papers)):
+        points, stage = said_by(papers, day)
+        assert clerk.points(day) == points  # law 2
+        assert {clerk.card(unit, day).stage for unit in (A, B)} == {stage}
+    assert {at: clerk.points(position=at) for at in known} == known  # law 3
+    assert {"IMPOSSIBLE_STREAM", "OUT_OF_ORDER"}.isdisjoint(r[0] for r in reported(clerk.ledger))
+    office.stand.check()
+
+
+def typed(office, *papers, by=STANDING):
+    clerk = Clerk(office, PAPERS)
+    for one in papers:
+        clerk.type(one, by)
+    return clerk
+
+
+def test_a_head_inserts_its_own_deduction_and_the_later_one_keeps_its_size(office):
+    clerk = typed(office, REVIEW, LARGE, by=HEAD)
+    receipt = clerk.type(SMALL, HEAD, command="k")
+    assert [clerk.points(december(day))[A, "P.1"] for day in (2, 5, 9)] == [0, -2, -7]
+    assert is_inserted(receipt.events[0])
+    assert receipt.position == clerk.ledger.journal.head()[0]
+    assert clerk.type(SMALL, HEAD, command="k").events == receipt.events
+    assert not overrides_in(clerk.ledger.reckoning(), "2024")
+
+
+def test_an_act_that_would_change_todays_points_is_appended_unless_it_is_called_late(office):
+    clerk = typed(office, REVIEW, SECOND)
+    cut = {"criterion": "I.1", "points": "360", "reason": "thiếu", "documents": [SMALL.cited]}
+
+    def adjust(seen, **more):
+        return office.put(
+            "scorecard.adjust", HEAD, SMALL.day, seen=seen, **office.of(A) | cut | more
+        )
+
+    [further] = adjust("367").events  # law 4
+    assert clerk.points()[A, "I.1"] == 360
+    office.put("event.declare-error", HEAD, position=further.position, reason="nhầm")
+    with pytest.raises(Conflict):
+        adjust("370", late=False)
+    with pytest.raises(Conflict, match="theo phiếu của ngày 03/12/2024"):
+        adjust("367", late=True)
+    adjust("370", late=True)
+    assert [clerk.points(day)[A, "I.1"] for day in (SMALL.day, None)] == [360, 367]
+
+
+def test_a_request_that_names_a_step_finds_its_copy(office):
+    clerk = typed(office, REVIEW)
+    at = clerk.type(LARGE).position
+    clerk.type(SMALL)
+    [copy] = (r.position for r in clerk.card(A).past if r.on == LARGE.day)
+    raised = office.put(
+        "dispute.raise", member(A), december(11), code="YK", kind="SCORE", unit=A, criterion="P.1",
+        disputed=at, reason="trừ quá mức", **C1,
+    )  # fmt: skip
+    assert raised.events[0].facts.disputed == copy != at
+    office.put("event.declare-error", STANDING, position=at, reason="nhầm")
+    assert clerk.points()[A, "P.1"] == -2
+
+
+def test_a_late_paper_is_corrected_and_stays_late(office):
+    clerk = typed(office, REVIEW, LARGE)
+    at = clerk.type(SMALL).events[0].position
+    clerk.type(SMALL, amount=3, corrects={"position": at, "reason": "gõ nhầm"})
+    assert [clerk.points(day)[A, "P.1"] for day in (SMALL.day, None)] == [-3, -8]
+    assert [r.on for r in clerk.card(A).past if r.inserted_at] == [SMALL.day]
+
+
+def test_a_late_deduction_falls_with_its_list(office):
+    clerk = typed(office, REVIEW, LARGE)
+    clerk.type(SMALL)
+    [listed] = clerk.ledger.journal.history("reprimand/2024/2024-11-VB1")
+    office.put(
+        "event.declare-error", STANDING, position=listed.position, along="ACT", reason="nhầm"
+    )
+    assert SMALL.day not in {r.on for r in clerk.card(A).past}
+
+
+@pytest.mark.parametrize("by", [HEAD, DEPUTY])
+def test_no_head_changes_a_locked_card(office, by):
+    clerk = typed(office, REVIEW, MINUTES, by=HEAD)
+    before = shape(clerk)
+    with pytest.raises(WrongStage, match="Chỉ Thường trực"):
+        clerk.type(SMALL, by)
+    assert shape(clerk) == before  # law 5
+
+
+def test_a_deputy_appends_behind_the_heads_step(office):
+    clerk = typed(office, REVIEW, LARGE, by=HEAD)
+    assert len(clerk.type(SMALL, DEPUTY).events) == 1
+
+
+def test_a_review_behind_the_minutes_shows_as_late_and_accuses_nobody(office):
+    clerk = typed(office, SMALL, SECOND, LARGE, MINUTES)
+    before = reported(clerk.ledger)
+    receipt = clerk.type(REVIEW)
+    assert "ghi muộn ngày" in str(attribution(event_view(receipt.events[0])))
+    assert {one[0] for one in reported(clerk.ledger)} <= {one[0] for one in before}  # law 6
+    view = scorecard(clerk.ledger, "2024", B)
+    assert (view.totals.review, view.totals.agreed) == (Decimal("943.5"), Decimal("945.5"))
+
+
+def test_minutes_that_came_as_a_table_keep_their_figure(office):
+    clerk = Clerk(office, [REVIEW, MINUTES])
+    for one in clerk.papers:
+        clerk.type(one)
+    receipt = clerk.type(SMALL)
+    assert [clerk.points(day)[A, "P.1"] for day in (SMALL.day, None)] == [-2, 0]
+    assert any("vẫn là 0,00 điểm như đã thống nhất" in says for says in receipt.notices)
+    assert clerk.card(A).past[-2].facts.by_meeting
+
+
+def test_a_changed_locked_total_is_told_and_listed_and_a_changed_award_is_flagged(office):
+    clerk = Clerk(office, [REVIEW, MINUTES])
+    for one in clerk.papers:
+        clerk.type(one)
+    office.rated(A)
+    office.granted(A)
+    receipt = clerk.type(SMALL, keep_agreed=False)
+    assert any("đổi từ 937,50 thành 935,50" in says for says in receipt.notices)
+    *_, listed = overrides_in(clerk.ledger.reckoning(), "2024")
+    assert (listed.kinds, listed.is_clerical) == (("LATE",), False)
+    assert "award.review-flagged.v1" in {r.topic for r in receipt.events}
+    assert "ghi nhầm" not in repr(award_register(clerk.ledger, "2024"))
+
+
+def test_a_paper_that_makes_a_later_one_impossible_is_refused_with_both(office):
+    clerk = typed(office, REVIEW, LARGE)
+    early = Paper("preparatory", december(4))
+    with pytest.raises(Refused, match=r"ngày 04/12/2024 thì việc .* ngày 09/12/2024"):
+        clerk.type(early, late=True)
+
+
+def test_a_paper_before_the_self_score_is_refused(office):
+    clerk = typed(office, REVIEW)
+    with pytest.raises(Refused, match="đứng trước ngày 25/11/2024"):
+        clerk.type(Paper("deduction", date(2024, 11, 24), SMALL.moves, "VB1"))
+
+
+def test_two_insertions_at_once_leave_one_right_card(office):
+    third = Paper("deduction", december(6), {(A, "P.1"): "-1"}, "VB3")
+    clerk = typed(office, REVIEW, LARGE)
+    receipts = together(lambda: clerk.type(SMALL), lambda: clerk.type(third))
+    assert [is_inserted(one.events[0]) for one in receipts] == [True, True]
+    assert [clerk.points(december(day))[A, "P.1"] for day in (3, 6, 9)] == [-2, -3, -8]
+    assert clerk.card(A).stage is CardStage.REVIEWED
+    assert clerk.card(A).sum(Layer.REVIEW)[0] == clerk.card(A).past[-1].facts.total
+    office.stand.check()
