@@ -87,7 +87,6 @@ from ledger.questions.plain_words import (
     plainly,
     role_at,
     with_titles,
-    without_meeting,
 )
 from ledger.questions.scoring.explanation import Explanation
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
@@ -511,7 +510,6 @@ def with_names(text: str, names: Mapping[str, str], on: date | None = None) -> s
 
     With a day, they are the names that were effective on that day.
     """
-    text = without_meeting(text)
     if not isinstance(names, NamesView):
         return plainly(text)
     return for_officials(text, names, on, about=_DRAWN.get().about if _DRAWN.get(None) else ())

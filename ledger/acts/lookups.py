@@ -18,7 +18,7 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import is_code, viet_day
 from ledger.questions.organising.namesakes import namesakes_made
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.steps import ClusterMeeting, has_meeting
+from ledger.rulebook.steps import ClusterMeeting, has_meeting, scoring_meeting
 
 S = TypeVar("S", bound=State)
 E = TypeVar("E", bound=Event)
@@ -294,8 +294,15 @@ def cluster_meeting(
     if code is not None:
         return held_meeting(desk, Meeting.stream_id(season, code), of_kind)
     if has_meeting(desk.scope.rules, kind):
-        raise Refused(f"phải nêu {of_kind.viet} đã họp", under=of_kind.clause, field="meeting")
+        named = "cuộc họp thống nhất điểm" if kind == "PREPARATORY" else f"{of_kind.viet} đã họp"
+        raise Refused(f"phải nêu {named}", under=of_kind.clause, field="meeting")
     return None
+
+
+def scoring_kind(desk: Desk, season: str, code: str | None) -> ClusterMeeting:
+    """Return the kind that a meeting must be of, to change or agree scores."""
+    held = desk.state(Meeting, Meeting.stream_id(season, code)).kind if code else None
+    return scoring_meeting(desk.scope.rules, held)
 
 
 def council_meeting(desk: Desk, season: str, code: str | None) -> str | None:

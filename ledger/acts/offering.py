@@ -30,7 +30,7 @@ CONFIRMING = OptionalStep("không có điều kiện nào phải xác nhận", t
 GRADING = OptionalStep("không có xếp loại", lambda rules: rules.grades)
 
 AT_PREPARATORY = frozenset({MeetingKind.PREPARATORY})
-"""Stands for the conference under a regulation that agrees scores there."""
+"""Stands for every meeting that may agree scores, so also for the conference."""
 AT_CONFERENCE = frozenset({MeetingKind.YEAREND})
 IN_SESSION = frozenset({MeetingKind.COUNCIL})
 AT_ANY_MEETING = frozenset(MeetingKind) - IN_SESSION

@@ -190,7 +190,7 @@ Layer = Literal["SELF", "REVIEW", "AGREED", "COUNCIL"]
 LAYERS: dict[Layer, str] = {
     "SELF": "tự chấm",
     "REVIEW": "cụm, khối chấm",
-    "AGREED": "thống nhất tại họp trừ bị",
+    "AGREED": "thống nhất",
     "COUNCIL": "Hội đồng quyết định",
 }
 name_codes(Layer, LAYERS)
@@ -202,7 +202,7 @@ SCORECARD_STAGES = {
     "SUBMITTED": "đã gửi điểm tự chấm",
     "REVIEW": "cụm, khối đang rà soát",
     "REVIEWED": "cụm, khối đã rà soát",
-    "AGREED": "đã thống nhất tại họp trừ bị",
+    "AGREED": "đã thống nhất điểm",
     "VERIFIED": "đã thẩm định",
     "CLOSED": "đã đóng",
 }

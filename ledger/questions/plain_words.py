@@ -104,11 +104,6 @@ def for_officials(
     return _SAID_TWICE.sub("", names.within(text, on, keep))
 
 
-def without_meeting(text: str) -> str:
-    """Return a sentence that cites the agreement without a meeting, which some regulations lack."""
-    return text.replace("«thống nhất điểm tại họp trừ bị»", "«thống nhất điểm»")
-
-
 def _code_alone(found: re.Match[str], names: NamesView) -> str:
     """Return a code without the word «đơn vị» before it or its name behind it: the name follows."""
     if found["unit"] in names:

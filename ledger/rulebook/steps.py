@@ -7,7 +7,7 @@ a step that a card may go through, and need not.
 from collections.abc import Mapping
 from typing import Literal
 
-from ledger.kernel.terms import LAYERS, SCORECARD_STAGES, Layer
+from ledger.kernel.terms import SCORECARD_STAGES
 from ledger.rulebook.regulation import Regulation, ScoringSteps
 
 ClusterMeeting = Literal["PREPARATORY", "YEAREND"]
@@ -28,8 +28,13 @@ def agrees_at_conference(rules: Regulation) -> bool:
     return agreeing_meeting(rules) == "YEAREND"
 
 
-def scoring_meeting(rules: Regulation) -> ClusterMeeting:
-    """Return the kind of meeting that an agreement or an adjustment may name, needed or not."""
+def scoring_meeting(rules: Regulation, held: str | None = None) -> ClusterMeeting:
+    """Return the kind of meeting that an agreement or an adjustment may name, needed or not.
+
+    `held` is the kind of the meeting at hand: a conference may agree scores under any regulation.
+    """
+    if held == "YEAREND" and rules.scoring.agreed:
+        return "YEAREND"
     return agreeing_meeting(rules) or "PREPARATORY"
 
 
@@ -66,12 +71,6 @@ def with_last_layer(names: Mapping[str, str], rules: Regulation) -> dict[str, st
     return {code: own.get(code, name) for code, name in names.items()}
 
 
-def layer_in_words(layer: Layer, rules: Regulation) -> str:
-    """Return who set a layer's points, as it follows «điểm»."""
-    is_elsewhere = layer == "AGREED" and not has_meeting(rules, "PREPARATORY")
-    return "thống nhất" if is_elsewhere else LAYERS[layer]
-
-
 def first_points(scoring: ScoringSteps) -> str:
     """Return what the points are called with which a card begins, as it follows «điểm»."""
     return "tự chấm" if scoring.self else "ban đầu"
@@ -99,6 +98,4 @@ def stages_under(rules: Regulation) -> dict[str, str]:
     names = dict(SCORECARD_STAGES)
     if not rules.scoring.review:
         names |= {"REVIEW": "Thường trực đang rà soát", "REVIEWED": "Thường trực đã rà soát"}
-    if not has_meeting(rules, "PREPARATORY"):
-        names["AGREED"] = "đã thống nhất điểm"
     return names

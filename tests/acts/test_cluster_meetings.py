@@ -172,3 +172,21 @@ def test_the_list_of_delegates_follows_the_corrected_admission_of_an_absent_unit
     held, listed = (r.facts for r in standing(office.stand.journal.history("meeting/2024/HOP-01")))
     assert ("PX99" in held.members) == (right == FIRST)
     assert tuple(row.unit for row in listed.delegates) == held.members
+
+
+@pytest.mark.clause("B.II.4")
+def test_a_conference_changes_and_agrees_open_cards_where_a_preparatory_meeting_was_to(office):
+    for unit in (A, B):
+        office.reviewed(unit)
+    done = office.put(
+        "cluster.hold-conference", HEAD, DAY, **OF_CLUSTER, **came(*UNITS, minutes=PAPER),
+        lines=[{"unit": A, "criterion": "I.1", "points": "382", "seen": "380", "reason": "Sai số"}],
+        cards=[{"unit": A}],
+    )  # fmt: skip
+    later = office.put(
+        "cluster.agree-scores", HEAD, DAY, **OF_CLUSTER, meeting="HOP-01", cards=[{"unit": B}]
+    )
+    assert (office.total(A, "review"), office.total(A, "agreed")) == (947.5, 949.5)
+    assert [r.facts.at_conference for r in (done.events[-1], *later.events)] == [True, True]
+    said = [*(r.facts.words() for r in done.events), office.card(A).stands()]
+    assert "trừ bị" not in " ".join(said)

@@ -11,8 +11,10 @@ from unicodedata import normalize
 import pytest
 from starlette.testclient import TestClient
 
+from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.office.desk import sessions
 from ledger.questions.scoring.reprimands import reprimands
+from ledger.questions.working_year.calendar import duties_of_cluster, findings_of_season
 from tests.cli.readme import readme_commands
 from tests.conftest import standing
 from tests.office.desk.conftest import Browser, application
@@ -78,6 +80,57 @@ def test_papers_that_are_sent_again_are_not_recorded_again(run, stand, tmp_path)
     saved_again = [changed(tmp_path, paper, "\n", "\r\n") for paper in PAPERS]
     assert run("record", *saved_again, *AS).count("sổ đã có cả") == 4
     assert stored(stand) == before
+
+
+ONE_MEETING = """UBND phường Mẫu Đào,,
+BIÊN BẢN HỘI NGHỊ TỔNG KẾT NĂM 2024,,
+(Kèm theo Biên bản số 11/BB-CTĐ ngày 16/12/2024),,
+Hội nghị thống nhất kết quả chấm điểm như sau:,,
+Đơn vị,Mã tiêu chí,Điểm cụm chấm,Ghi chú
+UBND phường Mẫu Cúc,I.2,412,Đăng cai hội thi
+"""
+COUNCILS = """[[acts]]
+act = "scorecard.determine"
+key = "hoi-dong"
+in = { season = "2024", unit = "SEN" }
+body = { on = 2024-12-18, on_behalf_of = "HDTDKT", reason = "Đã xử lý", lines = [
+    { criterion = "I.2", seen = "432.5", points = "435" },
+], document = { printed = "Quyết định số 30/QĐ-HĐTĐKT ngày 18/12/2024" } }
+attach = { document = "signed.pdf" }
+"""
+
+
+def test_the_minutes_of_a_clusters_only_meeting_agree_its_scores(run, stand, tmp_path):
+    review = changed(tmp_path, PAPERS[1], "BIÊN BẢN HỌP THỐNG NHẤT ĐIỂM", "KẾT QUẢ RÀ SOÁT")
+    run("record", changed(tmp_path, review, "Biên bản số 09/BB", "Thông báo số 09/TB"), *AS)
+    (minutes := tmp_path / "minutes.csv").write_text(ONE_MEETING, "utf-8")
+    (decision := tmp_path / "acts.toml").write_text(COUNCILS, "utf-8")
+    (tmp_path / "signed.pdf").write_bytes(PDF)
+
+    def totals():
+        card = stand.ledger.state(Scorecard, "2024", "CUC")
+        return card.stage, card.sum(Layer.REVIEW)[0], card.sum(Layer.AGREED)[0]
+
+    asked = "record", minutes, *AS, "--all"
+    unlocked = "--dry-run", "--choose", "chon-san-bang=tong-ket", "--choose", "anyway=co"
+    assert "thống nhất tổng" not in run(*asked, *unlocked)
+    said = run(*asked)
+    assert "Hội nghị tổng kết thống nhất tổng 862,00" in said
+    assert "bảng này là «Biên bản hội nghị tổng kết, có thống nhất điểm" in " ".join(said.split())
+    assert "trừ bị" not in said
+    assert totals() == ("AGREED", 860, 862)
+
+    minutes.write_text(ONE_MEETING.replace("412", "413"), "utf-8")
+    run(*asked, "--correct", "Gõ nhầm", "--choose", "anyway=co")
+    assert totals() == ("AGREED", 860, 863)
+
+    run("record", decision, *AS)
+    assert stand.ledger.state(Scorecard, "2024", "SEN").determined == {"I.2": 435}
+    [[held]] = stand.ledger.journal.below("meeting/2024/").values()
+    assert held.facts.kind == "YEAREND"
+    found = [one.finding for one in findings_of_season(stand.ledger, "2024").findings]
+    owed = [one.duty for one in duties_of_cluster(stand.ledger, "2024", "C1")]
+    assert [c for c in (*found, *owed) if "PREPARATORY" in c or "AGREED" in c] == ["NO_PREPARATORY"]
 
 
 def minutes_noting(run, tmp_path, note):

@@ -73,7 +73,7 @@ def test_codes_of_open_lists_and_streams_are_shown_by_their_names():
         return described(model.model_fields[name], text).value
 
     assert shown(Reminded, "duty", "MODELS/PX05") == "đăng ký mô hình, chuyên đề thi đua (PX05)"
-    assert shown(CardHeard, "stage", "AGREED") == "đã thống nhất tại họp trừ bị"
+    assert shown(CardHeard, "stage", "AGREED") == "đã thống nhất điểm"
     assert shown(StepHeard, "layer", "SELF") == "tự chấm"
     assert shown(StepHeard, "role", "MEMBER") == "Đơn vị thành viên"
     assert shown(SessionHeard, "stream", "meeting/2024/TB-1") == "cuộc họp TB-1, năm 2024"

@@ -263,7 +263,9 @@ def before_conference(
     day = hangs_on(meeting, "YEAREND")
     back = {n: (day - timedelta(days=n),) * 2 for n in (1, 5)}
     prepared = with_quorum(known, cluster, "PREPARATORY")
-    yield from owed_by(known, cluster, on, "PREPARATORY", back[1], prepared)
+    conferred = of(known, "meeting held", cluster=cluster, kind="YEAREND")
+    if prepared or not any(of(known, "agreed", meeting=m["meeting"]) for m in conferred):
+        yield from owed_by(known, cluster, on, "PREPARATORY", back[1], prepared)
     for role in ("HEAD", "DEPUTY"):
         told = of(known, "introduced", cluster=cluster, role=role)
         here = [

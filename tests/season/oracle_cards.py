@@ -135,12 +135,12 @@ def measured_line(known: list[Fact], c: Any, act: Any, leaf: Fact, no: Any) -> d
 
 
 def meeting_for(known: list[Fact], act: Any, scope: Any, no: Any) -> Fact | None:
-    """Object unless the meeting named was a preparatory one of the cluster, held, with quorum."""
+    """Object unless the meeting named was the cluster's, could agree scores, and had a quorum."""
     meeting = held(known, act.body.get("meeting"))
     if meeting is None or meeting["cluster"] != scope.cluster:
         no(422, "A.I.3")
         return None
-    if meeting["kind"] != "PREPARATORY":
+    if meeting["kind"] not in {"PREPARATORY", "YEAREND"}:
         no(422)
     if not quorate(meeting):
         no(422, "A.I.3")

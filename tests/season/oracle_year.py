@@ -157,7 +157,7 @@ def appraise(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[
 
 def report_agreed(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
     meeting = session(known, act, no)
-    if meeting and meeting["kind"] != "PREPARATORY":
+    if meeting and meeting["kind"] not in {"PREPARATORY", "YEAREND"}:
         no(422, "B.II.4")
     here = of_year(known, act.path["cluster"])
     agreed = of(known, "agreed", meeting=act.body["meeting"])

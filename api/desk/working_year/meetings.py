@@ -100,6 +100,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     choices = Choices(ledger, hat.actor, action, form.place)
     fields = {f.name: _as_here(f, answer) for f in drawn(action.body, filled, choices=choices)}
     came = sum(any(filled.typed.get(f"attendance.{row.number}.came", ())) for row in rows)
+    is_usual = kind == agreeing_meeting(choices.rules)
+    has_open_card = any(member.is_ready for member in answer.members)
     return render(
         request,
         "desk/meeting.html",
@@ -114,7 +116,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         rows=rows,
         settled=_numbers(filled, "settled", "dispute", [one.dispute for one in answer.disputes]),
         preparatory=form.act == PREPARATORY,
-        agrees=kind == agreeing_meeting(choices.rules),
+        agrees=is_usual or (choices.rules.scoring.agreed and has_open_card),
+        is_usual=is_usual,
         attendance=[fields[name] for name in _ATTENDANCE if name in fields],
         minutes=[fields[name] for name in _MINUTES if name in fields],
         changes=[fields[name] for name in ("lines", "reason") if name in fields],
@@ -186,7 +189,8 @@ def _numbers(filled: Filled, rows: str, subject: str, codes: Sequence[str]) -> d
 def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:
     """Return a new form: everybody invited came, and what was reviewed is agreed.
 
-    Open disagreements stay open for the council. No vote and no award is chosen beforehand.
+    Open disagreements stay open for the council. No vote and no award is chosen beforehand, and no
+    card at a meeting other than the regulation's.
     """
     answer = cluster_meeting(ledger, place["season"], place["cluster"], KINDS[act])
     choices = Choices(ledger, by, ACTIONS[act], place)

@@ -6,7 +6,7 @@ from pydantic import Field
 
 from ledger.acts.act import Desk, act
 from ledger.acts.faults import at_places, of_part
-from ledger.acts.lookups import cluster_meeting, with_cards_here
+from ledger.acts.lookups import cluster_meeting, scoring_kind, with_cards_here
 from ledger.acts.needed import NeededWhen, Paper, Reason, Seen
 from ledger.acts.offering import AGREEING, AT_PREPARATORY, Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
@@ -28,7 +28,6 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.values import Value
-from ledger.rulebook.steps import scoring_meeting
 
 AGREED_FOR_GOOD = (
     "Sau khi thống nhất, cụm, khối không điều chỉnh được điểm nữa; chỉ Hội đồng TĐKT còn quyết "
@@ -77,9 +76,10 @@ def agree(
     ],
     document: Document | None = None,
 ) -> Receipt:
-    """Agree cards at the meeting that the regulation names; this locks them for the cluster."""
+    """Agree cards at the preparatory meeting or the conference; this locks them for the cluster."""
     del cluster  # it is the scope
-    held = cluster_meeting(desk, season, meeting, scoring_meeting(desk.scope.rules))
+    kind = scoring_kind(desk, season, meeting)
+    held = cluster_meeting(desk, season, meeting, kind)
     at, quorate = (held.stream, held.quorate) if held else (None, True)
     units = [c.unit for c in cards]
     desk.faults.once(units, field="cards")
@@ -95,6 +95,7 @@ def agree(
                 unsettled=agreed.unsettled,
                 document=document,
                 by_meeting=desk.by_meeting,
+                at_conference=kind == "YEAREND",
             )
 
         stream = CARD.format(season=season, unit=agreed.unit)

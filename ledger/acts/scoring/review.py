@@ -13,6 +13,7 @@ from ledger.acts.lookups import (
     conflict,
     meeting_named,
     of_cluster,
+    scoring_kind,
     with_cards_here,
 )
 from ledger.acts.needed import NeededWhen, Reason, Seen
@@ -86,7 +87,6 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.topics import clause_about
 from ledger.rulebook.quorum import too_few
-from ledger.rulebook.steps import agrees_at_conference, scoring_meeting
 
 OF_CLUSTER = "seasons/{season}/clusters/{cluster}"
 REPRIMANDS = clause_about("reprimand.batch")
@@ -221,7 +221,7 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
             for_other=for_other,
             meeting=at,
             explanation=explanation,
-            by_meeting=_by_meeting(desk, meeting),
+            by_meeting=_by_meeting(desk, season, meeting),
             has_agreement=desk.scope.rules.scoring.agreed,
             with_deputy=with_deputy,
             conflict=conflict(desk, unit),
@@ -284,7 +284,7 @@ def adjust_all(  # noqa: PLR0913 — each is a field of the body
         return card.adjust_all(
             adjusted,
             meeting=at,
-            by_meeting=_by_meeting(desk, meeting),
+            by_meeting=_by_meeting(desk, season, meeting),
             has_agreement=desk.scope.rules.scoring.agreed,
             with_deputy=with_deputy,
             conflict=conflict(desk, unit),
@@ -333,9 +333,9 @@ def acts_on_lines(
     ]
 
 
-def _by_meeting(desk: Desk, meeting: str | None) -> bool | None:
+def _by_meeting(desk: Desk, season: str, meeting: str | None) -> bool | None:
     """Tell whether a figure is a meeting's own, as is each one changed at the conference."""
-    return True if meeting and agrees_at_conference(desk.scope.rules) else desk.by_meeting
+    return True if meeting and scoring_kind(desk, season, meeting) == "YEAREND" else desk.by_meeting
 
 
 def _at_meeting(desk: Desk, season: str, meeting: str | None) -> tuple[str | None, dict[str, int]]:
@@ -347,7 +347,7 @@ def _at_meeting(desk: Desk, season: str, meeting: str | None) -> tuple[str | Non
     if meeting is None:
         return None, {}
     stream = Meeting.stream_id(season, meeting)
-    held = meeting_named(desk, season, meeting, MeetingKind(scoring_meeting(desk.scope.rules)))
+    held = meeting_named(desk, season, meeting, MeetingKind(scoring_kind(desk, season, meeting)))
     desk.faults.check(
         held is None or held.quorate,
         f"cuộc họp {too_few(held.quorum_of if held else None)} nên không điều chỉnh điểm được",

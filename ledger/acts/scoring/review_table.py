@@ -5,6 +5,7 @@ Each step is put as the act that exists for it, under that act's rights and rule
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from datetime import date
 from decimal import Decimal
 from itertools import count
 from typing import Annotated, Any
@@ -151,7 +152,7 @@ def record_table(
     if completed := [row.unit for row in table if row.completed]:
         whole.put("cluster.complete-reviews", ("table",), units=completed, with_deputy=with_deputy)
 
-    kind = MeetingKind(scoring_meeting(desk.scope.rules))
+    kind = _agreeing(desk, table)
     met = _meeting(whole, desk, kind, table, paper)
     if cards := [{"unit": row.unit, "unsettled": row.unsettled} for row in table if row.agreed]:
         whole.put("cluster.agree-scores", ("table",), cards=cards, **met)
@@ -237,6 +238,23 @@ def _dissents(
             whole.put("dispute.raise", ("table", n, "dissents", k), theirs, **said)
 
 
+def _agreeing(desk: Desk, table: Sequence[UnitSteps]) -> MeetingKind:
+    """Return the kind of meeting that agrees a table: the conference, if only that met that day."""
+    rules, on, last = desk.scope.rules, desk.mandate.on, MeetingKind.YEAREND
+    prepared = any(row.at_preparatory for row in table)
+    prepared = prepared or on in _codes_by_day(desk, MeetingKind.PREPARATORY)
+    conferred = any(row.at_conference for row in table) or on in _codes_by_day(desk, last)
+    is_instead = conferred and not prepared and has_meeting(rules, "PREPARATORY")
+    return last if is_instead else MeetingKind(scoring_meeting(rules))
+
+
+def _codes_by_day(desk: Desk, kind: MeetingKind) -> dict[date | None, str]:
+    """Return the cluster's meetings of a kind by their day; None for one that is only planned."""
+    meetings = desk.states_below(Meeting, Meeting.stream_prefix(desk.scope.season))
+    ours = (m for m in meetings if (m.kind, m.cluster) == (kind, desk.scope.cluster))
+    return {m.held_on: m.code(2) for m in ours}
+
+
 def _meeting(
     whole: Combined,
     desk: Desk,
@@ -247,9 +265,9 @@ def _meeting(
     """Add a meeting that somebody came to, unless the ledger has it; return how acts cite it."""
     cluster, on, is_last = desk.scope.cluster, desk.mandate.on, kind is MeetingKind.YEAREND
     came = [row.unit for row in table if (row.at_conference if is_last else row.at_preparatory)]
-    meetings = desk.states_below(Meeting, Meeting.stream_prefix(desk.scope.season))
-    ours = {m.held_on: m.code(2) for m in meetings if (m.kind, m.cluster) == (kind, cluster)}
+    ours = _codes_by_day(desk, kind)
     if came and on not in ours:
+        meetings = desk.states_below(Meeting, Meeting.stream_prefix(desk.scope.season))
         taken = {m.code(2) for m in meetings if m.kind}
         letters = "TK" if is_last else "TB"
         free = (code for n in count(1) if (code := f"{letters}{n}-{cluster}"[:64]) not in taken)

@@ -55,7 +55,6 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, Points, Value, viet
 from ledger.rulebook.leadership import LeadingRole
 from ledger.rulebook.sessions import AgendaItem, lacking
-from ledger.rulebook.steps import agrees_at_conference
 
 MEMBERS = clause_about("cluster.members")
 
@@ -236,8 +235,8 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     """Record the year-end conference: who came, the ballots, the nominations, the next leadership.
 
     Those who are absent and sent their opinion in writing count as voting in writing. Ballots rest
-    on the minutes of the conference if there is no paper of their own. Where the regulation agrees
-    scores here, `lines`, `settled` and `cards` are as at a preparatory meeting, and come first.
+    on the minutes of the conference if there is no paper of their own. If the conference agrees
+    open cards, `lines`, `settled` and `cards` are as at a preparatory meeting, and come first.
     """
     whole = Combined(desk)
     if items and introduced:
@@ -250,10 +249,10 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     paper, in_writing = document or minutes, sum(one.in_writing for one in attendance)
     desk.faults.once((one.unit for one in elected), field="elected")
     rules = desk.scope.rules
-    if agrees_at_conference(rules):
+    if rules.scoring.agreed:
         _agree(whole, desk, season, cluster, meeting, minutes, lines, reason, settled, cards)
     else:
-        says = "quy định không thống nhất điểm tại hội nghị tổng kết"
+        says = "quy định không có bước thống nhất điểm"
         desk.faults.check(not (lines or settled or cards), says, field="cards")
     for n, one in enumerate(elected):
         if one.in_favour is not None:

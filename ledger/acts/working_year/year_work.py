@@ -6,7 +6,7 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import held_meeting, of_cluster, registered, roster
+from ledger.acts.lookups import held_meeting, of_cluster, registered, roster, scoring_kind
 from ledger.acts.needed import NeededWhen, Paper
 from ledger.acts.offering import AGREEING, AT_PREPARATORY, HEADS, Offering
 from ledger.acts.rights import DELEGATED, HEAD, MEMBER, STANDING_BODY
@@ -35,7 +35,6 @@ from ledger.questions.organising.directory import standing_bodies
 from ledger.questions.working_year.dossier import Upto, dossier
 from ledger.questions.working_year.duties import duties as duties_of
 from ledger.questions.working_year.duties import must_be_named
-from ledger.rulebook.steps import scoring_meeting
 
 
 @act(
@@ -159,9 +158,9 @@ def report_agreed(
     sent_on: SentOn | None = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Report the scores agreed at a preparatory meeting before the year-end conference."""
+    """Report the scores that a meeting agreed; that is due before the year-end conference."""
     at = Meeting.stream_id(season, meeting)
-    kind = MeetingKind(scoring_meeting(desk.scope.rules))
+    kind = MeetingKind(scoring_kind(desk, season, meeting))
     held = held_meeting(desk, at, kind, own=sent_on, field="sent_on")
     units = _agreed_at(desk, season, held.stream)
     return desk.on(ClusterYear, season, cluster).decide(

@@ -733,7 +733,7 @@ class ScoresAgreed(
     Event,
     topic="scorecard.scores-agreed.v1",
     about="score.agree",
-    called="thống nhất điểm tại họp trừ bị",
+    called="thống nhất điểm",
 ):
     """The cluster agreed the card: at a preparatory meeting (họp trừ bị), its conference, or none.
 
@@ -755,11 +755,6 @@ class ScoresAgreed(
     document: Document | None = None
     by_meeting: FromMinutes = None
     at_conference: Annotated[Literal[True] | None, Called("Tại hội nghị tổng kết")] = None
-
-    @property
-    def called_in_short(self) -> str:
-        """Return its name, without a meeting that did not agree it."""
-        return "thống nhất điểm" if self.at_conference else super().called_in_short
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""

@@ -89,14 +89,14 @@ _WITHOUT_MEETING: Mapping[CardStage, str] = {
     CardStage.REVIEWED: "phiếu của đơn vị {} đã hoàn thành rà soát",
     CardStage.AGREED: "phiếu của đơn vị {} đã được thống nhất điểm",
 }
-"""The words under an office's own regulation, which need not have a preparatory meeting."""
+"""The words after a conference's agreement, and under an office's own regulation."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Figures(State):
     """The points of a card, by criterion.
 
-    `own` are those of the self-score, `moved` those set in the review, `settled` at the preparatory
+    `own` are those of the self-score, `moved` those set in the review, `settled` by the cluster's
     meeting, and `determined` by the council. `counting` is the part of `own` that still counts in
     the review: the criteria that the unit scores itself. If the unit sent nothing, `own` is empty
     and `counting` has the reviewer's first points. `early` is what the council determined before
@@ -212,7 +212,8 @@ class Figures(State):
         """
         says, kinds = _BEGUN_BY[stage or self.stage]
         begun = next((r for r in reversed(self.past) if isinstance(r.facts, kinds)), None)
-        if begun and begun.regulation not in {None, *SHIPPED}:
+        at_conference = begun and isinstance(e := begun.facts, ScoresAgreed) and e.at_conference
+        if at_conference or (begun and begun.regulation not in {None, *SHIPPED}):
             says = _WITHOUT_MEETING.get(stage or self.stage, says)
         return says.format(self.code(2)) + (f" (sự kiện số {begun.position})" if begun else "")
 

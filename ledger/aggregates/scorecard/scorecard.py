@@ -10,7 +10,7 @@
       -> ScorecardClosed                                    the unit left, or the season ended
 
 There are four layers, and none ever overwrites another: what the unit gave itself (SELF), what the
-head with the deputy reviewed (REVIEW), what the preparatory meeting agreed (AGREED), and what the
+head with the deputy reviewed (REVIEW), what the cluster's meeting agreed (AGREED), and what the
 council verified or determined (COUNCIL). The agreement is the cluster's lock: after it only the
 council changes points, or the standing body's verification unless the regulation forbids that.
 Where a criterion is scored against the cluster's best unit, a new result of
@@ -87,7 +87,7 @@ from ledger.rulebook.leaf import Leaf, Others
 from ledger.rulebook.quorum import too_few
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.rulebook.scale import SHIPPED_SCALE, Rescaling, Scale, Summing
-from ledger.rulebook.steps import agrees_at_conference, stages_under
+from ledger.rulebook.steps import stages_under
 from ledger.rulebook.tariffs import TARIFF_LINE
 
 __all__ = ["CardStage", "Layer", "Leaf", "Leaves", "Scorecard"]
@@ -265,6 +265,7 @@ class Scorecard(
         rules: Regulation | None = None,
         quorum_of: tuple[int, int] | None = None,
         by_meeting: bool | None = None,
+        at_conference: bool = False,
     ) -> ScoresAgreed:
         """Agree the card at a meeting with a quorum (A.I.3); this locks it."""
         if self.stage is CardStage.AGREED or self.stage is CardStage.VERIFIED:
@@ -295,7 +296,7 @@ class Scorecard(
             lacking=lacking,
             unsettled=tuple(unsettled),
             by_meeting=True if by_meeting and not meeting else None,
-            at_conference=True if meeting and rules and agrees_at_conference(rules) else None,
+            at_conference=at_conference or None,
             document=document,
         )
 

@@ -85,7 +85,7 @@ ForOther = Annotated[
 ]
 
 AdjustedLayer = Literal["REVIEW", "AGREED"]
-name_codes(AdjustedLayer, {"REVIEW": "rà soát", "AGREED": "thống nhất tại họp trừ bị"})
+name_codes(AdjustedLayer, {"REVIEW": "rà soát", "AGREED": "thống nhất"})
 
 Outcome = Literal["NOT_ASSESSED", "CARRIED", "SEASON_CLOSED"]
 name_codes(

@@ -34,7 +34,6 @@ from ledger.questions.answer import (
 )
 from ledger.questions.inspecting.overrides import Override, OverrideKind, changes_by, changes_in
 from ledger.questions.organising.directory import directory
-from ledger.questions.plain_words import without_meeting
 from ledger.questions.supposing.foreseen import before_and_after
 
 _LATELY = timedelta(days=60)
@@ -85,7 +84,7 @@ class OverrideView(Value):
         """Return its sentence, which tells a typist's own entry from what `others` recorded."""
         is_own = all(s.earlier.by.body == self.by.body for s in self.steps if s.earlier)
         whose = f" {'mình đã ghi thay' if is_own else 'của'} {others}" if self.of_others else ""
-        return without_meeting(self.deed) + whose
+        return self.deed + whose
 
 
 class OverridesView(Answer):

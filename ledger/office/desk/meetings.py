@@ -1,11 +1,11 @@
 """Meetings (cuộc họp) that a form offers: those that the act can name."""
 
-from ledger.acts.offering import AT_CONFERENCE, AT_PREPARATORY, offer_of
+from ledger.acts.offering import AT_PREPARATORY, offer_of
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.steps import agrees_at_conference
+from ledger.rulebook.steps import scoring_meeting
 
 
 def offered(act: str, meeting: Meeting, rules: Regulation | None = None) -> bool:
@@ -19,8 +19,8 @@ def offered(act: str, meeting: Meeting, rules: Regulation | None = None) -> bool
     if offer.before_meeting:
         return meeting.held_on is None
     kinds = offer.meetings
-    if kinds == AT_PREPARATORY and rules and agrees_at_conference(rules):
-        kinds = AT_CONFERENCE
+    if kinds == AT_PREPARATORY and rules:
+        kinds = frozenset({MeetingKind(scoring_meeting(rules, meeting.kind))})
     return not kinds or (meeting.held_on is not None and meeting.kind in kinds)
 
 

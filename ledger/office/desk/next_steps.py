@@ -21,6 +21,7 @@ from ledger.questions.organising.present_roles import leader_title
 from ledger.questions.working_year.board import LEADS
 from ledger.questions.working_year.calendar import clusters_of
 from ledger.questions.working_year.turns import Turn, turns
+from ledger.rulebook.steps import scoring_meeting
 
 _OFFICES = (
     BodyKind.OFFICE, BodyKind.PARTY_COMMITTEE, BodyKind.PARTY_ORG_COMMITTEE, BodyKind.DISTRICT,
@@ -58,6 +59,8 @@ def duty_step(
         return act, {}
     rules, meetings = rules_at_hand(ledger, season), ledger.reckoning().states(Meeting, season)
     held = [m for m in meetings.values() if m.cluster == cluster and offered(later, m, rules)]
+    if code != "NEXT":  # that report is due before the conference
+        held = [m for m in held if m.kind == scoring_meeting(rules)]
     if not held:
         return (act if code == "NEXT" else None), {}
     asked = {"role": part, "for_season": a_year_later(season) or ""} if code == "NEXT" else {}

@@ -9,8 +9,10 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import FormField
 from ledger.office.filling.filled_form import FilledForm
 from ledger.office.filling.stated_days import heads_of
+from ledger.rulebook.quorum import share_missed
 from ledger.rulebook.steps import has_meeting
 from ledger.tables.candidates import NO, YES
+from ledger.tables.headings import plain
 from ledger.tables.names import units_mentioned
 from ledger.tables.table import TableReading
 
@@ -18,6 +20,8 @@ MeetingRows = dict[str, dict[str, str]]
 """What a meeting puts into each unit's row of the table."""
 _UNSTATED = "khong-ghi"
 _FEW = 3
+_AGREED = re.compile(r"(?<!chua )(?<!khong )\bthong nhat (?:\w+ ){0,5}diem\b|\bdiem thong nhat\b")
+_PREPARED = re.compile(r"(?<!khong )\bhop tru bi\b")
 """So many answers for each unit, besides «không ghi», are all shown; more go into a list."""
 _LABEL = re.compile(
     r"(?i)\b(?:(?P<absent>vắng(?: mặt)?(?: (?:không )?có (?:lý do|phép))?)"
@@ -111,6 +115,16 @@ def _clauses(text: str, units: Mapping[str, str]) -> tuple[dict[str | None, list
             following = next((part for part in rest if len(part.strip()) > _FEW), "")
             is_cut |= bool(units_mentioned(following, units)) and not _OTHER.search(following)
     return said, is_cut
+
+
+def states_agreement(table: TableReading, choices: Choices) -> bool:
+    """Tell whether minutes say that their own meeting agreed scores, and it had a quorum."""
+    lines, names = [line for head in heads_of(table) for line in head.lines], choices.names_of_units
+    roll, said = roll_in(lines, names), [*map(plain, lines)]
+    came = roll.came or len(names) - len(roll.absent)
+    is_quorate = share_missed(came, len(names), choices.rules, council=False) is None
+    is_earlier = any(_PREPARED.search(line) for line in said)
+    return is_quorate and not is_earlier and any(map(_AGREED.search, said))
 
 
 def meeting_rows(

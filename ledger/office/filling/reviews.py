@@ -11,7 +11,7 @@ from urllib.parse import urlencode
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.requests import Known
 from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, Scorecard, SelfScoreSubmitted
-from ledger.aggregates.scorecard.stages import TAKES, Layer
+from ledger.aggregates.scorecard.stages import LOCKED, TAKES, Layer
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.kernel.actors import Role
 from ledger.kernel.values import viet
@@ -21,7 +21,7 @@ from ledger.office.desk.filled import body_of
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
-from ledger.office.filling.attendance import MeetingRows, meeting_rows
+from ledger.office.filling.attendance import MeetingRows, meeting_rows, states_agreement
 from ledger.office.filling.cards import (
     COLUMNS,
     ReadCard,
@@ -61,8 +61,12 @@ _PAPERS = {
     "nhap": "Bản đang rà soát, chưa xong",
     "thong-nhat": "Biên bản họp thống nhất điểm (ghi xong thì phiếu khóa)",
     "tong-ket": "Biên bản hội nghị tổng kết",
+    "tong-ket-thong-nhat": "Biên bản hội nghị tổng kết, có thống nhất điểm "
+    "(ghi xong thì phiếu khóa)",
 }
-_RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE = _PAPERS
+_RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE, _BOTH = _PAPERS
+_MINUTES = {_AGREEMENT: _AGREEMENT, _CONFERENCE: _CONFERENCE, _BOTH: _CONFERENCE}
+"""The meeting of each kind of minutes, as `resent.reviews.kind_of` names it."""
 _OUTDATED = "sổ đã đổi sau khi gõ; hãy bấm «Sửa điểm đã gõ»"
 _LINES = {TOTAL_LINE: "", TARIFF_LINE: ", điểm trừ"}
 _OF_UNIT = re.compile(r"table\.\d+\.unit")
@@ -178,13 +182,19 @@ class _Review:
         if not rules.scoring.agreed or agrees_at_conference(rules):
             del options[_AGREEMENT]
         if self._agrees(_CONFERENCE):
-            options[_CONFERENCE] += ", có thống nhất điểm (ghi xong thì phiếu khóa)"
+            options[_CONFERENCE] = options[_BOTH]
+        stages = {self._choices.card_of(unit).stage for unit in self._names}
+        is_open = stages & TAKES or not stages & LOCKED
+        if not (is_open and has_meeting(rules, "PREPARATORY") and has_meeting(rules, "YEAREND")):
+            del options[_BOTH]
         if not has_meeting(rules, "YEAREND"):
             del options[_CONFERENCE]
         minutes = [kind for kind in (_AGREEMENT, _CONFERENCE) if kind in options]
         if not (minutes and any(line.startswith("bien ban") for line in self._head)):
             return self.ask("bang", "Bảng này là", options)
         likely = minutes[-1 if "tong ket" in " ".join(self._head) else 0]
+        if likely == _CONFERENCE and _BOTH in options:
+            likely = _BOTH if states_agreement(self._table, self._choices) else likely
         return self.ask(
             "bang", "Bảng này là (chọn sẵn vì văn bản đề «Biên bản»)", options, first=likely
         )
@@ -193,7 +203,7 @@ class _Review:
         """Tell whether a kind of paper agrees the scores."""
         rules = self._choices.rules
         at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
-        return paper == _AGREEMENT or (paper == _CONFERENCE and at_conference)
+        return paper in {_AGREEMENT, _BOTH} or (paper == _CONFERENCE and at_conference)
 
     def entered(
         self,
@@ -224,7 +234,7 @@ class _Review:
         }
         is_whole = not self._table.faults and (bool(totals) or any(map(_is_whole, cards.values())))
         again = ResentReview(plan, choices, meeting or {})
-        kind = paper if paper in {_AGREEMENT, _CONFERENCE} else ""
+        kind = _MINUTES.get(paper, "")
         units = again.compare(rows, kind, is_whole=is_whole, listed={*cards, *totals})
         again.correct(MendedTable(read, repeated, partial(self._before, plan)))
         plan.goes_on = bool(kind) and any(choices.card_of(unit).stage in TAKES for unit in units)
@@ -425,9 +435,9 @@ class _Review:
     def meeting(self, paper: str) -> MeetingRows | None:
         """Return who came to the meeting of some minutes; None while that is asked."""
         is_prepared = paper == _AGREEMENT and has_meeting(self._choices.rules, "PREPARATORY")
-        at = "at_conference" if paper == _CONFERENCE else "at_preparatory" if is_prepared else ""
-        is_minutes = paper in {_AGREEMENT, _CONFERENCE}
-        return meeting_rows(self._table, self._choices, self.form, at, is_minutes=is_minutes)
+        is_last = _MINUTES.get(paper) == _CONFERENCE
+        at = "at_conference" if is_last else "at_preparatory" if is_prepared else ""
+        return meeting_rows(self._table, self._choices, self.form, at, is_minutes=paper in _MINUTES)
 
     def with_paper(self, meeting: MeetingRows | None, *, is_entered: bool) -> dict[str, str]:
         """Return all fields with meeting and paper; none if only an entered meeting is left."""

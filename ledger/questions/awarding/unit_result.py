@@ -12,6 +12,7 @@ from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.refusals import Unknown
+from ledger.kernel.terms import LAYERS
 from ledger.kernel.values import Points, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_around
@@ -30,7 +31,6 @@ from ledger.questions.owed.debts import debts_around
 from ledger.questions.owed.on_awards import Overruled, overruled
 from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.explanation import Explanation, explanation
-from ledger.rulebook.steps import layer_in_words
 
 AwardStop = Literal["NOMINATION", "BALLOT", "PROPOSAL", "DECISION"]
 name_codes(
@@ -373,7 +373,7 @@ class _Standing:
         card = self.member.card
         if card.summing.total(card.figures(Layer.COUNCIL)) == score.figure:
             return ""
-        layer = layer_in_words(Layer(score.whole_layer).value, self.rules)
+        layer = LAYERS[Layer(score.whole_layer).value]
         return f"; xếp hạng theo {viet_whole(score.figure)} điểm {layer}"
 
     @property

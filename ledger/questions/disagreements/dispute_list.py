@@ -255,7 +255,7 @@ class Leaders:
             stage is DisputeStage.RAISED
             and before
             and has_meeting(of.rules, "PREPARATORY")
-            and not (met and met.valid)
+            and not any(one and one.valid for one in (met, of.conference))
         ):
             return _Deadline(before.last, "họp trừ bị")
         return _Deadline(day, "hội nghị tổng kết")

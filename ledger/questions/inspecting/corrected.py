@@ -10,7 +10,7 @@ from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.projections.versions import FactVersions, carried_from
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.plain_words import for_officials, without_meeting
+from ledger.questions.plain_words import for_officials
 
 
 def copies_from(ledger: Ledger, position: int) -> list[AnyRecorded]:
@@ -46,7 +46,7 @@ def corrected_figures(
             units, line = units_of(step), vars(step.facts).get("criterion")
             about = (
                 *(units if len(units) == 1 else ()),
-                without_meeting(f"«{step.facts.called_in_short}» ngày {viet_day(step.on)}"),
+                f"«{step.facts.called_in_short}» ngày {viet_day(step.on)}",
                 *([f"tiêu chí {line}"] if line else ()),
             )
             for r, says, moves_figure in versions.revisions(step):

@@ -5,6 +5,7 @@ from datetime import date
 from functools import cache
 
 from ledger.aggregates.scorecard import Layer
+from ledger.kernel.terms import LAYERS
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view
 from ledger.questions.awarding.unit_result import result_in
@@ -22,7 +23,6 @@ from ledger.questions.reporting.feed_definitions.declaration import (
 )
 from ledger.questions.reporting.feed_definitions.shared_columns import OF_UNIT
 from ledger.questions.reporting.feeds import FeedRow, whole_feed
-from ledger.rulebook.steps import layer_in_words
 
 RESULTS = declare(
     "Kết quả của đơn vị",
@@ -65,7 +65,6 @@ def result_rows(
     names = cache(lambda code: names_in_season(ledger, code, whole.at.position, valid_on))
     for codes, unit in sorted(units.items()):
         result = result_in(read, cut_view(whole.at), *codes)
-        rules = read.regulations.by_id(result.regulation)
         kinds = {obstacle.kind for obstacle in result.obstacles}
         yield {
             "season": result.season, "unit": result.unit,
@@ -79,6 +78,6 @@ def result_rows(
             "says": for_officials(result.says, names(result.season)),
             **{column.name: unit[column.name] for column in OF_UNIT},
             "layer": result.layer,
-            "layer_name": result.layer and layer_in_words(Layer(result.layer).value, rules),
+            "layer_name": result.layer and LAYERS[Layer(result.layer).value],
             "stopped_at": result.stopped_at,
         }  # fmt: skip

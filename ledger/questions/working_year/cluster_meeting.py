@@ -33,7 +33,7 @@ class MemberThere:
     """A member of the cluster: whom it sends, how far its card is, and its total now.
 
     `award` is the highest award for which it may be proposed, `nominated` the one for which it was
-    nominated. `agreed` and `open` say what the last preparatory meeting did with its card.
+    nominated. `agreed` and `open` say what the last agreement did with its card.
     """
 
     unit: str

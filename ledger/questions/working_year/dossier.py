@@ -25,7 +25,13 @@ from ledger.aggregates.meeting import (
     MeetingProposed,
 )
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import CardStage, Scorecard, ScorecardClosed, SelfScoreMissing
+from ledger.aggregates.scorecard import (
+    CardStage,
+    Scorecard,
+    ScorecardClosed,
+    ScoresAgreed,
+    SelfScoreMissing,
+)
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.aggregates.year import ClusterYear
@@ -283,6 +289,18 @@ class Dossier:
     def conference(self) -> Sitting | None:
         """Return the year-end conference, on whose date other due dates depend."""
         return self.sitting(MeetingKind.YEAREND)
+
+    @cached_property
+    def agreed_at_conference(self) -> tuple[Recorded[ScoresAgreed], ...]:
+        """Return the agreements of cards that the cluster made at a year-end conference."""
+        ours = {s.stream for s in self.sittings if s.kind is MeetingKind.YEAREND}
+        return tuple(r for r in self.of(ScoresAgreed, "scorecard") if r.facts.meeting in ours)
+
+    @property
+    def skipped_preparatory(self) -> bool:
+        """Return whether the conference agreed scores in place of a preparatory meeting."""
+        met = self.sitting(MeetingKind.PREPARATORY)
+        return bool(self.agreed_at_conference) and not (met and met.valid)
 
     @property
     def unnamed_until(self) -> date | None:

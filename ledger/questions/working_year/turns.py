@@ -172,8 +172,8 @@ def _closing(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterato
         if stages & (TAKES - ready) or stages <= _UNSENT:
             continue
         held = {m.kind.value for m in meetings if m.cluster == cluster and m.held_on and m.kind}
-        agrees_outside = rules.scoring.agreed and agreeing_meeting(rules) in {None, *held}
-        if agrees_outside and stages & ready:
+        has_met = agreeing_meeting(rules) in {None, *held} or "YEAREND" in held
+        if rules.scoring.agreed and has_met and stages & ready:
             yield Turn(says="Thống nhất điểm", cluster=cluster, act="cluster.agree-scores")
         ahead = [one for one in _CLOSING if has_meeting(rules, one[0]) and one[0] not in held]
         for kind, says, act in ahead[:1] if "YEAREND" not in held else ():

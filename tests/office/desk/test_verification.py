@@ -7,7 +7,6 @@ from random import Random
 import pytest
 from starlette.testclient import TestClient
 
-from api.pages.rendering import with_names
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.audit.signals.query import signals
@@ -326,10 +325,6 @@ def test_the_standing_bodys_change_is_nowhere_called_the_councils(ward, at_desk)
     cited = ScoreGround(DocumentRef.model_validate(PAPER))
     deductions = accounts(card(ward, A), [cited])[cited].deductions
     assert [one.by for one in deductions] == ["STANDING_BODY"]
-
-
-def test_pages_name_no_meeting_for_an_agreement():
-    assert with_names("sau «thống nhất điểm tại họp trừ bị»", {}) == "sau «thống nhất điểm»"
 
 
 def test_the_head_of_a_block_is_called_so_on_a_card(stand, office, at_desk):

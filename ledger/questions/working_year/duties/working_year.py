@@ -422,6 +422,8 @@ def results(of: Dossier) -> Iterator[Duty]:
         )  # fmt: skip
     if not (has_meeting(of.rules, "PREPARATORY") and (clause := of.agreement_clause)):
         return
+    if of.skipped_preparatory:  # a finding; neither it nor its report can be made up for
+        return
     lead = of.rules.lead("PREPARATORY")
     yield duty(
         of, "PREPARATORY", lead.name if lead else "Họp thống nhất điểm", clause, owed, preparatory,
@@ -430,6 +432,8 @@ def results(of: Dossier) -> Iterator[Duty]:
     )  # fmt: skip
     if not (of.rules.scoring.review and (clause := of.asked("meeting.concurrence"))):
         return
+    too_late = {Scorecard.part(r.stream, "unit") for r in of.agreed_at_conference}
+    members = [unit for unit in members if unit not in too_late] or members
     agreed = {
         unit: list(of.of(ScoresAgreed, Scorecard.stream_id(of.code, unit))) for unit in members
     }

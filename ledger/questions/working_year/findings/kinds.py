@@ -82,6 +82,7 @@ KINDS = (
         "COUNCIL_NO_QUORUM": (FACT, "Hội đồng họp thiếu người"),
         "NO_QUORUM": (FACT, "Họp không đủ số đơn vị"),
         "NO_SESSION": (FACT, "Quyết định không qua cuộc họp"),
+        "NO_PREPARATORY": (FACT, "Thống nhất điểm ngay tại hội nghị tổng kết"),
         "FEW_SESSIONS": (ABSENCE, "Họp chưa đủ số lần"),
         "AGAINST_CONCURRENCE": (FACT, "Họp khác ý kiến của Hội đồng"),
         "WRONG_COMPOSITION": (FACT, "Dự họp không đúng thành phần"),

@@ -80,6 +80,7 @@ from ledger.questions.working_year.findings.reprimands import reprimands, resize
 from ledger.rulebook.binding import viet_days, years_later
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.leadership import VIET_LEADS
+from ledger.rulebook.steps import has_meeting
 
 READING = 11
 """The version of the rules that compute findings. It rises when the same events give other findings
@@ -274,6 +275,18 @@ def not_agreed(of: Dossier) -> Iterator[Finding]:
             says=f"Hội nghị tổng kết họp ngày {viet_day(day)} khi điểm của {unit} chưa được "
             "thống nhất",
             unit=unit, positions=(held.position,), arose_on=day, **cured(agreed),
+        )  # fmt: skip
+
+
+def no_preparatory(of: Dossier) -> Iterator[Finding]:
+    """Scores that the conference agreed, where a preparatory meeting was to (B.II.4, R-14)."""
+    if has_meeting(of.rules, "PREPARATORY") and of.skipped_preparatory:
+        day = min(r.on for r in of.agreed_at_conference)
+        yield Finding(
+            code="NO_PREPARATORY", clause=of.agreement_clause, rule="R-14",
+            says=f"Điểm được thống nhất tại hội nghị tổng kết ngày {viet_day(day)}, không qua "
+            "họp trừ bị",
+            positions=tuple(sorted(r.position for r in of.agreed_at_conference)), arose_on=day,
         )  # fmt: skip
 
 
@@ -559,7 +572,7 @@ AGAIN = "luân phiên không được quy định cụ thể; ghi để biết"
 
 PARTS: tuple[Callable[[Dossier], Iterator[Finding]], ...] = (
     quorum, against_concurrence, absences, composition, contents, without_session,
-    own_unit, without_deputy, moved_after_notice, missing_cards, not_agreed,
+    own_unit, without_deputy, moved_after_notice, missing_cards, not_agreed, no_preparatory,
     disagreements, reprimands, awards, steps_left_out, over_quota, unequal_ties, ended_members,
     without_cluster, rotation, long_terms, regulation_out_of_date, days_of_another_year,
     off_tariff, grades,
