@@ -3,6 +3,8 @@
 from datetime import date
 from itertools import permutations
 
+import pytest
+
 from ledger.aggregates.cluster import MemberAdmitted, MemberLeft
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.scorecard import ReviewOpened, ScorecardReturned, ScoreVerified
@@ -206,6 +208,17 @@ def test_a_rival_s_raise_decides_a_lost_place_even_if_the_quota_paper_is_typed_l
     raised = played.adjust("B", 7)
     played.quotas(CITY_MERIT=1)
     assert deciding(played, "FIRST_SCORE") == {"A": [raised], "C": [played.position]}
+
+
+@pytest.mark.parametrize("typed", [0, 1, 2])
+def test_a_quota_paper_older_than_the_first_score_decides_nothing_whenever_it_is_typed(typed):
+    played, cuts = Played(A=880, B=875, C=870), []
+    for n in range(3):
+        if n == typed:
+            played.quotas(date(2024, 11, 15), CITY_MERIT=1)
+        cuts += [played.adjust("A", -3, ("I", "II")[n])] if n < 2 else []
+    assert histories(played)["A"].baseline("FIRST_SCORE").outcome.inside == ("CITY_MERIT",)
+    assert deciding(played, "FIRST_SCORE") == {"A": cuts[1:], "B": cuts[1:]}
 
 
 def test_the_meeting_s_change_decides_and_not_the_agreement_that_made_it_count():

@@ -756,17 +756,21 @@ def named_acts_decide(season: str, cluster: str, walk: Any) -> None:
 
 def causes_are_named(season: str, cluster: str, walk: Any) -> None:
     """Where an outcome differs from that at the first notice, a named act is one that moved it."""
-    ledger, notified = walk.ledger, defaultdict(list)
+    ledger, notified, days = walk.ledger, defaultdict(list), []
     for row in standings(ledger, season, cluster).rows:
         card = ledger.journal.history(Scorecard.stream_id(season, row.unit))
+        days += (r.on for r in card)
         if notice := next((r for r in card if isinstance(r.facts, ResultNotified)), None):
             notified[notice.recorded_at].append((notice.position, row.unit))
     if not notified:
         return
     at = partial(outcomes_of, ledger, season)
     listed = {one.unit: one.acts for one in outcome_changes(ledger, season).units}
+    # A quota paper that is older than the first score is no change, whenever it was typed.
+    guidance = ledger.journal.history(Guidance.stream_id(season))
+    older = [r.position for r in guidance if r.topic == "guidance.issued.v1" and r.on < min(days)]
     for together in notified.values():
-        notice, units = max(together)[0], [unit for _, unit in together]
+        notice, units = max([max(together)[0], *older]), [unit for _, unit in together]
         then, now = at(notice, units), at(None, units)
         for n, unit in enumerate(sorted(moved(then, now))):
             acts = [act for act in listed.get(unit, ()) if act.events[0].position > notice]

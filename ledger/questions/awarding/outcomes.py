@@ -3,6 +3,7 @@
 The season is replayed in the order of the journal, so each outcome is the one that was known then:
 a later declaration of error is an act like any other. After each act, of whatever kind, the
 cluster's result is asked again. A correction in place is one act of its maker, with its net effect.
+Only a quota paper that is older than the first score counts from the start, whenever it was typed.
 While a layer of a card is incomplete, the last complete one counts, as in the standings.
 All moments have today's ceilings (ADR 63): else the first nomination would take everybody's place.
 """
@@ -13,14 +14,14 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from decimal import Decimal
 from functools import lru_cache
-from itertools import groupby
+from itertools import groupby, takewhile
 from math import inf
 from operator import attrgetter, itemgetter
 from typing import Literal, NamedTuple, cast
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import (
     ResultNotified,
@@ -237,6 +238,7 @@ class ReplayedYear:
     """The histories of a cluster's units, the events and acts behind them, and where those led.
 
     `idle` are the first positions of the acts that were only about cards, and changed no figure.
+    `start` are the events that count as known before the first of the `acts`.
     """
 
     histories: Mapping[str, OutcomeHistory]
@@ -244,6 +246,7 @@ class ReplayedYear:
     acts: Sequence[ActEvents]
     idle: set[int]
     now: KnownYear = field(compare=False)
+    start: ActEvents = ()
 
 
 def cluster_outcomes(
@@ -294,15 +297,31 @@ def replayed_year(
     if not of_cards:
         return ReplayedYear({}, {}, (), set(), replay.known)
     begins = of_cards[0].position if reviews else _end_of_reviews(of_cards)
-    later = [r for r in events if r.position >= begins]
+    older = _older_quotas(stored[shared[1]], begins, min(r.on for r in of_cards))
+    # The guidance comes first, since a baseline takes its position from the last event.
+    start = [r for r in events if r.position < begins or r.position in older]
+    start.sort(key=lambda r: not Guidance.owns(r.stream))
+    later = [r for r in events if r.position >= begins and r.position not in older]
     # What a command recorded for several bodies is an act of each, unless it is a correction.
     corrections = {r.act for r in later if r.corrects}
     by_act = groupby(later, lambda r: (r.act, r.act in corrections or r.on_behalf_of))
     acts = [tuple(act) for _, act in by_act]
-    for act in (tuple(r for r in events if r.position < begins), *acts):
+    for act in (tuple(start), *acts):
         replay.take(act)
     histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and h.baselines}
-    return ReplayedYear(histories, stored, acts, replay.idle, replay.known)
+    return ReplayedYear(histories, stored, acts, replay.idle, replay.known, tuple(start))
+
+
+def _older_quotas(guidance: Sequence[AnyRecorded], begins: float, scored: date) -> set[int]:
+    """Return the positions, from `begins` on, of the quota papers dated before the first score.
+
+    A correction or a declaration of error stays an act of its own, and so does all after it.
+    """
+
+    def is_older(r: AnyRecorded) -> bool:
+        return type(r.facts) is AnnualGuidanceIssued and not r.corrects and r.on < scored
+
+    return {r.position for r in takewhile(is_older, (r for r in guidance if r.position >= begins))}
 
 
 @reckoned
@@ -317,8 +336,7 @@ def moves_in_standings(
     if not (year.acts and any(past for s, past in year.events.items() if Award.owns(s))):
         return {}
     replay = _Replay(KnownYear(season, on, read.regulations, year.now.streams, ceilings=None))
-    earlier = (r for h in year.events.values() for r in h if r.position < year.acts[0][0].position)
-    for act in (tuple(sorted(earlier, key=attrgetter("position"))), *year.acts):
+    for act in (year.start, *year.acts):
         replay.take(act)
     return {unit: [s for s in h.steps if s.moved] for unit, h in replay.histories.items()}
 
