@@ -29,7 +29,17 @@ from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
 from ledger.questions.working_year.calendar import findings_of_season
 from ledger.questions.working_year.year import year as year_of
-from tests.acts.conftest import CITY, HEAD_UNIT, PAPER, PARTY, STANDING, A, Office, lines, member
+from tests.acts.conftest import (
+    CITY,
+    HEAD_UNIT,
+    PAPER,
+    PARTY,
+    STANDING,
+    A,
+    Office,
+    lines,
+    member,
+)
 from tests.acts.typed_year import B, TypedYear
 from tests.conftest import standing
 from tests.regulations.ward import under
@@ -158,6 +168,39 @@ def test_a_correction_that_moves_an_outcome_after_the_notice_is_its_correctors(o
     (event,) = act.events
     assert (event.author.body, act.total_after - act.total_before) == ("PNV", 100)
     assert event.says.startswith("Sửa sai (12 thành 112)")
+
+
+def test_a_signal_quotes_no_points_that_a_later_correction_has_changed(office):
+    def told():
+        (signal,) = (
+            s for s in signals(office.stand.ledger, "2024").signals if s.signal == "CROSSED"
+        )
+        return signal.points, "từ 888,50 lên 902,50" in signal.says
+
+    def for_head(act, **given):
+        office.put(act, STANDING, on_behalf_of=HEAD_UNIT, source=PAPER, **given)
+
+    typed = {"on_behalf_of": A, "source": PAPER, **office.of(A)}
+    sent = office.put(
+        "scorecard.submit", STANDING, lines=lines(**{"I.1": "340", "I.3": "56"}), **typed
+    )
+    for_head("cluster.complete-reviews", season="2024", cluster="C1", opening=True)
+    for_head(
+        "cluster.notify-results",
+        addressees=[{"kind": "UNIT", "code": A}],
+        units=[A],
+        season="2024",
+        cluster="C1",
+    )
+    given = {"criterion": "I.3", "reason": "đối chiếu", "documents": [PAPER], **office.of(A)}
+    for_head("scorecard.adjust", points="70", seen="56", meeting=office.prepared(), **given)
+    for_head("cluster.agree-scores", season="2024", cluster="C1", meeting="TB", cards=[{"unit": A}])
+    assert told() == (14, True)
+    office.put(
+        "scorecard.submit", STANDING, lines=lines(**{"I.1": "340", "I.3": "66"}), **typed,
+        corrects={"position": sent.events[0].position, "reason": "gõ nhầm"},
+    )  # fmt: skip
+    assert told() == (0, False)
 
 
 def test_a_self_score_mended_before_the_notice_was_not_sent_again(office):

@@ -170,13 +170,14 @@ def _caused(
     steps = sorted((*own, *others), key=attrgetter("position")) or effect.steps
     events = [r for step in steps for r in _events_on(record, code, step)]
     points = sum(effect.lines.values(), NO_POINTS) if own else NO_POINTS
-    stake, gains = _told(effect.stake, effect.then, history, record.rules)
+    stake, gains = _told(effect.stake, effect.then, steps[-1].after, history, record.rules)
     leads = code in {record.head, *(step.author.body for step in steps)}
     strong = weight == "INTERESTED" or (weight == "MEETING" and leads and (gains or points > 0))
 
     figures = [*_line_figures(record, code, events)]
     before, after = steps[0].total_before, steps[-1].total_after
-    if before is None or after is None or before == after:
+    is_outdated = any(record.is_refigured(r, steps[-1].events[-1]) for r in events)
+    if before is None or after is None or before == after or is_outdated:
         totals, points = None, NO_POINTS
     else:
         totals = before, after
@@ -237,17 +238,24 @@ def _is_undone(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
 
 
 def _told(
-    stake: Stake, then: AwardOutcome | None, history: OutcomeHistory, rules: Regulation
+    stake: Stake,
+    then: AwardOutcome | None,
+    now: AwardOutcome,
+    history: OutcomeHistory,
+    rules: Regulation,
 ) -> tuple[Stake, bool]:
-    """Return the stake with what differs from an earlier outcome, and whether that has a gain."""
+    """Return the stake with what differs between two outcomes, and whether that has a gain.
+
+    `now` is the outcome just after the signal's steps: what later acts brought is not theirs.
+    """
     if then is None:
         return stake, False
-    now, known = history.outcome, (rules, *history.regulations.values())
+    known = (rules, *history.regulations.values())
     kept = tuple(level for level in now.nominated if level in then.nominated)
     now = now._replace(waiting=(), granted=(), nominated=kept)
     said = differences(then._replace(waiting=(), granted=()), now, *known)
     if not stake.is_award:
-        says = "; ".join(words for _, words in said)
+        says = "; ".join(words for _, words in said) or "kết quả xét thay đổi"
         stake = Stake("AWARD", says[:1].upper() + says[1:])
     elif stake.mark is not None:  # a threshold only opens an award; the place gives it
         places = differences(

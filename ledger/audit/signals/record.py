@@ -25,7 +25,7 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.cluster_result import ClusterResult, cluster_result
 from ledger.projections.rosters import rosters
-from ledger.projections.versions import FactVersions
+from ledger.projections.versions import FactVersions, figures_of
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
 from ledger.questions.inspecting.corrected import reasoned_acts
 from ledger.questions.inspecting.overrides import clerical_acts
@@ -106,6 +106,12 @@ class ClusterRecord:
     def present(self, event: AnyRecorded) -> int:
         """Return the position that an event of `outcomes` has since the last correction."""
         return self._versions.present(event).position
+
+    def is_refigured(self, event: AnyRecorded, since: AnyRecorded) -> bool:
+        """Tell whether a correction has changed an event's figures after the act of another."""
+        versions = self._versions.of(self._versions.present(event))
+        then = [r for r in versions if r.position <= since.position or r.act == since.act]
+        return bool(then) and figures_of(then[-1]) != figures_of(versions[-1])
 
     @cached_property
     def _versions(self) -> FactVersions:

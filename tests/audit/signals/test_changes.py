@@ -178,6 +178,20 @@ def test_a_signal_on_a_threshold_also_tells_the_place_that_went_with_it():
     assert signal.at_stake.endswith("; ra khỏi số suất Cờ thi đua của Chính phủ")
 
 
+def test_a_signal_does_not_credit_its_steps_with_what_later_acts_brought():
+    season = Played(A="940", B="930", C="929")
+    season.quotas(GOV_FLAG=0, CITY_FLAG=1, CITY_MERIT=1)
+    for unit in "ABC":
+        season.notify(unit)
+    season.adjust("C", "2", on=NOTICE_DAY, layer="AGREED")
+    season.agree_on("A", "B", "C")
+    season.adjust("C", "20", "II", on=NOTICE_DAY, by=COUNCIL, layer="AGREED")
+    season.agree_on("C")
+    assert season.record().outcomes["C"].outcome.inside == ("CITY_FLAG",)
+    (told,) = (s.at_stake for s in crossed(season.record()) if s.units[0] == "C")
+    assert told == "Vào số suất Bằng khen của Chủ tịch UBND Thành phố"
+
+
 def test_a_number_that_is_set_after_the_notice_is_one_weak_signal_for_all_it_moves():
     season = Played(A="925", B="920")
     for unit in "AB":
