@@ -231,6 +231,26 @@ def test_a_self_score_entered_in_error_leads_no_longer(computing):
     assert line(computing, A) == Decimal("300.00")
 
 
+@pytest.mark.parametrize(("own", "void", "day"), [(1, 3, 3), (5, 3, 5)])
+def test_after_a_void_a_line_moves_on_the_void_steps_day_or_its_own_last(computing, own, void, day):
+    def send(unit, i1, on):
+        return computing.put(
+            "scorecard.submit", member(unit), date(2024, 12, on), lines=entered(i1),
+            **computing.of(unit),
+        )  # fmt: skip
+
+    wrong = send(C, "60", void) if void < own else None
+    send(A, "110", own)
+    wrong = wrong or send(C, "60", void)
+    computing.put(
+        "event.declare-error", member(C), date(2024, 12, 20), position=wrong.events[0].position,
+        reason="ghi nhầm",
+    )  # fmt: skip
+    assert recomputed(computing, A)[-1].on == date(2024, 12, day)
+    then = scorecard(computing.stand.ledger, "2024", A, valid_on=date(2024, 12, day))
+    assert next(row.own for row in then.lines if row.criterion == "I.1") == Decimal("400.00")
+
+
 def test_an_earlier_self_score_that_stands_again_is_computed_with_what_it_said(computing):
     submit(computing, A, "110")
     again = submit(computing, A, "130")

@@ -138,7 +138,7 @@ def judge(history: list[Fact], act: Put) -> Judged:  # noqa: C901, PLR0911, PLR0
     if answer.objections:
         return answer
     for fact in recomputed(history, made):
-        made.append({**fact, "at": len(history) + 1 + len(made), "on": act.on, "by": act.by})
+        made.append({"on": act.on, **fact, "at": len(history) + 1 + len(made), "by": act.by})
     answer.facts = [*made, *moved_awards(history, made, act), *late_grant(history, made[0])]
     for fact in answer.facts if theirs else ():
         fact["clerk"] = clerk

@@ -93,7 +93,33 @@ def recomputed(history: list[Fact], made: list[Fact]) -> list[Fact]:
                 line = moved_line(cards[unit], unit, criterion, now)
                 if line:
                     found.append({**line, "because": cause(made, moved, unit)})
+    days = [(f["card"], day_after_error(after, known, f)) for f in found]
+    for f in found:  # the lines of one card move together
+        own = [day for card, day in days if day and card == f["card"]]
+        f.update({"on": max(own)} if own else {})
     return found
+
+
+def day_after_error(history: list[Fact], known: list[Fact], line: Fact) -> Any:
+    """Return the day of the step whose error moved a line, or the line's own last day if later."""
+    step = history[line["because"][0] - 1]
+    if step["what"] != "entered in error":
+        return None
+    while step["what"] == "entered in error":
+        step = history[step["target"] - 1]
+    setting = {
+        "scored", "adjusted", "reprimand applied", "reprimand reversed", "line recomputed",
+        "recomputation flagged",
+    }  # fmt: skip
+    own = (
+        f["on"]
+        for f in known
+        if f.get("card") == line["card"]
+        if f["what"] == "agreed"
+        or (f["what"] in setting and f["criterion"] == line["criterion"])
+        or (f["what"] in {"self-scored", "determined"} and line["criterion"] in f["lines"])
+    )
+    return max([step["on"], *own])
 
 
 def tables_moved(was: list[Fact], known: list[Fact], made: list[Fact]) -> list[str]:

@@ -141,7 +141,7 @@ def follow_correction(history: list[Fact], act: Put, events: Sequence[Any]) -> N
         for e in events if isinstance(e.facts, EnteredInError)
     ]  # fmt: skip
     for fact in recomputed(history, made):
-        made.append({**fact, "at": len(history) + 1 + len(made), **told})
+        made.append({**told, **fact, "at": len(history) + 1 + len(made)})
     append(history, act, events, [*made, *oracle_answers.moved_awards(history, made, act)])
 
 

@@ -181,6 +181,9 @@ def flags_after(
         return flags, reliance
     of_acts = desk.ledger.journal.histories([act.stream for act in acts])
     reliance, made = versions(of_acts) | reliance, imagined(desk, acts)
+    # Lines that a void recomputes have earlier days, but an award is in doubt only from the void.
+    voids = {r.position for r in made if isinstance(r.facts, EnteredInError)}
+    recomputed = {r.stream for r in made if getattr(r.facts, "because_of", None) in voids}
     for award in granted:
         streams = grounds[award.stream]
         causes = [n for n, event in enumerate(made) if event.stream in streams and may_move(event)]
@@ -188,7 +191,9 @@ def flags_after(
             continue
         before = histories_about(desk, award.code(1), award.code(2))
         reliance = versions(before) | reliance  # the version read first is the one relied on
-        is_dated = any(act.on for act in acts if act.stream in streams)
+        is_dated = any(
+            act.on for act in acts if act.stream in streams and act.stream not in recomputed
+        )
         steps = _steps(made, causes) if is_dated else [_Step(causes[0], made, desk.mandate.on)]
         flags += _flags(desk, award, before, steps, reliance)
     return flags, reliance

@@ -16,10 +16,17 @@ from ledger.acts.context import ActContext
 from ledger.acts.judging import would_record
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.scorecard import LOCKED, RecomputedFigure, Scorecard
+from ledger.aggregates.scorecard import (
+    LOCKED,
+    RecomputationFlagged,
+    RecomputedFigure,
+    Scorecard,
+    ScoresAgreed,
+)
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act
-from ledger.kernel.events import AnyRecorded, Chronicle, Event
+from ledger.kernel.events import AnyRecorded, Chronicle, EnteredInError, Event
 from ledger.rulebook.formulas import Achieved
 from ledger.rulebook.leaf import Others
 
@@ -153,13 +160,32 @@ def _recompute(
         moved = {other for other in {*then, *now} if then.get(other) != now.get(other)}
         nth, moved_by = _cause(made, moved, unit)
         decisions.setdefault(unit, []).append(decision(card, due, nth, moved_by))
-        cause = made[nth]
-        if Cluster.owns(cause.stream) and not cause.corrects and cause.on < desk.mandate.on:
-            days[unit] = cause.on  # a list of units has a day of its own
+        if day := _own_day(desk, made[nth], card, due.criterion):
+            days[unit] = max(day, days.get(unit, day))
     for unit, own in decisions.items():
         stream = Scorecard.stream_id(season, unit)
         found.acts.append(Act(Scorecard, stream, _decided(own), on=days.get(unit)))
         found.cards.append((season, unit))
+
+
+def _own_day(desk: ActContext, cause: AnyRecorded, card: Scorecard, criterion: str) -> date | None:
+    """Return the day of a recomputation, unless it is that of its act.
+
+    A void step never counted, so the line was due from that step's day. It cannot move before its
+    own last change, though, nor be flagged before its lock.
+    """
+    if cause.corrects:
+        return None
+    if type(cause.facts) is not EnteredInError:  # a list of units has a day of its own
+        return cause.on if Cluster.owns(cause.stream) and cause.on < desk.mandate.on else None
+    while type(cause.facts) is EnteredInError:
+        cause = desk.ledger.journal.at(cause.facts.position)
+
+    def sets_line(e: Event) -> bool:
+        lines = (e,) if isinstance(e, RecomputationFlagged) else lines_set(e)
+        return isinstance(e, ScoresAgreed) or any(line.criterion == criterion for line in lines)
+
+    return max([cause.on, *(r.on for r in card.past if sets_line(r.facts))])
 
 
 def lines_due(desk: ActContext, criteria: str) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
