@@ -51,6 +51,28 @@ def test_a_locked_card_takes_no_settled_points(office):
     assert "vẫn giữ 75,00" in office.put("dispute.settle", HEAD, outcome="xong", **YK).notices[0]
 
 
+@pytest.mark.parametrize(
+    ("by", "paper"),
+    [(HEAD, {"documents": [PAPER]}), (STANDING, {"on_behalf_of": HEAD.body, "source": PAPER})],
+)
+def test_a_reported_one_is_settled_by_a_paper_and_leaves_the_council(office, by, paper):
+    office.reviewing(A)
+    disagree(office)
+    report(office)
+    office.refused(WrongStage, "dispute.settle", HEAD, outcome="xong", points="73", **YK)
+    office.put("dispute.settle", by, outcome="xong", points="73", **paper, **YK)
+    assert (office.total(A, "review"), waiting(office, COUNCIL)) == (Decimal("945.50"), [])
+    office.refused(WrongStage, "dispute.record-ballot", COUNCIL, ballot=CARRIED, **YK)
+
+
+def test_no_paper_settles_what_the_council_has_voted_on(office):
+    office.agreed(A)
+    disagree(office)
+    report(office)
+    office.put("dispute.record-ballot", COUNCIL, ballot=CARRIED, motion={"points": "60"}, **YK)
+    office.refused(WrongStage, "dispute.settle", HEAD, outcome="xong", documents=[PAPER], **YK)
+
+
 def test_only_the_raiser_withdraws_and_not_after_a_lost_vote(office):
     office.agreed(A)
     disagree(office)

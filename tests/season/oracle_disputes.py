@@ -107,7 +107,8 @@ def simple(what: str, needed: str, *, open_only: bool, before_council: bool) -> 
             no(422, A_I_3)
         if open_only and d.stage in CLOSED:
             no(422, A_I_3)
-        if before_council and d.stage == "ESCALATED":
+        by_paper = what == "settled" and not d.voted and act.body.get("documents")
+        if before_council and d.stage == "ESCALATED" and not by_paper:
             no(422, A_I_3)
         if what == "opinion reserved" and act.by[1] in d.reserved:
             no(422, A_I_3)

@@ -72,7 +72,7 @@ from ledger.aggregates.dispute.terms import (
     Unreferred,
 )
 from ledger.aggregates.guidance import Guidance
-from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.terms import ForOther
 from ledger.aggregates.season import Season
@@ -364,7 +364,7 @@ def _at_meeting(desk: Desk, dispute: Dispute, at: Meeting | None, receipt: Recei
     about="dispute.council",
     may=(HEAD, DELEGATED),
     stream=DISPUTE,
-    offer=Offering(when=lambda dispute: dispute.is_with_cluster, meetings=AT_ANY_MEETING),
+    offer=Offering(when=lambda dispute: dispute.may_be_settled, meetings=AT_ANY_MEETING),
 )
 def settle(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -373,7 +373,10 @@ def settle(  # noqa: PLR0913 — each is a field of the body
     *,
     outcome: Annotated[Settlement | None, Needed("phải nêu kết quả thống nhất")] = None,
     points: Annotated[SettledPoints | None, NeededWhen("khi thống nhất một mức điểm")] = None,
-    documents: Annotated[Documents, NeededWhen("khi đổi điểm ngoài cuộc họp thống nhất điểm")] = (),
+    documents: Annotated[
+        Documents,
+        NeededWhen("khi đổi điểm ngoài cuộc họp thống nhất điểm, hoặc đã báo cáo Hội đồng"),
+    ] = (),
     meeting: MeetingCode | None = None,
     with_deputy: WithDeputy = False,
     cited_numbers: CitedNumbers = None,
@@ -383,11 +386,17 @@ def settle(  # noqa: PLR0913 — each is a field of the body
 
     Other `points` than the card has are set by an adjustment in the same transaction, under its
     rights and locks. Without `documents`, that cites those which the sides presented.
+
+    Once it is reported, it needs a paper: `documents`, the one from which it is entered, or the
+    meeting's minutes. That is accepted until the council votes or decides.
     """
     at, whole = meeting_named(desk, season, meeting), Combined(desk)
     known = desk.ledger.state(Dispute, season, dispute)
+    if known.is_with_council and not documents:
+        minutes = (r.facts.minutes for r in (at.past if at else ()) if type(r.facts) is MeetingHeld)
+        documents = (*filter(None, (desk.mandate.source, *minutes)),)[:1]
     matter, figure = known.matter, _figure_replaced(desk, season, known, points)
-    if matter and known.is_with_cluster and points not in {None, figure} and not desk.faults:
+    if matter and known.may_be_settled and points not in {None, figure} and not desk.faults:
         shown = [paper for r in known.past for paper in papers(r.facts, None)]
         whole.put(
             "scorecard.adjust", (), unit=matter.unit, criterion=matter.criterion, points=points,

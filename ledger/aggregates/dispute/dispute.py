@@ -120,7 +120,7 @@ class Dispute(
 
     @property
     def is_with_cluster(self) -> bool:
-        """Tell whether the cluster can still settle it, or report it."""
+        """Tell whether the cluster can still report it, or settle it without a paper."""
         return self.stage is DisputeStage.RAISED
 
     @property
@@ -240,6 +240,11 @@ class Dispute(
 
     # Decisions of the cluster and its head
 
+    @property
+    def may_be_settled(self) -> bool:
+        """Tell whether it is with the cluster, or with a council that has not voted on it."""
+        return self.is_with_cluster or (self.is_with_council and self.ballot is None)
+
     def settle(
         self,
         *,
@@ -248,12 +253,13 @@ class Dispute(
         points: Decimal | None = None,
         documents: Sequence[DocumentRef] = (),
     ) -> DisagreementSettled:
-        """Record that the cluster settled it, before it was reported to the council."""
+        """Record that the cluster settled it; once it is reported, that needs a paper."""
         matter = self._open("ghi nhận đã thống nhất")
-        if not self.is_with_cluster:
-            raise WrongStage(
-                "ý kiến đã báo cáo Hội đồng, nay do Hội đồng quyết định", under=COLLECTIVE
-            )
+        if not self.may_be_settled:
+            raise WrongStage("Hội đồng đã biểu quyết, nay do Hội đồng quyết định", under=COLLECTIVE)
+        if self.is_with_council and not documents:
+            says = "ý kiến đã báo cáo Hội đồng, nên phải dẫn văn bản ghi việc thống nhất"
+            raise WrongStage(says, under=COLLECTIVE, field="documents")
         return DisagreementSettled(
             matter=matter,
             meeting=meeting,
