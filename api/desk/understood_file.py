@@ -33,6 +33,7 @@ from ledger.office.filling import (
     FilledForm,
     proposals,
     reviews,
+    self_scores,
 )
 from ledger.office.filling.assumptions import assumptions
 from ledger.office.filling.recognising import FileGlance
@@ -71,9 +72,11 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
 
     @property
     def _draft_holds_one_file(self) -> bool:
-        """Tell whether its draft records one paper; a head's sheet gathers several tables."""
+        """Tell whether its draft records one paper; a sheet of scores gathers several tables."""
         if self.file.act == reviews.ACT:
             return self.choices.only_enters and not self.is_typed
+        if self.file.act in {self_scores.ONE, self_scores.MANY}:
+            return False
         return self.kind.is_planned or self.file.act in {proposals.ACT, proposals.BALLOT}
 
     def read(self, answers: Answers) -> None:

@@ -58,7 +58,7 @@ def record_command(
     *,
     whole: All = False,
 ) -> None:
-    """Ghi từ tệp: điểm rà soát, văn bản phê bình, xếp loại tổ chức đảng, quyết định khen thưởng.
+    """Ghi từ tệp: điểm tự chấm, rà soát, văn bản phê bình, xếp loại đảng, quyết định khen thưởng.
 
     Mỗi tệp được ghi cả hoặc không ghi gì, và không ghi hai lần. Lệnh dừng ở tệp bị từ chối.
     Các việc khác thì viết trong một tệp .toml; ở đó mỗi việc được ghi riêng.

@@ -10,7 +10,7 @@ import pytest
 from bench.calls import counting
 from ledger.kernel.refusals import Invalid, NotAllowed, Refused
 from ledger.office.desk import shared
-from ledger.office.filling import KINDS
+from ledger.office.filling import KINDS, self_scores
 from ledger.office.filling.whole_file import WholeFile
 from tests.cli.issued import AS, dropped, signed_in
 from tests.cli.mended_papers import (
@@ -148,7 +148,9 @@ def test_a_mended_file_leaves_what_the_right_one_would(
 
 def test_every_column_of_a_reader_with_a_plan_has_its_mistake():
     tried = {(KINDS[p.act].holds, name) for p in (*PAPERS, MARKED_RATINGS) for name in p.rows[0]}
-    planned = (kind for kind in KINDS.values() if kind.is_planned)
+    # Of a self-score only the figures are compared: see test_self_scores_again.py.
+    own = self_scores.ONE, self_scores.MANY
+    planned = (kind for kind in KINDS.values() if kind.is_planned and kind.act not in own)
     assert {(kind.holds, c.name) for kind in planned for c in kind.columns} <= tried
 
 

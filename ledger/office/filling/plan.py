@@ -77,6 +77,8 @@ class FilePlan:
         self._is_doubtful = False
         """Whether a reason alone does not say what is meant."""
         self.options: list[str] = []
+        self.labels = {**ANSWERS}
+        """What each answer is called for this kind of file."""
         self.answer = ""
         self.differences: list[FileDifference] = []
         self.notes: list[str] = []
@@ -86,7 +88,7 @@ class FilePlan:
         self.is_unfinished = False
         """Whether an earlier recording of this very file may have left rows that belong in it."""
 
-    def compare(
+    def compare(  # noqa: PLR0913 — each tells what a kind of file may be
         self,
         rows: Mapping[Key, Row],
         entered: Mapping[Key, Row],
@@ -96,12 +98,14 @@ class FilePlan:
         omitted: Collection[Key] = (),
         may_go: Collection[Key] = (),
         may_be_part: bool = False,
+        may_be_new: bool | None = None,
         barred: Callable[[Collection[Key]], str] = lambda _: "",
     ) -> None:
         """Sort a file's rows by those that stand, and by the `former` ones, which are void.
 
         The entered rows that it lacks are gone if they `may_go`; `omitted` ones are only named.
-        `barred` says what to do instead, if some rows cannot be corrected from a file.
+        `barred` says what to do instead, if some rows cannot be corrected from a file. Unless
+        `may_be_new` tells, a file that differs may be another paper if its number leaves a doubt.
         """
         versions, found = defaultdict[Key, list[Row]](list), dict[Key, list[FileDifference]]()
         for key, row in former if entered else ():  # a file of which nothing stands is new
@@ -120,7 +124,9 @@ class FilePlan:
         offered = {
             CORRECT: self.changed or self.gone,
             AGAIN: self.replaced,
-            NEW: (self.changed or self.gone) and not is_one,
+            NEW: (self.changed or self.gone) and not is_one
+            if may_be_new is None
+            else may_be_new and (self.changed or self.replaced),
             PART: self.gone or may_be_part,
             KEEP: self.changed or self.replaced,
         }
@@ -196,7 +202,7 @@ class FilePlan:
         """Return the fields in which its author says what the differences are."""
         if not self.options:
             return []
-        options = (ChoiceGroup("", {answer: ANSWERS[answer] for answer in self.options}),)
+        options = (ChoiceGroup("", {answer: self.labels[answer] for answer in self.options}),)
         asks, hint = "Tệp khác với lần đã ghi. Vì sao?", "Cần ghi khi sửa sai."
         fields = [
             FormField(ANSWER, "radio", asks, sometimes=True, value=self.answer, groups=options),

@@ -119,11 +119,8 @@ class FileGlance(NamedTuple):
         step = (REGULATION, *ORDER, "").index(reviews.ACT if act == DISAGREEMENT else act)
         if self.by_hand:
             return step, self.day or date.max, True
-        return (
-            step,
-            (self.day if act in KINDS and KINDS[act].is_planned else None) or date.min,
-            False,
-        )
+        by_day = act in KINDS and KINDS[act].is_planned and act not in {ONE, MANY}
+        return step, (self.day if by_day else None) or date.min, False
 
     @property
     def written(self) -> str:

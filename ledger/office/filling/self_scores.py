@@ -16,15 +16,18 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
+from ledger.office.filling.plan import FilePlan
+from ledger.office.filling.resent.self_scores import compare
 from ledger.rulebook.leaf import Leaf
 from ledger.tables.self_scores import FORM
 from ledger.tables.table import TableReading
 
 ONE, MANY = "scorecard.submit", "cluster.submit-scores"
+_SAME = "sổ đã có đúng như vậy, không ghi lại"
 _TOO_LATE = "phiếu không còn ở bước tự chấm điểm"
 
 
-def fill_one(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+def fill_one(table: TableReading, choices: Choices, typed: Typed, plan: FilePlan) -> FilledForm:
     """Return the form of a unit's self-score with the lines of a file."""
     unit = choices.one_unit
     cards = read_cards(table, choices, unit)
@@ -36,6 +39,8 @@ def fill_one(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         form.doubts.append(
             f"bỏ qua điểm của {choices.names_of_units[other]}, không phải đơn vị này"
         )
+    if card.lines and compare(plan, choices, {unit: card}):
+        return replace(form, is_empty=True, is_known=not table.faults)
     if not choices.takes(unit):
         form.doubts.append(f"{_TOO_LATE}; sổ sẽ không nhận, đơn vị chỉ còn giải trình")
     fields, sent, changed = _Fields(typed), choices.self_scored, []
@@ -62,7 +67,7 @@ def fill_one(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     return form
 
 
-def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+def fill_many(table: TableReading, choices: Choices, typed: Typed, plan: FilePlan) -> FilledForm:
     """Return the form of a cluster's self-scores with the lines of a file.
 
     Units whose self-score is the same in the ledger are left out. Several sheets are several
@@ -74,12 +79,15 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed) -> FilledForm
         choices.names_of_units = choices.named_in_season(
             *choices.names_of_units, *choices.names("unit")
         )
-    for unit, card in read_cards(table, choices, "").items():
+    cards = read_cards(table, choices, "")
+    planned = compare(plan, choices, cards)
+    for unit, card in cards.items():
         name = choices.names_of_units[unit]
         sent = choices.sent_by(unit)
         changed = [c for c, line in card.lines.items() if sent.get(c) != line.figure]
-        if sent and not changed:
-            form.read.append(f"{name}: sổ đã có đúng như vậy, không ghi lại")
+        if unit in planned or (sent and not changed):
+            differs = any(key[0] == unit for key in plan.changed | plan.replaced)
+            form.read.append(f"{name}: {next(card.says()) if differs else _SAME}")
             continue
         if card.is_stopped or not choices.takes(unit):
             why = STOPPED if choices.takes(unit) else _TOO_LATE
@@ -201,7 +209,14 @@ _TEMPLATE = (
     *(FORM[c][0] for c in ("number", "name", "max", "points", "measured", "evidence", "note")),
 )  # fmt: skip
 KINDS[ONE] = FileKind(
-    ONE, "điểm tự chấm của đơn vị", COLUMNS, fill_one, _TEMPLATE, _to_score, has_layouts=True
+    ONE,
+    "điểm tự chấm của đơn vị",
+    COLUMNS,
+    fill_one,
+    _TEMPLATE,
+    _to_score,
+    has_layouts=True,
+    is_planned=True,
 )
 KINDS[MANY] = FileKind(
     MANY,
@@ -211,4 +226,5 @@ KINDS[MANY] = FileKind(
     _TEMPLATE,
     _to_score,
     has_layouts=True,
+    is_planned=True,
 )

@@ -34,7 +34,7 @@ from ledger.office.desk.office_files import OfficeFile, known_meanings
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.desk.paper_lines import with_details_read
 from ledger.office.desk.wrong_entry import wrong_entry
-from ledger.office.filling import reprimands
+from ledger.office.filling import reprimands, self_scores
 from ledger.office.filling.assumptions import assumptions
 from ledger.office.filling.filled_form import DEFAULT, FilledForm
 from ledger.office.filling.inbox import DroppedFile, placed_files, sheets_or_fault
@@ -51,6 +51,7 @@ from ledger.tables.overruling import rulings_said
 from ledger.tables.questions import CHOICE, QUESTIONS
 
 _PLACE = {"season": "Năm thi đua", "cluster": "Cụm, khối"}
+_KINDS = (self_scores.MANY, *ISSUED)
 _KIND, _ANYWAY = "kind", "anyway"
 
 
@@ -78,7 +79,7 @@ class WholeFile(UnderstoodTable):
         glance = glance_at(sheets, "")
         kind = answers.get(_KIND, glance.kind)
         chosen = {part: answers[part] for part in _PLACE if part in answers}
-        self.glance = glance._replace(kind=kind if kind in ISSUED else "", chosen=chosen)
+        self.glance = glance._replace(kind=kind if kind in _KINDS else "", chosen=chosen)
         self.remarks: list[str] = []
         """What was read, and what was left out."""
         self.differences: list[str] = []
@@ -188,7 +189,8 @@ class WholeFile(UnderstoodTable):
             wrong = {fault.path[0] for fault in refusal.errors if fault.path}
             self.unanswered = [f for f in self.asked() if f.name.removesuffix(".printed") in wrong]
             if vars(step.body).get("corrects"):
-                others = {a: ANSWERS[a] for a in self.plan.options if a not in {CORRECT, AGAIN}}
+                plan = self.plan
+                others = {a: plan.labels[a] for a in plan.options if a not in {CORRECT, AGAIN}}
                 asked = _question(ANSWER, "Không sửa sai được theo tệp; có thể chọn", others)
                 self.unanswered = [asked] if others else []
             raise
@@ -223,7 +225,7 @@ class WholeFile(UnderstoodTable):
     def _place(self, ledger: Ledger, by: Actor) -> dict[str, str]:
         """Return the season and cluster that were chosen, or else that the file names."""
         if not self.glance.kind:
-            self._refuse((), [_question(_KIND, "Tệp này là", {a: HOLDS[a] for a in ISSUED})])
+            self._refuse((), [_question(_KIND, "Tệp này là", {a: HOLDS[a] for a in _KINDS})])
         action, place = ACTIONS[self.glance.kind], dict[str, str]()
         ((file,),) = placed_files(ledger, by, [DroppedFile("", self.name, self.glance)])
         self._refuse([f"sổ chưa có {file.waits}"] if file.waits else [])
