@@ -19,6 +19,7 @@ from api.contract import NEXT, errors, headers
 from api.problems import FieldProblem, NotServed, pointer
 from ledger.exports.reporting.feed_descriptions import data_package, row_schema_name
 from ledger.exports.reporting.feed_requests import (
+    FOLLOWING,
     SERVED,
     FeedRequest,
     decimals_of,
@@ -31,7 +32,7 @@ from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
 from ledger.questions.cuts import IsoDay
 from ledger.questions.reporting.feed_files import FeedFormat, kept_file, text_of
-from ledger.questions.reporting.feeds import LIMIT, LIMIT_MAX, FeedPage, feed
+from ledger.questions.reporting.feeds import BY_DAY, LIMIT, LIMIT_MAX, FeedPage, feed
 
 router = api_router("/v1/feeds", "feeds")
 
@@ -40,14 +41,15 @@ OLDER_LINES = "application/x-ndjson"
 """The name of JSON Lines that many programs ask for; they are answered under it."""
 FORMS = (JSON, LINES, CSV)
 """What a feed is written as; the first where any will do."""
-LENIENT = frozenset({"scores", "standings", "eligibility", "disagreements", "awards"})
+LENIENT = BY_DAY
 """The feeds to which programs may be sending unknown parameters; the others refuse those."""
 RESUME, IGNORED = "Ledger-Resume", "Ledger-Ignored-Parameters"
 _NAME_SHOWN, _NAMES_SHOWN = 40, 10
 _HEADERS = {
     "Link": NEXT,
-    RESUME: "mã đọc tiếp, để gửi lại trong resume; luồng findings, overrides, results không có",
-    IGNORED: f"các tham số lạ bị bỏ qua, ở luồng {', '.join(sorted(LENIENT))}; luồng khác từ chối",
+    RESUME: "mã đọc tiếp, để gửi lại trong resume; không có khi hỏi với valid_on, và ở luồng "
+    "findings, overrides, results",
+    IGNORED: f"các tham số bị bỏ qua, ở luồng {', '.join(sorted(LENIENT))}; luồng khác từ chối",
 }
 
 
@@ -140,7 +142,10 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     ] = None,
     valid_on: Annotated[
         IsoDay | None,
-        Query(description="Luồng findings, overrides, results: đến hết ngày này."),
+        Query(
+            description="Toàn bộ các dòng như lúc hết ngày này, ở luồng findings, overrides, "
+            f"results, {', '.join(sorted(BY_DAY))}. Khi đó {', '.join(FOLLOWING)} bị bỏ qua."
+        ),
     ] = None,
     live: Annotated[
         bool, Query(description="Bỏ các dòng đã xóa; không dùng khi đọc tiếp.")
@@ -153,12 +158,11 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     What is gone comes with its key and `deleted`. The pages of a cut that was asked for are all
     of it. 409 means that the ledger no longer has what was read: read again from the beginning.
 
-    `findings`, `overrides` and `results` are whole snapshots. The rows of `scores` have the schema
-    `ScoresFeedRow`, and so on; `x-rows` lists them.
+    `findings`, `overrides` and `results` are whole snapshots, and so is a feed with `valid_on`.
+    The rows of `scores` have the schema `ScoresFeedRow`, and so on; `x-rows` lists them.
     """
-    day = None if feed.value in LENIENT else valid_on
     asked = FeedRequest(
-        feed.value, season, cluster, as_of, day, after or None, resume, cursor, limit, live
+        feed.value, season, cluster, as_of, valid_on, after or None, resume, cursor, limit, live
     )
     ignored = _ignored(sent or QueryParams(), asked)
     form = _form(format, accept, comma=decimal == "comma")
@@ -186,14 +190,15 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
 
 
 def _ignored(query: QueryParams, asked: FeedRequest) -> list[str]:
-    """Return the parameters that a lenient feed does not know.
+    """Return the parameters that a lenient feed does not know, or has no use for with `valid_on`.
 
     NotServed: another feed does not know one, or a filter is given twice (422).
     """
     accepted = (*asked.accepted, "format", "decimal")
     if asked.after is None:  # generated clients send the default, 0, to every feed
         query = QueryParams([pair for pair in query.multi_items() if pair[0] != "after"])
-    return expect_known(query, accepted, f"luồng {asked.name}", lenient=asked.name in LENIENT)
+    unknown = expect_known(query, accepted, f"luồng {asked.name}", lenient=asked.name in LENIENT)
+    return [*unknown, *(name for name in FOLLOWING if asked.is_snapshot and name in query)]
 
 
 def expect_known(

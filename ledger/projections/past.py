@@ -1,10 +1,11 @@
-"""Read models as of a past position, for queries in SQL.
+"""Read models as of a past position or day, for queries in SQL.
 
 Each row depends on the events of one stream only. So the live tables are right for streams without
-later events. The other streams are folded in memory up to that position.
+later events. The other streams are folded in memory up to that point in time.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from datetime import date
 from functools import lru_cache
 from itertools import groupby
 from operator import itemgetter
@@ -12,10 +13,13 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection
 
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Cut
 from ledger.journal.mapper import decode
 from ledger.journal.statements import columns
 from ledger.kernel.events import AnyRecorded
-from ledger.projections.projection import Projection, Table, in_memory, kind_of
+from ledger.projections.directory import DIRECTORY, SEASON
+from ledger.projections.projection import Projection, Rows, Table, in_memory, kind_of
 from ledger.projections.tables import SCHEMA
 
 _FETCH = 1_000
@@ -37,6 +41,11 @@ _STREAM_OF = {
     "award": "'award/' || season || '/' || unit",
 }
 """The stream that a row of a table comes from, in SQL."""
+_MOVED = f"""select originator_id from ledger.events where notification_id > %(upto)s
+  union select stream from {SCHEMA}.event where %(valid_on)s::date is not null
+    and (starts_with(stream, 'season/')
+      or on_day > %(valid_on)s and split_part(stream, '/', 1) <> all(%(registers)s))"""  # noqa: S608 — our own text
+"""The streams whose live rows are not those of the point in time."""
 
 
 class Stood(NamedTuple):
@@ -65,8 +74,15 @@ def stood(
     projections: Sequence[Projection],
     tables: Collection[str],
     upto: int,
+    valid_on: date | None = None,
 ) -> Stood:
-    """Return the tables as of a position, on a connection with a fixed snapshot."""
+    """Return the tables as of a position, on a connection with a fixed snapshot.
+
+    With `valid_on`, events of later days are left out. Registers keep them, since they go by their
+    own periods; instead each season ends on that day, so that its members are those of then.
+    """
+    params: dict[str, Any] = {"upto": upto, "valid_on": valid_on, "registers": [*DIRECTORY.drafts]}
+    keeps = Cut(upto, valid_on).keeps
     shapes = {t.name: t for p in projections for t in p.tables if t.name in tables}
     drafts = [
         (kind, draft)
@@ -75,15 +91,16 @@ def stood(
         if shapes.keys() & {t.name for t in draft.tables}
     ]
     rows: dict[str, list[Sequence[Any]]] = {name: [] for name in shapes}
-    for stream, history in _moved(connection, {kind for kind, _ in drafts}, upto):
+    for stream, known in _moved(connection, {kind for kind, _ in drafts}, params):
+        history = known if kind_of(stream) in DIRECTORY.drafts else [*filter(keeps, known)]
         for kind, draft in drafts:
             if kind == kind_of(stream):
                 for name, found in in_memory(draft, stream, history).items():
+                    if valid_on and name == SEASON.name:
+                        _end_on(valid_on, Season.folded(stream, history), found)
                     if name in rows:
                         rows[name] += [(*key, *row) for key, row in found.items()]
-    since = "select distinct originator_id from ledger.events where notification_id > %(upto)s"
-    clauses = [f"moved as ({since})"]
-    params: dict[str, Any] = {"upto": upto}
+    clauses = [f"moved as ({_MOVED})"]
     for name, table in shapes.items():
         clause, values = _clause(table, rows[name])
         clauses.append(clause)
@@ -91,18 +108,26 @@ def stood(
     return Stood(f"with {', '.join(clauses)} ", "", params)
 
 
+def _end_on(day: date, season: Season, rows: Rows) -> None:
+    """Give a season's row the last day and the regulation that it has for a reader of that day."""
+    adopted = season.regulation(last := season.within(day))
+    for row in rows.values() if season.ends_on else ():
+        then = {"ends_on": last, "regulation": adopted.regulation if adopted else None}
+        row[:] = (SEASON.by_name(row) | then).values()
+
+
 def _moved(
-    connection: Connection[Any], kinds: Collection[str], upto: int
+    connection: Connection[Any], kinds: Collection[str], params: Mapping[str, Any]
 ) -> Iterator[tuple[str, list[AnyRecorded]]]:
-    """Return the streams with events after a position, each with its events up to there."""
+    """Return the streams that have moved, each with its events up to the position."""
     with connection.cursor(name="moved", binary=True) as cursor:
         cursor.itersize = _FETCH
         cursor.execute(
-            "select originator_id, topic, state from ledger.events where notification_id <= %s"
-            " and originator_id in (select originator_id from ledger.events"
-            "  where notification_id > %s and split_part(originator_id, '/', 1) = any(%s))"
+            "select originator_id, topic, state from ledger.events"  # noqa: S608 — our own text
+            f" where notification_id <= %(upto)s and originator_id in (select * from ({_MOVED}) m"
+            "  where split_part(originator_id, '/', 1) = any(%(kinds)s))"
             " order by originator_id, originator_version",
-            (upto, upto, list(kinds)),
+            {**params, "kinds": list(kinds)},
         )
         for stream, found in groupby(cursor, key=itemgetter(0)):
             yield stream, [decode(topic, state) for _, topic, state in found]

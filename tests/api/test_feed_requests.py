@@ -87,6 +87,16 @@ def test_parameters_that_do_not_go_together_are_refused(reviewed, address, field
     assert [e["pointer"] for e in response.json()["errors"]] == [f"/query/{field}"]
 
 
+def test_a_day_gives_all_its_rows_whatever_stands_beside_it(reviewed):
+    first = reviewed.get(f"{SCORES}?limit=1").json()
+    beside = f"after=3&resume={first['resume']}&cursor={first['next']}&limit=1&live=true&x=1"
+    response = reviewed.get(f"{SCORES}?valid_on=2024-12-31&{beside}")
+    assert criteria(response) == criteria(reviewed.get(SCORES))
+    assert response.headers[IGNORED] == "x, after, resume, cursor, limit"
+    assert (RESUME in response.headers, response.links) == (False, {})
+    assert criteria(reviewed.get(f"{SCORES}?valid_on=2023-12-31")) == []
+
+
 def test_a_position_beyond_the_head_is_a_conflict(reviewed):
     beyond = reviewed.head + 1
     cursor = base64.urlsafe_b64encode(json.dumps([beyond, "2024", "PX03", "I.1"]).encode()).decode()

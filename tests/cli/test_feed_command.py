@@ -6,6 +6,7 @@ from tests.api.office import ADJUSTED, CARD, HEAD
 def test_a_csv_is_that_of_the_route(thidua, reviewed):
     for words, query in (
         ("scores --season 2024 --cluster C1 --decimal comma", "scores?cluster=C1&decimal=comma"),
+        ("standings --valid-on 2023-12-31 --csv", "standings?valid_on=2023-12-31&format=csv"),
         ("findings --valid-on 2024-06-30 --csv", "findings?valid_on=2024-06-30&format=csv"),
     ):
         served = reviewed.get(f"/v1/feeds/{query}").content.decode()
@@ -17,7 +18,7 @@ def test_what_cannot_be_answered_prints_no_row(thidua, reviewed):
         ("scores --season 1999", "1999"),
         ("scores --after 9999", "đọc lại từ đầu"),
         ("scores --resume x", "mã đọc tiếp"),
-        ("scores --valid-on 2024-06-30", "không nhận valid_on"),
+        ("units --valid-on 2024-06-30", "không nhận valid_on"),
         ("scores --json --csv", "không dùng cùng"),
         ("findings --after 1", "không nhận after"),
     ):

@@ -11,7 +11,15 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view
 from ledger.questions.reporting.feed_definitions.declaration import Feed
 from ledger.questions.reporting.feed_tokens import ResumeToken, reached, subject_of
-from ledger.questions.reporting.feeds import FEEDS, LIMIT, FeedPage, WholeFeed, feed, whole_feed
+from ledger.questions.reporting.feeds import (
+    BY_DAY,
+    FEEDS,
+    LIMIT,
+    FeedPage,
+    WholeFeed,
+    feed,
+    whole_feed,
+)
 from ledger.questions.reporting.findings_feed import FINDINGS, finding_rows
 from ledger.questions.reporting.results_feed import RESULTS, result_rows
 
@@ -19,6 +27,8 @@ SNAPSHOT = "findings"
 _SNAPSHOTS = {SNAPSHOT: finding_rows, "overrides": override_rows, "results": result_rows}
 """The feeds that are always read whole."""
 SERVED: dict[str, Feed] = {**FEEDS, SNAPSHOT: FINDINGS, "overrides": OVERRIDES, "results": RESULTS}
+FOLLOWING = ("after", "resume", "cursor", "limit")
+"""The parameters with which a feed is read in parts."""
 
 
 class FeedRequest(NamedTuple):
@@ -46,8 +56,14 @@ class FeedRequest(NamedTuple):
     @property
     def accepted(self) -> tuple[str, ...]:
         """Return the names of the parameters that this feed takes."""
-        own = ("valid_on",) if self.name in _SNAPSHOTS else ("after", "resume", "cursor", "limit")
-        return ("season", "cluster", "as_of", *own, "live")
+        day = ("valid_on",) if self.name in {*_SNAPSHOTS, *BY_DAY} else ()
+        parts = () if self.name in _SNAPSHOTS else FOLLOWING
+        return ("season", "cluster", "as_of", *day, *parts, "live")
+
+    @property
+    def is_snapshot(self) -> bool:
+        """Tell whether the answer is all rows at once, whatever `FOLLOWING` say."""
+        return self.name in _SNAPSHOTS or self.valid_on is not None
 
 
 def decimals_of(name: str) -> set[str]:
@@ -61,7 +77,7 @@ def read_page(ledger: Ledger, asked: FeedRequest) -> FeedPage:
     Unknown: no such feed, season or cluster. Refused: a parameter does not fit. Conflict: what the
     reader has read is not, or no longer, this ledger's history.
     """
-    if asked.name in _SNAPSHOTS:
+    if asked.is_snapshot:
         with read_whole(ledger, asked) as whole:
             rows, day = tuple(whole.rows), ledger.day_asked(asked.as_of, asked.valid_on)
         return FeedPage(as_of=cut_view(whole.at), valid_on=day, feed=asked.name, rows=rows)
@@ -95,9 +111,10 @@ def read_whole(ledger: Ledger, asked: FeedRequest) -> Iterator[WholeFeed]:
         return
     with whole_feed(
         ledger, asked.name, after=after, as_of=asked.as_of,
-        season=asked.season, cluster=asked.cluster,
+        season=asked.season, cluster=asked.cluster, valid_on=asked.valid_on,
     ) as whole:  # fmt: skip
-        yield whole._replace(rows=(r for r in whole.rows if not (asked.live and r["deleted"])))
+        live = asked.live or asked.is_snapshot
+        yield whole._replace(rows=(r for r in whole.rows if not (live and r["deleted"])))
 
 
 def resume_after(ledger: Ledger, asked: FeedRequest, position: int) -> str | None:
@@ -105,7 +122,7 @@ def resume_after(ledger: Ledger, asked: FeedRequest, position: int) -> str | Non
 
     It takes a connection, so call it when `read_whole` has given back its own.
     """
-    return None if asked.name in _SNAPSHOTS else str(_token(ledger, asked, position))
+    return None if asked.is_snapshot else str(_token(ledger, asked, position))
 
 
 def _token(ledger: Ledger, asked: FeedRequest, position: int) -> ResumeToken:
@@ -121,10 +138,12 @@ def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
         fits = value is None or name == "name" or name in asked.accepted
         says = f"luồng «{title}» không nhận {name}; nhận: {', '.join(asked.accepted)}"
         faults.check(fits, says, field=name)
-    follows = (asked.after or asked.resume) and asked.cursor is None
+    follows = (asked.after or asked.resume) and asked.cursor is None and not asked.is_snapshot
     says = "khi đọc tiếp thì bỏ live, để biết dòng nào đã bị xóa"
     faults.check(not (asked.live and follows), says, field="live")
     faults.refuse()
+    if asked.is_snapshot:
+        return 0, None
     if asked.resume is None:
         return asked.after or 0, asked.cursor
     if asked.after is not None and asked.cursor is None:  # a link has both, and a cursor prevails

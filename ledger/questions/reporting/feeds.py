@@ -38,6 +38,7 @@ from ledger.questions.reporting.feed_definitions.declaration import (
 from ledger.questions.reporting.feed_tokens import reached
 
 __all__ = [
+    "BY_DAY",
     "FEEDS",
     "LIMIT",
     "LIMIT_MAX",
@@ -52,6 +53,8 @@ __all__ = [
     "whole_feed",
 ]
 
+BY_DAY = frozenset({"scores", "standings", "eligibility", "disagreements", "awards"})
+"""The feeds that can be read as they were on a day."""
 LIMIT_MAX = 5_000
 LIMIT = 1_000
 """The default number of rows of a page."""
@@ -125,14 +128,16 @@ def whole_feed(
     as_of: Moment = None,
     season: str | None = None,
     cluster: str | None = None,
+    valid_on: date | None = None,
 ) -> Iterator[WholeFeed]:
     """Yield every row of a feed that moved after a position, as of one point in time.
 
     A few rows are in memory at a time. A connection is held until this ends, so whoever reads at
     the speed of a client keeps the rows elsewhere first. Unknown and Refused: as by `feed`.
+    Only the feeds in `BY_DAY` know `valid_on`.
     """
     shape = shape_of(name)
-    with _selecting(ledger, shape, as_of, season, cluster) as (connection, among, at):
+    with _selecting(ledger, shape, as_of, season, cluster, valid_on) as (connection, among, at):
         reached(connection, after, "after")
         with closing(_each(ledger, connection, shape, among, after)) as rows:
             yield WholeFeed(at, shape.columns, rows)
@@ -146,7 +151,7 @@ def moved_rows(
     Several feeds can so be read from one state. Read one to its end, or close it, before the next.
     """
     head = head_of(connection).position
-    asked = {"head": head, "only_season": season, "only_cluster": None}
+    asked = {"head": head, "only_season": season, "only_cluster": None, "valid_on": None}
     among = NOW._replace(params=asked | _ruled(ledger, shape, Cut(head)))
     return _each(ledger, connection, shape, among, after)
 
@@ -160,17 +165,23 @@ def shape_of(name: str) -> Feed:
 
 @contextmanager
 def _selecting(
-    ledger: Ledger, shape: Feed, as_of: Moment, season: str | None, cluster: str | None
+    ledger: Ledger,
+    shape: Feed,
+    as_of: Moment,
+    season: str | None,
+    cluster: str | None,
+    valid_on: date | None = None,
 ) -> Iterator[tuple[Connection[Any], Stood, AsOf]]:
     """Yield a connection on one state of the read models, where their rows are, and as of when."""
-    cut, at = (None, None) if as_of is None else ledger.cut(as_of)
+    cut, at = (None, None) if as_of is None and valid_on is None else ledger.cut(as_of)
     ruled = _ruled(ledger, shape, cut)  # it takes a connection of its own
     with ledger.reading() as connection:
         _must_know(connection, "season", season, "năm thi đua")
         _must_know(connection, "cluster", cluster, "cụm, khối")
-        among = NOW if at is None else stood(connection, PROJECTIONS, shape.tables, at.position)
+        among = stood(connection, PROJECTIONS, shape.tables, at.position, valid_on) if at else NOW
         at = at or head_of(connection)
-        asked = {"head": at.position, "only_season": season, "only_cluster": cluster}
+        only = {"only_season": season, "only_cluster": cluster}
+        asked = {"head": at.position, "valid_on": valid_on, **only}
         yield connection, among._replace(params={**among.params, **ruled, **asked}), at
 
 

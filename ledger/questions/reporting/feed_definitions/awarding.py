@@ -115,7 +115,8 @@ def _add_verdicts(
     asked = {row["requested"] for row in rows}
     for season, named in units.items():
         for unit, known in known_now(connection, season, sorted(named), among).known.items():
-            of, conflicts = case(known), ground_conflicts(lambda: read, season, unit, known)
+            of = case(known, read.valid_on)
+            conflicts = ground_conflicts(lambda: read, season, unit, known)
             grounds = UnitGrounds(of.facts, ledger.regulations.by_id(of.regulation))
             needs_paper = any(a.at_discretion and a.code in asked for a in grounds.rules.awards)
             quotas = read.state(Guidance, season).quotas if needs_paper else {}

@@ -19,8 +19,8 @@ from ledger.projections.past import Stood
 
 def reckoning_on(ledger: Ledger, connection: Connection[Any], among: Stood) -> Reckoning:
     """Return the events up to a feed's point in time, always without their erasable parts."""
-    head = among.params["head"]
-    return Reckoning(cast("Journal", _Snapshot(connection, head)), ledger.regulations, Cut(head))
+    cut = Cut(among.params["head"], among.params["valid_on"])
+    return Reckoning(cast("Journal", _Snapshot(connection, cut.position)), ledger.regulations, cut)
 
 
 class _Snapshot:

@@ -5,7 +5,8 @@ made from. A feed's position is the greatest of its own and these, so a rename o
 cluster reaches a reader as a change. `moved` never goes back: where a declaration of error takes a
 row of a read model away, the position of that declaration stands in.
 
-Parameters: `only_season` and `only_cluster` (null without a filter), and `head`, the point in time.
+Parameters: `only_season` and `only_cluster` (null without a filter), and the point in time:
+`head` and `valid_on` (null without a day).
 """
 
 # ruff: noqa: S608 — our own text
@@ -108,6 +109,7 @@ OBJECTED = f"""objected as materialized (
       {_STORED} -> 'by' ->> 'body' as body, ({_STORED} -> 'facts' ->> 'entry')::int8 as entry
     from ledger.events where originator_id >= 'objection/' and originator_id < 'objection0'
       and topic = 'objection.raised.v1' and notification_id <= %(head)s
+      and (({_STORED} ->> 'on')::date <= %(valid_on)s::date) is not false
     union all select objection, unnest(array(
       select at_position from reading.event where voids = moved and at_position <= %(head)s
     )), not stands, body, entry from chain
