@@ -86,6 +86,8 @@ class Desk(ActContext):
     """Whether the act is decided in a stored entry's place, where old conflicts block nothing."""
     minds_days: bool = False
     """Whether a decision that goes by points of a later day raises `Behind`."""
+    inserts: bool = False
+    """Whether the act is decided on the cards of its day, before their later steps."""
     _cards: dict[str, int] = field(default_factory=dict, init=False)
     """The versions of the cards read so far. A copy, as for a part or a retry, starts empty."""
 

@@ -208,7 +208,7 @@ def say_receipt(receipt: Receipt) -> None:
     if receipt.again:
         say("đã ghi từ trước:")
     for recorded in receipt.events:
-        event, note = event_view(recorded), ""
+        event, note = event_view(recorded), " [ghi muộn]" if recorded.inserted_at else ""
         if event.corrects:
             if isinstance(recorded.facts, EnteredInError):
                 continue

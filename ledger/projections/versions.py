@@ -18,7 +18,12 @@ from typing import NamedTuple, Protocol, Self
 
 from ledger.aggregates.award import AwardNominated
 from ledger.aggregates.party_rating import PartyRating
-from ledger.aggregates.scorecard import ResultNotified, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard import (
+    CriterionAdjusted,
+    ResultNotified,
+    Scorecard,
+    SelfScoreSubmitted,
+)
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.journal import Cut, Journal
 from ledger.kernel.actors import Actor
@@ -158,8 +163,12 @@ class FactVersions:
                 found.append(Revision(new, f"đã sửa: {'; '.join(new.corrects.changes)}", moves))
             elif old and (said := _differences(old.facts.words(), new.facts.words())):
                 found.append(Revision(new, f"{why_carried(new)}: {said}", moves))
-            elif new.makes_room and not old:
-                found.append(Revision(new, "sổ thêm khi ghi muộn một văn bản trước đó", moves))
+            elif keeps_agreed(new):
+                found.append(
+                    Revision(
+                        new, "sổ thêm để giữ điểm của biên bản, khi ghi muộn một văn bản", moves
+                    )
+                )
             elif old and _documents(old) != _documents(new):
                 found.append(Revision(new, "văn bản được dẫn đã được sửa chi tiết", moves))
         if (later := self.replacement(r)) and later.corrects and is_moved(self.fact(r), later):
@@ -295,6 +304,12 @@ def why_carried(copy: AnyRecorded) -> str:
 def is_inserted(recorded: AnyRecorded) -> bool:
     """Tell whether an event is the first entry of a step that was put before later ones."""
     return bool(recorded.inserted_at and not recorded.corrects)
+
+
+def keeps_agreed(recorded: AnyRecorded) -> bool:
+    """Tell whether an event was added so that a meeting's figure outlasts a late paper."""
+    is_added = recorded.makes_room and not carried_from(recorded)
+    return is_added and type(recorded.facts) is CriterionAdjusted
 
 
 def typist(recorded: AnyRecorded) -> Actor:

@@ -1,118 +1,186 @@
-"""A cluster's dated papers on two units, a clerk who types them, and what they say by day."""
+"""Dated papers about unit A, and what the ledger tells of their conflicts."""
 
-from dataclasses import dataclass, field
 from datetime import date
-from decimal import Decimal
+from typing import Any, NamedTuple, get_args
 
-from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
-from ledger.journal.journal import Cut
-from tests.acts.conftest import COUNCIL, HEAD_UNIT, OWN, STANDING, UNITS, A, lines, member
-from tests.acts.reprimanding import forward, paper
+from ledger.acts.act import ACTIONS
+from ledger.acts.rehearsal import rehearse
+from ledger.aggregates.scorecard import Layer
+from ledger.kernel.actors import Actor
+from ledger.questions.awarding.ground_conflicts import ConflictCode
+from ledger.questions.working_year.calendar import findings_of_season
+from tests.acts.conftest import (
+    CITY,
+    COUNCIL,
+    DISTRICT,
+    HEAD,
+    INSPECTORATE,
+    OFFICE,
+    PARTY,
+    STANDING,
+    UNITS,
+    A,
+    member,
+)
+from tests.regulations.ward import PROVINCE, under
 
-B = UNITS[3]
-SENT = date(2024, 11, 25)
-C1 = {"season": "2024", "cluster": "C1"}
+B, C = UNITS[3:5]
+TODAY = date(2025, 7, 1)
+KNOWN = {
+    "season": "2024", "unit": A, "cluster": "C1", "organisation": f"DB-{A}", "level": "CITY_FLAG",
+    "rated_by": "Quận ủy", "dispute": "YK", "reason": "đã xem xét",
+}  # fmt: skip
+"""What an act is given if it has such a field, and its entry says nothing else."""
 
 
-def december(day):
+def dec(day):
     return date(2024, 12, day)
 
 
-@dataclass
-class Paper:
-    """`moves` are the sizes of its changes, by unit and criterion."""
-
-    kind: str
-    day: date
-    moves: dict = field(default_factory=dict)
-    code: str = ""
-
-    @property
-    def cited(self):
-        return {"printed": f"Văn bản số {self.day.day}/CTĐ ngày {self.day:%d/%m/%Y}"}
+def paper(day):
+    """Return the document of a day, whose number no other day's has."""
+    return {"printed": f"Quyết định số {day:1%m%d}/QĐ", "date": day} if day else {"printed": "Thư"}
 
 
-def said_by(papers, day):
-    """Return the points and the stage that some papers give on a day."""
-    points = {(unit, line): Decimal(n) for unit in (A, B) for line, n in OWN.items()}
-    kinds = {one.kind for one in papers if one.day <= day}
-    for one in (one for one in papers if one.day <= day):
-        points |= {at: points[at] + Decimal(size) for at, size in one.moves.items()}
-    if not kinds.isdisjoint({"preparatory", "conference"}):
-        return points, CardStage.AGREED
-    return points, CardStage.REVIEWED if "review" in kinds else CardStage.SUBMITTED
+class Entry(NamedTuple):
+    """An act to be put on some day. A value that is a function is read from the office then."""
+
+    act: str
+    by: Actor
+    given: dict[str, Any]
+
+    def but(self, **other):
+        return self._replace(given=self.given | other)
+
+    def fields(self, office, day):
+        action = ACTIONS[self.act]
+        names = {*action.parameters, *action.body.model_fields}
+        known = KNOWN | {"document": paper(day)}
+        given = {name: known[name] for name in names & {*known}} | self.given
+        return {name: value(office) if callable(value) else value for name, value in given.items()}
+
+    def put(self, office, day=None):
+        return office.put(self.act, self.by, day, **self.fields(office, day))
+
+    def rehearse(self, office, day=None):
+        action, fields = ACTIONS[self.act], self.fields(office, day)
+        path = {name: str(fields.pop(name)) for name in action.parameters}
+        body = action.body.model_validate({"on": day, **fields})
+        return rehearse(office.stand.ledger, self.act, path, body, by=self.by)
 
 
-class Clerk:
-    """Types each paper with the figures that the ledger has for its day."""
+def entry(act, by, /, **given):
+    return Entry(act, by, given)
 
-    def __init__(self, office, papers):
-        self.office, self.papers, self.ledger = office, papers, office.stand.ledger
-        for unit in (A, B):
-            office.put("scorecard.submit", member(unit), SENT, lines=lines(), **office.of(unit))
 
-    def card(self, unit, day=None, position=None):
-        cut = Cut(position or self.ledger.journal.head()[0], day)
-        return self.ledger.state(Scorecard, "2024", unit, until=cut)
+def figure(office, criterion="I.3"):
+    return office.card(A).figure(criterion, Layer.COUNCIL)
 
-    def points(self, day=None, position=None):
-        cards = {unit: self.card(unit, day, position).figures(Layer.COUNCIL) for unit in (A, B)}
-        return {(unit, line): n for unit, of in cards.items() for line, n in of.items()}
 
-    def type(self, one, by=STANDING, **more):
-        if by == STANDING and one.kind != "decision":
-            more = {"on_behalf_of": HEAD_UNIT, "represented": "HEAD", "source": one.cited} | more
-        return getattr(self, f"_{one.kind}")(one, by, **more)
+def void(position):
+    return entry("event.declare-error", STANDING, position=position, along="ACT")
 
-    def _changes(self, one, which):
-        seen, (right, _) = self.points(one.day), said_by(self.papers, one.day)
-        return [
-            {"unit": at[0], "criterion": at[1], "points": right[at], "seen": seen[at]}
-            for at in right
-            if which(at, seen[at] != right[at])
-        ]
 
-    def _table(self, one, by, changes, steps, **more):
-        stages = {unit: self.card(unit, one.day).stage for unit in (A, B)}
-        table = [
-            {"unit": unit, "opened": stage is CardStage.SUBMITTED}
-            | {"completed": stage is not CardStage.REVIEWED}
-            | steps
-            for unit, stage in stages.items()
-        ]
-        came = {name: True for name in steps if name.startswith("at_")}
-        table += [{"unit": unit, **came} for unit in UNITS if came and unit not in stages]
-        given = {"lines": changes, "table": table, "reason": "theo minh chứng"}
-        return self.office.put(
-            "cluster.adjust", by, one.day, documents=[one.cited], **C1, **given | more
-        )
+def rate(level, unit=A, **other):
+    told = {"organisation": f"DB-{unit}", "status": "OFFICIAL", "as_of": "2024-11-30"}
+    return entry("party-rating.record", PARTY, level=level, **told | other)
 
-    def _review(self, one, by, **more):
-        return self._table(one, by, self._changes(one, lambda at, _: at in one.moves), {}, **more)
 
-    def _minutes(self, one, by, **more):
-        steps = {"agreed": True, f"at_{one.kind}": True}
-        return self._table(one, by, self._changes(one, lambda _, differs: differs), steps, **more)
+def revise(seen, level):
+    return entry("party-rating.revise", PARTY, seen=seen, level=level)
 
-    _preparatory = _conference = _minutes
 
-    def _deduction(self, one, by, **more):
-        """Its list is entered only now, so that it stands after the steps of later days."""
-        [((unit, line), size)] = one.moves.items()
-        batch = f"2024-11-{one.code}"
-        if not self.ledger.journal.history(f"reprimand/2024/{batch}"):
-            listed = paper(one.code, str(one.day.day), units=[unit])
-            forward(self.office, batch, listed, on=date(2024, 11, 22))
-        given = {"batch": batch, "document": one.code, "criterion": line, "amount": -Decimal(size)}
-        if self.card(unit).stage is CardStage.SUBMITTED:
-            row = {"unit": unit, "opened": True, "reprimands": [given]}
-            return self.office.put("cluster.adjust", by, one.day, table=[row], **C1, **more)
-        at = self.office.of(unit)
-        return self.office.put("scorecard.apply-reprimand", by, one.day, **at, **given | more)
+def guide(number):
+    quotas = [{"cluster": "C1", "level": "CITY_FLAG", "number": number}]
+    return entry("guidance.issue", DISTRICT, quotas=quotas)
 
-    def _decision(self, one, _, **more):
-        [line] = self._changes(one, lambda at, _: at in one.moves)
-        given = {"document": one.cited, "reason": "theo hồ sơ", **self.office.of(line.pop("unit"))}
-        return self.office.put(
-            "scorecard.determine", COUNCIL, one.day, lines=[line], **given | more
-        )
+
+def adjust(points):
+    told = {"criterion": "I.3", "seen": figure, "documents": [paper(None)]}
+    return entry("scorecard.adjust", HEAD, points=points, **told)
+
+
+def determine(points, criterion="I.3"):
+    def lines(office):
+        return [{"criterion": criterion, "points": points, "seen": figure(office, criterion)}]
+
+    return entry("scorecard.determine", COUNCIL, lines=lines)
+
+
+def forward(*documents, batch="T12"):
+    """Return a batch of reprimands with the codes VB0, VB1 and so on."""
+    told = {"kind": "PHE_BINH", "units": [A]}
+    rows = [{"code": f"VB{n}", "document": one, **told} for n, one in enumerate(documents)]
+    return entry("reprimand.forward", OFFICE, batch=batch, month="2024-12", documents=rows)
+
+
+def deduct(n, batch="T12"):
+    return entry(
+        "scorecard.apply-reprimand", HEAD, batch=batch, document=f"VB{n}", criterion="I.3",
+        seen=figure, points=lambda office: (figure(office) or 75) - 5,
+    )  # fmt: skip
+
+
+def certify(unit, to):
+    told = {"organisation": f"DB-{unit}", "units": [to], "certified_by": "Quận ủy"}
+    return entry("party-rating.certify-coverage", PARTY, **told)
+
+
+def discipline(form="DISMISSAL", **other):
+    told = {"code": "KL", "form": form, "leader": True, "person": "x-1", "on_behalf_of": "UBQ"}
+    return entry("conduct.record-discipline", STANDING, **told | other)
+
+
+def assess(level):
+    return entry(
+        "conduct.replace-condition",
+        COUNCIL,
+        code=f"TD-{level[0]}",
+        level=level,
+        assessed_by="UBND quận",
+    )
+
+
+GRANT = entry("award.decide", CITY, outcome="GRANTED")
+CANCEL = entry("award.cancel", CITY, ground="FRAUD")
+UNRATE = entry("party-rating.cancel", PARTY)
+WITHDRAW = entry("reprimand.withdraw", OFFICE, batch="T12", code="VB0")
+INSPECT = entry(
+    "conduct.open-inspection",
+    INSPECTORATE,
+    code="TT",
+    body="Thanh tra quận",
+    signs_of_violation=True,
+)
+PROSECUTE = entry(
+    "conduct.record-prosecution",
+    STANDING,
+    code="KT",
+    stage="PROSECUTED",
+    person="x-1",
+    on_behalf_of="UBQ",
+)
+CONFERENCE = entry(
+    "meeting.hold", HEAD, meeting="TK", kind="YEAREND", chair=HEAD.body, present=UNITS
+)
+NOMINATE = entry("award.nominate", HEAD, meeting="TK")
+
+
+def open_findings(ledger, *codes, season="2024", as_of=None):
+    """Return the open findings with some codes; without any, those on conflicts."""
+    found = findings_of_season(ledger, season, as_of=as_of).findings
+    return [f for f in found if f.finding in (codes or get_args(ConflictCode)) and not f.cured_on]
+
+
+CONDITION = "KHONG-DANG-KY"
+
+
+def graded(office):
+    """Open 2026 under a regulation with grades and a condition; A has 95 points of 100."""
+    condition = f'clause = "4.2"\ncode = "{CONDITION}"\nname = "không đăng ký"\nexcludes = true'
+    text = f"{PROVINCE}\n[[conditions]]\n{condition}\n"
+    table = [{"code": "1", "name": "Nhiệm vụ", "max": "100", "type": "graded", "scored_by": "SELF"}]
+    of = under(office.stand, text, table).of(A)
+    office.put("scorecard.submit", member(A), lines=[{"criterion": "1", "points": "95"}], **of)
+    for act, by in ("open-review", HEAD), ("complete-review", HEAD), ("verify", STANDING):
+        office.put(f"scorecard.{act}", by, **of)

@@ -19,7 +19,7 @@ from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.acts.conftest import DEPUTY, HEAD, STANDING, A, member, together
-from tests.acts.dated_papers import C1, SENT, B, Clerk, Paper, december, said_by
+from tests.acts.late_clerk import C1, SENT, B, Clerk, Paper, december, said_by
 
 REVIEW = Paper("review", december(2), {(A, "I.1"): "-10", (B, "I.2"): "-4"})
 SMALL = Paper("deduction", december(3), {(A, "P.1"): "-2"}, "VB1")

@@ -35,6 +35,7 @@ from api.pages.rendering import Page, called, render, sentence_about
 from api.pages.starting.preparations import next_preparation
 from api.pages.starting.up_next import up_next
 from ledger.acts.correcting.in_place import adjustments_moved, agreements_moved
+from ledger.acts.correcting.late_papers import agreed_after
 from ledger.acts.correcting.remaining_names import still_to_erase
 from ledger.acts.days import out_of_order
 from ledger.acts.guard import is_open
@@ -102,6 +103,8 @@ _FOUNDING = frozenset({"cluster.establish", "unit.register", "unit.reorganise"})
 """The acts that make units or clusters."""
 _BATCHES = ReprimandBatch.stream_prefix()
 _APPLY = "scorecard.apply-reprimand"
+_CHOICES = {"_keep_size": KEEP_SIZE, "_late": "late", "_keep_agreed": "keep_agreed"}
+"""The buttons of a check page that answer yes or no, each with its field."""
 
 
 @router.post("/acts/{act}")
@@ -243,10 +246,11 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         form = _as_shown(ledger, form, found.typed, marks)
     names, why = names_now(ledger), dict(form.typed).get(WHY, "")
     corrects = is_correction(form.typed)
-    own = net_effect(ledger, events).changed if corrects else events
+    rewrites = corrects or any(r.makes_room for r in events)
+    own = net_effect(ledger, events).changed if rewrites else events
     departing = departures(ledger, found.body, own) if found.body else []
     signed = files_checked(ledger, own)
-    papers = reprimands_moved(ledger, () if corrects else events)
+    papers = reprimands_moved(ledger, () if rewrites else events)
     return render(
         request,
         "desk/check.html",
@@ -261,7 +265,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         notices=[
             *(found.rehearsal.notices if found.rehearsal else ()),
             *overtaken,
-            *agreements_moved(ledger, events),
+            *(agreements_moved(ledger, events) if corrects else ()),
             *_after_pause(ledger),
             *departing,
             *signed.notices,
@@ -274,7 +278,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
             *interested_voters(ledger, own),
             *off_the_session(ledger, own),
             *left_open(ledger, events, names),
-            *places_left(ledger, () if corrects else events, names, whole="unit" not in form.place),
+            *places_left(ledger, () if rewrites else events, names, whole="unit" not in form.place),
         ],
         files=files,
         doubtful=doubtful_lines(papers),
@@ -300,6 +304,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         outdated=outdated_among(ledger, [v for n, v in found.typed if n.endswith(".file") and v]),
         drafted_on=None if departing else changed_since(ledger, form, found.body, events),
         questions=_questions(ledger, form, found.moved, names),
+        agreed=agreed_after(ledger, events),
         dated_later=described(ledger, out_of_order(ledger, events), names),
         to_confirm=_to_confirm(ledger, form, events),
         unsure="unsure" in request.query_params,
@@ -326,7 +331,7 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
     form = opened_form(ledger, hat, id)
     if form.recorded is not None:
         return _to(hat, form, "/receipt")
-    if sent.own.get("_do") == "settle" or "_keep_size" in sent.own:
+    if sent.own.get("_do") == "settle" or sent.own.keys() & _CHOICES:
         return _settled(ledger, hat, form, dict(sent.own))
     why = sent.own.get(WHY, "").replace("\r\n", "\n").strip()
     if form.marks is None or sent.own.get("_version") != str(form.version):
@@ -604,9 +609,10 @@ def _as_shown(ledger: Ledger, form: Form, typed: forms.Typed, marks: forms.Marks
 
 def _settled(ledger: Ledger, hat: Hat, form: Form, own: dict[str, str]) -> Response:
     """Store what the author decided about figures that changed meanwhile, or by a correction."""
-    if "_keep_size" in own and is_correction(form.typed):
-        keeps = "1" if own["_keep_size"] == "1" else "0"
-        _retyped(ledger, form, with_values(form.typed, {KEEP_SIZE: keeps}), form.opened)
+    for button in own.keys() & _CHOICES:
+        field, value = _CHOICES[button], "1" if own[button] == "1" else "0"
+        if field != KEEP_SIZE or is_correction(form.typed):
+            _retyped(ledger, form, with_values(form.typed, {field: value}), form.opened)
         return _to(hat, form)
     moved = tried(ledger, form, uploads.listed(ledger, form)).moved
     left = [one for one in moved if own.get(f"_moved.{one.name}") == "leave"]

@@ -94,7 +94,8 @@ def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
     ]
     if moved:
         found = _attempt(ledger, form, go_on(typed, moved), uploads)
-    if is_correction(typed):  # its author sees the figures where the entry stood
+    is_late = found.rehearsal and any(r.inserted_at for r in found.rehearsal.events)
+    if is_correction(typed) or is_late:  # its author sees the figures where the entry stands
         typed, moved = [*go_on(typed, moved)], []
     filled = Filled(with_files(typed, uploads))  # a row may have a file and nothing else
     wrong = _at_the_day(ledger, form, go_on(typed, moved), uploads, found)

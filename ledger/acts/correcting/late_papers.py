@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from itertools import groupby
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from ledger.acts.act import Desk
 from ledger.acts.correcting.errors import ABOVE_THE_LOCK
@@ -37,7 +37,7 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.scorecard.movements import starts_from
 from ledger.journal.journal import Cut, Mandate, Receipt
-from ledger.kernel.actors import Role
+from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, Event, InPlace, standing
 from ledger.kernel.refusals import (
     Conflict,
@@ -54,7 +54,7 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import LAST_POSITION, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.inversions import stated_day
-from ledger.projections.versions import carried_from
+from ledger.projections.versions import carried_from, keeps_agreed
 from ledger.questions.answer import event_view
 from ledger.questions.inspecting.corrected import first_acts
 from ledger.questions.inspecting.entry import positions_named
@@ -183,7 +183,7 @@ def _insertion(
     for opens in (False, True):
         past = PastOfDay(ledger, mandate.on, opens=opens)
         try:
-            paper = decide(Desk(past.ledger, mandate, desk.scope))
+            paper = decide(Desk(past.ledger, mandate, desk.scope, inserts=True))
             break
         except (Refused, Conflict) as answer:
             if not past.cards:
@@ -221,16 +221,19 @@ def _of_its_day(failure: LedgerError, refusal: LedgerError | None, under: Mandat
     return failure
 
 
+def in_the_way(by: Actor, later: Steps) -> AnyRecorded | None:
+    """Return the first step that somebody may not pass: a notice, a lock or another body's."""
+    for r in () if by.role in ABOVE_THE_LOCK else later:
+        if r.facts.settles or type(r.facts) is ScorecardClosed or r.whose not in {None, by.body}:
+            return r
+    return None
+
+
 def _hindrance(desk: Desk, own: Steps, later: Steps) -> LedgerError | None:
     """Return why a paper may not be put before some steps: it is not cited, or they are others'."""
-    by = desk.mandate.by
-    for r in () if by.role in ABOVE_THE_LOCK else later:
-        is_final = r.facts.settles or type(r.facts) is ScorecardClosed
-        if is_final or r.whose not in {None, by.body}:
-            return NotAllowed(
-                f"Chỉ {Role.STANDING_BODY.viet} ghi được văn bản này vào trước việc {said(r)}",
-                under=clause_about("score.agree" if is_final else "score.review"),
-            )
+    if step := in_the_way(desk.mandate.by, later):
+        says = f"Chỉ {Role.STANDING_BODY.viet} ghi được văn bản này vào trước việc {said(step)}"
+        return NotAllowed(says, under=step.clause)
     if not any(event_view(r).documents for r in own):
         says = f"Muốn ghi vào trước việc {said(later[0])} thì phải dẫn văn bản"
         return Unjustified(says, under=clause_about("score.review"), field="late")
@@ -380,11 +383,13 @@ class _Insertion(Rewriting):
         return facts
 
     def _is_taken(self, step: AnyRecorded) -> bool:
-        """Tell whether the paper itself opens or completes the review, as a later step did."""
+        """Tell whether the paper itself opens, completes or deducts what a later step did."""
         kind = type(step.facts)
         own = [r.facts for r in self._own if r.stream == step.stream and type(r.facts) is kind]
         if kind is ReviewCompleted:  # the deputy's word is not dropped
             return any(one.with_deputy or not step.facts.with_deputy for one in own)
+        if kind is ReprimandApplied:  # a later table only repeats the deduction
+            return step.facts.keeps_figure and step.subject in {r.subject for r in self._own}
         return kind is ReviewOpened and bool(own)
 
     def _keeps(self, agreed: AnyRecorded) -> bool:
@@ -422,6 +427,14 @@ class _Insertion(Rewriting):
     def _is_carried(self, old: AnyRecorded) -> bool:
         del old
         return True  # also a step that the paper took itself was no mistake
+
+
+def agreed_after(ledger: Ledger, events: Steps) -> Literal["KEPT", "MOVED"] | None:
+    """Tell what a late paper does to figures that a later meeting agreed without changing them."""
+    copies = [r for r in events if r.makes_room]
+    if agreements_moved(ledger, copies):
+        return "MOVED"
+    return "KEPT" if any(map(keeps_agreed, copies)) else None
 
 
 def as_copied(ledger: Ledger, positions: Sequence[int]) -> dict[int, int]:

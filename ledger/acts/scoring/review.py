@@ -1,6 +1,7 @@
 """Acts of the review (rà soát) by the Head, the Deputy and the scoring bodies."""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
+from decimal import Decimal
 from functools import partial
 from typing import Annotated, Any
 
@@ -357,6 +358,11 @@ def _at_meeting(desk: Desk, season: str, meeting: str | None) -> tuple[str | Non
     return stream, {stream: held.version} if held else {}
 
 
+def _seen(desk: Desk, seen: Decimal | None, points: Decimal | None) -> Decimal | None:
+    """Return the figure to check; an amount that is typed late fits any that its day had."""
+    return None if desk.inserts and points is None else seen
+
+
 @act(
     "scorecard.apply-reprimand",
     OF_UNIT + "/reprimand-applications",
@@ -411,7 +417,7 @@ def apply_reprimand(  # noqa: PLR0913 — each is a field of the body
             points,
             amount=amount,
             included=included,
-            seen=seen,
+            seen=_seen(desk, seen, points),
             reprimand=stream,
             code=code,
             document=paper.document,
@@ -473,7 +479,7 @@ def reverse_reprimand(  # noqa: PLR0913 — each is a field of the body
         returned = as_accounted(card, books, withdrawn=[paper.withdrawal]).reverse_reprimand(
             points,
             amount=amount,
-            seen=seen,
+            seen=_seen(desk, seen, points),
             withdrawal=paper.withdrawal,
             withdrawn=paper.document,
             document=paper.withdrawn_by,

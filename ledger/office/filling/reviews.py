@@ -1,7 +1,7 @@
 """Fill in a cluster's review (rà soát điểm) from its table: every step that the table shows."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from decimal import Decimal
 from functools import partial
@@ -9,12 +9,13 @@ from itertools import count
 from urllib.parse import urlencode
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.late_papers import PastOfDay, card_at_day, in_the_way
 from ledger.acts.correcting.requests import Known
 from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import LOCKED, TAKES, Layer
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.kernel.actors import Role
-from ledger.kernel.values import viet
+from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.filled import body_of
@@ -73,6 +74,7 @@ _OF_UNIT = re.compile(r"table\.\d+\.unit")
 _ATTENDED = re.compile(rf"table\.\d+\.(?:at_|attendance|chaired|unit$|{GIVEN}$)")
 _OF_MINUTES = re.compile(
     r"table\.\d+\.(?:at_|attendance|chaired|agreed|unsettled|dissents|nominated|points_before)"
+    r"|(?:late|keep_agreed)$"
 )
 """What another file has left of these in the draft, this paper does not bear out."""
 
@@ -97,6 +99,7 @@ def fill(
     form, paper = review.form, review.kind_of_paper() if units else _RESULT
     meeting = review.meeting(paper) if units else {}
     entered = review.entered(plan, cards, repeated, totals, paper, meeting) if units else set()
+    choices = review.on_its_day(plan, units - entered, paper) if plan else choices
     cards = cards if cells else review.with_unchanged(cards, paper)
     units |= cards.keys()
     for unit, name in choices.names_of_units.items():
@@ -165,6 +168,7 @@ class _Review:
         self.draft, self.form, self.fields = Filled(typed), FilledForm(typed), dict[str, str]()
         self.ask = partial(self.form.ask, table)
         self.replaced: tuple[str, ...] = ()
+        self._appends = False
         rows, value = (f"lines.{n}." for n in self.draft.rows("lines")), self.draft.value
         drafted = {(value(f"{row}unit"), value(f"{row}criterion")): row for row in rows}
         self._line = LineNames(drafted, [*choices.leaves])
@@ -247,6 +251,28 @@ class _Review:
             if unit in differing or unit not in read or card.stage not in TAKES
             or any(line.figure != now.get(code) for code, line in read[unit].lines.items())
         }  # fmt: skip
+
+    def on_its_day(self, plan: FilePlan, units: Collection[str], paper: str) -> Choices:
+        """Read on against the cards of the paper's day, if some have steps of later days."""
+        day, cards = plan.day, map(self._choices.card_of, units)
+        later = [r for card in cards if day for r in card_at_day(card.past, day).later]
+        if self._agrees(paper) and any(r.facts.nature == "FACT" for r in later):
+            return self._choices  # the cluster could not have taken those steps after its lock
+        is_locked = any(r.facts.goes_by_total == Layer.AGREED for r in later)
+        if not (day and later) or (in_the_way(plan.by, later) and not is_locked):
+            return self._choices
+        options = {
+            _YES: f"Vào đúng ngày {viet_day(day)}",
+            _NO: "Sau cùng, như một lần đổi điểm nữa",
+        }
+        if self.ask("ghi-muon", "Sổ đã có việc của ngày muộn hơn. Ghi bảng này", options) == _NO:
+            self._appends = True
+        else:
+            self._choices = Choices(
+                PastOfDay(plan.ledger, day).ledger, plan.by, ACTIONS[ACT], plan.place
+            )
+            self._totals.choices = self._choices
+        return self._choices
 
     def _before(self, plan: FilePlan, ledger: Ledger) -> "_Review":
         """Return the reader of the same table in an earlier ledger; it asks in this one's form."""
@@ -446,6 +472,7 @@ class _Review:
             self._put(unit, **values)
         if meeting is None or (is_entered and all(map(_ATTENDED.match, self.fields))):
             return {}
+        self.fields |= {"late": "0"} if self.fields and self._appends else {}
         is_own = self.fields and not self._choices.only_enters  # an entry's paper is its `source`
         asked = "van-ban", "Văn bản: loại, số và ngày"
         if is_own and (line := self.ask(*asked, kind="line", first=self.printed)):

@@ -50,7 +50,7 @@ class TotalsTable:
 
     def __init__(self, table: TableReading, choices: Choices, form: FilledForm) -> None:
         """Keep the table, and the form that takes its doubts and questions."""
-        self._table, self._choices, self._form = table, choices, form
+        self._table, self.choices, self._form = table, choices, form
         self.reasons: dict[str | None, str] = {}
 
     def read(
@@ -65,7 +65,7 @@ class TotalsTable:
         `titled` is the layer of a total whose heading names none. Unless it `is_sure`, a figure
         that is not read makes it another table.
         """
-        table, names = self._table, self._choices.names_of_units
+        table, names = self._table, self.choices.names_of_units
         summary = summary_on_page(table, declared)
         if not summary or (summary.unread and not is_sure):
             return {}
@@ -93,11 +93,11 @@ class TotalsTable:
     def _unsent(self, summary: ClusterSummary) -> Iterator[str]:
         """Yield the places of cells that say «không gửi» of a self-score that the ledger lacks."""
         for row in summary.rows:
-            unit = unit_named(row.unit, self._choices.names_of_units, whole=True)
+            unit = unit_named(row.unit, self.choices.names_of_units, whole=True)
             for at, fault in row.broken.items():
                 is_own = "own" in row.table.columns.sums.get(at, ())
                 says_so = is_own and _UNSENT.fullmatch(plain(fault.found or ""))
-                if says_so and unit and not self._choices.card_of(unit).own:
+                if says_so and unit and not self.choices.card_of(unit).own:
                     yield row.place(at)
 
     def changed_line(self, unit: str, now: Decimal, total: Decimal) -> dict[str, ReadLine]:
@@ -105,7 +105,7 @@ class TotalsTable:
 
         A criterion that the table's reason names stands as the answer until it is changed.
         """
-        card, name = self._choices.card_of(unit), self._choices.names_of_units[unit]
+        card, name = self.choices.card_of(unit), self.choices.names_of_units[unit]
         figures, note = card.figures(Layer.COUNCIL), self.reasons.get(unit, "")
         fitting = {
             code: points
@@ -117,7 +117,7 @@ class TotalsTable:
             return {TOTAL_LINE: line_of(total, note)}
         options = {
             code: f"{code}. {leaf.name}: từ {viet(figures[code])} thành {viet(fitting[code])}"
-            for code, leaf in self._choices.leaves_of(unit).items()
+            for code, leaf in self.choices.leaves_of(unit).items()
             if code in fitting
         }
         options[NO] = "Nhiều tiêu chí, hoặc chưa rõ: ghi đơn vị này sau"
@@ -133,14 +133,14 @@ class TotalsTable:
 
     def of_lines(self, unit: str, read: ReadCard) -> Decimal | None:
         """Return what a table's lines give a card that has only a total; None if one is lacking."""
-        name, summing = self._choices.names_of_units[unit], self._choices.summing_of(unit)
+        name, summing = self.choices.names_of_units[unit], self.choices.summing_of(unit)
         figures = {code: Decimal(0) for code, leaf in read.leaves.items() if leaf.may_be_blank}
         figures |= {code: n.figure for code, n in read.lines.items() if n.figure is not None}
         self._form.doubts.append(
             f"phiếu của {name} chỉ có tổng điểm, nên sổ chỉ lấy tổng của bảng. Muốn ghi từng tiêu "
             "chí, hãy bỏ việc chấm tổng điểm ở «Sửa sai», rồi nạp bảng của cụm, khối"
         )
-        at = self._choices.card_of(unit).submitted_at
+        at = self.choices.card_of(unit).submitted_at
         self._form.links[f"Tổng điểm của {name}"] = f"/events/{at}"
         is_whole = figures.keys() == read.leaves.keys() and not read.is_stopped
         return summing.total(figures) if summing and is_whole else None

@@ -196,7 +196,7 @@ class WholeFile(UnderstoodTable):
             raise
 
     def _results_moved(self, events: Sequence[AnyRecorded]) -> Iterator[str]:
-        """Yield the totals and the ranks that the correction of a review would change."""
+        """Yield the totals and the ranks that a corrected or late review would change."""
         if "cluster" not in self.file.place or not any(r.corrects for r in events):
             return
         ledger, place, names = self.ledger, self.file.place, names_now(self.ledger)
@@ -320,7 +320,8 @@ class WholeFile(UnderstoodTable):
 def _receipt(parts: Sequence[Receipt | Rehearsal], notices: Sequence[str]) -> Receipt:
     """Return one receipt for all steps, with further notices."""
     own = (says for one in parts for says in one.notices)
-    return Receipt(tuple(r for one in parts for r in one.events), notices=(*own, *notices))
+    events = tuple(r for one in parts for r in one.events)
+    return Receipt(events, notices=tuple(dict.fromkeys((*own, *notices))))
 
 
 def _entered(ledger: Ledger, by: Actor, digest: str) -> tuple[str, tuple[AnyRecorded, ...]]:

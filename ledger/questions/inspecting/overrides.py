@@ -49,6 +49,7 @@ from ledger.projections.versions import (
     is_inserted,
     is_moved,
     is_soon,
+    keeps_agreed,
     mistaken,
     typist,
     went_by_paper,
@@ -487,7 +488,7 @@ class _Settled:
         """Return how a late paper changes what was settled, or the size of a later step."""
         if _is_no_ground(r):
             return []
-        added = [one for one in act if one.stream == r.stream and _is_added(one)]
+        added = [one for one in act if one.stream == r.stream and keeps_agreed(one)]
         resized = [old for old, new in self._carried(r.stream, act) if _sizes(old) != _sizes(new)]
         over = self.unsettled_by(act).get(r.stream) or next(iter((*resized, *added)), None)
         return [OverrideLink("LATE", r, None, over)] if over else []
@@ -627,11 +628,6 @@ class _Settled:
 
 def _sizes(r: AnyRecorded) -> list[object]:
     return [line.after - (line.before or 0) for line in lines_set(r.facts)]
-
-
-def _is_added(r: AnyRecorded) -> bool:
-    """Tell whether an event keeps a meeting's figure after a late paper."""
-    return r.makes_room and type(r.facts) is CriterionAdjusted and not carried_from(r)
 
 
 def _settles(r: AnyRecorded) -> bool:
