@@ -75,7 +75,7 @@ def heard(official: Official, path: str, seen: set) -> dict[str, str]:
                 official.give_up(official.send(page, form))
                 seen.add(("decided", choice))
             for link in receipt.links:
-                if re.search("/acts/(dispute.send-back|cluster.agree-scores)", link):
+                if "/acts/dispute.send-back" in link:
                     official.follow(link)
         except OfferError as why:
             failed[f"{path}: {choice}"] = str(why)

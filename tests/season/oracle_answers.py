@@ -89,13 +89,14 @@ def eligibility(history: list[Fact], unit: str, upto: int | None = None) -> Any:
     if rating is None and replaced:
         level, rested = replaced[-1]["level"], replaced[-1]["positions"]
     at = [c.moved_at] if c.moved_at else []
+    is_with_cluster = c.stage not in {"AGREED", "VERIFIED", "CLOSED"}
     return {
         "points": points,
         "layer": layer,
         "party": level,
         "verdicts": {
             award: verdict(known, unit, award, (points, at), (level, rested, by)) | {
-                "provisional": layer != "COUNCIL" or points is None
+                "provisional": layer != "COUNCIL" or points is None or is_with_cluster
             }
             for award in LADDER[:3]
         },

@@ -147,7 +147,7 @@ def test_acts_on_registers_and_a_determination_are_offered_what_they_can_take(of
     assert [offered(ADMIN, ending, name) for name in ("body", "role")] == [[A], ["MEMBER"]]
     office.agreed(A)
     office.reviewing(UNITS[-1])
-    assert offered(COUNCIL, "scorecard.determine?season=2024", "unit") == [A]
+    assert offered(COUNCIL, "scorecard.determine?season=2024", "unit") == [A, UNITS[-1]]
 
 
 def test_a_units_page_offers_to_cancel_an_award_only_once_it_is_granted(office, at_desk):

@@ -125,7 +125,7 @@ def test_a_corrected_reprimand_leaves_the_next_one_its_amount(ward, open_page):
     assert (line(ward), papers(ward)) == (-10, [("APPLIED", 5, 5)] * 2)
 
 
-def heard(office, reason):
+def heard(office, reason, *, is_agreed=True):
     """B asks that A lose five points, and the council has the matter."""
     office.reviewing(B)
     office.put(
@@ -133,7 +133,8 @@ def heard(office, reason):
         claimed="-5", reason=reason, documents=[PAPER], **office.of(A),
     )  # fmt: skip
     office.put("dispute.escalate", HEAD, season="2024", dispute="YK", **WHY)
-    lock(office)
+    if is_agreed:
+        lock(office)
     return "/seasons/2024/disputes/YK/hearing"
 
 
@@ -148,6 +149,21 @@ def test_the_council_deducts_the_reprimand_that_a_rival_cites(ward, open_page):
     assert violations(page) == []
     record(page, "Kiểm tra quyết định")
     assert (line(ward), papers(ward)) == (-5, [("UNAPPLIED", 0, 0), ("APPLIED", 5, 5)])
+
+
+@in_browser
+def test_the_council_decides_points_before_the_cluster_has_met(ward, open_page):
+    page = open_page(person=COUNCIL.person, scripts=True)
+    page.goto(heard(ward, "Chưa trừ điểm phê bình tại văn bản 412/UBND-VP", is_agreed=False))
+    page.click("summary:has-text('Quyết định, khi đã ký văn bản')")
+    page.get_by_label("Hội đồng quyết định").fill("−5")
+    page.fill("#decide [name=reasons]", "Văn bản phê bình còn hiệu lực")
+    page.fill("#decide [name='document.printed']", SIGNED["document.printed"])
+    record(page, "Kiểm tra quyết định")
+    assert (ward.card(A).stage, line(ward), papers(ward)[1]) == ("REVIEW", -5, ("APPLIED", 5, 5))
+    page.goto(CARD)
+    assert "Hội đồng đã quyết định điểm tiêu chí P.1" in page.inner_text("#early")
+    assert page.inner_text(".unit-total b") == "942,50"
 
 
 @in_browser
