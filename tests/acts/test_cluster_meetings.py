@@ -1,14 +1,31 @@
 """A meeting and what it decided are one act: the same events as one by one, all of them or none."""
 
+import lzma
+import subprocess
+import sys
 from datetime import date
 from decimal import Decimal
 from functools import partial
+from pathlib import Path
 
 import pytest
 
+from ledger.audit.evidence.bundle import bundle
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused
-from tests.acts.conftest import DEPUTY, FIRST, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS, A, member
+from tests.acts.conftest import (
+    DEPUTY,
+    FIRST,
+    HEAD,
+    HEAD_UNIT,
+    INSPECTOR,
+    PAPER,
+    STANDING,
+    UNITS,
+    A,
+    member,
+)
+from tests.audit.evidence.published import Log
 
 OF_CLUSTER = {"season": "2024", "cluster": "C1"}
 B, C = UNITS[3:5]
@@ -190,3 +207,26 @@ def test_a_conference_changes_and_agrees_open_cards_where_a_preparatory_meeting_
     assert [r.facts.at_conference for r in (done.events[-1], *later.events)] == [True, True]
     said = [*(r.facts.words() for r in done.events), office.card(A).stands()]
     assert "trừ bị" not in " ".join(said)
+
+
+def test_kept_verifiers_take_a_tables_change_for_the_meetings_though_it_names_none(
+    office, tmp_path
+):
+    log = Log(office.stand, tmp_path / "log")
+    office.reviewed(A)
+    changed, *_ = office.put(
+        "cluster.adjust", HEAD, DAY, **OF_CLUSTER, documents=[PAPER], reason="Sai số",
+        lines=[{"unit": A, "criterion": "I.1", "points": "382", "seen": "380"}],
+        table=[{"unit": unit, "at_conference": True, "agreed": unit == A} for unit in UNITS],
+    ).events  # fmt: skip
+    assert (changed.facts.layer, changed.facts.meeting) == ("AGREED", None)
+    made = office.put("evidence-bundle.make", INSPECTOR, reason="thanh tra", **office.of(A))
+    log.publish()
+    (tmp_path / "goi.zip").write_bytes(bundle(office.stand.ledger, made.position))
+    kept = [*Path(__file__).parents[1].glob("format_*/verify.py.xz")]
+    assert kept
+    for path in kept:
+        (tmp_path / "verify.py").write_bytes(lzma.decompress(path.read_bytes()))
+        command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
+        ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+        assert ran.returncode == 0, (path, ran.stdout, ran.stderr)

@@ -326,7 +326,8 @@ class Review(Computing):
             field="lines",
         )
         events: list[CriterionAdjusted] = []
-        card, summed = self, None
+        card = self
+        summed: tuple[str, Decimal] | None = None
         for n, adjustment in enumerate(adjustments):
             with faults.at("lines", n):
                 adjusted = card.adjust(
