@@ -133,6 +133,48 @@ def test_the_minutes_of_a_clusters_only_meeting_agree_its_scores(run, stand, tmp
     assert [c for c in (*found, *owed) if "PREPARATORY" in c or "AGREED" in c] == ["NO_PREPARATORY"]
 
 
+def review_of(folder, day, *rows):
+    head = [
+        "UBND phường Mẫu Đào,,",
+        "KẾT QUẢ RÀ SOÁT ĐIỂM NĂM 2024,,",
+        f"(Kèm theo Thông báo số {day}/TB-CTĐ ngày {day:02}/12/2024),,",
+        "Đơn vị,Mã tiêu chí,Điểm cụm chấm,Ghi chú",
+    ]
+    lines = [*head, *(f"UBND phường Mẫu {row}" for row in rows)]
+    (file := folder / f"review-{day}.csv").write_text("\n".join(lines), "utf-8")
+    return file
+
+
+def test_reviews_that_are_found_late_go_in_at_their_own_days(run, stand, tmp_path):
+    def line(unit, code, *days):
+        cuts = (stand.ledger.cut(None, date(2024, 12, day))[0] for day in days)
+        cards = (stand.ledger.state(Scorecard, "2024", unit, until=cut) for cut in cuts)
+        return [card.figure(code, Layer.COUNCIL) for card in cards]
+
+    anyway = *AS, "--choose", "anyway=co"
+    [own] = line("SEN", "I.1", 5)
+    run("record", review_of(tmp_path, 7, "Sen,II,25,Thiếu một sáng kiến"), *anyway)
+    run("record", review_of(tmp_path, 11, "Sen,I.1,470,Thiếu chứng từ"), *anyway)
+    earlier = review_of(tmp_path, 9, "Sen,I.1,480,Thiếu một khoản")
+    last = run("record", earlier, *anyway, "--dry-run", "--choose", "chon-san-ghi-muon=khong")
+    assert "từ 470,00 thành 480,00" in last
+    said = run("record", earlier, *anyway)
+    assert "[ghi muộn]" in said
+    assert line("SEN", "I.1", 8, 9, 11) == [own, 480, 470]
+
+    run("record", PAPERS[1], *anyway, "--choose", "reason=Theo giải trình")
+    agreed = line("SEN", "I.1", 31), line("CUC", "I.1", 31)
+    first = review_of(tmp_path, 6, "Sen,I.1,485,Chưa đối chiếu", "Cúc,I.1,440,Chưa có quyết toán")
+    assert "như đã thống nhất" in " ".join(run("record", first, *anyway).split())
+    assert (line("SEN", "I.1", 6, 9), line("CUC", "I.1", 6)) == ([485, 480], [440])
+    assert (line("SEN", "I.1", 31), line("CUC", "I.1", 31)) == agreed
+
+    before = stored(stand)
+    for paper in (first, earlier, PAPERS[1]):  # other bytes, so that each is read again
+        run("record", changed(tmp_path, paper, "Ghi chú", "Ghi chú "), *anyway)
+    assert stored(stand) == before
+
+
 def minutes_noting(run, tmp_path, note):
     """Record two reprimands of one unit; return minutes that cut 8 points of it with a note."""
     run("record", changed(tmp_path, PAPERS[0], "Mẫu Mai", "Mẫu Cúc"), *AS)

@@ -89,6 +89,8 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
         return Falling((named,), {}, {}, (), {position: named})
     entered = named.corrects.act_from if named.corrects and named.corrects.replaced else position
     meant = ledger.journal.with_its_act(ledger.journal.at(entered)) if along == "ACT" else [named]
+    if along == "ACT" and meant[0].makes_room and not named.corrects:  # a late paper is undone
+        named, position = meant[0], meant[0].position
     histories = ledger.journal.below(*_prefixes([named, *meant]), Overrulings.stream_prefix())
     events = sorted((r for h in histories.values() for r in h), key=attrgetter("position"))
     before, in_place = voided(events), successors(standing(events))
@@ -155,6 +157,10 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
     # Nor on a later correction's copy, once that is undone and the original counts again.
     later = (r for r in counted if r.position > max(restored) and r.position in void)
     undone = {r.position for r in later if r.corrects and {*r.corrects.replaced} - void}
+    # Nor on a late paper that is undone, or on a step that a late paper took itself.
+    undone |= void & {r.position for r in counted if r.inserted_at or r.makes_room}
+    makers = (r for r in of.events.values() if r.makes_room and r.position not in void)
+    undone |= {r.facts.position for r in makers if isinstance(r.facts, EnteredInError)}
     counted = [r for r in counted if r.position not in replaced and r.position not in undone]
     fallen, _ = _fallen(counted, void, _joined([*of.events.values()], void))
     blocked = {

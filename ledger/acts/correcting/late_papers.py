@@ -309,7 +309,7 @@ class _Insertion(Rewriting):
     def record(self) -> Receipt:
         """Record the declarations, the paper and the copies in one transaction."""
         paper = next(paper for r in self._own for paper in event_view(r).documents)
-        acts = self.acts(f"Chép lại theo thứ tự ngày, vì ghi muộn {paper.printed}")
+        acts = self.acts(f"Ghi muộn {paper.printed}")
         receipt = self._desk.record(acts, relies_on=self._past.relied_on(self.near))
         return receipt._replace(notices=tuple(self.notices))
 

@@ -488,9 +488,13 @@ class _Settled:
         """Return how a late paper changes what was settled, or the size of a later step."""
         if _is_no_ground(r):
             return []
-        added = [one for one in act if one.stream == r.stream and keeps_agreed(one)]
-        resized = [old for old, new in self._carried(r.stream, act) if _sizes(old) != _sizes(new)]
-        over = self.unsettled_by(act).get(r.stream) or next(iter((*resized, *added)), None)
+        is_kept = any(one.stream == r.stream and keeps_agreed(one) for one in act)
+        changed = (
+            old
+            for old, new in self._carried(r.stream, act)
+            if _sizes(old) != _sizes(new) or (is_kept and type(old.facts) is ScoresAgreed)
+        )
+        over = self.unsettled_by(act).get(r.stream) or next(changed, None)
         return [OverrideLink("LATE", r, None, over)] if over else []
 
     def _carried(
