@@ -93,8 +93,9 @@ class Accounts:
                 self._stories = {p: story for p, story in self._stories.items() if story.lines}
             if f["what"] in {"scored", *MOVES} and f["criterion"] in c.early.keys() & self.lines:
                 now = self.lines[f["criterion"]].now  # the council's figure does not move
-                if f["what"] != "scored":
-                    self._moved(f | {"seen": now, "points": now}, c.leaves[f["criterion"]])
+                leaf, kept = c.leaves[f["criterion"]], {"seen": now, "points": now}
+                if f["what"] != "scored":  # only a floor leaves an amount to be paid later
+                    self._moved(f | kept | ({} if now == floor(leaf) else {"amount": 0}), leaf)
             elif f["what"] == "scored" and f["criterion"] in self.lines:
                 line = self.lines[f["criterion"]]
                 line.now = line.highest = f["points"]
