@@ -229,6 +229,17 @@ def test_the_meeting_s_change_decides_and_not_the_agreement_that_made_it_count()
     assert _moved_by_others(played.reckoning(), "2024", "C1", "A") == ({raised: "B"}, True)
 
 
+def test_minutes_that_only_close_the_review_give_way_to_its_cuts():
+    played = Played(A=909)
+    first, second = played.adjust("A", -13), played.adjust("A", -5)
+    raised = played.adjust("A", 1, "II", layer="AGREED")
+    played.agree_on("A")
+    card = played.known["scorecard/2024/A"]
+    begins = {first: first - 1, raised + 1: raised}  # two tables: the review's, and the minutes
+    card[:] = [r.model_copy(update={"act_from": begins.get(r.position, r.position)}) for r in card]
+    assert deciding(played, "FIRST_SCORE") == {"A": [first, second]}
+
+
 def test_of_a_rival_s_minutes_only_the_change_that_moved_the_place_is_a_step():
     played = contested()
     played.on_card("B", ReviewOpened(submission=1, implied=True))

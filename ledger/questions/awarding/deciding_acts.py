@@ -124,6 +124,9 @@ def _causes(
     def undo(some: Sequence[int]) -> bool:
         return is_undone(r.position for at in some for r in acts[at])
 
+    def undo_changes(some: Sequence[int]) -> bool:
+        return is_undone(r.position for at in some for r in acts[at] if r.corrects or is_change(r))
+
     # Preferred is the latest step that moved the unit, then its other steps, then any other act.
     # A step that only brought it back to where it had been, as after a typo, comes last.
     # So does the first quota paper: it only shows which places the points had won.
@@ -144,9 +147,18 @@ def _causes(
     idle = [at for at in acts if at in year.idle and acts[at][0].topic in upholding]
     fewest = fewest_that(undo, likely) or fewest_that(undo, likely + idle)
     # An agreement or the like gives way to the changes that it made count.
-    if not all(any(map(is_change, acts[at])) for at in fewest):
-        changes = fewest_that(undo, [at for at in likely + idle if any(map(is_change, acts[at]))])
-        fewest = changes or fewest
+    changing = [at for at in likely + idle if any(map(is_change, acts[at]))]
+    if not {*fewest} <= {*changing}:
+        fewest = fewest_that(undo, changing) or fewest
+    # So do tables without which the cuts of other papers would only wait for a review to begin.
+    if fewest[1:] and not undo_changes(fewest):
+        changes = fewest_that(undo_changes, changing)
+        if (
+            changes
+            and undo(changes)
+            and not any(map(undo, combinations(changes, len(changes) - 1)))
+        ):
+            fewest = changes
 
     gone = {at: [r.position for r in acts[at]] for at in fewest}
     for at in sorted(gone):
