@@ -82,6 +82,8 @@ class Desk(ActContext):
     """Whether a review is opened only so that the act's other steps can be recorded."""
     by_meeting: bool | None = None
     """Whether the figures are from a meeting's minutes; None until a table or correction says."""
+    agreeing: Collection[str] | None = None
+    """The units whose cards those minutes agree, if known. On others they change the review."""
     replays: bool = False
     """Whether the act is decided in a stored entry's place, where old conflicts block nothing."""
     minds_days: bool = False

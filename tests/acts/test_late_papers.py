@@ -18,7 +18,7 @@ from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
-from tests.acts.conftest import DEPUTY, HEAD, STANDING, A, member, together
+from tests.acts.conftest import DEPUTY, HEAD, STANDING, UNITS, A, member, together
 from tests.acts.late_clerk import C1, SENT, B, Clerk, Paper, december, said_by
 
 REVIEW = Paper("review", december(2), {(A, "I.1"): "-10", (B, "I.2"): "-4"})
@@ -195,6 +195,16 @@ def test_minutes_that_came_as_a_table_keep_their_figure(office):
     assert [clerk.points(day)[A, "P.1"] for day in (SMALL.day, None)] == [-2, 0]
     assert any("vẫn là 0,00 điểm như đã thống nhất" in says for says in receipt.notices)
     assert clerk.card(A).past[-2].facts.by_meeting
+
+
+def test_minutes_that_agree_nothing_still_move_the_total(office):
+    clerk = typed(office, REVIEW)
+    line = {"unit": A, "criterion": "I.2", "points": "118", "seen": "120", "reason": "thiếu"}
+    table = [{"unit": unit, "at_conference": True} for unit in UNITS]
+    given = {"lines": [line], "table": table, "documents": [MINUTES.cited]}
+    office.put("cluster.adjust", HEAD, MINUTES.day, **C1, **given)
+    clerk.type(SMALL)
+    assert office.score(A)["figure"] == Decimal("933.5")
 
 
 def test_a_changed_locked_total_is_told_and_listed_and_a_changed_award_is_flagged(office):

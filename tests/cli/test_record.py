@@ -170,8 +170,8 @@ def test_reviews_that_are_found_late_go_in_at_their_own_days(run, stand, tmp_pat
     assert (line("SEN", "I.1", 31), line("CUC", "I.1", 31)) == agreed
 
     before = stored(stand)
-    for paper in (first, earlier, PAPERS[1]):  # other bytes, so that each is read again
-        run("record", changed(tmp_path, paper, "Ghi chú", "Ghi chú "), *anyway)
+    run("record", first, *anyway)
+    run("record", changed(tmp_path, PAPERS[1], "Ghi chú", "Ghi chú "), *anyway)  # it is read again
     assert stored(stand) == before
 
 

@@ -29,6 +29,7 @@ from ledger.acts.correcting.errors import (
 from ledger.acts.correcting.falling import falling
 from ledger.acts.correcting.replaying import (
     Past,
+    agreeing_with,
     borne_on,
     decided_again,
     differing,
@@ -216,13 +217,15 @@ def correct(
     typist = first.by.model_copy(update={"person": _first_entry(ledger, first).by.person})
     then = replace(desk.mandate, by=typist, command=None)
     then = then if then.dated else replace(then, on=leading(wrong).on, dated=leading(wrong).dated)
-    met = _by_meeting(wrong, whole=corrects.whole)
+    met, agreeing = _by_meeting(wrong, whole=corrects.whole), agreeing_with(first, present)
     with faults.at():
         after, right, writes = _decided(
             ledger,
             wrong,
             later,
-            lambda there: decide(Desk(there, then, scope, by_meeting=met, replays=True)),
+            lambda there: decide(
+                Desk(there, then, scope, by_meeting=met, agreeing=agreeing, replays=True)
+            ),
             present,
         )
     faults.refuse()

@@ -47,6 +47,7 @@ from ledger.aggregates.scorecard import (
     ReprimandApplied,
     ReprimandReversed,
     Scorecard,
+    ScoresAgreed,
     SelfScoreSubmitted,
 )
 from ledger.aggregates.season import Season
@@ -409,9 +410,17 @@ def _request(
         mandate,
         replace(scope, act=action.name),
         by_meeting=known.get("by_meeting"),
+        agreeing=agreeing_with(step, past),
         replays=True,
     )
     return desk, where, fields
+
+
+def agreeing_with(step: AnyRecorded, past: Past) -> tuple[()] | None:
+    """Return `Desk.agreeing` for a step: no unit, unless its card has been agreed."""
+    past.histories([step.stream])
+    is_agreed = any(type(r.facts) is ScoresAgreed for r in standing(past.read[step.stream]))
+    return None if is_agreed else ()
 
 
 def _delegates(step: AnyRecorded, rows: Sequence[Known], past: Past) -> Sequence[Known]:

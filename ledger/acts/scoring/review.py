@@ -223,7 +223,7 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
             meeting=at,
             explanation=explanation,
             by_meeting=_by_meeting(desk, season, meeting),
-            has_agreement=desk.scope.rules.scoring.agreed,
+            has_agreement=_is_agreed(desk, unit),
             with_deputy=with_deputy,
             conflict=conflict(desk, unit),
         ),
@@ -286,7 +286,7 @@ def adjust_all(  # noqa: PLR0913 — each is a field of the body
             adjusted,
             meeting=at,
             by_meeting=_by_meeting(desk, season, meeting),
-            has_agreement=desk.scope.rules.scoring.agreed,
+            has_agreement=_is_agreed(desk, unit),
             with_deputy=with_deputy,
             conflict=conflict(desk, unit),
         )
@@ -332,6 +332,11 @@ def acts_on_lines(
         for unit in dict.fromkeys(units)
         if unit in ours
     ]
+
+
+def _is_agreed(desk: Desk, unit: str) -> bool:
+    """Tell whether a meeting's figures on a card are agreed ones; only a lock makes those count."""
+    return desk.scope.rules.scoring.agreed and (desk.agreeing is None or unit in desk.agreeing)
 
 
 def _by_meeting(desk: Desk, season: str, meeting: str | None) -> bool | None:

@@ -120,7 +120,8 @@ def record_table(
     """Record a table's steps, all or none; a stage is tried only if those before it are sound."""
     has_met = any(row.agreed or row.at_preparatory or row.at_conference for row in table)
     by_meeting = has_met if desk.by_meeting is None else desk.by_meeting
-    desk = replace(desk, by_meeting=by_meeting, implies_opening=True)
+    agreeing = [row.unit for row in table if row.agreed]
+    desk = replace(desk, by_meeting=by_meeting, agreeing=agreeing, implies_opening=True)
     units, faults, whole = [row.unit for row in table], desk.faults, Combined(desk)
     faults.once(units, field="table")
     with_cards_here(desk, units, "table")
