@@ -487,11 +487,9 @@ class _Settled:
         if r.position not in self.at:
             return link
         other = self._restating(r) or self._backdated(r, min(_day(r), r.on))
-        if other and self.is_asked(r):
+        if other and ((is_asked := self.is_asked(r)) or self._is_only_entered(other)):
             self.overriding.add(r.position)  # whoever changes it again goes over the same
-            return self._backdated(r, r.on)
-        if other and self._is_only_entered(other):
-            return None
+            return self._backdated(r, r.on) if is_asked else None
         return other._replace(earlier=earlier) if other and earlier else other or link
 
     def _is_only_entered(self, link: OverrideLink) -> bool:

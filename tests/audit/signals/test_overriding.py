@@ -287,6 +287,16 @@ def test_a_bodys_own_paper_overrides_only_a_notice_of_a_later_day(desk, day, lis
     assert desk.listed() == listed
 
 
+@pytest.mark.parametrize(
+    "again", [{}, {"on": date(2024, 12, 19), **FOR_HEAD}], ids=["own", "paper"]
+)
+def test_a_paper_that_overrides_nothing_does_not_free_its_line_from_the_notice(desk, again):
+    desk.notify(on=date(2024, 12, 20))
+    desk.adjust("380", "379", on=date(2024, 12, 20), **FOR_HEAD)
+    desk.adjust("379", "378", **again)
+    assert desk.listed() == ["ANEW"]
+
+
 def test_a_bodys_own_paper_is_an_override_once_it_objects(desk):
     desk.notify(on=date(2024, 12, 20))
     entry = desk.adjust("380", "379", on=date(2024, 12, 21), **FOR_HEAD)
