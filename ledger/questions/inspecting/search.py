@@ -65,7 +65,7 @@ _PAPERS_FOUND = f"""
 """  # noqa: S608 — likewise
 """One event for each set of documents in which the words are."""
 _IN_TEXTS = f"""
-    select position from ledger.erasable where position <= %s and encode(body, 'escape') ~ %s
+    select position from ledger.erasable where position <= %s and convert_from(body, 'UTF8') ~ %s
      order by 1 desc limit {_LOOKED_AT}
 """  # noqa: S608 — likewise
 """Reasons can be erased, so no read model has their words."""
@@ -208,7 +208,7 @@ def _in_reasons(
         rf"(?i)(?<![\w/])0*{number} ?(?:/ ?|-)(?:\d{{4}}/)?[^\W\d][\w/&-]*"
         rf"|\b(?:văn bản|công văn|quyết định|thông báo)(?: số)? 0*{number}\b(?! ?[/-])"
     )
-    likely = connection.execute(_IN_TEXTS, (cut.position, f"(?i)[^0-9]0*{number}[^0-9]"))
+    likely = connection.execute(_IN_TEXTS, (cut.position, f"[^0-9]0*{number}[^0-9]"))
     found = []
     for recorded in ledger.journal.chosen([position for (position,) in likely])[::-1]:
         reason = vars(recorded.facts).get("reason") or vars(recorded.facts).get("reasons") or ""

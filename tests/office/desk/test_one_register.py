@@ -118,7 +118,7 @@ def test_the_search_finds_a_paper_that_only_a_reason_cites(office, at_desk):
     ledger, lines = office.stand.ledger, [{"criterion": "I.1", "points": "375", "seen": "380"}]
     (event,) = office.put(
         "scorecard.determine", COUNCIL, document=PAPER, lines=lines, **office.of(A),
-        reason="Chậm 36 ngày, theo Công văn 0214/UBND-VP ngày 15/6/2024 và văn bản số 77",
+        reason="Chậm 36 ngày, theo Công văn 0214/UBND-VP ngày 15/6/2024, «58/TB» và văn bản số 77",
     ).events  # fmt: skip
 
     def found(words, **cut):
@@ -127,6 +127,7 @@ def test_the_search_finds_a_paper_that_only_a_reason_cites(office, at_desk):
 
     for words in ("214/UBND-VP", "214", "cong van so 214/ubnd ngày 15/6/2024", "văn bản 77"):
         assert found(words) == [(event.position, False)], words
+    assert found("58/TB") == [(event.position, False)]
     for words in ("214/QĐ-UBND", "14/UBND-VP", "36", "2024"):
         assert found(words) == [], words
     assert found("214", as_of=event.position - 1) == []
