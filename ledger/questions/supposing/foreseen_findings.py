@@ -169,10 +169,11 @@ def _findings(
     rules = after.regulations.of(season, today).id
     return [
         ForeseenFinding(
-            f.code, f.clause, f.says, code, rules, (*within,), (f.unit,) if f.unit else ()
+            f.code, f.clause, f.says, code, rules, (*within,), (f.unit,) if f.unit else (),
+            only_unrecorded=f.only_unrecorded,
         )
         for f, within in where.items()
-    ]
+    ]  # fmt: skip
 
 
 @reckoned

@@ -99,7 +99,8 @@ def test_a_change_that_the_head_makes_alone_is_shown_as_the_finding_it_becomes(o
         **SEASON, "o.unit": A, "criterion": "I.3", "points": "66", "reason": "Chưa xong",
         "documents.0.printed": "Biên bản 08",
     }  # fmt: skip
-    (alone,) = caused(head.send(act, **typed))
+    (alone,) = caused(check := head.send(act, **typed))
+    assert "sổ sẽ nêu những bước chưa ghi nhận" in check.main.text
     assert "không ghi có cụm phó cùng rà soát" in alone
     assert caused(head.send(act, with_deputy="1", **typed)) == []
 
