@@ -99,3 +99,4 @@ def test_a_decision_of_the_council_without_ballot_or_session_is_found(office):
     (finding,) = found(office, "FLAWED_DECISION", valid_on=date(2024, 12, 31))
     assert (finding.arose_on, finding.clause) == (date(2024, 12, 28), "A.I.3")
     assert "biểu quyết" in finding.says
+    assert (finding.is_unrecorded_step, finding.serious) == (True, False)

@@ -25,7 +25,6 @@ from ledger.questions.inspecting.overrides import Override
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.calendar import FindingView
-from ledger.questions.working_year.findings.kinds import ABSENCE, basis_of
 from ledger.questions.working_year.harm import by_harm, kind_of, topic_name, topic_of
 
 RemarkSource = Literal["finding", "cancellation", "override", "crossing", "signal", "outcome"]
@@ -245,7 +244,7 @@ def _of_finding(
         # It is the cluster's, unless a signal says the same of one unit.
         same = (s for s in signals if s.signal == SIGNAL_OF.get(finding.finding))
         units = [s.units[0] for s in same if cited[-1].position in s.positions][:1]
-    tag = UNRECORDED if basis_of(finding.finding) == ABSENCE else ""
+    tag = UNRECORDED if finding.is_absence else ""
     return CheckRemark(
         "finding", finding, weight, (topic, finding.finding, kind.code), topic_name(topic) or "",
         units, cited, tag=CURED if finding.cured_on else tag,

@@ -79,6 +79,6 @@ def postdated(record: ClusterRecord) -> Iterator[SignalView]:
 
 
 def _is_of_sitting(r: AnyRecorded) -> bool:
-    """Tell whether a sitting can have done it; on a card, only the council or a meeting can."""
+    """Tell whether a sitting can have done it: the council, a meeting, or a step of an award."""
     is_decided = r.author.role is Role.COUNCIL or vars(r.facts).get("meeting")
-    return bool(is_decided) or not Scorecard.owns(r.stream)
+    return bool(is_decided) or Award.owns(r.stream)

@@ -27,7 +27,7 @@ from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.duties.duty import DAY_NOT_KNOWN, NOT_KNOWN
 from ledger.questions.working_year.findings import Finding, findings
-from ledger.questions.working_year.findings.absences import LACKING_NAMES
+from ledger.questions.working_year.findings.absences import LACKING_NAMES, rests_on_absence
 from ledger.questions.working_year.findings.complaints import decided_below
 from ledger.questions.working_year.findings.conflicts import conflicting_grounds
 from ledger.questions.working_year.findings.duties import missed, voided_before_ledger
@@ -104,6 +104,8 @@ class FindingView:
     as_unknown: Annotated[str, Field(exclude=True)] = ""
     is_unrecorded_step: Annotated[bool, Field(exclude=True)] = False
     """Whether it only says that the ledger has a step for nobody in the cluster."""
+    is_absence: Annotated[bool, Field(exclude=True)] = False
+    """Whether it rests on no recorded fact; other units may have the step that it misses."""
 
 
 def unrecorded_steps(
@@ -467,7 +469,7 @@ def _finding_view(finding: Finding, cluster: str) -> FindingView:
         cluster=cluster, unit=finding.unit, positions=finding.positions,
         arose_on=finding.arose_on, cured_on=finding.cured_on, cured_by=finding.cured_by,
         serious=kind_by_code(finding.code).serious and not finding.only_unrecorded,
-        is_unrecorded_step=finding.only_unrecorded,
+        is_unrecorded_step=finding.only_unrecorded, is_absence=rests_on_absence(finding),
     )  # fmt: skip
 
 

@@ -9,7 +9,12 @@ import pytest
 
 from ledger.aggregates.award import AwardBallotRecorded
 from ledger.aggregates.cluster import MemberAdmitted
-from ledger.aggregates.dispute import CouncilDecisionNotified, DisagreementEscalated
+from ledger.aggregates.conduct import InspectionConcluded
+from ledger.aggregates.dispute import (
+    CouncilBallotRecorded,
+    CouncilDecisionNotified,
+    DisagreementEscalated,
+)
 from ledger.aggregates.meeting import AttendanceDetailed, ContentRecorded, MeetingHeld
 from ledger.aggregates.scorecard import ChangesConfirmed, ScoresAgreed
 from ledger.audit import signals
@@ -30,6 +35,10 @@ STEPS = {
     "NOT_AGREED": ("scorecard/2024/D", ScoresAgreed.model_construct()),
     "NOT_ESCALATED": ("dispute/2024/1", DisagreementEscalated.model_construct()),
     "DECISION_NOT_TOLD": ("dispute/2024/1", CouncilDecisionNotified.model_construct()),
+    "FLAWED_DECISION": (
+        "dispute/2024/1",
+        CouncilBallotRecorded.model_construct(ballot=1, meeting="m"),
+    ),
     "FEW_SESSIONS": ("meeting/2024/1", MeetingHeld.model_construct()),
     "NOT_TREATED": ("meeting/2024/1", ContentRecorded.model_construct()),
     "NO_OBSERVER": ("meeting/2024/1", AttendanceDetailed.model_construct(council_observer=True)),
@@ -38,19 +47,21 @@ STEPS = {
 """By kind of finding, a record of its step somewhere in the cluster."""
 
 
-def finding(code):
-    return Finding(code=code, clause=None, rule="", says="", unit="H", arose_on=LAST)
+def finding(code, **more):
+    return Finding(code=code, clause=None, rule="", says="", unit="H", arose_on=LAST, **more)
 
 
 def test_every_absence_has_a_name_and_a_rule_for_when_the_cluster_shares_it():
-    assert {code for code in TITLES if basis_of(code) == ABSENCE} == LACKING_NAMES.keys()
+    absences = {code for code in TITLES if basis_of(code) == ABSENCE}
+    assert absences ^ LACKING_NAMES.keys() == {"FLAWED_DECISION"}  # some of them are absences
     assert STEPS.keys() == LACKING.keys()
 
 
 @pytest.mark.parametrize("code", LACKING)
 def test_an_absence_is_one_line_until_the_cluster_has_the_step_somewhere(code):
     bare = Played(H=900, D=900).record().dossier
-    shared = [_finding_view(f, "C1") for f in shared_marked(bare, [finding(code)] * 2)]
+    lack = finding(code, is_absence=basis_of(code) != ABSENCE)
+    shared = [_finding_view(f, "C1") for f in shared_marked(bare, [lack] * 2)]
     assert borne_out(shared) == []
     assert not any(one.serious for one in shared)
     assert unrecorded_steps(shared) == {"C1": f"Chưa ghi nhận trong sổ: {LACKING[code].name}"}
@@ -58,13 +69,19 @@ def test_an_absence_is_one_line_until_the_cluster_has_the_step_somewhere(code):
     stream, facts = STEPS[code]
     step = [bare.streams["cluster/C1"][0].model_copy(update={"stream": stream, "facts": facts})]
     kept = replace(bare, streams={**bare.streams, stream: step}, elsewhere=step, by_class={})
-    assert [*shared_marked(kept, [finding(code)])] == [finding(code)]
+    assert [*shared_marked(kept, [lack])] == [lack]
+    assert _of_finding(_finding_view(lack, "C1"), {}, ()).tag == UNRECORDED
+
+
+def test_a_recorded_flaw_of_a_decision_stays_though_the_cluster_has_no_session():
+    flawed = [finding("FLAWED_DECISION")]
+    assert [*shared_marked(Played(H=900, D=900).record().dossier, flawed)] == flawed
 
 
 @pytest.mark.parametrize("code", [*TITLES, "MISSING_MODELS", "LATE_MODELS"])
 def test_only_a_finding_on_a_recorded_fact_is_tagged_as_against_the_rules(code):
     remark = _of_finding(_finding_view(finding(code), "C1"), {}, ())
-    is_absence = code in {*LACKING_NAMES, "MISSING_MODELS"}
+    is_absence = code in {*LACKING_NAMES, "MISSING_MODELS"} - {"FLAWED_DECISION"}
     assert remark.tag == (UNRECORDED if is_absence else "")
 
 
@@ -129,3 +146,16 @@ def test_a_sitting_may_cite_the_notice_that_follows_it(printed, by, days, is_usu
     assert vote.position in signal.positions
     assert signal.strength == ("WEAK" if is_usual else "STRONG")
     assert bool(SeasonMatter("2024", "C1", [_of_signal(signal, {})]).part) == is_usual
+
+
+def test_the_end_of_an_inspection_may_not_cite_a_later_conclusion():
+    played = Played(H=950, A=895)
+    record = played.record()
+    paper = DocumentRef(printed="Kết luận số 5/KL-TTr", date=REVIEW_DAY + timedelta(days=3))
+    facts = InspectionConcluded.model_construct(document=paper)
+    ended = played.known["scorecard/2024/A"][-1].model_copy(
+        update={"stream": "conduct/2024/A", "facts": facts, "by": STANDING, "on": REVIEW_DAY}
+    )
+    streams = {**record.dossier.streams, ended.stream: [ended]}
+    [signal] = postdated(replace(record, dossier=replace(record.dossier, streams=streams)))
+    assert not SeasonMatter("2024", "C1", [_of_signal(signal, {})]).part

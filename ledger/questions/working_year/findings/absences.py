@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.cluster import MemberAdmitted
 from ledger.aggregates.dispute import (
+    CouncilBallotRecorded,
     CouncilDecisionIssued,
     CouncilDecisionNotified,
     DisagreementEscalated,
@@ -21,6 +22,7 @@ from ledger.aggregates.scorecard import ChangesConfirmed, ScoresAgreed
 from ledger.kernel.events import Event
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding
+from ledger.questions.working_year.findings.kinds import ABSENCE, basis_of
 from ledger.rulebook.awarding import STEP_NAMES
 
 DISPUTE_ENDS = (
@@ -46,6 +48,13 @@ def _has_deputy(of: Dossier) -> bool:
     )
 
 
+def _has_council_vote(of: Dossier) -> bool:
+    steps = [
+        vars(r.facts) for r in of.of((CouncilBallotRecorded, CouncilDecisionIssued), "dispute")
+    ]
+    return all(any(step.get(part) for step in steps) for part in ("ballot", "meeting"))
+
+
 def _has_observer(of: Dossier) -> bool:
     return any(r.facts.council_observer for r in of.of(AttendanceDetailed, "meeting"))
 
@@ -63,6 +72,7 @@ LACKING: Mapping[str, LackingStep] = {
     "DECISION_NOT_TOLD": LackingStep(
         "thông báo quyết định của Hội đồng", _any("dispute", CouncilDecisionNotified)
     ),
+    "FLAWED_DECISION": LackingStep("phiên họp Hội đồng biểu quyết ý kiến", _has_council_vote),
     "FEW_SESSIONS": LackingStep("các hội nghị", _any("meeting", MeetingHeld)),
     "NOT_TREATED": LackingStep("nội dung hội nghị", _any("meeting", ContentRecorded)),
     "NO_OBSERVER": LackingStep("đại diện Hội đồng dự họp", _has_observer),
@@ -72,8 +82,14 @@ LACKING: Mapping[str, LackingStep] = {
 LACKING_NAMES = {code: step.name for code, step in LACKING.items()} | STEP_NAMES
 
 
+def rests_on_absence(finding: Finding) -> bool:
+    """Tell whether a finding only says that something is not recorded."""
+    return finding.is_absence or basis_of(finding.code) == ABSENCE
+
+
 def shared_marked(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
     """Yield findings; an open one on a step that the cluster has nowhere is `only_unrecorded`."""
     for one in found:
-        step = None if one.cured_on or one.before_ledger else LACKING.get(one.code)
+        is_open = not (one.cured_on or one.before_ledger)
+        step = LACKING.get(one.code) if is_open and rests_on_absence(one) else None
         yield replace(one, only_unrecorded=True) if step and not step.is_recorded(of) else one

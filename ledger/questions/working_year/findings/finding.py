@@ -35,6 +35,8 @@ class Finding:
     cured_by: tuple[int, ...] = ()
     only_unrecorded: bool = False
     """It only says that the ledger lacks a step, which may have been taken."""
+    is_absence: bool = False
+    """Its kind rests on facts, but this one only on what is not recorded."""
 
 
 class Cure(TypedDict, total=False):

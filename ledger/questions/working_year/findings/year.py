@@ -373,7 +373,7 @@ def _flawed(of: Dossier, code: str, history: Sequence[AnyRecorded]) -> Iterator[
                 says=f"Quyết định của Hội đồng về ý kiến khác nhau {code}: "
                 f"{'; '.join(flaw_words(flaw, ballot) for flaw in found)}",
                 unit=recorded.facts.matter.raised_by, positions=(recorded.position,),
-                arose_on=recorded.on,
+                arose_on=recorded.on, is_absence={*found} <= {"NO_BALLOT", "NO_MEETING"},
             )  # fmt: skip
 
 
