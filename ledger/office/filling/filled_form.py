@@ -53,8 +53,6 @@ class FilledForm:
     """Whether the file has nothing for the form."""
     is_known: bool = False
     """Whether the ledger has all of it already, so that nothing is to be recorded."""
-    leaves_out: bool = False
-    """Whether its author has said of some rows that they do not belong in the ledger."""
     reason_in: Sequence[str] = ()
     """The fields that take the reason for what is sent otherwise; none if the form asks for it."""
     defaults: list[FormField] = field(default_factory=list)
@@ -76,6 +74,8 @@ class FilledForm:
     """Whether a part is left out for now, so that the file is to be read again."""
     prose: Sequence[str] = ()
     """The paragraphs around its table, where they bear on what is recorded."""
+    leaves_out: bool = False
+    """Whether its author has said of some rows that they do not belong in the ledger."""
 
     def cite_as_listing(self, table: TableReading) -> None:
         """Name a table whose rows cite papers of their own, so that its file can be kept.
