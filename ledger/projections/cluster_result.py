@@ -247,7 +247,8 @@ class ClusterResult:
         if self.has_nominations:
             return True
         # Another grantor's decision may still come, unless the unit took a place further down.
-        instead = (a.code for a in self.rules.awards if not (award.beside or a.may_precede(award)))
+        lower = () if award.beside else self.rules.awards[self.rules.rank[code] + 1 :]
+        instead = (a.code for a in lower if not (a.beside or a.may_precede(award)))
         numbered = {other for other in instead if placing.awards[other].number}
         return any(aims[unit] & numbered for unit in due)
 
