@@ -315,6 +315,10 @@ class _Cluster:
             free = len(units) if number is None else max(number - len(used_by), 0)
             tied_at = min((self.ranks[unit] for unit in waiting), default=0)
             ahead = sum(self.ranks[u] < tied_at for u in units) if waiting else 0
+            equal = [u for u in units if self.ranks[u] == tied_at and u not in undecided]
+            if 0 < free - ahead < min(losers, len(waiting)) + len(equal):  # they tie with those
+                waiting, undecided = (*waiting, *equal), (*undecided, *equal)
+                losers += len(equal)
             held = min(losers, len(waiting), max(free - ahead, 0))
             others = self.candidates([u for u in units if u not in undecided], award.code)
             order = self.decided.get(award.code, ())

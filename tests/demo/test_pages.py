@@ -40,7 +40,7 @@ def test_the_columns_of_a_hearing_file_are_named_by_the_steps_of_scoring(inspect
 def test_a_unit_just_below_the_flag_does_not_read_as_eligible_for_it(inspector):
     page = inspector.read("/seasons/2024/clusters/CUM-06/standings")
     ranked, row = [r for r in page.main.all("tr") if "UBND phường Mẫu C" in r.text]
-    assert ranked.one(class_="verdict").text == "Bằng khen Thành phố"
+    assert ranked.all("td")[-1].one("a").text == "Đã tặng Bằng khen Thành phố"
     assert [v.text for v in row.all("b", class_="verdict")] == [
         "Chưa đủ điều kiện; chỉ được xét Bằng khen Thành phố",
         "Chưa đủ điều kiện; chỉ được xét Bằng khen Thành phố",

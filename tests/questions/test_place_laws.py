@@ -209,6 +209,33 @@ def test_a_shortcoming_keeps_giay_khen_but_takes_no_vacated_place():
     assert contest.result().placing.lowered == {"B": MERIT}
 
 
+def test_a_tie_for_places_that_are_all_granted_leaves_nothing_provisional():
+    contest = Contest(A=950, B=950, C=900)
+    contest.quotas(CITY_FLAG=1, CITY_MERIT=1)
+    at = AsOf(contest.position, datetime(2025, 1, 1, tzinfo=UTC))
+    contest.decide("A", FLAG)
+    rows = standings_in(None, contest.reckoning(), at, "2024", "C1").rows
+    assert [row.awaits_tie for row in rows] == [True, True, False]
+    contest.decide("B", MERIT)
+    for row in standings_in(None, contest.reckoning(), at, "2024", "C1").rows:
+        assert (row.place.provisional, row.awaits_tie) == (False, False)
+        assert "có thể" not in row.place.says + row.place.gist
+
+
+@pytest.mark.parametrize(("merits", "sure"), [(1, {}), (2, {MERIT: "C"})])
+def test_a_unit_with_the_points_of_a_ties_loser_contends_with_it_for_the_next_award(merits, sure):
+    contest = Contest(ratings={"C": "GOOD"}, A=950, B=950, C=950)
+    contest.quotas(CITY_FLAG=1, CITY_MERIT=merits, LOCAL_MERIT=1)
+    assert contest.places() == sure
+    assert contest.result().placing.may_give("C") == (() if sure else (MERIT, LOCAL))
+
+
+def test_a_flag_for_the_second_unit_lets_no_lower_award_lapse():
+    contest = contest_of(CITY_FLAG=1, CITY_MERIT=1)
+    contest.decide("B", FLAG)
+    assert contest.places() == {FLAG: "A", MERIT: "B"}
+
+
 def test_a_regulation_may_lower_giay_khen_to_nothing():
     contest = Contest(RULES["ward"], A=850, B=840)
     contest.quotas(**{"GK-PHUONG": 1})

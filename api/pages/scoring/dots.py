@@ -102,7 +102,7 @@ class Dot(NamedTuple):
     @property
     def tied(self) -> bool:
         """Whether it has no award yet, and one waits for a tie to be broken."""
-        return bool(self.row.place and not self.placed and self.row.place.tied)
+        return self.row.awaits_tie and not self.placed
 
 
 class DotRow(NamedTuple):

@@ -198,7 +198,7 @@ def waiting(
             yield Urgent(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
     short = short_names([cluster.cluster for cluster in clusters], names)
     final = [cluster for cluster in clusters if not step_reached([cluster], steps)]
-    if tied := [c.cluster for c in final if any(r.place and r.place.tied for r in c.rows)]:
+    if tied := [c.cluster for c in final if any(row.awaits_tie for row in c.rows)]:
         more = f" và {len(tied) - 1} cụm, khối khác" if len(tied) > 1 else ""
         yield Urgent(
             "Các đơn vị ngang nhau chưa được phân định",

@@ -189,17 +189,27 @@ def _may_move(facts: Facts) -> bool:
     return facts.points_provisional and not (facts.no_self_score and facts.points is None)
 
 
+def _ties_are_overtaken(placing: Placing) -> bool:
+    """Tell whether there are open ties, and all places for which they contend are granted."""
+    granted = [code for grounds in placing.grounds.values() for code in grounds.facts.holds]
+    numbers = {code: of.number for code, of in placing.awards.items() if of.contending}
+    return bool(numbers) and all(granted.count(code) >= (n or 0) for code, n in numbers.items())
+
+
 def is_provisional(placing: Placing) -> bool:
     """Tell whether unsettled points, a missing fact, a tie or a nomination may change places.
 
-    Once an award is granted, the points that it went by count as settled.
+    Once an award is granted, the points that it went by count as settled. So does a tie for places
+    that are all granted.
     """
     cases = [grounds.facts for grounds in placing.grounds.values()]
+    is_overtaken = _ties_are_overtaken(placing)
     return (
         placing.may_grow
         or (any(map(_may_move, cases)) and not any(facts.holds for facts in cases))
         or any(
-            not places.settled or any(_waits(placing, unit, code) for unit in places.inside)
+            (places.unnumbered if is_overtaken else not places.settled)
+            or any(_waits(placing, unit, code) for unit in places.inside)
             for code, places in placing.awards.items()
         )
     )
@@ -283,7 +293,9 @@ def _chances(  # noqa: C901, PLR0912 — one branch for each wording
 ) -> Iterator[str]:
     """Yield what a unit gets or may get; if that is no award, for which it only lacks a place."""
     may = [a.name for a in rules.awards if unit in placing.awards[a.code].contending]
-    if brief and may:
+    if is_overtaken := may and _ties_are_overtaken(placing):
+        yield "ngang nhau ở suất cuối; đã tặng hết suất mà sổ chưa ghi thứ tự phân định"
+    elif brief and may:
         yield f"có thể được xét {', '.join(may)}; ngang nhau, chờ phân định"
     if first := placing.lowered.get(unit):
         yield f"bị hạ mức từ {rules.award_name(first)}"
@@ -301,6 +313,8 @@ def _chances(  # noqa: C901, PLR0912 — one branch for each wording
             yield from _moved_up(placing, code, [unit])
             has_award |= not award.beside
         elif unit in places.contending:
+            if is_overtaken:
+                continue
             yield from () if brief else [f"có thể được xét {name}"]
         elif placing.grounds[unit].admits(code) and _is_offered(award, places):
             if places.unnumbered and (award.beside or not has_award):

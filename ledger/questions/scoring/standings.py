@@ -70,6 +70,11 @@ class Standing(LayerPoints):
     """The awards that it was granted and that are not cancelled."""
 
     @property
+    def awaits_tie(self) -> bool:
+        """Whether it is in an open tie whose order can still give it an award."""
+        return bool(self.place and self.place.tied and self.place.provisional)
+
+    @property
     def has_points(self) -> bool:
         """Tell whether the unit has a self-score, or the cluster's points in its place."""
         return self.own is not None or self.out_of is not None
