@@ -46,7 +46,7 @@ from ledger.projections.rosters import MemberPlace, bearing_on, places
 from ledger.projections.scores import SCORE, CardDraft
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
-from ledger.rulebook.placing import Placing, depends_on_cluster
+from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import Regulation
 
 ActEvents = tuple[AnyRecorded, ...]
@@ -208,7 +208,7 @@ class KnownYear:
         member, home = self.units[unit], self.home(unit)
         award, rules = member.award, member.rules
         stays = home is not None and (unit, None) in home.members
-        if home and stays and (home.quotas or depends_on_cluster(rules)):
+        if home and stays and home.is_placed:
             home = home.as_asked if self.ceilings is None else home
             own, filled = _chances(home.placing.grounds[unit].facts, rules), home.placing.awards
             grounds, ranks = home.placing.grounds[unit], home.placing.ranks
