@@ -296,6 +296,11 @@ class ClusterResult:
         `loser` comes last in every tie that is still open.
         """
         orders = {lv: order for (of, lv), order in self.guidance.ties.items() if of == self.cluster}
+        # An order of units still holds if their tie moves to another award of the ladder.
+        ladder = [award.code for award in self.rules.awards if not award.beside]
+        known = tuple(dict.fromkeys(u for level in ladder for u in orders.get(level, ())))
+        if any(orders.get(level) == known for level in ladder):
+            orders = dict.fromkeys(ladder, known) | orders
         for level in self.rules.rank if loser else ():
             last = dict.fromkeys((*orders.get(level, ()), str(loser)))
             orders[level] = (*(unit for unit in self.units if unit not in last), *last)

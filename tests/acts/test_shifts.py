@@ -148,6 +148,9 @@ def test_a_tie_for_giay_khen_is_at_stake_and_its_order_is_shown(office):
     told = supposed(office, without=[decided.events[0].position])
     reopened = {one.unit: one.shift.after.tied for one in told.units if one.changed}
     assert reopened == {B: (LOCAL,), C: (LOCAL,)}
+    fall = {"kind": "SET_LINE", "unit": A, "criterion": "I.1", "points": 340}
+    has = {one.unit: one.shift.after.awards for one in supposed(office, decisions=[fall]).units}
+    assert (has[C], has[B]) == ((FLAG,), (LOCAL,))  # the order holds for the flag too
 
 
 def test_a_tie_for_the_flag_takes_no_lower_award_from_a_unit_that_ranks_higher(office):
