@@ -247,7 +247,8 @@ class ClusterResult:
         if self.has_nominations:
             return True
         # Another grantor's decision may still come, unless the unit took a place further down.
-        instead = (a.code for a in self.rules.awards if not (award.beside or a.may_precede(award)))
+        lower = () if award.beside else self.rules.awards[self.rules.rank[code] + 1 :]
+        instead = (a.code for a in lower if not (a.beside or a.may_precede(award)))
         numbered = {other for other in instead if placing.awards[other].number}
         return any(aims[unit] & numbered for unit in due)
 
@@ -295,6 +296,11 @@ class ClusterResult:
         `loser` comes last in every tie that is still open.
         """
         orders = {lv: order for (of, lv), order in self.guidance.ties.items() if of == self.cluster}
+        # An order of units still holds if their tie moves to another award of the ladder.
+        ladder = [award.code for award in self.rules.awards if not award.beside]
+        known = tuple(dict.fromkeys(u for level in ladder for u in orders.get(level, ())))
+        if any(orders.get(level) == known for level in ladder):
+            orders = dict.fromkeys(ladder, known) | orders
         for level in self.rules.rank if loser else ():
             last = dict.fromkeys((*orders.get(level, ()), str(loser)))
             orders[level] = (*(unit for unit in self.units if unit not in last), *last)
