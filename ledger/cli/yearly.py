@@ -222,7 +222,7 @@ def outcomes_command(
         for act in unit.acts:
             for event in act.telling:
                 about = "".join(event.stream.split("/")[2:3]) if not act.own else ""
-                say(f"    Số {_act_said(event, about)}")
+                say(f"    Số {_act_said(event, act.rival(event) or about)}")
             for reason in dict.fromkeys(event.reason for event in act.telling if event.reason):
                 say(f"      Lý do: {reason}")
             say(f"      Hệ quả: {act.effect}")

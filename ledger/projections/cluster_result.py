@@ -36,7 +36,7 @@ from ledger.projections.eligibility import (
     known_of,
 )
 from ledger.projections.projection import in_memory
-from ledger.projections.rosters import MemberPlace, bearing_on, places, rosters
+from ledger.projections.rosters import MemberPlace, bearing_on, moved_on, places, rosters
 from ledger.projections.scores import SCORE, CardDraft
 from ledger.rulebook.case import Facts
 from ledger.rulebook.placing import (
@@ -145,11 +145,18 @@ class ClusterResult:
     units: Mapping[str, MemberResult]
     ceilings: Mapping[str, int] = field(default_factory=dict)
     """The most places of each award that its placings fill; see `as_asked`."""
+    moved_on: frozenset[str] = frozenset()
+    """The members that left for another cluster."""
 
     @cached_property
     def staying(self) -> Sequence[MemberResult]:
         """The members that have not left."""
         return [self.units[unit] for unit, left_on in self.members if left_on is None]
+
+    @cached_property
+    def counted(self) -> Mapping[str, MemberResult]:
+        """The members whose awards use its places: all but those that went to another cluster."""
+        return {unit: one for unit, one in self.units.items() if unit not in self.moved_on}
 
     @cached_property
     def scores(self) -> Mapping[str, Score]:
@@ -385,7 +392,10 @@ def result_around(
 def _result(read: Reckoning, season: str, cluster: str, regulation: str) -> ClusterResult:
     year = read.state(Season, season, undated=True)
     members = places(read.state(Cluster, cluster, undated=True), year, read.valid_on)
-    return result_among(read, season, cluster, members, read.regulations.by_id(regulation))
+    result = result_among(read, season, cluster, members, read.regulations.by_id(regulation))
+    if not any(member.left_on for member in members):
+        return result  # so that it does not depend on the other clusters
+    return replace(result, moved_on=moved_on(rosters(read, season, read.valid_on), cluster))
 
 
 def own_results(

@@ -59,6 +59,12 @@ def last_clusters(members: Mapping[str, Sequence[MemberPlace]]) -> dict[str, str
     return {unit: cluster for _, unit, cluster in sorted(stays)}
 
 
+def moved_on(members: Mapping[str, Sequence[MemberPlace]], cluster: str) -> frozenset[str]:
+    """Return the units that left a cluster for another: their awards count only there."""
+    homes = last_clusters(members)
+    return frozenset(unit for unit, _ in members.get(cluster, ()) if homes[unit] != cluster)
+
+
 @reckoned
 def clusters_by_unit(read: Reckoning, season: str) -> Mapping[str, str]:
     """Return the `last_clusters` of a season, on the reckoning's day."""

@@ -124,6 +124,27 @@ def test_a_count_without_names_is_asked_and_too_few_agree_nothing(record, stand)
     assert not valid(stand, MeetingHeld)
 
 
+@pytest.mark.parametrize("answers", [[], ["chon-san-hop-CUC=khong"]])
+def test_a_unit_that_has_left_is_not_counted_at_a_later_meeting(
+    run, record, stand, browser, tmp_path, answers
+):
+    (left := tmp_path / "left.toml").write_text(
+        '[[acts]]\nact = "body.register"\nkey = "city"\n'
+        'body = {code = "TP", name = "UBND Thành phố Mẫu", kind = "CITY", from_day = 2024-01-01}\n'
+        '[[acts]]\nact = "cluster.leave"\nkey = "left"\nin = {cluster = "C1"}\n'
+        'body = {on_behalf_of = "TP", unit = "CUC", to_day = "2024-12-10", on = "2024-12-10", '
+        'document = {printed = "Quyết định số 5/QĐ-UBND ngày 10/12/2024"}}',
+        "utf-8",
+    )
+    run("record", left, *AS)
+    record(MINUTES.format("Có mặt 3/3 đơn vị."), *answers)
+    (held,) = (r.facts for r in valid(stand, MeetingHeld))
+    assert {*held.present} == {*held.members} == {"DAO", "MAI", "SEN"}
+    assert (
+        "họp trừ bị: cả 3 đơn vị" in browser.read("/seasons/2024/clusters/C1/standings").main.text
+    )
+
+
 def test_stated_attendance_and_chair_are_recorded_without_a_mark(record, stand):
     record(MINUTES.format("Có mặt 3/4. Vắng: phường Mẫu Đào. Chủ trì: UBND phường Mẫu Mai."))
     (held,) = (r.facts for r in valid(stand, MeetingHeld))

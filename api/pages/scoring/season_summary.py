@@ -250,6 +250,7 @@ def cluster_heading(rows: Sequence[Standing], names: Mapping[str, str]) -> str:
     row = first[0]
     who = names.get(row.unit, row.name) if len(first) == 1 else f"{len(first)} đơn vị cùng"
     is_final = all(is_left_out(row) or is_past(row, "COUNCIL") for row in rows)
-    leads = "dẫn đầu" if is_final or any(row.granted for row in rows) else "tạm dẫn đầu"
+    is_final |= any(row.granted and not row.left_on for row in rows)
+    leads = "dẫn đầu" if is_final else "tạm dẫn đầu"
     figure = f"{brief(row.percent)} %" if row.percent else f"{brief(first[0].figure)} điểm"
     return f"{who} {leads} với {figure}"

@@ -176,6 +176,7 @@ def standings_page(
         heading=summary.cluster_heading(answer.rows, names),
         chart=dot_chart({cluster: answer.rows}, rules, names, named=True),
         once=_drawn_once(ledger, path, cut, names),
+        staying=stages.total(),
         usual=max(stages.items(), key=lambda stage: stage[1], default=(None, 0)),
         awards=awards,
         graded=bool(rules.grades),

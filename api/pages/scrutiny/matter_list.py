@@ -74,7 +74,7 @@ class MatterFilter:
     def means(self, remark: CheckRemark, asked: Narrowed, on: date) -> bool:
         """Tell whether a remark is of the check and the kind asked for."""
         one = remark.item
-        if remark.source not in (self.why or TAGS):
+        if remark.label not in (self.why or TAGS):
             return False
         if asked.kind and {*remark.kinds}.isdisjoint(asked.kind.split(",")):
             return False
@@ -167,10 +167,10 @@ def matters_page(
         if wanted.person or wanted.body or wanted.event:
             matters = [wanted.without_other_overrides(m, asked, on) for m in matters]
     unfolds = is_pointed or wanted.part
-    counts = Counter(tag for m in matters if unfolds or not m.part for tag in m.sources)
+    counts = Counter(tag for m in matters if unfolds or not m.part for tag in m.labels)
     parts: dict[str, list[SeasonMatter]] = {"": [], "minor": [], "late": []}
     for matter in matters:
-        if not wanted.why or any(tag in matter.sources for tag in wanted.why):
+        if not wanted.why or any(tag in matter.labels for tag in wanted.why):
             parts["" if unfolds else matter.part].append(matter)
     listed, is_now = parts.pop(""), cut == (None, None)
     shown = page_of(listed, asked._replace(cluster=cluster), {})
@@ -180,6 +180,7 @@ def matters_page(
         wanted=vars(wanted), is_pointed=is_pointed, tags=TAGS, counts=counts, baselines=BASELINES,
         shown=shown, compares=compares, unrecorded=unrecorded,
         rows=matter_rows(ledger, caller_of(request).person, read, cut, shown.rows, outcomes),
+        added=0 if wanted.part else sum(bool(m.part) or m.labels == {"outcome"} for m in listed),
         of_awards=sum(matter.is_of_award for matter in listed),
         folded={part: len(some) for part, some in parts.items()},
         topics=Counter(topic for m in parts["minor"] for topic in m.topics(wanted.why or TAGS)),
@@ -209,7 +210,7 @@ def findings_of_season_page(
     cluster: _Short = "",
 ) -> Response:
     """Return the matters that have findings."""
-    wanted = MatterFilter(["finding"], part=request.query_params.get("part", ""))
+    wanted = MatterFilter(["finding", "absence"], part=request.query_params.get("part", ""))
     return matters_page(request, ledger, cut, asked, wanted, season=season, cluster=cluster)
 
 

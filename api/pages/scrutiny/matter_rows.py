@@ -120,7 +120,7 @@ def matter_rows(
         plain = next(
             (("EVENT", str(r.position)) for r in acts), ("FIGURE", "".join(matter.units[:1]))
         )
-        tags = (r.tag or TAGS[s] for s in TAGS for r in matter.remarks if r.source == s)
+        tags = (r.tag or TAGS[s] for s in TAGS for r in matter.remarks if r.label == s)
         objecting = (
             bodies_concerned(one) - {r.by.body for r in one.objections}
             for one in matter.of("override")

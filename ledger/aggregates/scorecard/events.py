@@ -258,7 +258,9 @@ class SelfScoreMissing(
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
-        return f"{_reviewer(self.no_head)} ghi nhận đơn vị không gửi điểm tự chấm"
+        # Head, deputy and standing body may each record it; the envelope says who did.
+        who = f"{_reviewer(self.no_head)} ghi" if self.no_head else "Ghi"
+        return f"{who} nhận đơn vị không gửi điểm tự chấm"
 
 
 class ScorecardReturned(

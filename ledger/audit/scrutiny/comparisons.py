@@ -110,7 +110,7 @@ def units_moved(record: SeasonRecord) -> list[UnitMoved]:
         UnitMoved(unit, points_of(unit.changes), stake)
         for cluster in record.clusters.values()
         for unit in cluster.units.values()
-        if unit.changes and (stake := cluster.stakes.of_changes(unit, unit.changes)).level != "NONE"
+        if unit.changes and (stake := cluster.stakes.since_first(unit)).level != "NONE"
     ]
     return sorted(rows, key=lambda row: (not row.stake.is_award, row.points < 0, -abs(row.points)))
 

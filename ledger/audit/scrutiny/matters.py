@@ -28,15 +28,17 @@ from ledger.questions.working_year.calendar import FindingView
 from ledger.questions.working_year.harm import by_harm, kind_of, topic_name, topic_of
 
 RemarkSource = Literal["finding", "cancellation", "override", "crossing", "signal", "outcome"]
-TAGS: dict[RemarkSource, str] = {
+TAGS = {
     "finding": "Chưa đúng quy định",
+    "absence": "Chưa ghi nhận",
     "cancellation": "Đã hủy",
     "override": "Sửa việc đã chốt",
     "crossing": "Tụt, lên mốc",
     "signal": "Khác thường",
     "outcome": "Đổi kết quả",
 }
-CURED, UNRECORDED = "Đã khắc phục", "Chưa ghi nhận"
+"""The labels of remarks, which are the page's filters too."""
+CURED, UNRECORDED = "Đã khắc phục", TAGS["absence"]
 _STRONG, _NOTABLE, _MINOR, _LATE = range(4)
 _AGAINST_AWARDS = frozenset({"AWARD_AGAINST_RULES", "AGAINST_BALLOT"})
 _Events = Mapping[int, AnyRecorded]
@@ -57,6 +59,11 @@ class CheckRemark:
     units: Sequence[str]
     events: Sequence[AnyRecorded]
     tag: str = ""
+
+    @property
+    def label(self) -> str:
+        """The key in `TAGS` under which it is counted and found."""
+        return "absence" if self.tag == UNRECORDED else self.source
 
     @property
     def doubts_award(self) -> bool:
@@ -81,13 +88,13 @@ class SeasonMatter:
         return [remark.item for remark in self.remarks if remark.source == source]
 
     @cached_property
-    def sources(self) -> Collection[RemarkSource]:
-        """The checks that name it."""
-        return {remark.source for remark in self.remarks}
+    def labels(self) -> Collection[str]:
+        """The labels of its remarks."""
+        return {remark.label for remark in self.remarks}
 
-    def topics(self, sources: Collection[str]) -> Collection[tuple[str, str]]:
-        """Return the kinds of some checks' remarks: code and title."""
-        return dict.fromkeys((r.kinds[0], r.title) for r in self.remarks if r.source in sources)
+    def topics(self, labels: Collection[str]) -> Collection[tuple[str, str]]:
+        """Return the kinds of its remarks that have some labels: code and title."""
+        return dict.fromkeys((r.kinds[0], r.title) for r in self.remarks if r.label in labels)
 
     @cached_property
     def units(self) -> Sequence[str]:
@@ -121,7 +128,7 @@ class SeasonMatter:
         """Whether an award was cancelled, or is held with a remark against it."""
         is_held = self.units[0] in self.holders if self.units else bool(self.holders)
         is_doubted = is_held and any(remark.doubts_award for remark in self.remarks)
-        return is_doubted or "cancellation" in self.sources
+        return is_doubted or "cancellation" in self.labels
 
     @cached_property
     def order(self) -> tuple[bool, int, bool, bool]:

@@ -66,6 +66,19 @@ class Stakes:
         totals = totals_around(unit.code, *unit.around(changes)) if changes else ()
         return stake._replace(figures=(*totals, *marks))
 
+    def since_first(self, unit: UnitRecord) -> Stake:
+        """Return what all of a unit's changes decide, as a history that really happened.
+
+        A place or a rank counts only if it also differs from the one that the first points of all
+        units gave: a unit that was cut along with its rivals has lost nothing.
+        """
+        stake = self.of_changes(unit, unit.changes)
+        if stake.mark is not None or stake.level == "NONE":
+            return stake
+        gains = sum(unit.net_of(unit.changes).values()) > 0
+        level, says = self._shifted(unit.code, self._first, gains=gains, of_award=stake.is_award)
+        return stake._replace(level=level, says=says)
+
     def of_points(self, unit: UnitRecord, gained: Decimal, criterion: str | None = None) -> Stake:
         """Return what points decide that a unit has gained; those it has lost are below zero.
 
@@ -124,7 +137,8 @@ class Stakes:
         if unit.left:
             return Stake("NONE", "Đơn vị đã rời cụm, khối", without, None, tuple(figures))
         gains = unit.card.summing.uncut(unit.lines) > uncut
-        level, says = self._moved(self._entrant(unit, uncut), gains=gains)
+        then = self._result.placing_with({**self._entrants, unit.code: self._entrant(unit, uncut)})
+        level, says = self._shifted(unit.code, then, gains=gains)
         if mark is not None:
             figures.append(SignalFigure(name=f"Mốc {thresholds[mark]}", value=mark, part="MARK"))
             how = "Đạt" if gains else "Không còn đạt"
@@ -134,14 +148,19 @@ class Stakes:
             level = "AWARD"  # The right to compete is at stake even without a place.
         return Stake(level, says, without, mark, tuple(figures))
 
-    def _moved(self, supposed: Entrant, *, gains: bool) -> tuple[StakeLevel, str]:
-        """Return how a unit's place or rank differs from the one that other points would give."""
-        unit, rules = supposed.unit, self._rules
-        then = self._result.placing_with({**self._entrants, unit: supposed})
+    def _shifted(
+        self, unit: str, then: Placing, *, gains: bool, of_award: bool = True
+    ) -> tuple[StakeLevel, str]:
+        """Return how a unit's place or rank is better, or else worse, than in another placing."""
+        rules = self._rules
         shift = shift_of(unit, allotment(then, unit), allotment(self._placing, unit))
         higher, lower = (shift.after, shift.before) if gains else (shift.before, shift.after)
         rungs: list[Rung] = [*sorted(rules.awards, key=lambda a: a.beside), *rules.grades]
-        if won := [rung for rung in rungs if rung.code in {*higher.reach} - {*lower.reach}]:
+        won = [rung for rung in rungs if rung.code in {*higher.reach} - {*lower.reach}]
+        rise = shift.rank_before - shift.rank if shift.rank and shift.rank_before else 0
+        if rise and (rise > 0) != gains:
+            return "NONE", "Thứ hạng đổi do điểm của đơn vị khác"
+        if won and of_award:
             how = "Vào" if gains else "Ra khỏi"
             return "AWARD", f"{how} số suất theo điểm: {self._name(won[0])}"
         if shift.rank != shift.rank_before:
@@ -152,6 +171,16 @@ class Stakes:
     @cached_property
     def _placing(self) -> Placing:
         return self._result.placing_with(self._entrants)
+
+    @cached_property
+    def _first(self) -> Placing:
+        """The placing without the changes of any unit."""
+        entrants = {}
+        for code, unit in self._units.items():
+            net = unit.net_of(unit.changes)
+            lines = {line: points - net.get(line, 0) for line, points in unit.lines.items()}
+            entrants[code] = self._entrant(unit, unit.card.summing.uncut(lines))
+        return self._result.placing_with(entrants)
 
     def _entrant(self, unit: UnitRecord, uncut: Decimal) -> Entrant:
         """Return what a unit competes with if its lines have this sum."""

@@ -105,7 +105,8 @@ def finding_as_signal(finding: FindingView) -> SignalView:
     """Return a finding in the form in which it is pinned, followed and concluded."""
     title = TITLES.get(finding.finding) or kind_by_code(finding.finding).name
     cured = f"; đã khắc phục ngày {viet_day(finding.cured_on)}" if finding.cured_on else ""
-    wording = crc32(re.sub(r"[\d.]+ ngày", "", finding.says).encode())  # days overdue grow
+    says = finding.says.removesuffix(finding.detail)
+    wording = crc32(re.sub(r"[\d.]+ ngày", "", says).encode())  # days overdue grow
     where = finding.unit or ("" if finding.positions else finding.cluster)
     about = finding.finding, where, finding.arose_on, *finding.positions[:1], wording
     rule_out = "Việc đã làm trên giấy mà chưa ghi vào sổ."

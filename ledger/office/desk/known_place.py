@@ -37,6 +37,7 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating, Rating
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, spellings, standing
 from ledger.kernel.refusals import Unknown
@@ -684,6 +685,16 @@ class KnownPlace:
         unit = units.get(self._place.get("unit", ""))
         here = self._place.get("cluster") or next(iter(unit.clusters if unit else ()), None)
         return self.named_in_season(*(unit for unit, one in units.items() if here in one.clusters))
+
+    def members_on(self, day: date | None) -> Names:
+        """Return those of `names_of_units` that were in the cluster on a day, by default today.
+
+        A day outside the season counts as its nearest one.
+        """
+        cluster = self._ledger.state(Cluster, self._place["cluster"])
+        day = self._ledger.state(Season, self.season).within(day or self.today)
+        roster, names = cluster.roster(day), self.names_of_units
+        return {unit: name for unit, name in names.items() if unit in roster} or names
 
     @property
     def open_disputes(self) -> list[DisputeRow]:

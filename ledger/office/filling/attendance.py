@@ -5,9 +5,10 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from ledger.aggregates.meeting.terms import NO_ATTENDANCE
+from ledger.kernel.values import printed_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import FormField
-from ledger.office.filling.filled_form import FilledForm
+from ledger.office.filling.filled_form import DEFAULT, FilledForm
 from ledger.office.filling.stated_days import heads_of
 from ledger.rulebook.steps import has_meeting
 from ledger.tables.candidates import NO, YES
@@ -98,6 +99,19 @@ def roll_in(lines: Sequence[str], units: Mapping[str, str]) -> Roll:
     )
 
 
+def members_at(table: TableReading, choices: Choices) -> Mapping[str, str]:
+    """Return the units that were in the cluster on the day of a paper."""
+    days = (head.day or printed_day(head.document) for head in heads_of(table))
+    return choices.members_on(next(filter(None, days), None))
+
+
+def _accept_former(table: TableReading, form: FilledForm, former: Mapping[str, str]) -> None:
+    """Let a script still answer that a unit which has left did not come; nobody is asked that."""
+    for unit, name in former.items():
+        if f"{DEFAULT}hop-{unit}" in dict(table.answers.chosen):
+            form.ask(table, f"hop-{unit}", name, dict.fromkeys((NO, _UNSTATED), "Đã rời cụm, khối"))
+
+
 def _clauses(text: str, units: Mapping[str, str]) -> tuple[dict[str | None, list[str]], bool]:
     """Return what follows each kind of label, and whether more is said of who came than that."""
     said: dict[str | None, list[str]] = {"absent": [], "present": [], None: []}
@@ -121,7 +135,7 @@ def meeting_rows(
     `attended` is the field that says that a unit came; empty if the paper records no meeting.
     None: the minutes count or name absent units that nobody has identified yet.
     """
-    rules, names, first = choices.rules, choices.names_of_units, len(form.defaults)
+    rules, names, first = choices.rules, members_at(table, choices), len(form.defaults)
     confers = has_meeting(rules, "YEAREND")
     meets = confers or has_meeting(rules, "PREPARATORY")
     awards = choices.names("requestable-award") if confers or rules.scoring.agreed else {}
@@ -138,6 +152,7 @@ def meeting_rows(
         for unit, name in names.items()
     }
     asked, chair = form.defaults[first:], None
+    _accept_former(table, form, {u: n for u, n in choices.names_of_units.items() if u not in names})
     if attended:
         chairs = {_UNSTATED: "Biên bản không ghi", **names}
         chair = form.ask(

@@ -63,7 +63,8 @@ LETTERS = {
         "quyết định khen thưởng",
         (
             r"(?:^|\bso qd .*)quyet dinh .* "  # a draft has no number yet
-            "(?:tang (?:bo sung )?(?:.{4} khen|danh hieu|co thi dua)|dieu 1 khen thuong)"
+            "(?:tang (?:bo sung )?(?:.{4} khen|danh hieu|co thi dua)"
+            "|(?:dieu 1|quyet dinh (?:v v|ve viec)) khen thuong)"
         ),
     ),
     proposals.ACT: ("tờ trình khen thưởng", "^to trinh .* (?:de nghi khen|tang .{4} khen)"),

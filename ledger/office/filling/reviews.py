@@ -21,7 +21,7 @@ from ledger.office.desk.filled import body_of
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
-from ledger.office.filling.attendance import MeetingRows, meeting_rows
+from ledger.office.filling.attendance import MeetingRows, meeting_rows, members_at
 from ledger.office.filling.cards import (
     COLUMNS,
     ReadCard,
@@ -108,7 +108,7 @@ def fill(
         elif unit in totals:
             review.take_total(unit, totals[unit], paper)
     if units:
-        absent = [name for unit, name in choices.names_of_units.items() if unit not in units]
+        absent = [name for unit, name in members_at(table, choices).items() if unit not in units]
         form.read += [f"bảng không có điểm của {', '.join(absent)}"] if absent else []
     fields = review.with_paper(meeting, is_entered=bool(plan and plan.has_rows))
     kept = ((n, v) for n, v in typed if n not in fields and not n.startswith(review.replaced))

@@ -26,7 +26,7 @@ def empty_places(
     result, empty = cluster_result(read, season, cluster, rules), {}
     on_ladder: set[str] = set()
     for level, places in result.placing.awards.items():  # the highest first
-        status = {unit: one.award.status(level) for unit, one in result.units.items()}
+        status = {unit: one.award.status(level) for unit, one in result.counted.items()}
         taken = {unit for unit in status if status[unit] in {"PROPOSED", "GRANTED", "DEFERRED"}}
         units = [unit for unit in places.inside if status[unit] in {"PREPARED", "NOMINATED"}]
         if level not in rules.titles:

@@ -8,6 +8,7 @@ from typing import NamedTuple, get_args
 
 from pydantic import Field
 
+from ledger.aggregates.award import AwardCancelled
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import ScorecardReturned
 from ledger.aggregates.season import Season
@@ -42,6 +43,7 @@ from ledger.questions.awarding.outcomes import (
     Baseline,
     BaselineKind,
     OutcomeHistory,
+    OutcomeStep,
     cluster_outcomes,
     moves_in_standings,
 )
@@ -115,6 +117,11 @@ class CitedAct(Value):
 
     events: tuple[EventView, ...]
     own: tuple[int, ...]
+    rivals: tuple[tuple[int, str], ...] = Field(default=(), exclude=True)
+
+    def rival(self, event: EventView) -> str:
+        """Return the other unit that one of the events is about; empty if there is none."""
+        return dict(self.rivals).get(event.position, "")
 
     @property
     def telling(self) -> list[EventView]:
@@ -127,16 +134,11 @@ class DecidingAct(CitedAct):
     """An act without which a change would not be; `decisive`: the positions of what did it."""
 
     decisive: tuple[int, ...]
-    rivals: tuple[tuple[int, str], ...] = Field(default=(), exclude=True)
 
     @property
     def telling(self) -> list[EventView]:
         """The first of the decisive events."""
         return [event for event in self.events if event.position in self.decisive][:3]
-
-    def rival(self, event: EventView) -> str:
-        """Return the other unit that one of the events is about; empty if there is none."""
-        return dict(self.rivals).get(event.position, "")
 
 
 class OutcomeComparison(Value):
@@ -161,11 +163,22 @@ class OutcomeAct(CitedAct):
     total_after: Points | None
     after_notice: bool
     differences: tuple[OutcomeDifference, ...]
+    decisive: tuple[int, ...] = Field(default=(), exclude=True)
+    is_shared: bool = Field(default=False, exclude=True)
+    """It moved the unit's place, and is about other units too."""
+
+    @property
+    def telling(self) -> list[EventView]:
+        """The unit's own events, and those of rivals that are known to have decided."""
+        shown = {*self.decisive, *(event.position for event in super().telling)}
+        return [event for event in self.events if event.position in shown]
 
     @property
     def effect(self) -> str:
         """What it did to the unit, in Vietnamese."""
         says = "; ".join(difference.says for difference in self.differences)
+        if self.is_shared and not self.decisive:
+            says += ", tính cả các đơn vị khác được ghi cùng lúc"
         before, after = self.total_before, self.total_after
         if before == after:
             if self.telling[0].topic == ScorecardReturned.topic:
@@ -374,7 +387,8 @@ def before_and_now(
                 verbs[f"xét {what}"].append("chỉ được" if is_all else "chưa đủ điều kiện")
         points = "Chưa có" if side.total is None else viet(side.total)
         parts = (f"{', '.join(words)} {what}".strip() for what, words in verbs.items())
-        return "; ".join([f"{points} điểm", *parts])
+        cancelled = _cancelled(then, now, rules) if side is now else ()
+        return "; ".join([f"{points} điểm", *parts, *cancelled])
 
     ranks = {**rules[0].rank, **rules[0].grade_rank}
     weight = {part: n for n, part in enumerate(_HAVING)}
@@ -387,6 +401,19 @@ def before_and_now(
     if first[0] == "graded" and not then.outcome.graded:
         is_good = bool(_rises(now.outcome.grade or "", first[1], rules[0].grade_rank))
     return (first in traits_of(now.outcome)) == is_good, said(then), said(now)
+
+
+def _cancelled(since: Baseline, history: OutcomeHistory, rules: Sequence[Regulation]) -> list[str]:
+    """Return in Vietnamese the awards that were both granted and cancelled after a baseline."""
+    held = {*since.outcome.granted, *history.outcome.granted}
+    levels = dict.fromkeys(
+        r.facts.level
+        for step in history.since(since)
+        for r in step.events
+        if type(r.facts) is AwardCancelled and is_about(history.unit, r)
+        if r.facts.level in {*step.before.granted} - held
+    )
+    return [f"được tặng rồi bị hủy {_names(rules)[0].get(level, level)}" for level in levels]
 
 
 def _names(rules: Sequence[Regulation]) -> tuple[dict[str, str], dict[str, str]]:
@@ -481,24 +508,30 @@ def _follows(then: AwardOutcome, now: AwardOutcome) -> bool:
 
 
 def _cited(unit: str, act: ActEvents, events: Mapping[int, EventView]) -> CitedAct:
-    own = (r.position for r in act if is_about(unit, r))
-    return CitedAct(events=tuple(events[recorded.position] for recorded in act), own=tuple(own))
+    own = tuple(r.position for r in act if is_about(unit, r))
+    # A cluster's events begin with their unit's name.
+    others = (r for r in act if not (r.position in own or Cluster.owns(r.stream)))
+    rivals = tuple((r.position, units[0]) for r in others if len(units := units_of(r)) == 1)
+    return CitedAct(events=tuple(events[r.position] for r in act), own=own, rivals=rivals)
 
 
 def _decided(unit: str, cause: Cause, events: Mapping[int, EventView]) -> DecidingAct:
-    # A cluster's events begin with their unit's name.
-    others = (r for r in cause.events if not (is_about(unit, r) or Cluster.owns(r.stream)))
-    rivals = tuple((r.position, units[0]) for r in others if len(units := units_of(r)) == 1)
-    cited = vars(_cited(unit, cause.events, events))
-    return DecidingAct(**cited, decisive=cause.decisive, rivals=rivals)
+    return DecidingAct(**vars(_cited(unit, cause.events, events)), decisive=cause.decisive)
 
 
 def _unit(
     history: OutcomeHistory, name: str, events: Mapping[int, EventView], asked: SeasonOutcomes
 ) -> UnitOutcomeChange:
+    rules = (asked.rules, *history.regulations.values())
+
     def between(before: AwardOutcome, after: AwardOutcome) -> Iterator[OutcomeDifference]:
-        for gained, says in differences(before, after, asked.rules, *history.regulations.values()):
+        for gained, says in differences(before, after, *rules):
             yield OutcomeDifference(gained=gained, says=says)
+
+    def changed(since: Baseline) -> Iterator[OutcomeDifference]:
+        yield from between(since.outcome, history.outcome)
+        for says in _cancelled(since, history, rules):
+            yield OutcomeDifference(gained=None, says=says)
 
     def unchanged(since: Baseline) -> OutcomeDifference:
         own = cluster_outcomes(asked.read, asked.season, history.cluster, asked.on)[history.unit]
@@ -509,19 +542,24 @@ def _unit(
         OutcomeComparison(
             baseline=one.kind, position=one.position, on=one.on,
             then=OutcomeView(total=one.total, **one.outcome._asdict()),
-            differences=tuple(between(one.outcome, history.outcome)) or (unchanged(one),),
+            differences=tuple(changed(one)) or (unchanged(one),),
             deciding=tuple(_decided(history.unit, a, events) for a in asked.deciding(history, one)),
         )
         for one in baselines
     )  # fmt: skip
-    acts = (
-        OutcomeAct(
-            **vars(_cited(history.unit, step.events, events)),
-            total_before=step.total_before, total_after=step.total_after, after_notice=step.late,
-            differences=tuple(between(step.before, step.after)),
-        )
-        for step in history.since(baselines[0])
-    )  # fmt: skip
+    decisive = {at for b in baselines for act in asked.deciding(history, b) for at in act.decisive}
+
+    def told(step: OutcomeStep) -> OutcomeAct:
+        cited, was, now = _cited(history.unit, step.events, events), step.before, step.after
+        is_placed = (was.inside, was.tied) != (now.inside, now.tied)
+        return OutcomeAct(
+            **vars(cited), total_before=step.total_before, total_after=step.total_after,
+            after_notice=step.late, differences=tuple(between(was, now)),
+            decisive=tuple(r.position for r in step.events if r.position in decisive)[:3],
+            is_shared=is_placed and bool(cited.own and cited.rivals),
+        )  # fmt: skip
+
+    acts = map(told, history.since(baselines[0]))
     return UnitOutcomeChange(
         unit=history.unit, name=name, cluster=history.cluster,
         now=OutcomeView(total=history.total, **history.outcome._asdict()),

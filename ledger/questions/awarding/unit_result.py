@@ -182,6 +182,11 @@ def _gists(obstacles: Sequence[Obstacle]) -> str:
     return " và ".join(dict.fromkeys(one.gist for one in obstacles))
 
 
+def _unawarded(negation: str) -> str:
+    """Return that a unit has no award of the year; the ledger knows of no campaign's."""
+    return f"{negation} được khen thưởng{' tổng kết năm' if negation == 'không' else ''}"
+
+
 class _Standing:
     """What the rules give a unit beside what was decided, and the words for both."""
 
@@ -189,7 +194,7 @@ class _Standing:
         self.overruled = {one.level: one.says for one in upheld if one.is_grant}
         self.among, self.rules, self.unit = among, among.rules, among.unit
         self.member, self.places = among.result.units[self.unit], among.placing.awards
-        self.grants = {unit: self._decided(unit) for unit in among.result.units}
+        self.grants = {unit: self._decided(unit) for unit in among.result.counted}
         self.proposed = self._proposed()
         self.granted, self.by_rules = self.grants[self.unit], among.sure
         self.steps = steps_in(r for one in among.result.staying for r in one.award.past)
@@ -249,7 +254,7 @@ class _Standing:
         return self.places[code].number if is_set else None
 
     def _holders(self, code: str) -> list[str]:
-        units = self.among.result.units
+        units = self.among.result.counted
         return [u for u in units if code in {self.grants[u], *units[u].entrant.facts.holds}]
 
     def _undue(self) -> list[Obstacle]:
@@ -348,7 +353,7 @@ class _Standing:
             return "không có khen thưởng hay xếp loại để xét"
         # A unit whose place went to another may still be up for a lower award.
         is_up = self.denial and any(map(self._is_awaited, self.among.ladder))
-        return "; ".join(said) or f"{'chưa' if is_up else self._not} được khen thưởng"
+        return "; ".join(said) or _unawarded("chưa" if is_up else self._not)
 
     def _is_awaited(self, code: str) -> bool:
         is_asked = self.member.award.status(code) in {"NOMINATED", "PROPOSED"}
@@ -412,7 +417,7 @@ class _Standing:
     def _why_no_more(self) -> str:  # noqa: PLR0911 — one return for each wording
         wanted = self.wanted
         if self.barred and not self.award:
-            return f"{self._not} được khen thưởng vì {_gists(self.barred)}"
+            return f"{_unawarded(self._not)} vì {_gists(self.barred)}"
         if not (wanted or self.award) and self.among.result.quotas:
             return "không có suất khen thưởng nào theo hướng dẫn hằng năm"
         if not (wanted and self.is_scored):
@@ -431,7 +436,7 @@ class _Standing:
             if self.award or not (places := self.places.get(wanted)) or not places.unasked:
                 return ""
             unused = unasked_places(self.among.placing, wanted)
-            return f"{self._not} được khen thưởng; {name}: {unused}"
+            return f"{_unawarded(self._not)}; {name}: {unused}"
         why = _gists(self.obstacles)
         if self._is_passed_by_lower and (stopped := self.stop(wanted)[1]):
             why = f"{stopped}; nếu xét theo thứ hạng thì cũng {why}"

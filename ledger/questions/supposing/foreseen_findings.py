@@ -6,6 +6,7 @@ it is and of the journal with those events, and returns what is new.
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
@@ -179,9 +180,10 @@ def _findings(
 @reckoned
 def _of_cluster(read: Reckoning, season: str, cluster: str, today: date) -> Sequence[Finding]:
     try:
-        return findings(cluster_dossier(read, season, cluster, today))
+        found = findings(cluster_dossier(read, season, cluster, today))
     except Unknown:
         return ()  # the act itself begins the season or the cluster
+    return [replace(f, detail="") if f.detail else f for f in found]  # it makes none a new one
 
 
 def _new(before: Sequence[Finding], after: Sequence[Finding]) -> Iterator[Finding]:

@@ -102,10 +102,12 @@ class FindingView:
     serious: bool = False
     """Whether it bears on an award, a grade or a score, and says more than «not recorded»."""
     as_unknown: Annotated[str, Field(exclude=True)] = ""
+    detail: Annotated[str, Field(exclude=True)] = ""
+    """The end of `says` that may change while the finding stands."""
     is_unrecorded_step: Annotated[bool, Field(exclude=True)] = False
     """Whether it only says that the ledger has a step for nobody in the cluster."""
     is_absence: Annotated[bool, Field(exclude=True)] = False
-    """Whether it rests on no recorded fact; other units may have the step that it misses."""
+    """Whether it only says that something is not recorded, which other units may have."""
 
 
 def unrecorded_steps(
@@ -464,7 +466,8 @@ def _answer(  # noqa: PLR0913 — the parts of the answer
 
 def _finding_view(finding: Finding, cluster: str) -> FindingView:
     return FindingView(
-        finding=finding.code, clause=finding.clause, rule=finding.rule, says=finding.says,
+        finding=finding.code, clause=finding.clause, rule=finding.rule,
+        says=finding.says + finding.detail, detail=finding.detail,
         before_ledger=finding.before_ledger, as_unknown=finding.as_unknown,
         cluster=cluster, unit=finding.unit, positions=finding.positions,
         arose_on=finding.arose_on, cured_on=finding.cured_on, cured_by=finding.cured_by,

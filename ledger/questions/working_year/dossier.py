@@ -2,7 +2,8 @@
 
 These are the streams of the season, of the cluster, of its members in the season, and of what
 concerned the cluster in the season. Batches of reprimands of later seasons are included, because
-they may bring documents of this one (R-28). Events declared entered in error are left out.
+they may bring documents of this one (R-28). Events declared entered in error are left out, and
+so are the awards of a unit that went on to another cluster.
 """
 
 from collections import defaultdict
@@ -12,6 +13,7 @@ from datetime import date
 from functools import cache, cached_property, lru_cache
 from typing import Any, NamedTuple, Protocol, TypeVar, cast
 
+from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaSet
@@ -37,7 +39,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import VIETNAM
 from ledger.projections.cluster_result import ClusterResult, result_of
-from ledger.projections.rosters import MemberPlace, bearing_on, places
+from ledger.projections.rosters import MemberPlace, bearing_on, moved_on, places
 from ledger.projections.versions import mistaken
 from ledger.questions.organising.council_size import CountFault, count_faults
 from ledger.rulebook.deadlines import Due, due_in_season
@@ -46,7 +48,7 @@ from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regu
 E = TypeVar("E", bound=Event)
 
 _WITHOUT_CARD = (CardStage.MISSING, CardStage.CLOSED)
-_OF_UNITS = ("scorecard", "award", "conduct", "matter", "grade")
+_OF_UNITS = ("scorecard", "conduct", "matter", "grade")
 _OF_SEASON = ("meeting", "dispute", "party-rating")
 _OF_DAYS = (
     Season.stream_prefix(),
@@ -368,12 +370,14 @@ def dossier(
     members = places(state, year)
     seasons = _of_council(year, [Season.folded(s, h) for s, h in histories.items() if s in every])
     issued = any(adopted.regulation not in SHIPPED for adopted in year.regulations)
+    gone = _moved_on(read, year, cluster) if any(m.left_on for m in members) else frozenset()
     streams = [
         *own,
         ClusterYear.stream_id(season, cluster),
         Guidance.stream_id(season),
         *(Unit.stream_id(m.unit) for m in members),
         *(f"{kind}/{season}/{m.unit}" for m in members for kind in _OF_UNITS),
+        *(Award.stream_id(season, m.unit) for m in members if m.unit not in gone),
         *read.streams(CriteriaSet.stream_prefix(season, cluster)),
         *(s for kind in _OF_SEASON for s in read.streams(f"{kind}/{season}/")),
         *_batches(read.streams(ReprimandBatch.stream_prefix()), year, seasons),
@@ -451,6 +455,13 @@ def _leading(of_kind: Sequence[Sitting]) -> Sitting | None:
     if held := [s for s in of_kind if s.held]:
         return min(held, key=lambda s: (s.day or date.max, s.stream))
     return max(of_kind, key=lambda s: s.word.stands_at if s.word else 0, default=None)
+
+
+def _moved_on(read: DossierSources, year: Season, cluster: str) -> frozenset[str]:
+    histories = read.histories(read.streams(Cluster.stream_prefix()))
+    clusters = (Cluster.folded(stream, history) for stream, history in histories.items())
+    members = {c.code(1): places(c, year) for c in clusters if c.council == year.council}
+    return moved_on(members, cluster)
 
 
 def _of_council(year: Season, known: Iterable[Season]) -> dict[str, Season]:

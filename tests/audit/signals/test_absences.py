@@ -28,7 +28,10 @@ from ledger.questions.working_year.findings import Finding, findings
 from ledger.questions.working_year.findings.absences import LACKING, LACKING_NAMES, shared_marked
 from ledger.questions.working_year.findings.kinds import ABSENCE, TITLES, basis_of
 from ledger.questions.working_year.findings.year import findings_to_seal
+from ledger.rulebook.awarding import STEP_NAMES
+from ledger.rulebook.regulation import regulation
 from tests.audit.signals.seasons import COUNCIL, HEAD, LAST, REVIEW_DAY, STANDING, Played
+from tests.questions.few_papers import Case, FewPapers
 
 STEPS = {
     "WITHOUT_DEPUTY": ("scorecard/2024/D", ChangesConfirmed.model_construct()),
@@ -81,8 +84,21 @@ def test_a_recorded_flaw_of_a_decision_stays_though_the_cluster_has_no_session()
 @pytest.mark.parametrize("code", [*TITLES, "MISSING_MODELS", "LATE_MODELS"])
 def test_only_a_finding_on_a_recorded_fact_is_tagged_as_against_the_rules(code):
     remark = _of_finding(_finding_view(finding(code), "C1"), {}, ())
-    is_absence = code in {*LACKING_NAMES, "MISSING_MODELS"} - {"FLAWED_DECISION"}
-    assert remark.tag == (UNRECORDED if is_absence else "")
+    is_absence = code in {*LACKING, "MISSING_MODELS"} - {"FLAWED_DECISION"}
+    assert (remark.tag, remark.label) == (
+        (UNRECORDED, "absence") if is_absence else ("", "finding")
+    )
+
+
+@pytest.mark.parametrize("step", STEP_NAMES)
+@pytest.mark.parametrize("others_have_it", [True, False])
+def test_a_missing_step_to_an_award_has_the_label_that_the_register_gives_it(step, others_have_it):
+    year = FewPapers(regulation(), {"CITY_FLAG": 2}, A=Case(950), B=Case(940))
+    year.grant({"A": "CITY_FLAG"}, [step] if others_have_it else []).grant({"B": "CITY_FLAG"})
+    (row,) = (row for row in year.register() if row.unit == "B")
+    (found,) = (f for f in year.findings() if (f.unit, f.code) == ("B", step))
+    label = _of_finding(_finding_view(found, "C1"), {}, ()).label
+    assert (label == "finding") == (step in {f.code for f in row.faults}) == others_have_it
 
 
 def test_a_review_without_any_deputy_blames_no_unit_and_is_sealed_as_before():

@@ -8,6 +8,7 @@ from ledger.aggregates.cluster import ClusterEstablished, MemberAdmitted, Member
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.reprimand import ReprimandDocumentWithdrawn
+from ledger.audit.scrutiny.comparisons import units_moved
 from ledger.audit.signals.catalogue import signals_in
 from ledger.audit.signals.record import season_record
 from ledger.journal.journal import Cut
@@ -176,3 +177,16 @@ def test_a_changed_figure_redoes_neither_other_clusters_nor_the_comparison_of_se
     assert {key: signal is before.get(key) for key, signal in after.items()} == {
         "COPIED~A~B": True, "UNEXPLAINED~B": True, "UNEXPLAINED~A": False,
     }  # fmt: skip
+
+
+def test_a_unit_that_was_cut_along_with_its_rivals_is_not_said_to_have_lost_a_place():
+    def moved():
+        return {one.unit.code: one.stake.says for one in units_moved(season.whole())}
+
+    season = Played(A="990", B="970", C="960")
+    season.quotas(CITY_FLAG=1)
+    for unit, points in {"A": -35, "B": -30, "C": -30}.items():
+        season.adjust(unit, points)
+    assert moved() == {}
+    season.adjust("A", -20)
+    assert moved() == {"A": "Ra khỏi số suất theo điểm: Cờ thi đua Thành phố"}

@@ -468,6 +468,7 @@ def test_the_councils_minutes_wait_until_their_disagreements_are_decided(office,
     [
         ("Ban hành Quy chế thi đua\nĐiều 2. Đủ điểm thì được tặng Giấy khen", "regulation.issue"),
         ("Về việc tặng Giấy khen\nCăn cứ Quyết định ban hành Quy chế", "award.decide-all"),
+        ("Về việc khen thưởng tổng kết năm 2024", "award.decide-all"),
     ],
 )
 def test_a_decision_that_issues_rules_is_no_decision_on_awards(office, at_desk, subject, act):

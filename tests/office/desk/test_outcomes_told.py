@@ -146,3 +146,51 @@ def test_the_awards_of_a_regulation_that_no_longer_applies_keep_their_names(offi
     override, signal = signals(office.stand.ledger, "2024").signals
     assert override.signal == "OVERRIDE"
     assert "không còn được xét Cờ thi đua của UBND Thành phố" in signal.at_stake
+
+
+def test_a_place_that_a_rival_s_row_of_the_same_paper_gave_is_told_with_that_row(office, at_desk):
+    quota = {"cluster": "C1", "level": "CITY_FLAG", "number": 1}
+    office.put("guidance.issue", DISTRICT, season="2024", document=PAPER, quotas=[quota])
+    office.submitted(A)
+    office.submitted(UNITS[3], I_1="379")
+    office.put(
+        "party-rating.record-units", PARTY, season="2024", status="OFFICIAL", rated_by="Quận ủy",
+        as_of="2024-11-30", document=PAPER,
+        ratings=[{"unit": A, "level": "GOOD"}, {"unit": UNITS[3], "level": "EXCELLENT"}],
+    )  # fmt: skip
+    acts = {one.unit: one.acts[-1] for one in outcome_changes(office.stand.ledger, "2024").units}
+    named = {unit: [*map(act.rival, act.telling)] for unit, act in acts.items()}
+    assert named == {A: [""], UNITS[3]: [A, ""]}
+    page = at_desk(INSPECTOR.person).read("/seasons/2024/outcomes").main
+    assert "Tính cả 2 việc chỉ hiện khi lọc" in page.text
+
+
+def test_an_award_that_was_granted_and_cancelled_is_told_in_each_comparison(office):
+    office.verified(A)
+    office.rated(A, "EXCELLENT")
+    office.granted(A)
+    office.put(
+        "award.cancel", CITY, level="CITY_FLAG", ground="UNLAWFUL_APPRAISAL", reason="sai",
+        document=PAPER, **office.of(A),
+    )  # fmt: skip
+    (unit,) = outcome_changes(office.stand.ledger, "2024").units
+    told = {one.differences[-1].says for one in unit.comparisons}
+    assert told == {"được tặng rồi bị hủy Cờ thi đua Thành phố"}
+
+
+def test_the_page_calls_strong_just_the_signals_that_are(office, at_desk):
+    office.reviewed(A)
+    office.reviewed(UNITS[3])
+    notify(office)
+    adjust(office, "380", "300")
+    office.put(
+        "scorecard.adjust", HEAD, criterion="I.1", points="300", seen="380", reason="Báo cáo chậm",
+        documents=[{"printed": "Công văn 5/UBND"}], **office.of(UNITS[3]),
+    )  # fmt: skip
+    strengths = [one.strength for one in signals(office.stand.ledger, "2024").signals]
+    page = at_desk(INSPECTOR.person).read("/seasons/2024/matters?part=all").main
+    assert {*strengths} == {"STRONG", "WEAK"}
+    assert [page.text.count(f"Dấu hiệu {word}.") for word in ("mạnh", "yếu")] == [
+        strengths.count("STRONG"),
+        strengths.count("WEAK"),
+    ]

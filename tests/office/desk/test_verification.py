@@ -361,7 +361,8 @@ def test_the_head_of_a_block_is_called_so_on_a_card(stand, office, at_desk):
         reason="Không gửi",
     )
     page = at_desk(STANDING.person).read(f"/seasons/{SEASON}/units/T5/scorecard").main
-    assert "Khối trưởng ghi nhận đơn vị không gửi" in page.text
+    assert "Ghi nhận đơn vị không gửi" in page.text
+    assert ("khối trưởng" in page.text.lower(), "cụm trưởng" in page.text.lower()) == (True, False)
 
 
 def test_a_table_of_totals_shows_its_rows_and_can_be_the_councils(ward, at_desk):

@@ -83,7 +83,12 @@ LACKING_NAMES = {code: step.name for code, step in LACKING.items()} | STEP_NAMES
 
 
 def rests_on_absence(finding: Finding) -> bool:
-    """Tell whether a finding only says that something is not recorded."""
+    """Tell whether a finding only says that something is not recorded.
+
+    A step towards an award that other units of the cluster took is a fault, as in the register.
+    """
+    if finding.code in STEP_NAMES:
+        return finding.only_unrecorded
     return finding.is_absence or basis_of(finding.code) == ABSENCE
 
 

@@ -4,7 +4,6 @@ For steps and quotas the events of each award are checked in order. A finding be
 that breaks a rule, and is cured by the event after which the rule is met again (R-25, R-26).
 """
 
-from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
@@ -38,6 +37,8 @@ from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 
 _TOLD_APART = frozenset({"AGAINST_RULES", "OVER_QUOTA"})
 """What has findings of its own."""
+_STAGES = {"GRANTED": "được tặng", "PROPOSED": "được đề nghị", "NOMINATED": "được suy tôn"}
+"""The steps that take a place, the furthest first."""
 _Gap = tuple[AnyRecorded, AwardCase, str]
 """The event with which a contradiction arose, the award's case then, and the code."""
 
@@ -211,23 +212,34 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
     dropped = dropped_in(of.result) if any(histories.values()) and (quotas or placing) else {}
     states = {unit: Award(stream=Award.stream_id(of.code, unit)) for unit in histories}
     since: dict[Level, AnyRecorded] = {}
+    details: dict[Level, str] = {}
     for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
         unit = Award.part(recorded.stream, "unit")
         states[unit] = states[unit].after(recorded)
         for level, quota in quotas.items():
-            at_stage = Counter(
-                stage
-                for one, state in states.items()
-                if (one, level) not in dropped
-                for stage in state.stages_in_quota(level)
-            )
-            if max(at_stage.values(), default=0) > quota:
+            live = {one: state for one, state in states.items() if (one, level) not in dropped}
+            if excess := _excess(of, live, level, quota):
                 since.setdefault(level, recorded)
+                details[level] = excess
             elif first := since.pop(level, None):
-                yield _over(of, level, quota, first, recorded)
+                yield replace(_over(of, level, quota, first, recorded), detail=details[level])
     for level, first in since.items():
-        yield _over(of, level, quotas[level], first, None)
+        yield replace(_over(of, level, quotas[level], first, None), detail=details[level])
     yield from _outside(of, placing, dropped)
+
+
+def _excess(of: Dossier, states: Mapping[str, Award], level: Level, quota: int) -> str:
+    """Return who is at the furthest step that has too many units; empty if no step has."""
+    taking = {unit: state.stages_in_quota(level) for unit, state in states.items()}
+    for stage, verb in _STAGES.items():
+        if len(units := [unit for unit in taking if stage in taking[unit]]) <= quota:
+            continue
+        decided = {states[unit].decisions[level].position for unit in units if stage == "GRANTED"}
+        grants = (r.facts for r in of.of(AwardDecided, "award") if r.position in decided)
+        papers = "; ".join(dict.fromkeys(grant.document.printed for grant in grants))
+        says = f": số suất là {quota}, nhưng {len(units)} đơn vị {verb} là {', '.join(units)}"
+        return f"{says} ({papers})" if papers else says
+    return ""
 
 
 def _outside(of: Dossier, placing: Placing | None, dropped: Dropped) -> Iterator[Finding]:

@@ -31,6 +31,8 @@ class Finding:
     """It only says that nothing is recorded of what was due before the ledger began."""
     as_unknown: str = ""
     """How pages word such a duty; `says` is sealed in hearing files and names pinned findings."""
+    detail: str = ""
+    """What answers add to `says`. It may change while the finding stands, so it is not sealed."""
     cured_on: date | None = None
     cured_by: tuple[int, ...] = ()
     only_unrecorded: bool = False

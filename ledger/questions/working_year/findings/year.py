@@ -81,7 +81,7 @@ from ledger.rulebook.binding import viet_days, years_later
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.leadership import VIET_LEADS
 
-READING = 11
+READING = 12
 """The version of the rules that compute findings. It rises when the same events give other findings
 or other texts. Findings that a hearing file froze under an earlier version are not recomputed.
 """
