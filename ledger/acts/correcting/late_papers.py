@@ -441,7 +441,7 @@ def as_copied(ledger: Ledger, positions: Sequence[int]) -> dict[int, int]:
     """Return the present position of each of some steps that a late paper has moved."""
     streams = {r.stream for r in ledger.journal.chosen(positions)} if positions else ()
     histories = ledger.journal.histories(sorted(streams)).values() if streams else ()
-    moved = {}
+    moved: dict[int, int] = {}
     for history in histories:
         by_late = {carried_from(r) for r in history if r.makes_room}
         for r in standing(history):

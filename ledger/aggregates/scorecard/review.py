@@ -215,7 +215,9 @@ class Review(Computing):
         relies_on: Sequence[int] = (),
         with_deputy: bool = False,
         conflict: Conflicted = None,
-        summed: tuple[str, Decimal] | None = None,
+        beside: Mapping[str, Decimal] | None = None,
+        summed: Decimal | None = None,
+        summed_in: str | None = None,
         for_other: bool = False,
     ) -> CriterionAdjusted:
         """Change the points of a criterion, of which the author saw `seen`.
@@ -224,9 +226,10 @@ class Review(Computing):
         if the regulation `has_agreement`; minutes without an earlier review stand in for it.
 
         With `measured`, a corrected result, `points` must be what the formula gives. Without it
-        they are the author's own and are not computed again. `summed` is a layer with its exact sum
-        just before this change, which saves adding up all lines again. A figure that is
-        `by_meeting` is a conflict only if it raises the chair's own unit.
+        they are the author's own and are not computed again. `beside` are further points for the
+        total. `summed` is the exact sum just before this change, of its own layer or of that which
+        `summed_in` names; it saves adding up all lines again. A figure that is `by_meeting` is a
+        conflict only if it raises the chair's own unit.
         """
         self._under_review("điều chỉnh")
         leaf = self._leaf(criterion)
@@ -269,10 +272,10 @@ class Review(Computing):
             field="explanation",
         )
         faults.refuse()
-        if summed and summed[0] == layer and criterion not in self.early:
-            new_total = self.scale.cut(summed[1] - standing + points)
+        if summed is None or summed_in not in {None, layer} or criterion in self.early:
+            new_total = self._with(criterion, points, layer, beside)
         else:
-            new_total = self._with(criterion, points, layer)
+            new_total = self.scale.cut(summed - standing + points)
         return CriterionAdjusted(
             criterion=criterion,
             layer="AGREED" if is_agreed else "REVIEW",
@@ -326,8 +329,7 @@ class Review(Computing):
             field="lines",
         )
         events: list[CriterionAdjusted] = []
-        card = self
-        summed: tuple[str, Decimal] | None = None
+        card, summed = self, None
         for n, adjustment in enumerate(adjustments):
             with faults.at("lines", n):
                 adjusted = card.adjust(
@@ -343,11 +345,12 @@ class Review(Computing):
                     with_deputy=with_deputy,
                     conflict=conflict,
                     summed=summed,
+                    summed_in=events[-1].layer if events else None,
                     for_other=adjustment.for_other,
                 )
-                is_agreed, total = adjusted.layer == "AGREED", adjusted.total
+                is_agreed = adjusted.layer == "AGREED"
                 card = card._moved(adjusted.criterion, adjusted.after, settled=is_agreed)
-                summed = (adjusted.layer, total) if total and self.summing.is_sum(total) else None
+                summed = adjusted.total if self.summing.is_sum(adjusted.total) else None
                 events.append(adjusted)
         faults.refuse()
         return tuple(events)

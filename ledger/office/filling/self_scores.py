@@ -27,7 +27,9 @@ _SAME = "sổ đã có đúng như vậy, không ghi lại"
 _TOO_LATE = "phiếu không còn ở bước tự chấm điểm"
 
 
-def fill_one(table: TableReading, choices: Choices, typed: Typed, plan: FilePlan) -> FilledForm:
+def fill_one(
+    table: TableReading, choices: Choices, typed: Typed, plan: FilePlan | None = None
+) -> FilledForm:
     """Return the form of a unit's self-score with the lines of a file."""
     unit = choices.one_unit
     cards = read_cards(table, choices, unit)
@@ -39,7 +41,7 @@ def fill_one(table: TableReading, choices: Choices, typed: Typed, plan: FilePlan
         form.doubts.append(
             f"bỏ qua điểm của {choices.names_of_units[other]}, không phải đơn vị này"
         )
-    if card.lines and compare(plan, choices, {unit: card}):
+    if plan and card.lines and compare(plan, choices, {unit: card}):
         return replace(form, is_empty=True, is_known=not table.faults)
     if not choices.takes(unit):
         form.doubts.append(f"{_TOO_LATE}; sổ sẽ không nhận, đơn vị chỉ còn giải trình")
@@ -67,7 +69,9 @@ def fill_one(table: TableReading, choices: Choices, typed: Typed, plan: FilePlan
     return form
 
 
-def fill_many(table: TableReading, choices: Choices, typed: Typed, plan: FilePlan) -> FilledForm:
+def fill_many(
+    table: TableReading, choices: Choices, typed: Typed, plan: FilePlan | None = None
+) -> FilledForm:
     """Return the form of a cluster's self-scores with the lines of a file.
 
     Units whose self-score is the same in the ledger are left out. Several sheets are several
@@ -80,13 +84,13 @@ def fill_many(table: TableReading, choices: Choices, typed: Typed, plan: FilePla
             *choices.names_of_units, *choices.names("unit")
         )
     cards = read_cards(table, choices, "")
-    planned = compare(plan, choices, cards)
+    planned = compare(plan, choices, cards) if plan else ()
     for unit, card in cards.items():
         name = choices.names_of_units[unit]
         sent = choices.sent_by(unit)
         changed = [c for c, line in card.lines.items() if sent.get(c) != line.figure]
         if unit in planned or (sent and not changed):
-            differs = any(key[0] == unit for key in plan.changed | plan.replaced)
+            differs = plan and any(key[0] == unit for key in plan.changed | plan.replaced)
             form.read.append(f"{name}: {next(card.says()) if differs else _SAME}")
             continue
         if card.is_stopped or not choices.takes(unit):
