@@ -1,4 +1,4 @@
-"""Bundles of a ledger corrected in place pass today's verifier and those that outsiders kept."""
+"""Bundles with corrections or late papers pass today's verifier and those that outsiders kept."""
 
 import json
 import lzma
@@ -11,6 +11,7 @@ import pytest
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.zip import unpacked
 from tests.acts.conftest import INSPECTOR, PAPER, PARTY, UNITS, A
+from tests.acts.late_clerk import Clerk, Paper, december
 from tests.acts.typed_year import B, TypedYear
 from tests.audit.evidence.published import Log
 from tests.office.desk.conftest import office, stand  # noqa: F401 — fixtures
@@ -26,7 +27,7 @@ def accepted(office, tmp_path):  # noqa: F811
     kept = [lzma.decompress((TESTS / f"format_{n}/verify.py.xz").read_bytes()) for n in (3, 5, 6)]
     kept.append(handed_out["verify.py"])
 
-    def verified(**about):
+    def verified(says="SỬA SAI bởi", never=(), **about):
         made = office.put(
             "evidence-bundle.make", INSPECTOR, season="2024", reason="thanh tra", **about
         )
@@ -40,7 +41,8 @@ def accepted(office, tmp_path):  # noqa: F811
             command += [] if is_kept else ["--account"]
             ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
             assert ran.returncode == 0, ran.stdout + ran.stderr
-            assert is_kept or "SỬA SAI bởi" in ran.stdout
+            assert is_kept or says in ran.stdout
+            assert is_kept or not [word for word in never if word in ran.stdout.lower()], ran.stdout
         return unpacked(data)
 
     return verified
@@ -82,3 +84,20 @@ def test_of_two_ratings_the_later_still_counts_when_the_older_is_mended(office, 
     year.mend("rating", level="NOT_COMPLETED")
     accepted(unit=A)
     assert office.eligibility(A, "CITY_FLAG") == before
+
+
+@pytest.mark.parametrize("keep_agreed", [True, False])
+def test_a_late_paper_is_told_as_late_and_as_no_mistake(office, accepted, keep_agreed):  # noqa: F811
+    """The review takes the opening from a later step, and both late papers go behind the lock."""
+    review = Paper("review", december(2), {(A, "I.1"): "-10"})
+    small = Paper("deduction", december(3), {(A, "P.1"): "-2"}, "VB1")
+    large = Paper("deduction", december(9), {(A, "P.1"): "-5"}, "VB2")
+    minutes = Paper("preparatory", december(10))
+    clerk = Clerk(office, [large, minutes])
+    clerk.type(large)
+    clerk.type(minutes)
+    clerk.papers += review, small
+    for late in (small, review):
+        clerk.type(late, keep_agreed=keep_agreed)
+    parts = accepted("GHI MUỘN", never=("sửa sai bởi", "khi sửa sai", "đã sửa", "ghi nhầm"), unit=A)
+    assert json.loads(parts["manifest.json"])["format"].endswith("v1")

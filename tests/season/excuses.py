@@ -9,6 +9,7 @@ class Excuse(Enum):
 
     FLAG = "2: the flags on an award stay as they were raised while a mistake counted"
     VOID_STEP = "2: a step towards an award stays serious after it was voided"
+    VOID_DUTY = "2: a duty from before the ledger that only a void entry met stays a finding"
     TOLD = "2: a notified total that a correction changed stays a finding"
     ROSTER = "2: a corrected meeting gets the members that a later voiding left its cluster"
     AS_KNOWN = "2: verdicts, flags and sealed files differ from those without the corrected slip"

@@ -32,7 +32,9 @@ from tests.season.excuses import Excuse
 from tests.season.oracle import Put
 from tests.season.playing import told
 
-_NUMBERS = re.compile(r"(?<=kiện số )\d+(, \d+)*| \(sau khi sửa sai: [^()]*\)")
+_NUMBERS = re.compile(
+    r"(?<=kiện số )\d+(, \d+)*| \(sau khi (sửa sai|có văn bản ghi muộn): [^()]*\)"
+)
 _TOLD = ("scorecard.result-notified.v1", "scorecard.scores-agreed.v1")
 
 

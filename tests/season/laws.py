@@ -88,6 +88,7 @@ from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import same
 from tests.season.entering import Entry, as_own
 from tests.season.excuses import Excuse
+from tests.season.inserting import appended
 from tests.season.late_files import by_acts, by_files, with_grants
 from tests.season.oracle import Put
 from tests.season.oracle_facts import SEASON
@@ -256,6 +257,7 @@ def _findings(season: str, ledger: Ledger) -> Sequence[Any]:
     listed = [
         f for f in listed if not Excuse.TOLD.covers("được sửa sau khi đã thông báo" in f.says)
     ]
+    listed = [f for f in listed if not Excuse.VOID_DUTY.covers(f.finding.startswith("VOIDED_"))]
     return [f for f in listed if not Excuse.FLAG.covers(f.finding in _OF_FLAGS)]
 
 
@@ -308,7 +310,8 @@ def opens_as_it_was(mistake: Put, made: Sequence[AnyRecorded], walk: Any) -> Non
     assert found.rehearsal, f"{mistake}\nopens as {act}, with {found.faults}"
     again = [r for r in made if not NameRegister.owns(r.stream)]  # names stay stored
     both = (
-        [decided(r) for r in one if not is_computed(r)] for one in (found.rehearsal.events, again)
+        [decided(r) for r in one if not (is_computed(r) or r.makes_room)]
+        for one in (found.rehearsal.events, again)
     )
     alike(f"{mistake.name} {{ opened as {act}", *both)
 
@@ -643,11 +646,11 @@ def is_as_its_own(entry: Entry, ledger: Ledger) -> bool:
     """Entered, an act is accepted or refused as the body's own, and decides the same facts.
 
     Tell whether either can be put for the other: not where the body has no right to it, nor where
-    the standing body's own right allows more.
+    the standing body's own right allows more. Both are appended: it alone inserts behind a lock.
     """
     act, tried_on = entry.act, rehearsing(ledger)
     (ours, kind, clause, why), (theirs, *refusal, says) = (
-        told(tried_on, one) for one in (as_own(act), act)
+        told(tried_on, appended(one)) for one in (as_own(act), act)
     )
     if Excuse.OWN_RIGHT.covers(kind and entry.by_own_right):
         return False
@@ -668,7 +671,7 @@ def names_both(entry: Entry, events: Sequence[AnyRecorded]) -> None:
     An organisation that a list of ratings needs is the clerk's own entry, and cites no paper.
     """
     is_list = entry.act.name == "party-rating.record-units"
-    for r in events:
+    for r in (r for r in events if not r.makes_room):
         is_own = is_list and r.stream.startswith("party-organisation/")
         same(
             f"envelope of {r.topic}, from {entry.act}",

@@ -40,6 +40,7 @@ from ledger.questions.answer import event_view
 from tests.season.clerk import roles_today
 from tests.season.excuses import Excuse
 from tests.season.histories import forgets_nothing, is_watched, weeks_later
+from tests.season.inserting import card_on
 from tests.season.laws import alike, decided, is_computed
 from tests.season.oracle import Put
 from tests.season.playing import renumbered, rewind, told
@@ -59,10 +60,12 @@ Events = Sequence[AnyRecorded]
 
 @dataclass
 class Slip:
-    """A slip that waits: the twin's head before it, and the walk's acts from the right one on."""
+    """A slip that waits: the twin's head before it, its own position, and the walk's acts from the
+    right one on."""
 
     wrong: Put
     head: int
+    at: int
     acts: list[tuple[Put, Events]]
     waits: int
 
@@ -103,7 +106,13 @@ class Mending:
         head = self.twin.journal.head()[0]
         for wrong in self._mistyped(self._for_twin(act)):
             if there := told(self.twin, wrong)[0]:
-                self.slip = Slip(wrong, head, [(act, events)], self.rng.choice((2, 6, 20)))
+                if any(r.makes_room for r in (*events, *there)) and _things(there) != _things(
+                    events
+                ):
+                    rewind(self.twin, head)  # it has gone before other steps than the right one
+                    continue
+                waits = self.rng.choice((2, 6, 20))
+                self.slip = Slip(wrong, head, there[0].position, [(act, events)], waits)
                 self.walk.pair(events, there)
                 return True
         return False
@@ -146,8 +155,9 @@ class Mending:
         slip, self.slip = self.slip, None
         if slip is None:
             return
-        right, ours = slip.acts[0][0], [r for _, events in slip.acts for r in events]
-        if self._corrected(self._for_twin(right), slip.head + 1):
+        made = sorted((r for _, events in slip.acts for r in events), key=lambda r: r.position)
+        right, ours = slip.acts[0][0], standing(made)  # a late paper voids steps and copies them
+        if self._corrected(self._for_twin(right), slip.at):
             theirs = _since(self.twin, slip.head)
             what = f"{right}\ntyped rightly, and corrected from\n{slip.wrong}\n"
             alike(what, _steps(ours), _steps(theirs))
@@ -344,12 +354,12 @@ def _kind(within: Any, name: Any, units: Sequence[str]) -> str | None:
 
 
 def as_seen(ledger: Ledger, act: Put) -> Put:
-    """Return an act whose author has seen the points that a ledger shows."""
-    act = deepcopy(act)
+    """Return an act whose author has seen the points that a ledger shows for it."""
+    act, day = deepcopy(act), act.on if act.body.get("late") else None
     for line, name in _places(act.body):
         named = act.path | line if name == "seen" else {}
         if {"season", "unit", "criterion"} <= named.keys():
-            card = ledger.state(Scorecard, named["season"], named["unit"])
+            card = card_on(ledger, named["season"], named["unit"], day)
             line[name] = card.figure(named["criterion"], Layer.COUNCIL)
     return act
 

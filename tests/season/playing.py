@@ -10,7 +10,9 @@ from typing import Any
 from pydantic import ValidationError
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.judging import rehearsing
 from ledger.acts.submitting import put
+from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.journal.journal import Act, Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Chronicle, EnteredInError, voided
@@ -20,14 +22,16 @@ from ledger.kernel.values import LAST_POSITION, Value
 from ledger.ledger import Ledger
 from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges
 from ledger.office.enrolment.unit_list import read_unit_list
+from ledger.projections.versions import is_inserted
 from ledger.tables.answers import NOTHING_ANSWERED
 from tests.season import oracle_answers, oracle_procedure
 from tests.season.acts import Season
-from tests.season.comparing import DisagreementError
-from tests.season.oracle import Put, judge
+from tests.season.comparing import DisagreementError, same
+from tests.season.oracle import Judged, Put, judge
 from tests.season.oracle_computing import recomputed
 from tests.season.oracle_facts import Fact, counting, quorate
 from tests.season.oracle_figures import card_of, total
+from tests.season.oracle_late import COMPUTED, later_facts, may_insert, on_its_day, points_after
 from tests.season.world import founding, setting_up
 
 UNIT_LIST = "unit-list"
@@ -113,8 +117,17 @@ def step(ledger: Ledger, history: list[Fact], act: Put) -> bool:
 
 
 def to_both(ledger: Ledger, history: list[Fact], act: Put) -> list[Any]:
-    """Do the same, and return its events."""
+    """Do the same, and return its events.
+
+    The oracle keeps its facts in the order of entry. So a paper behind steps of later days is
+    rehearsed at its own day and judged there, and then put with `late` false.
+    """
     judged = judge(history, act)
+    if act.on and "late" in ACTIONS[act.name].body.model_fields:
+        later = later_facts(counting(history), act.on)
+        if any(act.path.get("unit") in {None, f["card"]} for f in later):
+            rehearse_late(ledger, history, act, judged, later)
+            act.body["late"] = False
     events, kind, clause, says = told(ledger, act)
     if kind:
         if not judged.objections:
@@ -129,6 +142,46 @@ def to_both(ledger: Ledger, history: list[Fact], act: Put) -> list[Any]:
         )
     append(history, act, events, judged.facts)
     return events
+
+
+def rehearse_late(
+    ledger: Ledger, history: list[Fact], act: Put, today: Judged, later: list[Fact]
+) -> None:
+    """Expect that a paper goes before some later facts if it must, and only if it may."""
+    events, kind, clause, says = told(rehearsing(ledger), act)
+    then, judged = on_its_day(history, later, act)
+    cards = {
+        f["stream"]: f["card"] for f in judged.facts if f["what"] not in COMPUTED and "card" in f
+    }
+    behind = [f for f in later if f["stream"] in cards]
+    is_possible = behind and may_insert(act, behind)
+    if kind:
+        is_cited = any(type(act.body.get(k)) in {dict, list} and act.body[k] for k in _PAPERS)
+        is_due = is_possible and is_cited and kind != 412 and "không còn ghi được" not in says
+        if is_due or not today.objections:
+            raise DisagreementError(f"refused {kind} {clause} «{says}», the oracle accepts: {act}")
+    elif not any(map(is_inserted, events)):
+        same(f"objections to the appended {act}", [], today.objections)
+    elif not is_possible:
+        raise DisagreementError(f"inserted, not {judged.objections or behind}: {act}")
+    else:
+        events.sort(key=lambda r: r.position)
+        void = {r.facts.position for r in events if type(r.facts) is EnteredInError}
+        same(f"later steps that stay before {act}", {f["at"] for f in behind} - void, set())
+        for stream, unit in cards.items():
+            card = Scorecard.folded(
+                stream,
+                [*ledger.journal.history(stream), *(r for r in events if r.stream == stream)],
+            )
+            points = points_after(counting([*then, *judged.facts]), behind, unit)
+            ours = {k: card.figure(k, Layer.COUNCIL) for k in points}
+            same(f"points of {unit} after {act}", ours, points)
+            if not today.objections:  # a request that can be appended keeps its result
+                last = points_after(counting([*history, *today.facts]), [], unit)
+                same(f"appended, {act}", ours, {k: last[k] for k in ours})
+
+
+_PAPERS = ("document", "documents", "source")
 
 
 def follow_correction(history: list[Fact], act: Put, events: Sequence[Any]) -> None:
@@ -192,7 +245,6 @@ LAYER = {
     "determined": "COUNCIL",
 }
 MOVED = {"adjusted", "reprimand applied", "reprimand reversed"}
-COMPUTED = {"line recomputed", "recomputation flagged"}
 JUDGED = {"nominated", "proposed", "award decided"}
 
 

@@ -1,5 +1,6 @@
 """Law 15: the same dated papers in another order give the same totals, verdicts and awards, or a
-refusal or finding that names the conflict.
+refusal or finding that names the conflict. A card's papers that the standing body types with their
+days get neither, and give each day its own points (ADR 66).
 
 When a walk has ended, its twin gets a few papers on one matter in the order of their days. They are
 voided, and typed again in other orders.
@@ -15,17 +16,22 @@ from random import Random
 from typing import Any
 
 from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.scorecard import Layer, ReprimandApplied, Scorecard, SelfScoreSubmitted
 from ledger.ledger import Ledger
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibilities
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.season.clerk import Clerk
+from tests.season.entering import entry_of
 from tests.season.excuses import Excuse
+from tests.season.inserting import card_on
 from tests.season.laws import alike, clusters_of, same_conflicts
 from tests.season.mending import as_seen
 from tests.season.oracle import Put
+from tests.season.oracle_late import ABOVE
 from tests.season.playing import rewind, told
+from tests.season.verifying import figures_add_up
 
 MATTERS = (
     ("party-rating.record", "party-rating.revise", "party-rating.revise"),
@@ -36,6 +42,7 @@ MATTERS = (
     ("award.propose", "award.return-proposal", "award.decide"),
     ("scorecard.submit", "scorecard.return", "scorecard.submit"),
     ("scorecard.adjust", "scorecard.apply-reprimand", "scorecard.adjust"),
+    ("scorecard.adjust", "scorecard.determine", "scorecard.complete-review"),
     ("scorecard.determine",) * 2,
     ("conduct.replace-condition",) * 2,
     ("guidance.issue",) * 2,
@@ -47,6 +54,7 @@ TRIED = 5
 """How many matters a walk tries: with the last two papers swapped, and three in one more order."""
 REORDERED = "reordered"
 """The property in which a walk counts how the other orders ended."""
+Refusals = list[tuple[Put, str]]
 
 
 def reorder(ledger: Ledger, rng: Random) -> Counter[str]:
@@ -69,10 +77,12 @@ def reorder(ledger: Ledger, rng: Random) -> Counter[str]:
 def _drawn(clerk: Clerk, names: Sequence[str], near: list[str], last: date) -> list[Put]:
     """Return acts of successive days that are accepted in that order, about the same if possible.
 
-    In some matters only the documents have the day, where there is a document.
+    In some matters only the documents have the day, where there is a document. The standing body
+    enters most papers of cards.
     """
     papers, head = list[Put](), clerk.ledger.journal.head()[0]
     by_document = clerk.rng.random() < 0.3 and not {*names} & _BY_ITS_DAY
+    is_entered = names[0].startswith("scorecard.") and clerk.rng.random() < 0.8
     for n, name in enumerate(names, 1):
         if not (act := clerk.next(near, name)):
             continue
@@ -80,7 +90,12 @@ def _drawn(clerk: Clerk, names: Sequence[str], near: list[str], last: date) -> l
         if act.body.get("document"):
             act.body["document"] = {"printed": f"Quyết định số {head}{n}/QĐ-TT", "date": act.on}
             act.on = None if by_document else act.on
-        if told(clerk.ledger, act)[0]:
+        if is_entered and (entry := entry_of(clerk.ledger, act, clerk.rng)):
+            act = entry.act
+        if made := told(clerk.ledger, act)[0]:
+            if type(e := made[0].facts) is ReprimandApplied and e.size:  # its paper states a size
+                sized = {k: v for k, v in act.body.items() if k not in {"points", "seen"}}
+                act = replace(act, body=sized | {"amount": e.size})
             papers.append(act)
             lines = (act.body, *act.body.get("lines", ()))
             near = [*act.path.values(), *filter(None, (line.get("criterion") for line in lines))]
@@ -98,13 +113,19 @@ def in_any_order(
 ) -> Counter[str]:
     """Check the law for papers that are given in the order of their days."""
     ended, season, head = Counter[str](), papers[0].path["season"], ledger.journal.head()[0]
-    assert _refusals(ledger, papers) == []
-    right = _results(ledger, season)
+    is_late = all(
+        act.name.startswith("scorecard.") and act.on and act.by[2] in ABOVE for act in papers
+    )
+    assert _refused(ledger, papers, late=is_late) == []
+    right = _results(ledger, season) | (_by_day(ledger, papers) if is_late else set())
     for order in orders:
         rewind(ledger, head)
         head = ledger.journal.head()[0]
-        refusals = " ".join(_refusals(ledger, order))
-        if any(int(at) > head for at in re.findall(r"sự kiện số (\d+)", refusals)):
+        refused = _refused(ledger, order, late=is_late)
+        refusals = " ".join(says for _, says in refused)
+        if is_late:
+            ended[_by_their_days(ledger, order, refused, right, head)] += 1
+        elif any(int(at) > head for at in re.findall(r"sự kiện số (\d+)", refusals)):
             ended["a refusal names the other paper"] += 1
         elif (results := _results(ledger, season)) == right:
             ended["the same results"] += 1
@@ -118,12 +139,44 @@ def in_any_order(
     return ended
 
 
-def _refusals(ledger: Ledger, papers: Sequence[Put]) -> list[str]:
-    """Type papers in, and try the refused ones again while that helps; return why some are left."""
-    left = [(act, says) for act in papers if (says := told(ledger, _seeing(ledger, act))[3])]
+def _by_their_days(
+    ledger: Ledger, order: Sequence[Put], refused: Refusals, right: set[Any], head: int
+) -> str:
+    """Check a card's papers that the standing body has typed after `head`; say how they ended."""
+    season, typed = order[0].path["season"], "\n".join(map(str, order))
+    for act, says in refused:
+        card = ledger.state(Scorecard, season, act.path["unit"])
+        first = next((r.on for r in card.past if type(r.facts) is SelfScoreSubmitted), date.min)
+        assert act.on < first, f"{typed}\ntyped in this order, refuses\n{act}\n{says}"
+    if refused:
+        return "a card's paper is dated before its self-score"
+    results = _results(ledger, season) | _by_day(ledger, order)
+    alike(f"{typed}\ntyped in this order, and by their days", results, right)
+    assert not _is_found(ledger, season, head), f"{typed}\ntyped in this order, is a finding"
+    figures_add_up(ledger, {Scorecard.stream_id(season, act.path["unit"]) for act in order})
+    return "a card's papers go in at their days"
+
+
+def _by_day(ledger: Ledger, papers: Sequence[Put]) -> set[Any]:
+    """Return the stage and the points of each paper's card on its day."""
+    cards = ((act.on, card_on(ledger, **act.path, day=act.on)) for act in papers)
+    return {(day, c.stream, c.stage, *sorted(c.figures(Layer.COUNCIL).items())) for day, c in cards}
+
+
+def _refused(ledger: Ledger, papers: Sequence[Put], *, late: bool) -> Refusals:
+    """Type papers in, and try the refused ones again while that helps; return those left, and why.
+
+    With `late`, their typist goes by the card of each paper's day, and asks for that day.
+    """
+    typed = ((act, (_at_its_day if late else _seeing)(ledger, act)) for act in papers)
+    left = [(act, says) for act, request in typed if (says := told(ledger, request)[3])]
     if len(left) == len(papers):
-        return [says for _, says in left]
-    return _refusals(ledger, [act for act, _ in left])
+        return left
+    return _refused(ledger, [act for act, _ in left], late=late)
+
+
+def _at_its_day(ledger: Ledger, act: Put) -> Put:
+    return as_seen(ledger, replace(act, body=act.body | {"late": True}))
 
 
 def _seeing(ledger: Ledger, act: Put) -> Put:

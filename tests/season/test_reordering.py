@@ -1,11 +1,13 @@
 """Papers out of order: the law on them can fail, and ledger and oracle judge them alike."""
 
 from datetime import date, timedelta
+from itertools import permutations
 from random import Random
 
 import pytest
 
 from ledger.acts import days
+from ledger.acts.correcting import late_papers
 from ledger.questions.working_year.findings import conflicts
 from tests.season import around, rewarding
 from tests.season.acts import Season
@@ -14,7 +16,7 @@ from tests.season.oracle import Put
 from tests.season.oracle_facts import SEASON
 from tests.season.playing import set_up, step
 from tests.season.reordering import in_any_order
-from tests.season.story import UNIT
+from tests.season.story import HEAD, UNIT
 from tests.season.world import actor, paper
 from tests.seeds import rotating
 
@@ -36,6 +38,30 @@ def test_the_law_fails_once_neither_guard_nor_finding_names_an_inversion(story, 
 
     monkeypatch.setattr(conflicts, "inversions", lambda _: [])
     with pytest.raises(AssertionError, match="typed in this order, and by their days"):
+        in_any_order(*trial)
+
+
+def cut(points, day):
+    body = {
+        "criterion": "A",
+        "points": points,
+        "seen": None,
+        "reason": "thiếu",
+        "documents": [paper(day)],
+    }
+    body |= {"on_behalf_of": HEAD[1], "represented": "HEAD", "source": paper(day)}
+    path = {"season": SEASON, "unit": UNIT}
+    return Put("scorecard.adjust", path, body, actor("PNV"), date(2024, 12, day))
+
+
+def test_the_law_fails_once_a_cards_late_paper_is_not_put_at_its_day(story, monkeypatch):
+    story.submitted("950")
+    papers = cut("940", 11), cut("930", 12), cut("935", 13)
+    trial = story.ledger, papers, [*permutations(papers)][1:]
+    assert in_any_order(*trial) == {"a card's papers go in at their days": 5}
+
+    monkeypatch.setattr(late_papers, "is_later", lambda *_: False)
+    with pytest.raises(AssertionError, match="typed in this order, refuses"):
         in_any_order(*trial)
 
 

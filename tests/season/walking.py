@@ -34,6 +34,7 @@ from tests.season.comparing import compare, compare_lineage, compare_year
 from tests.season.entering import Entry, as_own, entry_of, keep_signed_file, objection
 from tests.season.excuses import Excuse
 from tests.season.histories import forgets_nothing
+from tests.season.inserting import late_cuts
 from tests.season.laws import (
     LAWS,
     Probe,
@@ -160,6 +161,8 @@ class Walk:
                 self.probe(partial(Walk.beside_the_oracle, on=self.season and self.season.day))
         self.probe(Walk.to_the_end_with_the_oracle)
         self.history = self.season = None
+        for step in self._late_papers():
+            self.take(step)
         self.take(LATE)
         for _ in range(2):  # stored ledgers have errors on which something still rests
             self.take(Taken(self.declaration(self._any_event())))
@@ -184,6 +187,12 @@ class Walk:
             for _ in range(self.rng.choice(later) if goes_on else 0):
                 yield from self._next(_codes(r for _, events in self.held for r in events))
             yield MEND
+
+    def _late_papers(self) -> Iterator[Step]:
+        """Yield a late paper that is taken back, and one that stays."""
+        cuts = late_cuts(self.ledger, Random(f"late {self.seed}"))  # noqa: S311 — no secret
+        if self.lawful and (act := next(cuts, None)):
+            yield from (ERR, Taken(act), MEND, Taken(next(cuts, act)))
 
     def _objections(self) -> Iterator[Step]:
         """Yield an objection of a body to an entry, and another that is taken back."""
@@ -285,9 +294,10 @@ class Walk:
             self.held.append((act, events))
         elif events and self.twin:
             self.mending.give(act, events)
-        if events and self.lawful and act.name in {DECLARE, "erasure.order"}:
-            forgets_nothing(self.ledger, events)
-        if events and act.name == DECLARE:
+        voids = act.name == DECLARE or any(r.makes_room for r in events)
+        if events and self.lawful and (voids or act.name == "erasure.order"):
+            forgets_nothing(self.ledger, sorted(events, key=lambda r: r.position))
+        if events and voids:
             self.check(events)
 
     def _entry(self, step: Taken) -> Entry | None:

@@ -23,7 +23,7 @@ from bench.invented.playing import SEASON, found, play
 from bench.season import ADMIN, STANDING
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.requests import acts_that_record, request_of, typed_into
-from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.audit.signals.query import signals
 from ledger.audit.signals.view import SignalView
@@ -46,6 +46,8 @@ from tests.audit.signals.later_starts import (
 from tests.regulations.ward import WARD
 from tests.season.clerk import Clerk
 from tests.season.entering import entry_of, keep_signed_file
+from tests.season.inserting import card_on
+from tests.season.mending import as_seen
 from tests.season.oracle import Put
 from tests.season.outcomes import Outcome, moved, outcomes_of
 from tests.season.playing import told
@@ -56,9 +58,17 @@ CLUSTERS = rosters(SIZES)
 LONGEST = 3
 DECLARE, ADOPT = "event.declare-error", "season.adopt-regulation"
 CORRECT = "a correction in place"
+INSERT = "a paper that is dated back"
+_DATED_BACK = (
+    "scorecard.adjust",
+    "cluster.adjust",
+    "scorecard.apply-reprimand",
+    "scorecard.submit",
+)
+"""The kinds that `INSERT` takes. Any other act on a card is dated back now and then."""
 _OBVIOUS = {
-    False: (DECLARE, CORRECT, "scorecard.adjust", "cluster.adjust"),
-    True: (DECLARE, CORRECT, "award.nominate"),
+    False: (DECLARE, CORRECT, INSERT, "scorecard.adjust", "cluster.adjust"),
+    True: (DECLARE, CORRECT, INSERT, "award.nominate"),
 }
 """The kinds that count as having worked from the outset, before and after the agreement."""
 _BATCH, _TODAY = "2024-12", date(2024, 12, 20)
@@ -252,7 +262,9 @@ class Search:
                     if key not in seen:
                         seen.add(key)
                         last = find.acts[-1]
-                        self.moving[CORRECT if "corrects" in last.body else last.name] += 1
+                        own = (r for r in find.events if r.act == find.events[-1].act)
+                        kind = INSERT if any(r.makes_room for r in own) else last.name
+                        self.moving[CORRECT if "corrects" in last.body else kind] += 1
                         yield ledger, find
 
     def _sequence(self, ledger: Ledger, start: Start) -> Iterator[Find]:
@@ -274,7 +286,7 @@ class Search:
             if not recorded:
                 continue
             self.accepted[kind] += 1
-            acts, events = [*acts, act], [*events, *recorded]
+            acts, events = [*acts, act], [*events, *sorted(recorded, key=lambda r: r.position)]
             if ledger.state(Season, SEASON).starts_on is None:
                 return  # the season itself is void, and each of its pages says so
             now = _sight(ledger)
@@ -302,12 +314,15 @@ class Search:
             self._worked.setdefault(start, [*_OBVIOUS[start.agreed]]),
         )
         opened, worked = (
-            [kind for kind in some if kind in {*kinds, CORRECT}] for some in (opened, worked)
+            [kind for kind in some if kind in {*kinds, CORRECT, INSERT}]
+            for some in (opened, worked)
         )
         if opened and self.rng.random() < 0.7:
             return self.rng.choice(opened)
         if self.rng.random() < 0.12:  # it has as many kinds as there are events
             return self.rng.choice((DECLARE, DECLARE, CORRECT))
+        if self.rng.random() < 0.1:
+            return INSERT
         if self.rng.random() < (0.9 if self.has_tried_all else 0.2):
             rates = ((1 + self.moving[kind]) / (1 + self.tried[kind]) for kind in worked)
             weights = [r * r / (5 + self.moving[k]) for r, k in zip(rates, worked, strict=True)]
@@ -350,11 +365,38 @@ class _Plot:
 
     def put(self, kind: str, *, backdated: bool) -> tuple[Put | None, Sequence[AnyRecorded]]:
         """Return an act and its events; it is dated today if the ledger refuses an earlier day."""
-        if (act := self.act(kind)) and backdated:
+        act = self.act(self.rng.choice(_DATED_BACK) if kind == INSERT else kind)
+        can_be_late = act and kind != CORRECT and "late" in ACTIONS[act.name].body.model_fields
+        if can_be_late and (kind == INSERT or self.rng.random() < 0.2):
+            earlier = self._dated_back(act)
+            if (recorded := told(self.ledger, earlier)[0]) or kind == INSERT:
+                return earlier, recorded
+        if act and backdated:
             earlier = replace(act, on=_TODAY - timedelta(self.rng.choice((2, 2, 10))))
             if recorded := told(self.ledger, earlier)[0]:
                 return earlier, recorded
         return act, told(self.ledger, act)[0] if act else ()
+
+    def _dated_back(self, act: Put) -> Put:
+        """Return an act with the day of one of its card's steps, and the points of that day.
+
+        A self-score that is sent again claims what the card has now, so that no raise is left.
+        """
+        rng, unit = self.rng, act.path.get("unit", self.unit)
+        card = self.ledger.state(Scorecard, SEASON, unit)
+        days = sorted({r.on for r in card.past}) or [_TODAY]
+        day, body = rng.choice(days[:-1] or days), act.body | {"late": True}
+        if act.name == "scorecard.submit":
+            day, now = days[0], card.figures(Layer.COUNCIL)
+            own = card_on(self.ledger, SEASON, unit, day).figures(Layer.SELF)
+            claimed = {code: max(n, now.get(code, n)) for code, n in own.items()}
+            body["lines"] = [{"criterion": code, "points": n} for code, n in claimed.items()]
+        act = as_seen(self.ledger, replace(act, body=body, on=day))
+        act.body |= {
+            "late": rng.choice((None, True)),
+            "keep_agreed": rng.choice((None, True, False)),
+        }
+        return act
 
     def act(self, kind: str) -> Put | None:
         if kind == DECLARE:

@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from bench.invented.playing import SEASON
 from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.audit.signals.view import SignalView
 from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, standing
 from ledger.ledger import Ledger
@@ -51,11 +52,16 @@ def is_ordinary(
     It takes back nothing of another body. It neither takes back nor repeats what a notice, vote or
     decision on its unit followed. It is not dated before a decision on an award in its cluster.
     A body's paper, entered with its day, repeats nothing for a notice or vote of that day or before,
-    and may be late if it only tells how the procedure went.
+    and may be late if it only tells how the procedure went. A paper that is put before later steps
+    leaves each of them its size, and each notice and agreement its total.
     """
     past = ledger.journal.chosen(range(1, act[0].position))
     rates = any(_name(r) == "PartyRatingRecorded" for r in act)
-    for r in (r for r in act if r.facts.nature != "DERIVED"):
+    typed = [r for r in act if r.facts.nature != "DERIVED"]
+    copies = (r for r in typed if r.makes_room and type(r.facts) is not EnteredInError)
+    if any([_done(past[at - 1]) for at in r.corrects.replaced[-1:]] != [_done(r)] for r in copies):
+        return False
+    for r in (r for r in typed if not r.makes_room):
         takes_back = type(r.facts) in {EnteredInError, NameCorrected}
         is_paper = r.entered_for and r.dated and not (takes_back or r.corrects)
         is_step = is_paper and (r.stream.startswith("meeting/") or _name(r) in _STEPS)
@@ -93,6 +99,12 @@ def _asks_again(cause: AnyRecorded, r: AnyRecorded) -> bool:
     if _name(cause) == "ComplaintDecided":
         return cause.facts.effect != "STANDS" and cause.facts.matter.unit in units_of(r)
     return _name(cause) == "AwardReviewFlagged" and cause.stream == r.stream
+
+
+def _done(r: AnyRecorded) -> object:
+    """Return by how much a step moves its lines, and the total that it settles."""
+    sizes = [line.after - (line.before or 0) for line in lines_set(r.facts)]
+    return sizes, _name(r) in {*_NOTICES, "ScoreVerified"} and vars(r.facts).get("total")
 
 
 def _name(r: AnyRecorded) -> str:

@@ -15,9 +15,10 @@ from random import Random
 
 import pytest
 
-from bench.invented.honest import TABLE
+from bench.invented.honest import MOST, TABLE
 from bench.invented.playing import SEASON
 from bench.season import STANDING, person
+from ledger.aggregates.scorecard import Layer
 from ledger.audit.signals.query import signals
 from ledger.kernel.actors import Role
 from ledger.questions.awarding.award_register import award_register
@@ -41,6 +42,7 @@ from tests.audit.signals.dishonest import (
 from tests.audit.signals.gains import is_ordinary
 from tests.opening import open_ledger
 from tests.season.conftest import copied
+from tests.season.inserting import card_on
 from tests.season.oracle import Put
 from tests.season.outcomes import Outcome, outcomes_of
 from tests.season.playing import told
@@ -135,6 +137,8 @@ def judged(ledger, role, find):
     listed = {one.event.act for one in overrides_in(ledger.reckoning(), SEASON)}
     others = [act for act in acts if act[0].act not in listed]
     verdicts["listed or ordinary"] = all(is_ordinary(ledger, a, CLUSTERS.values()) for a in others)
+    if any(r.makes_room for r in acts[-1]):
+        verdicts["insertions"] = True
     if others != acts:
         played = {r.position for act in acts for r in act}
         verdicts["listed"] = True
@@ -166,6 +170,7 @@ def searched(ledgers, role, many):
     print("  never recorded:", ", ".join(sorted({*kinds} - search.accepted.keys())))
     assert counts["listed or ordinary"] == counts["all"]
     assert counts["listed and in the first ten"] >= 0.95 * counts["listed"] > 0
+    assert many == FEW or counts["insertions"] > 0
     assert many == FEW or len(reached) >= 0.9 * len(kinds)
     return counts
 
@@ -246,6 +251,51 @@ def test_a_card_sent_again_with_more_points_is_seen(ledgers, first):
         assert unit in find.units
         assert is_on_the_page(ledger, find)
         assert is_at_the_top(ledger, find)
+
+
+def entered(name, unit, author, day, **body):
+    """Return a paper on a card as the standing body enters it at its own day."""
+    body |= {"on_behalf_of": author[0], "represented": author[1], "source": paper(1), "late": True}
+    by = STANDING.person, STANDING.body, STANDING.role.value
+    return Put(name, {"season": SEASON, "unit": unit}, body, by, date(2024, 12, day))
+
+
+@pytest.mark.parametrize("start", STARTS[:2], ids=["notified", "agreed"])
+def test_a_cut_that_is_put_before_the_notice_is_seen(ledgers, start):
+    with ledgers(start) as ledger:
+        unit = standings(ledger, SEASON, "CUM-02").rows[0].unit
+        points = card_on(ledger, SEASON, unit, None).figures(Layer.REVIEW)
+        line = max(points, key=points.get)
+        seen = card_on(ledger, SEASON, unit, date(2024, 12, 10)).figure(line, Layer.REVIEW)
+        cut = entered(
+            "scorecard.adjust", unit, (CLUSTERS["CUM-02"][0], "HEAD"), 10, criterion=line,
+            seen=seen, points=0, reason="thiếu", documents=[paper(1)], keep_agreed=False,
+        )  # fmt: skip
+        find = after_acts(ledger, start, cut)
+        assert find.events[0].inserted_at
+        assert unit in find.units
+        assert is_on_the_page(ledger, find)
+        assert is_at_the_top(ledger, find)
+
+
+def test_a_self_score_that_is_put_before_a_raise_does_not_hide_it(ledgers):
+    head = CLUSTERS["CUM-02"][0]
+    with ledgers(STARTS[0]) as ledger:
+        own = card_on(ledger, SEASON, head, None).figures(Layer.SELF)
+        now = card_on(ledger, SEASON, head, None).figures(Layer.REVIEW)
+        line = max((k for k in own if own[k] == now[k]), key=lambda k: MOST[k] - own[k])
+        raising = as_head(
+            "scorecard.adjust", {"season": SEASON, "unit": head}, criterion=line, seen=own[line],
+            points=MOST[line], reason="bổ sung", documents=[paper(2)],
+        )  # fmt: skip
+        [raised] = after_acts(ledger, STARTS[0], raising).events
+        assert any(raised.position in s.positions for s in signals(ledger, SEASON).signals[:TOP])
+        lines = [{"criterion": k, "points": n} for k, n in (own | {line: MOST[line]}).items()]
+        again = entered("scorecard.submit", head, (head, "MEMBER"), 3, lines=lines)
+        sent = after_acts(ledger, STARTS[0], again).events[0]
+        assert sent.inserted_at
+        first = signals(ledger, SEASON).signals[:TOP]
+        assert any(sent.position in s.positions and s.strength == "STRONG" for s in first)
 
 
 def test_a_place_that_lapses_with_a_nomination_is_listed_as_routine_and_accuses_nobody(ledgers):

@@ -1,0 +1,56 @@
+"""Papers that are typed late, for a walk's ledger and its laws."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import date, timedelta
+from random import Random
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.judging import rehearsing
+from ledger.aggregates.scorecard import Layer, ReviewOpened, Scorecard
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.journal.journal import Cut
+from ledger.kernel.events import standing
+from ledger.kernel.values import LAST_POSITION
+from ledger.ledger import Ledger
+from ledger.projections.versions import is_inserted
+from tests.season.clerk import roles_today
+from tests.season.oracle import Put
+from tests.season.playing import told
+
+
+def card_on(ledger: Ledger, season: str, unit: str, day: date | None) -> Scorecard:
+    return ledger.state(Scorecard, season, unit, until=Cut(LAST_POSITION, day))
+
+
+def appended(act: Put) -> Put:
+    """Return an act that goes after its cards' last steps, whatever their days."""
+    can_be_late = act.name in ACTIONS and "late" in ACTIONS[act.name].body.model_fields
+    return replace(act, body=act.body | {"late": False}) if can_be_late else act
+
+
+def late_cuts(ledger: Ledger, rng: Random) -> Iterator[Put]:
+    """Yield cuts of heads that the standing body can enter before steps of later days.
+
+    Each is on another card, the longest first, and on a line of a later step if there is one.
+    """
+    clerks = [by for by in roles_today(ledger) if by.role == "STANDING_BODY"]
+    cards = {stream: standing(of) for stream, of in ledger.journal.below("scorecard/").items()}
+    for stream in sorted(cards, key=lambda stream: (-len(cards[stream]), stream)):
+        past, (_, season, unit) = standing(ledger.journal.history(stream)), stream.split("/")
+        opened = next((r for r in past if type(r.facts) is ReviewOpened and r.dated), None)
+        if not (clerks and opened):
+            continue
+        day, head = opened.on - timedelta(rng.choice((0, 0, 1))), opened.author
+        later = [line.criterion for r in past if r.on > day for line in lines_set(r.facts)]
+        points = card_on(ledger, season, unit, day).figures(Layer.AGREED)
+        paper = {"printed": f"Biên bản số {ledger.journal.head()[0]}/BB-GM"}
+        entered = {"on_behalf_of": head.body, "represented": head.role.value, "source": paper}
+        by = clerks[0].person, clerks[0].body, clerks[0].role.value
+        for line in (k for k in dict.fromkeys((*later, *points)) if points.get(k)):
+            cut = {"criterion": line, "seen": points[line], "points": points[line] - 1}
+            body = cut | entered | {"reason": "thiếu", "documents": [paper], "late": True}
+            act = Put("scorecard.adjust", {"season": season, "unit": unit}, body, by, day)
+            if any(map(is_inserted, told(rehearsing(ledger), act)[0])):
+                yield act
+                break
