@@ -468,7 +468,8 @@ def test_a_paper_that_a_later_stage_refuses_is_told_the_way(office, day, is_late
     opened = entry("scorecard.open-review", HEAD).put(office, dec(9)).position
     with pytest.raises(Refused) as refused:
         send.put(office, dec(day))
-    assert (f"muộn hơn (sự kiện số {opened})" in refused.value.says) == is_late
+    way = refused.value.says.partition("ghi được văn bản này vào trước việc")[2]
+    assert (f"(sự kiện số {opened})" in way) == is_late
 
 
 def test_a_recall_for_many_units_is_told_in_a_few_notices(office):

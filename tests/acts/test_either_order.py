@@ -65,6 +65,10 @@ SAME = "="
 """Both are accepted, and the order makes no difference."""
 STAGE = "S"
 """The older is refused, mostly by the stage, and the result is right without it."""
+INSERTED = "I"
+"""The older is put before the later one on their card."""
+BOTH = "B"
+"""The older is refused, since it would make the later one impossible; the refusal names both."""
 WAITS = "W"
 """The stage forbids the later one as the first."""
 REVIEW = "R"
@@ -157,7 +161,7 @@ PLAN = entry("meeting.propose", HEAD, meeting="TK", kind="YEAREND", on_day=dec(2
 RATED = [rate("EXCELLENT")]
 SHARE = entry("report-sharing.agree", ADMIN)
 SUBMIT = entry("scorecard.submit", member(A), lines=lines())
-SCORE = entry("scorecard.score", HEAD, criterion="I.3", points="70", documents=[paper(None)])
+SCORE = entry("scorecard.score", HEAD, criterion="I.3", points="75", documents=[paper(None)])
 ADOPT = entry(
     "year.adopt-document", HEAD, kind="REGULATION",
     replaces=lambda o: max(state(o, "year/2024/C1").standing("REGULATION"), default=None),
@@ -282,13 +286,13 @@ THINGS = {
     }),
     "scorecard self-score": Thing(CARD, lambda c: (c.stage, c.own), [], {
         "self-score-submitted": Row("N WN", *two(SUBMIT, "lines", lines(I_3="60"), lines(I_3="65"))),
-        "returned": Row("NS N", entry("scorecard.return", HEAD), needs=[SUBMIT]),
+        "returned": Row("SS S", entry("scorecard.return", HEAD), needs=[SUBMIT]),
     }),
     "scorecard line": Thing(CARD, lambda c: c.figure("I.3", Layer.COUNCIL), [
         ISSUE.but(criteria=BY_HEAD), lambda o: o.reviewing(A),
         forward(*(paper(dec(n)) for n in (1, 2, 3, 4))),
     ], {
-        "criterion-scored": Row("N WS NS WS SS", SCORE),
+        "criterion-scored": Row("B WS IS WS SS", SCORE),
         "criterion-adjusted": Row("WF F F WF S", adjust("41"), adjust("52"), [SCORE]),
         "reprimand-applied": Row("WF F = W= S", deduct(2), deduct(3), [SCORE]),
         "reprimand-reversed": Row("WS FS =S = SS", give_back(0), give_back(1), [
@@ -298,7 +302,7 @@ THINGS = {
     }),
     "scorecard closure": Thing(CARD, lambda c: (c.stage, c.determined), [verified], {
         "council-score-determined": Row("= F", determine("370", "I.1"), determine("110", "I.2")),
-        "closed": Row("F N", entry("scorecard.close", STANDING, outcome="NOT_ASSESSED")),
+        "closed": Row("F B", entry("scorecard.close", STANDING, outcome="NOT_ASSESSED")),
     }),
     "year self-score deadline": Thing("year/2024/C1", last("self_score_due"), [], {
         "document-adopted": Row("S", *two(ADOPT, "self_score_due", dec(28), dec(29))),
@@ -360,12 +364,14 @@ class Trial:
             return WAITS
         if isinstance(second := self.enter(*self.older), Refused):
             if not (way := re.search(r"số ([\d, ]+)\) ở «Sửa sai»", second.says)):
-                return STAGE
+                return BOTH if "không còn ghi được" in second.says else STAGE
             named = int(way[1].split(",")[0])
             assert named in [r.position for r in first.events]
             void(named).put(self.office)
             assert self.in_order() == accepted
             return NAMED
+        if second.events[0].inserted_at:
+            return INSERTED
         if found := self.findings():
             assert [f.positions for f in found] == [(second.position, first.position)]
             assert found[0].says in second.notices
