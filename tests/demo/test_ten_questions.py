@@ -172,7 +172,8 @@ def test_8_none_is_an_answer_and_the_earlier_season_has_some(inspector):
 def test_9_the_awards_against_the_rules_are_those_of_the_register(inspector):
     assert heading(clicked(inspector, "Khen thưởng nào trái")).startswith("0 trên")
     earlier = clicked(inspector, "Khen thưởng nào trái", "Hỏi cho năm 2024")
-    listed = inspector.read("/seasons/2024/awards").main.one("ol", class_="worst").all("a")
+    faults, _tasks = inspector.read("/seasons/2024/awards").main.all("ol", class_="worst")
+    listed = faults.all("a")
     table = earlier.main.one("table", class_="register").one("tbody")
     found = {row.attributes["id"]: row.text for row in table.all("tr")}
     assert [*found] == [link.attributes["href"].partition("#")[2] for link in listed]
