@@ -87,7 +87,7 @@ class Desk(ActContext):
     replays: bool = False
     """Whether the act is decided in a stored entry's place, where old conflicts block nothing."""
     minds_days: bool = False
-    """Whether a decision that goes by points of a later day raises `Behind`."""
+    """Whether a decision that goes by points of a later day raises `BehindLaterStep`."""
     inserts: bool = False
     """Whether the act is decided on the cards of its day, before their later steps."""
     _cards: dict[str, int] = field(default_factory=dict, init=False)

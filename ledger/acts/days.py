@@ -118,7 +118,7 @@ def in_order(
     return decide
 
 
-class Behind(Exception):  # noqa: N818 — it is no error: the act may belong further up
+class BehindLaterStep(Exception):  # noqa: N818 — it is no error: the act may belong further up
     """A dated act goes by points that a step of a later day has set."""
 
 
@@ -130,13 +130,13 @@ def is_later(step: AnyRecorded, day: date) -> bool:
 def not_behind(
     decision: Callable[[S], Decided | Sequence[Decided]], on: date
 ) -> Callable[[S], Decided | Sequence[Decided]]:
-    """Return a decision on a card that raises `Behind` where it is."""
+    """Return a decision on a card that raises `BehindLaterStep` where it is."""
 
     def decide(card: S) -> Decided | Sequence[Decided]:
         decided = decision(card)
         later = [r.facts for r in card.past if r.on > on and is_later(r, on)]
         if any(starts_from(event, step) for step in later for event in events_of(decided)):
-            raise Behind
+            raise BehindLaterStep
         return decided
 
     return decide

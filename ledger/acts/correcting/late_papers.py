@@ -22,7 +22,7 @@ from ledger.acts.correcting.replaying import (
 )
 from ledger.acts.correcting.requests import is_table
 from ledger.acts.correcting.sizes import Move, resized
-from ledger.acts.days import Behind, is_later
+from ledger.acts.days import BehindLaterStep, is_later
 from ledger.acts.judging import rehearsing
 from ledger.aggregates.scorecard import (
     CardStage,
@@ -142,7 +142,7 @@ def at_its_day(
     try:
         if not late:
             return append(replace(desk, minds_days=late is None))
-    except Behind:
+    except BehindLaterStep:
         pass
     except (Refused, Conflict) as answer:
         if late is False or isinstance(answer, Stale | Moved | KeyReused):
