@@ -34,6 +34,10 @@ _REWORDED = re.compile(
     r"|(?<=rà soát phiếu) \(lần gửi 1\)"  # the first points may be the cluster's, and never sent
     r"| \(R-\d\d\)| \(mã kiểm SHA-256 \w+…\)|; mã kiểm SHA-256 \w+…|(?<=Mã kiểm) SHA-256"
 )
+_AS_IF_MORE_WERE_DUE = re.compile(
+    r"((?:tặng|đề nghị) Giấy khen[, ][^;]*? điểm, đủ điều kiện), được xét [^,;()]+(?=\))"
+)
+"""Giấy khen is judged as the lowest award that can be requested, whatever the cluster's places."""
 _SAID_TWICE = re.compile(
     r"(?:tổ chức đảng|cụm, khối) (?=Tổ chức đảng|Cụm thi đua|Khối thi đua)"
     r"|((?:phê bình|nhắc nhở) [^;:]+?|ngày [\d/]{10}),? (?=\1)"
@@ -59,8 +63,10 @@ def plainly(text: str) -> str:
     'Áp dụng Hướng dẫn năm 2024 của Ủy ban nhân dân quận Hà Đông'
     >>> plainly("đợt văn bản phê bình, nhắc nhở 2024-11, năm 2024 (R-20)")
     'đợt văn bản phê bình, nhắc nhở tháng 11/2024'
+    >>> plainly("tặng Giấy khen (930,00 điểm, đủ điều kiện, được xét Bằng khen)")
+    'tặng Giấy khen (930,00 điểm, đủ điều kiện)'
     """
-    text = text.replace(TARIFF_LINE, f"«{TARIFF_NAME}»")
+    text = _AS_IF_MORE_WERE_DUE.sub(r"\1", text).replace(TARIFF_LINE, f"«{TARIFF_NAME}»")
     return _REWORDED.sub(_reworded, text).replace("tiêu chí nhóm CHUNG", "tiêu chí chung")
 
 

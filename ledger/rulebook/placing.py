@@ -100,6 +100,10 @@ class Placing(NamedTuple):
         """Return the awards that wait for an open tie of a unit."""
         return tuple(code for code, places in self.awards.items() if unit in places.contending)
 
+    def granted(self, code: str) -> list[str]:
+        """Return the units that were granted an award, whatever their places."""
+        return [unit for unit, grounds in self.grounds.items() if code in grounds.facts.holds]
+
 
 def has_places(rules: Regulation, quotas: Collection[str] = ()) -> bool:
     """Tell whether a regulation or a quota paper gives any award by place or in a set number."""
@@ -311,7 +315,7 @@ class _Cluster:
             unnumbered = number is None and award.by_place and not self.quotas
             # The losers of an open tie above keep seats here, after any unit with a better rank.
             waiting = tuple(unit for unit in undecided if unit in units)
-            used_by = tuple(self._using(award, filled)) if number else ()
+            used_by = tuple(self._using(award, number, filled)) if number else ()
             free = len(units) if number is None else max(number - len(used_by), 0)
             tied_at = min((self.ranks[unit] for unit in waiting), default=0)
             ahead = sum(self.ranks[u] < tied_at for u in units) if waiting else 0
@@ -354,12 +358,17 @@ class _Cluster:
             )  # fmt: skip
         return filled
 
-    def _using(self, award: AwardRule, higher: Mapping[str, AwardPlaces]) -> Iterator[str]:
+    def _using(
+        self, award: AwardRule, number: int, higher: Mapping[str, AwardPlaces]
+    ) -> Iterator[str]:
         """Yield the holders of the office's award who also have a higher place.
 
         One whose higher place was granted to others is left out: it holds this award instead.
+        If more were granted than its number, none is yielded: the excess is no single unit's.
         """
         holds = {unit: entrant.facts.holds for unit, entrant in self.entrants.items()}
+        if sum(award.code in held for held in holds.values()) > number:
+            return
         for code, places in higher.items():
             if award.may_precede(self.rules.awards[self.rules.rank[code]]):
                 granted = [unit for unit in holds if code in holds[unit]]

@@ -13,6 +13,7 @@ from api.pages.scoring.timeline import (
     days_of,
     months_of,
 )
+from api.pages.scoring.unit_course import gravest
 
 FIRST = date(2024, 12, 1)
 SCALE = Decimal(1000)
@@ -33,6 +34,14 @@ def rows(total, *changes):
         on = FIRST + timedelta(n)
         found.append(TimelineRow(event(100 + n, on), Milestone("pen", "Đổi"), total, move))
     return found
+
+
+def test_the_chart_marks_what_bars_all_awards_before_a_later_fact_that_bars_only_the_highest():
+    charge, rating = rows("905", "0")
+    bars = SimpleNamespace(effect="EXCLUDES", positions=[charge.event.position])
+    limits = SimpleNamespace(effect="UNMET", positions=[rating.event.position])
+    assert gravest([charge, rating], [bars, limits]) == (charge, "không được xét khen thưởng")
+    assert gravest([rating], [limits]) == (rating, "chưa đủ để xét mức cao nhất")
 
 
 def test_a_total_a_hundredth_below_a_threshold_is_never_drawn_above_it():

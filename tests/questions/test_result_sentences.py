@@ -3,13 +3,16 @@
 import pytest
 
 from ledger.aggregates.award import Award
+from ledger.aggregates.award.events import GROUNDS
 from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import SelfScoreMissing
 from ledger.kernel.events import EnteredInError
+from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.deciding_acts import changed_traits
 from ledger.questions.awarding.outcome_changes import before_and_now, differences
 from ledger.questions.awarding.outcomes import AwardOutcome, Baseline, cluster_outcomes
+from ledger.questions.awarding.place_views import places_of_awards, places_of_units
 from ledger.rulebook.regulation import regulation
 from tests.audit.signals.seasons import LAST, PAPER
 from tests.questions.few_papers import Case, FewPapers
@@ -57,6 +60,58 @@ def test_a_giay_khen_that_a_unit_with_a_higher_place_has_used_up_is_named():
     year = five().grant({"A": LOCAL}).grant({"A": FLAG})
     (rival,) = year.results()["C"].rivals
     assert rival.says == "được tặng Cờ thi đua Thành phố và Giấy khen"
+
+
+def placing(year):
+    return cluster_result(year.reckoning(), "2024", "C1").as_asked.placing
+
+
+def test_grants_beyond_the_number_are_told_to_all_their_holders_and_take_nobodys_place():
+    year = five().grant({"A": LOCAL, "C": LOCAL}).grant({"A": FLAG})
+    told, granted = year.results(), "được tặng Giấy khen (cụm, khối có 1 suất, đã tặng 2)"
+    assert told["A"].says == f"được tặng Cờ thi đua Thành phố; {granted}"
+    assert told["C"].says.startswith(f"{granted}; không được Bằng khen Thành phố vì kém")
+    local = places_of_awards(placing(year), RULES)[-1]
+    assert (local.says, local.clause) == ("có 1 suất, đã tặng 2; xét C", "B.III.2")
+
+
+def test_an_open_tie_names_all_its_units_and_is_not_awaited_once_its_places_are_granted():
+    year = five()
+    year.adjust("E", 6)
+    year.adjust("F", 100)
+    assert year.results()["F"].says.endswith("kém suất cuối 11 điểm (C, E ngang nhau ở suất đó)")
+    assert year.results()["E"].open == ("Chưa phân định suất Giấy khen với C",)
+    told = year.grant({"C": LOCAL}).results()
+    assert told["C"].open == told["E"].open == ()
+
+
+def test_a_place_that_moves_after_the_decisions_blames_no_nomination_and_hides_no_holder():
+    year = five().grant({"A": FLAG, "B": MERIT}, ["NOT_NOMINATED"])
+    rating = year.reckoning().state(PartyRating, "2024", "DB-A")
+    revised = rating.revise(
+        "GOOD", seen="EXCELLENT", rated_by="Quận ủy", document=PAPER, reason="x"
+    )
+    year.add(rating.stream, revised)
+    award = year.reckoning().state(Award, "2024", "A")
+    ended = award.cancel(FLAG, next(iter(GROUNDS)), authority="CITY", document=PAPER, reason="sai")
+    year.add(award.stream, ended, on=LAST)
+    told = year.results()
+    assert told["C"].says.endswith("Bằng khen Thành phố vì kém đơn vị đã được tặng 19 điểm (B)")
+    assert told["B"].says.endswith(
+        "theo số liệu hiện nay thì có suất Cờ thi đua Thành phố, "
+        "nhưng mức đã suy tôn là Bằng khen Thành phố"
+    )
+    assert any(
+        f"bị hủy ngày {LAST:%d/%m/%Y} theo {PAPER['printed']}" in r for r in told["A"].remarks
+    )
+
+
+def test_a_place_that_nobody_asked_for_is_told_of_the_award_and_not_of_each_unit():
+    year = five({GOV: 1, FLAG: 1})
+    year.take("NOT_NOMINATED", "A", FLAG)
+    assert "1 suất chưa có đơn vị được xét" in places_of_awards(placing(year), RULES)[0].says
+    gists = [one.gist for one in places_of_units(placing(year), RULES).values()]
+    assert gists[:2] == ["được xét Cờ thi đua Thành phố (có 1 suất)", "ngoài số lượng được xét"]
 
 
 def test_a_giay_khen_outside_its_places_is_told_to_both_units():

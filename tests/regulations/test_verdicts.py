@@ -257,7 +257,7 @@ def test_the_next_unit_moves_up_for_one_that_is_excluded_and_that_is_said():
         "có 1 suất; xét D; A bị loại nên D được xét thay",
     ]
     assert [one.says for one in places_of_units(placing, under).values()] == [
-        "Đứng thứ 1, bị loại; C, D được xét thay",
+        "Đứng thứ 1, bị loại; C được xét thay ở mức CO; D được xét thay ở mức BK",
         "Đứng thứ 2, được xét CO (có 2 suất)",
         "Đứng thứ 3, được xét CO (có 2 suất); A bị loại nên C được xét thay",
         "Đứng thứ 4, được xét BK (có 1 suất); A bị loại nên D được xét thay",

@@ -32,7 +32,10 @@ def answers_hold(season, cluster, walk):
         ):
             obstacles_decide(result, member.unit, answer.wanted, answer.obstacles)
         elif not (answer.obstacles or (places and (places.unasked or places.on_request))):
-            assert any("phân định" in says for says in answer.open), answer
+            is_full = places and 0 < (places.number or 0) <= len(
+                result.placing.granted(answer.wanted)
+            )
+            assert is_full or any("phân định" in says for says in answer.open), answer
 
 
 def obstacles_decide(result, unit, wanted, obstacles):

@@ -71,6 +71,7 @@ def other_points(
                 kind="SET_LINE", unit=unit, criterion=criterion, points=points(question.typed)
             )
             answer = _supposed(ledger, season, line, cut)
+            question = question._replace(typed=viet(line.points))
         except (Invalid, Refused) as fault:
             question = question._replace(fault=fault.says)
     title = f"Nếu tiêu chí {criterion} được điểm khác"

@@ -28,7 +28,7 @@ from ledger.kernel.values import SCALE
 from ledger.ledger import Ledger
 from ledger.office.desk.mending import undone_by
 from ledger.projections.versions import as_corrected
-from ledger.questions.awarding.eligibility import Eligibility, VerdictView
+from ledger.questions.awarding.eligibility import Eligibility, EligibilityFindingView, VerdictView
 from ledger.questions.awarding.obstacles import AGAINST
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.inspecting.history import HistoryEntry, history_entries
@@ -56,17 +56,25 @@ class Rank(NamedTuple):
     shared: bool
 
 
+_EFFECTS = {
+    "EXCLUDES": "không được xét khen thưởng",
+    "DEFERS": "chưa được xét khen thưởng",
+    "LOWERS": "hạ mức khen thưởng",
+    "UNMET": "chưa đủ để xét mức cao nhất",
+}
+
+
 class UnitCourse(NamedTuple):
-    """A unit's season. `top` is the verdict on the highest award, and `ground` what limits it."""
+    """A unit's season. `ground` weighs most against its award or grade; `effect` says how."""
 
     months: list[TimelineMonth]
     days: list[TimelineDay]
     chart: StepChart | None = None
     rank: Rank | None = None
     verdicts: Eligibility | None = None
-    top: VerdictView | None = None
     ground: TimelineRow | None = None
     disagreements: tuple[OwnDisagreement, ...] = ()
+    effect: str = ""
 
     @property
     def has_moved(self) -> bool:
@@ -139,7 +147,7 @@ def course_of(
     meetings = meeting_kinds(ledger.reckoning(Cut(at)), held)
     rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"], way, meetings)
     against = [row for row in rows if row.total is None and row.event.position in grounds]
-    ground = against[-1] if against else None
+    ground, effect = gravest(against, top.findings if top else ())
     disagreements: tuple[OwnDisagreement, ...] = ()
     if any(Dispute.owns(event.stream) for event in events):
         disagreements = kept_for(
@@ -167,7 +175,21 @@ def course_of(
     chart = step_chart(days, limits, out_of, claims) if telling and card.way else None
     months = months_of(rows, events, grounds)
     rank = _rank(ledger, card)
-    return UnitCourse(months, days, chart, rank, verdicts, top, ground, disagreements)
+    return UnitCourse(months, days, chart, rank, verdicts, ground, disagreements, effect)
+
+
+def gravest(
+    rows: Sequence[TimelineRow], findings: Sequence[EligibilityFindingView]
+) -> tuple[TimelineRow | None, str]:
+    """Return the last row of those that weigh most against the highest award, and its effect.
+
+    A row that no finding on that award cites stands against the grade.
+    """
+    for effect in AGAINST:
+        cited = {p for f in findings if f.effect == effect for p in f.positions}
+        if against := [row for row in rows if row.event.position in cited]:
+            return against[-1], _EFFECTS[effect]
+    return rows[-1] if rows else None, "ảnh hưởng xếp loại"
 
 
 def _is_about_a_void_figure(row: DisputeRow, card: Explanation) -> bool:

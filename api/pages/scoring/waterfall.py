@@ -127,7 +127,7 @@ _SHORT = {
     "scorecard.self-score-submitted.v1": "Gửi lại",
     "scorecard.criterion-scored.v1": "Chấm",
     "scorecard.criterion-adjusted.v1": "Điều chỉnh",
-    "scorecard.reprimand-applied.v1": "Phê bình",
+    "scorecard.reprimand-applied.v1": "Trừ điểm",
     "scorecard.reprimand-reversed.v1": "Trả lại điểm",
     "scorecard.council-score-determined.v1": "Hội đồng",
 }

@@ -164,17 +164,9 @@ class Contender:
             yield Obstacle(kind="BAR", fact="quota", gist=gist, says=says, clauses=clauses)
             return
         last = max(reversed(holders), key=placing.ranks.__getitem__)
-        own, its = (self.result.units[one].entrant for one in (unit, last))
-        mine, theirs = (one.ranks_by or one.facts.points or Decimal(0) for one in (own, its))
-        if placing.in_per_cent and own.facts.scale and its.facts.scale:
-            theirs = theirs * own.facts.scale / its.facts.scale
-        gap = (theirs - mine).quantize(CENT, ROUND_CEILING)
-        is_denied = wanted in its.facts.lacks
-        has_other = places and wanted not in its.facts.holds and (its.facts.holds or is_denied)
-        who = f"theo thứ hạng, suất đó là của {last}" if has_other else last
-        gist = f"kém suất cuối {viet_whole(gap)} điểm ({who})"
-        says = f"có {number} suất{used}; {last} ở suất cuối, hơn đơn vị {viet(gap)} điểm"
-        if not gap:
+        gist, says = self._behind(last, wanted, number)
+        says = f"có {number} suất{used}; {says}"
+        if not (gap := self._gap(last)):
             gist = says = f"ngang điểm ở suất cuối ({last})"
         if places and unit in {*places.tied} - {*places.contending}:
             why = why_outside(placing, unit, wanted)
@@ -183,3 +175,35 @@ class Contender:
             kind="POINTS", fact="points", gist=gist, needed=facts.points + gap + CENT, holder=last,
             says=f"Tổng điểm {viet(facts.points)}: {says}", clauses=clauses,
         )  # fmt: skip
+
+    def _gap(self, rival: str) -> Decimal:
+        """Return by how many points of the unit's own scale a rival is ahead."""
+        own, its = (self.result.units[one].entrant for one in (self.unit, rival))
+        mine, theirs = (one.ranks_by or one.facts.points or Decimal(0) for one in (own, its))
+        if self.placing.in_per_cent and own.facts.scale and its.facts.scale:
+            theirs = theirs * own.facts.scale / its.facts.scale
+        return (theirs - mine).quantize(CENT, ROUND_CEILING)
+
+    def _behind(self, last: str, wanted: str, number: int) -> tuple[str, str]:
+        """Return the gap to the last place in a few words, and in full.
+
+        An open tie for it names all its units. Once the places went to others, so are they named.
+        """
+        ranks, places, gap = self.placing.ranks, self.placing.awards.get(wanted), self._gap(last)
+        short, ahead = f"kém suất cuối {viet_whole(gap)} điểm", f"hơn đơn vị {viet(gap)} điểm"
+        tied = [u for u in places.contending if ranks[u] == ranks[last]] if places else []
+        if last in tied and len(tied) > 1:
+            who = f"{', '.join(tied)} ngang nhau"
+            return f"{short} ({who} ở suất đó)", f"{who} ở suất cuối, {ahead}"
+        its, granted = self.placing.grounds[last].facts, self.placing.granted(wanted)
+        says, by_rank = f"{last} ở suất cuối, {ahead}", f"theo thứ hạng, suất đó là của {last}"
+        if not places or last in granted:
+            return f"{short} ({last})", says
+        if len(granted) < max(number, 1) or self.unit in granted:
+            return f"{short} ({by_rank if its.holds or wanted in its.lacks else last})", says
+        given = f"đã tặng cho {', '.join(granted)}"
+        says = f"{given}; theo số liệu hiện nay thì {says}"
+        if not all(unit in ranks and ranks[unit] < ranks[self.unit] for unit in granted):
+            return f"{short} ({by_rank}; {given})", says
+        holder = max(granted, key=ranks.__getitem__)
+        return f"kém đơn vị đã được tặng {viet_whole(self._gap(holder))} điểm ({holder})", says

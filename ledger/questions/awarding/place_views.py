@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from ledger.kernel.topics import clause_about
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import GradeVerdict, UnitGrounds
 from ledger.rulebook.placing import AwardPlaces, Placing
@@ -97,7 +98,7 @@ def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward
         PlacesOfAward(
             level=award.code,
             name=award.name,
-            clause=award.clause,
+            clause=_clause(award, places, rules),
             number=None if places.number is None else places.number + places.unasked,
             unasked=places.unasked,
             inside=places.inside,
@@ -108,6 +109,12 @@ def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward
         for award in (rules.awards if placing.has_places else ())
         if (places := placing.awards[award.code]).inside or _is_offered(award, places)
     )
+
+
+def _clause(award: AwardRule, places: AwardPlaces, rules: Regulation) -> str:
+    """Return the clause of an award's places; that of Giấy khen itself is only about lowering."""
+    is_guided = award.lowered_only and places.number is not None and not award.is_limited
+    return (is_guided and rules.cite(clause_about("award.quota"))) or award.clause
 
 
 def _is_offered(award: AwardRule, places: AwardPlaces) -> bool:
@@ -184,6 +191,14 @@ def used_places(places: AwardPlaces) -> str:
     return f"{len(places.used_by)} suất đã tặng cho {', '.join(places.used_by)}"
 
 
+def excess(placing: Placing, code: str) -> str:
+    """Return an award's number and how many were granted, if those are more; otherwise nothing."""
+    places, granted = placing.awards[code], len(placing.granted(code))
+    if places.limit is None or granted <= (quota := places.limit + places.unasked):
+        return ""
+    return f"có {quota} suất, đã tặng {granted}"
+
+
 def _may_move(facts: Facts) -> bool:
     """Tell whether a unit's points are still to be settled; one that sent nothing may have none."""
     return facts.points_provisional and not (facts.no_self_score and facts.points is None)
@@ -191,9 +206,8 @@ def _may_move(facts: Facts) -> bool:
 
 def _ties_are_overtaken(placing: Placing) -> bool:
     """Tell whether there are open ties, and all places for which they contend are granted."""
-    granted = [code for grounds in placing.grounds.values() for code in grounds.facts.holds]
     numbers = {code: of.number for code, of in placing.awards.items() if of.contending}
-    return bool(numbers) and all(granted.count(code) >= (n or 0) for code, n in numbers.items())
+    return bool(numbers) and all(len(placing.granted(c)) >= (n or 0) for c, n in numbers.items())
 
 
 def is_provisional(placing: Placing) -> bool:
@@ -232,7 +246,8 @@ def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
         yield from [f"xét {', '.join(places.inside)}"] if places.inside else ()
         return
     quota = (places.number or 0) + places.unasked
-    yield "không giới hạn số lượng" if places.number is None else f"có {quota} suất"
+    number = "không giới hạn số lượng" if places.number is None else f"có {quota} suất"
+    yield excess(placing, award.code) or number
     if places.unasked:
         yield unasked_places(placing, award.code)
     if places.used_by:
@@ -278,10 +293,9 @@ def _about_unit(placing: Placing, rules: Regulation, unit: str, *, brief: bool =
     said = list(_chances(placing, rules, unit, brief=brief)) or [
         _why_out(placing, unit, rules.awards[0].code)
     ]
-    instead = [
-        other for p in placing.awards.values() for other, out in p.moved_up.items() if unit in out
-    ]
-    said += [f"{', '.join(dict.fromkeys(instead))} được xét thay"] if instead else []
+    for code, places in placing.awards.items():
+        if instead := [other for other, out in places.moved_up.items() if unit in out]:
+            said.append(f"{', '.join(instead)} được xét thay ở mức {rules.award_label(code)}")
     if brief:
         return "; ".join(said)
     by = " theo phần trăm thang điểm" if placing.in_per_cent else ""
@@ -301,6 +315,7 @@ def _chances(  # noqa: C901, PLR0912 — one branch for each wording
         yield f"bị hạ mức từ {rules.award_name(first)}"
     has_award = bool(first)
     missed: list[tuple[AwardRule, str]] = []
+    unasked: list[str] = []
     for award in rules.awards:
         code, places = award.code, placing.awards[award.code]
         name = (
@@ -320,7 +335,7 @@ def _chances(  # noqa: C901, PLR0912 — one branch for each wording
             if places.unnumbered and (award.beside or not has_award):
                 yield f"{award.name} chưa được giao số lượng"
             elif places.unasked and not has_award:
-                yield f"{award.name}: {unasked_places(placing, code)}"
+                unasked.append(award.name)
             elif not places.on_request and (places.settled or places.inside or places.contending):
                 missed.append((award, name))
         if unit in (places.contending or places.tied) and not (brief and places.contending):
@@ -330,3 +345,5 @@ def _chances(  # noqa: C901, PLR0912 — one branch for each wording
             yield f"ngoài số lượng {', '.join(names)}"
         elif not (may or placing.gives(unit)):
             yield "ngoài số lượng được xét"
+    elif unasked and not (has_award or may):
+        yield f"{'chưa' if placing.may_grow else 'không'} được xét {', '.join(unasked)}"

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, Literal
 
+from ledger.aggregates.award import AwardCancelled
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import Layer
 from ledger.aggregates.season import Season
@@ -12,7 +13,7 @@ from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import Points, viet_whole
+from ledger.kernel.values import Points, viet_day, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_around
 from ledger.projections.rosters import MemberPlace, bearing_on, rosters
@@ -23,7 +24,12 @@ from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts_in
 from ledger.questions.awarding.lowering import unconfirmed_lowering
 from ledger.questions.awarding.obstacles import Contender, Obstacle
-from ledger.questions.awarding.place_views import grades_of_units, is_provisional, unasked_places
+from ledger.questions.awarding.place_views import (
+    excess,
+    grades_of_units,
+    is_provisional,
+    unasked_places,
+)
 from ledger.questions.awarding.recorded_steps import steps_in
 from ledger.questions.awarding.result_steps import ResultStep, result_steps
 from ledger.questions.owed.debts import debts_around
@@ -233,6 +239,8 @@ class _Standing:
         held, rules = self.granted, self.rules
         if held and not rules.awards:
             return "quyết định xếp loại thấp hơn"
+        if self.stop(code)[0] == "NOMINATION" and (nominated := self.member.award.nominated):
+            return f"mức đã suy tôn là {self._name(nominated)}"  # perhaps rightly, on its day
         if said := self._denial(code) or self.stop(code)[1]:
             return said
         is_by_grantor = held and self._number(code) and rules.grantor(held) == rules.grantor(code)
@@ -256,6 +264,9 @@ class _Standing:
     def _holders(self, code: str) -> list[str]:
         units = self.among.result.counted
         return [u for u in units if code in {self.grants[u], *units[u].entrant.facts.holds}]
+
+    def _is_full(self, code: str) -> bool:
+        return 0 < (self._number(code) or 0) <= len(self._holders(code))
 
     def _undue(self) -> list[Obstacle]:
         """Return why the rules do not give the unit what it was granted; empty if they do."""
@@ -314,8 +325,7 @@ class _Standing:
 
     def _denial(self, code: str) -> str:
         """Return what kept an award from the unit, once a decision has closed the way to it."""
-        is_full = 0 < (self._number(code) or 0) <= len(self._holders(code))
-        if is_full or code in self.member.award.decisions:
+        if self._is_full(code) or code in self.member.award.decisions:
             return self.stop(code)[1] or "đã có quyết định tặng hết số suất cho đơn vị khác"
         return ""
 
@@ -323,6 +333,13 @@ class _Standing:
         if self.rules.awards:
             return self.rules.award_label(code)
         return f"loại «{self.among.ladder[code].name}»"
+
+    def _as_granted(self, code: str) -> str:
+        """Return that the unit was granted an award; all its holders are told of an excess."""
+        if not self.rules.awards:
+            return f"được xếp {self._name(code)}"
+        over = code in self.places and excess(self.among.placing, code)
+        return f"được tặng {self._name(code)}" + (f" (cụm, khối {over})" if over else "")
 
     def _entitled(self, code: str) -> str:
         if not self.rules.awards:
@@ -341,7 +358,7 @@ class _Standing:
         said, holds = [], self.member.entrant.facts.holds
         if self.rules.awards and self.award and not self.granted:
             said.append(self._entitled(self.award))
-        said += [f"được tặng {self._name(code)}" for code in self.rules.in_order(holds)]
+        said += map(self._as_granted, self.rules.in_order(holds))
         titles = self.rules.titles - {*holds, *self.member.award.decisions, self.award}
         inside = (c for c in self.places if c in titles and self.unit in self.places[c].inside)
         said += map(self._entitled, inside)
@@ -396,8 +413,12 @@ class _Standing:
         unmet = "không đủ điều kiện vì " if is_unmet else ""
         undue = f"theo số liệu hiện có thì {unmet}{_gists(self.undue)}" if self.undue else ""
         undue = undue if self.is_scored else "chưa có điểm"
-        has = f"được {'tặng' if self.rules.awards else 'xếp'} {self._name(held)}"
-        doubts = (self.overruled.get(held), self._lost_ballot(held), undue, *self._over_quota())
+        has, is_over = (
+            self._as_granted(held),
+            held in self.ties and excess(self.among.placing, held),
+        )
+        tie = "ngang điểm ở suất cuối" if is_over else ""
+        doubts = (self.overruled.get(held), self._lost_ballot(held), undue, tie)
         if any(doubts):
             has += f", nhưng {' và '.join(filter(None, doubts))}"
             wants_more = self.wanted and self.wanted != held and self.member.is_up_for(self.wanted)
@@ -428,9 +449,9 @@ class _Standing:
             waits = f"đang chờ phân định suất {name}"
             return f"ngang điểm ở suất cuối {name}, nhưng {lost}" if lost else waits
         if self.is_due:
-            due = (
-                f"{self._entitled(wanted)} theo quy định{self.instead and ', nhưng '}{self.instead}"
-            )
+            due = f"{self._entitled(wanted)} theo quy định"
+            if self.instead:
+                due = f"theo số liệu hiện nay thì {self._entitled(wanted)}, nhưng {self.instead}"
             return "" if self.member.award.status(wanted) in _ENDED else due
         if not self.obstacles:
             if self.award or not (places := self.places.get(wanted)) or not places.unasked:
@@ -453,7 +474,7 @@ class _Standing:
 
     def open(self) -> Iterator[str]:
         """Yield the ties and the awaited facts that can still change the result."""
-        for code in self.ties:
+        for code in (code for code in self.ties if not self._is_full(code)):
             if code in self.among.ladder and (
                 self.among.covers(self.by_rules, code)
                 or all(
@@ -477,6 +498,7 @@ class _Standing:
         among, award = self.among, self.member.award
         if self.granted:
             yield from award_remarks(among.result, award, self.granted, among.placing)
+        yield from self._cancellations()
         if self.rules.awards and self.award and not (self.granted or self.otherwise):
             asked = self.proposed or award.nominated
             if asked and asked != self.award:
@@ -496,10 +518,14 @@ class _Standing:
             if self.award and is_eligible and is_next and not among.covers(self.award, code):
                 yield f"{self._name(code)}: {unasked_places(among.placing, code)}"
 
-    def _over_quota(self) -> Iterator[str]:
-        held = self.granted
-        if held in self.ties and (many := len(self._holders(held))) > (self._number(held) or many):
-            yield f"ngang điểm ở suất cuối ({self._number(held)} suất, đã tặng {many})"
+    def _cancellations(self) -> Iterator[str]:
+        """Yield the day and the paper of each cancellation that stands."""
+        standing = {decision.cancelled for decision in self.member.award.decisions.values()}
+        for r in self.member.award.past:
+            if r.position in standing and isinstance(r.facts, AwardCancelled):
+                paper, day = r.facts.document.printed, viet_day(r.on)
+                when = "" if day in paper else f" ngày {day}"
+                yield f"Quyết định tặng {self._name(r.facts.level)} bị hủy{when} theo {paper}"
 
     @property
     def _contested(self) -> list[str]:

@@ -85,7 +85,11 @@ class UnitOutcome(Value):
         """Return its grade, its place and the verdict on each award, by what they are called."""
         views = {"Xếp loại": self.grade, "Xét theo thứ hạng": self.place}
         said = {name: view.says for name, view in views.items() if view}
-        return said | {v.name or AWARDS[v.requested]: verdict_words(v) for v in self.verdicts}
+        return said | {_called(v): verdict_words(v) for v in self.verdicts}
+
+
+def _called(verdict: VerdictView) -> str:
+    return verdict.name or AWARDS[verdict.requested]
 
 
 class UnitSupposed(Value):
@@ -101,10 +105,15 @@ class UnitSupposed(Value):
     shift: Shift = Shift(unit="")
 
     def in_words(self) -> list[tuple[str, str, str]]:
-        """Return its grade, its place and each award by name, each as it is and as it would be."""
+        """Return its grade, its place and each award by name, each as it is and as it would be.
+
+        An unchanged verdict is left out if the place for that award is won or lost.
+        """
         was, would = self.before.in_words(), self.after.in_words()
-        lacking = "Quy định không có"
-        return [(n, was.get(n, lacking), would.get(n, lacking)) for n in was | would]
+        lacking, at_stake = "Quy định không có", self.shift.at_stake if self.after.place else ()
+        moved = {_called(v) for v in self.after.verdicts if v.requested in at_stake}
+        rows = ((n, was.get(n, lacking), would.get(n, lacking)) for n in was | would)
+        return [(name, now, then) for name, now, then in rows if now != then or name not in moved]
 
     @property
     def reads_otherwise(self) -> bool:
