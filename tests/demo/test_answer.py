@@ -4,6 +4,7 @@ import re
 from datetime import date
 
 import pytest
+from starlette.testclient import TestClient
 
 from ledger import public
 from ledger.exports.documents.drawing import Drawing, WantedPaper
@@ -20,6 +21,7 @@ from ledger.rulebook.regulation import regulation
 from tests.demo.whole import demo_application, whole_demo
 from tests.mistyping import correct
 from tests.pages.axe import violations
+from tests.pages.conftest import Visit
 
 pytestmark = pytest.mark.slow
 
@@ -127,3 +129,15 @@ def test_the_place_of_a_barred_nominee_is_offered_under_the_annual_guidance(post
         correct(ledger, prosecution.position, unit="CS12")
         empty = empty_places(ledger.reckoning(), "2024", "KHOI-05", regulation())
         assert empty == {"CITY_FLAG": ["CS05", "CS03"]}
+
+
+def test_pages_tell_an_excess_and_an_open_tie_and_say_nothing_twice(ledger, app):
+    visit = Visit(ledger, app, TestClient(app))
+    visit.sign_in("p-hoi-dong")
+    assert "có 3 suất, đã tặng 5" in visit.read("/seasons/2024/clusters/CUM-01/standings").main.text
+    assert public.unit_result(ledger, "2024", "PM12").says.endswith(
+        "(PM01, PM02 ngang nhau ở suất đó)"
+    )
+    heard = visit.read("/seasons/2024/disputes/YK-01/hearing").main.text
+    assert "30/QĐ-HĐTĐKT ngày 23/12/2024 sự kiện số" in heard
+    assert "UBND quận Mẫu: phê bình: đã áp dụng" in heard
