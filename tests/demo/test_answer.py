@@ -98,8 +98,8 @@ def test_a_unit_under_review_is_told_which_total_ranks_it(ledger):
 def test_the_feeds_tell_broken_rules_changed_points_and_cited_papers(ledger):
     with whole_feed(ledger, "awards", season="2024") as fed:
         broken = {r["unit"]: r for r in fed.rows if r["breaks_rules"] and r["status"] == "GRANTED"}
-    faults = "AGAINST_RULES_NOW; BALLOT_UNMET; OVER_QUOTA"
-    assert (len(broken), broken["PM02"]["faults"]) == (9, faults)
+    # PM01's nomination was passed over, so it uses no place.
+    assert (len(broken), broken["PM02"]["faults"]) == (8, "AGAINST_RULES_NOW; BALLOT_UNMET")
     with whole_feed(ledger, "facts", season="2024") as fed:
         facts = [row for row in fed.rows if not row["deleted"]]
     assert [r["event"] for r in facts if r["unit"] == "TH11" and r["changed_points"]] == [803]
