@@ -518,3 +518,28 @@ def test_a_set_without_rules_takes_points_as_given_and_stores_no_new_field(offic
     assert not CriteriaSet.folded(
         "criteria/2024/C1/CHUNG", office.stand.journal.history("criteria/2024/C1/CHUNG")
     ).compares
+
+
+@pytest.mark.parametrize("by", [HEAD, STANDING])
+def test_a_late_result_of_the_leader_does_not_pass_another_cards_lock_unasked(computing, by):
+    office, sent, paper_day, later = computing, *(date(2024, 12, day) for day in (2, 4, 6))
+    for unit, result in ((A, "160"), (B, "120")):
+        office.put("scorecard.submit", member(unit), sent, lines=entered(result), **office.of(unit))
+        office.put("scorecard.open-review", HEAD, sent, **office.of(unit))
+    for unit in (A, B):
+        office.put("scorecard.complete-review", HEAD, later, **office.of(unit))
+    office.put(
+        "cluster.agree-scores", HEAD, meeting=office.prepared(), cards=[{"unit": B}],
+        season="2024", cluster="C1",
+    )  # fmt: skip
+    locked = office.total(B, "agreed")
+    given = {"criterion": "I.1", "measured": "200", "points": "400", "seen": "400", "reason": "x"}
+    given |= {"documents": [PAPER], **office.of(A)}
+    if by == HEAD:
+        with pytest.raises(NotAllowed, match="Chỉ Thường trực"):
+            office.put("scorecard.adjust", by, paper_day, late=True, **given)
+    else:
+        given |= {"on_behalf_of": HEAD.body, "represented": "HEAD", "source": PAPER}
+    receipt = office.put("scorecard.adjust", by, paper_day, **given)
+    assert RecomputationFlagged in {type(r.facts) for r in receipt.events}
+    assert office.total(B, "agreed") == locked

@@ -14,6 +14,7 @@ from ledger.kernel.refusals import Conflict, Refused, WrongStage
 from ledger.projections.versions import is_inserted
 from ledger.questions.answer import event_view
 from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.outcomes import replayed_year
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.scorecard import scorecard
@@ -129,6 +130,15 @@ def test_an_act_that_would_change_todays_points_is_appended_unless_it_is_called_
         adjust("367", late=True)
     adjust("370", late=True)
     assert [clerk.points(day)[A, "I.1"] for day in (SMALL.day, None)] == [360, 367]
+
+
+def test_the_history_of_outcomes_tells_a_late_paper_as_its_authors_step(office):
+    clerk = typed(office, REVIEW, LARGE)
+    own = clerk.type(SMALL).events[0]
+    year = replayed_year(clerk.ledger.reckoning(), "2024", "C1", clerk.ledger.today(), True)  # noqa: FBT003
+    step = year.histories[A].steps[-1]
+    assert [r.position for r in step.events] == [own.position]
+    assert (step.corrector, step.author) == (None, own.author)
 
 
 def test_a_request_that_names_a_step_finds_its_copy(office):

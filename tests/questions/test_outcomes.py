@@ -221,6 +221,13 @@ def test_a_quota_paper_older_than_the_first_score_decides_nothing_whenever_it_is
     assert deciding(played, "FIRST_SCORE") == {"A": cuts[1:], "B": cuts[1:]}
 
 
+def test_a_quota_paper_that_replaces_another_is_a_step_though_it_is_dated_back():
+    played = Played(A=880, B=875, C=870)
+    played.quotas(date(2024, 11, 15), CITY_MERIT=1)
+    played.quotas(date(2024, 11, 16), replaces=played.position, CITY_MERIT=2)
+    assert deciding(played, "FIRST_SCORE") == {"B": [played.position]}
+
+
 def test_the_meeting_s_change_decides_and_not_the_agreement_that_made_it_count():
     played = contested()
     raised = played.adjust("B", 10, layer="AGREED")

@@ -195,14 +195,20 @@ def _insertion(
     own = [r for r in paper.events if r.facts.nature != "DERIVED"]
     if not (cards := {r.stream: past.cards[r.stream] for r in own if r.stream in past.cards}):
         return None
-    if hindrance := _hindrance(desk, own, [r for card in cards.values() for r in card.later]):
-        if refusal is None:
-            raise hindrance
-        *others, last = refusal.errors
-        refusal.tell([*others, last._replace(says=f"{last.says}. {hindrance.says}")])
-        raise refusal
+
+    def pass_by(later: Steps) -> None:
+        if hindrance := _hindrance(desk, own, later):
+            if refusal is None:
+                raise hindrance
+            *others, last = refusal.errors
+            refusal.tell([*others, last._replace(says=f"{last.says}. {hindrance.says}")])
+            raise refusal
+
+    pass_by([r for card in cards.values() for r in card.later])
     insertion = _Insertion(desk, past, cards, keep_agreed=keep_agreed)
     insertion.put(own, paper.notices)
+    # A formula can reach the cards of other units, and only the replay tells which.
+    pass_by([r for r in insertion.void if Scorecard.owns(r.stream) and r.stream not in cards])
     return insertion
 
 
@@ -303,7 +309,7 @@ class _Insertion(Rewriting):
             == points(
                 stream, [*self._past.read[stream], *(r for r in appended if r.stream == stream)]
             )
-            for stream in self._cards
+            for stream in filter(Scorecard.owns, self._past.rewritten)
         )
 
     def record(self) -> Receipt:

@@ -315,11 +315,12 @@ def replayed_year(
 def _older_quotas(guidance: Sequence[AnyRecorded], begins: float, scored: date) -> set[int]:
     """Return the positions, from `begins` on, of the quota papers dated before the first score.
 
-    A correction or a declaration of error stays an act of its own, and so does all after it.
+    A replacement, correction or declaration of error stays an act of its own, as does all after it.
     """
 
     def is_older(r: AnyRecorded) -> bool:
-        return type(r.facts) is AnnualGuidanceIssued and not r.corrects and r.on < scored
+        is_first = type(r.facts) is AnnualGuidanceIssued and not (r.corrects or r.facts.replaces)
+        return is_first and r.on < scored
 
     return {r.position for r in takewhile(is_older, (r for r in guidance if r.position >= begins))}
 
@@ -372,7 +373,8 @@ def _end_of_reviews(of_cards: Iterable[AnyRecorded]) -> float:
 
 
 def telling_events(act: ActEvents) -> ActEvents:
-    """Return an act's events; of a correction, those that it changed, or else its first."""
+    """Return an act's own events; of a correction, those that it changed, or else its first."""
+    act = tuple(r for r in act if not r.makes_room) or act
     if not any(r.corrects for r in act):
         return act
     return tuple(r for r in act if r.corrects and r.corrects.changes) or act[:1]
@@ -465,7 +467,7 @@ class _Replay:
         if first and untouched:
             history.counted.add(act[0].position)
         if lines or returned or (outcome, total) != (history.outcome, history.total):
-            corrector = next((r.corrects.by for r in act if r.corrects), None)
+            corrector = next((r.corrects.by for r in act if r.corrects and not r.makes_room), None)
             if corrector and total is None and not history.baselines[1:]:
                 history.baselines, history.steps = [], []  # the card was another unit's
             elif history.baselines and not (first and untouched):

@@ -136,9 +136,10 @@ class Played:
         )
         return self.add("reprimand/2024/2024-11", batch)
 
-    def quotas(self, on=REVIEW_DAY, **numbers):
+    def quotas(self, on=REVIEW_DAY, replaces=None, **numbers):
         quotas = [{"cluster": "C1", "level": level, "number": n} for level, n in numbers.items()]
-        self.add("guidance/2024", AnnualGuidanceIssued(quotas=quotas, document=PAPER), on)
+        issued = AnnualGuidanceIssued(quotas=quotas, replaces=replaces, document=PAPER)
+        self.add("guidance/2024", issued, on)
 
     # The journal and the regulations of a reckoning
 
