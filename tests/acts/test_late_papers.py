@@ -187,6 +187,14 @@ def test_a_deputy_appends_behind_the_heads_step(office):
     assert len(clerk.type(SMALL, DEPUTY).events) == 1
 
 
+def test_a_head_appends_where_it_would_have_to_copy_the_councils_decision(office):
+    decision = Paper("decision", december(3), {(A, "I.3"): "-4"})
+    clerk = Clerk(office, [*PAPERS, decision])
+    for one in (REVIEW, LARGE, decision):
+        clerk.type(one, HEAD, **{"late": False} if one is decision else {})
+    assert len(clerk.type(SMALL, HEAD).events) == 1
+
+
 def test_a_review_behind_the_minutes_shows_as_late_and_accuses_nobody(office):
     clerk = typed(office, SMALL, SECOND, LARGE, MINUTES)
     before = reported(clerk.ledger)

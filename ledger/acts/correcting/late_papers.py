@@ -204,7 +204,9 @@ def _insertion(
             refusal.tell([*others, last._replace(says=f"{last.says}. {hindrance.says}")])
             raise refusal
 
-    pass_by([r for card in cards.values() for r in card.later])
+    # A step ahead is recorded anew too, and no head voids a decision.
+    decisions = (r for card in cards.values() for r in card.ahead if r.facts.nature == "DECISION")
+    pass_by([*(r for card in cards.values() for r in card.later), *decisions])
     insertion = _Insertion(desk, past, cards, keep_agreed=keep_agreed)
     insertion.put(own, paper.notices)
     # A formula can reach the cards of other units, and only the replay tells which.

@@ -68,7 +68,8 @@ def corrected_total(
     before = [*kept.values()]
     points = _total(before)
     fix = next((r for r in _giving_the_total(before) if r.corrects or r.inserted_at), None)
-    fix = fix if fix and fix.corrects else None  # a late paper shows no slip: the total moved
+    # A late paper shows no slip: the total moved.
+    fix = fix if fix and fix.corrects and not fix.makes_room else None
     if points is None or points == went_by or fix is None or fix.position < stands_at:
         return None
     valid = standing(before)
@@ -243,7 +244,7 @@ class AwardGrounds:
         if member.score.figure == self.then.points:
             return None
         last = next(_giving_the_total(member.card_events), None)
-        if last and last.corrects:
+        if last and last.corrects and not last.makes_room:
             what = "; ".join(last.corrects.changes) or "điểm được tính lại"
             says = f"{last.corrects.by.body} sửa sai, {what}"
             return AwardReason(position=last.position, on=_entered_on(last), says=says)

@@ -370,7 +370,7 @@ def _attributions(
         )
         typed = [one for one in (*replaced, r) if not carried_from(one)]
         against = sorted({o.position for o in objections for one in typed if is_against(o, one)})
-        corrected = any(one.corrects for one in typed)
+        corrected = any(one.corrects and not one.makes_room for one in typed)
         if r.on_behalf_of or corrected or against:
             yield AttributionHeard(
                 position=r.position, body=r.by.body, on_behalf_of=r.on_behalf_of,
