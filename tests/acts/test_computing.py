@@ -535,11 +535,12 @@ def test_a_late_result_of_the_leader_does_not_pass_another_cards_lock_unasked(co
     locked = office.total(B, "agreed")
     given = {"criterion": "I.1", "measured": "200", "points": "400", "seen": "400", "reason": "x"}
     given |= {"documents": [PAPER], **office.of(A)}
+    office.put("scorecard.adjust", HEAD, later, **given | {"measured": "210"})
     if by == HEAD:
         with pytest.raises(NotAllowed, match="Chỉ Thường trực"):
             office.put("scorecard.adjust", by, paper_day, late=True, **given)
     else:
         given |= {"on_behalf_of": HEAD.body, "represented": "HEAD", "source": PAPER}
     receipt = office.put("scorecard.adjust", by, paper_day, **given)
-    assert RecomputationFlagged in {type(r.facts) for r in receipt.events}
+    assert not any(r.makes_room for r in receipt.events)
     assert office.total(B, "agreed") == locked
