@@ -297,7 +297,7 @@ def _present(value: Any) -> Any:
 
 def opens_as_it_was(mistake: Put, made: Sequence[AnyRecorded], walk: Any) -> None:
     """The form of an act that was taken back would record the same again, if nothing is changed."""
-    ledger, by = walk.ledger, made[0].by
+    ledger, by, made = walk.ledger, made[0].by, [r for r in made if not r.makes_room]
     topics = {r.topic.rpartition(".")[0] for r in made if not is_computed(r)}
     if Excuse.NO_FORM.covers(topics.isdisjoint(ACTIONS[mistake.name].records)):
         return
@@ -305,6 +305,8 @@ def opens_as_it_was(mistake: Put, made: Sequence[AnyRecorded], walk: Any) -> Non
     action = act_that_records(hat, made)
     assert action, f"no form records {mistake}"
     act, place, typed = refilled(ledger, hat, action, made)
+    if any(r.inserted_at for r in made):  # the check page asks this; a correction keeps its place
+        typed = [*typed, ("late", "1")]
     head, at = ledger.journal.head()
     found = tried(ledger, Form("", by, act, place, typed, 0, at, None, head))
     assert found.rehearsal, f"{mistake}\nopens as {act}, with {found.faults}"

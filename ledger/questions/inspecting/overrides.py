@@ -485,9 +485,14 @@ class _Settled:
         return found
 
     def _late(self, r: AnyRecorded, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
-        """Return how a late paper changes what was settled, or the size of a later step."""
+        """Return how a late paper changes what was settled, or the size of a later step.
+
+        A self-score replaces the claims and the evidence of the last, even if no points move.
+        """
         if _is_no_ground(r):
             return []
+        if type(r.facts) is SelfScoreSubmitted and (anew := self._restating(r)):
+            return [anew]
         is_kept = any(one.stream == r.stream and keeps_agreed(one) for one in act)
         changed = (
             old

@@ -298,6 +298,18 @@ def test_a_self_score_that_is_put_before_a_raise_does_not_hide_it(ledgers):
         assert any(sent.position in s.positions and s.strength == "STRONG" for s in first)
 
 
+def test_a_self_score_that_is_put_before_the_lock_is_listed_though_no_points_move(ledgers):
+    unit = CLUSTERS["CUM-02"][4]
+    with ledgers(STARTS[1]) as ledger:
+        own = card_on(ledger, SEASON, unit, None).figures(Layer.SELF)
+        lines = [{"criterion": k, "points": n} for k, n in own.items()]
+        bare = entered("scorecard.submit", unit, (unit, "MEMBER"), 3, lines=lines)
+        sent = after_acts(ledger, STARTS[1], bare).events[0]
+        *_, listed = overrides_in(ledger.reckoning(), SEASON)
+        assert sent.inserted_at
+        assert (listed.event.position, listed.is_clerical) == (sent.position, False)
+
+
 def test_a_place_that_lapses_with_a_nomination_is_listed_as_routine_and_accuses_nobody(ledgers):
     with ledgers(STARTS[3]) as ledger:
         first = standings(ledger, SEASON, "CUM-02").rows[0].unit
