@@ -14,6 +14,7 @@ from ledger.kernel.refusals import Conflict, Refused, WrongStage
 from ledger.projections.versions import is_inserted
 from ledger.questions.answer import event_view
 from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.outcomes import replayed_year
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.scorecard import scorecard
@@ -131,6 +132,15 @@ def test_an_act_that_would_change_todays_points_is_appended_unless_it_is_called_
     assert [clerk.points(day)[A, "I.1"] for day in (SMALL.day, None)] == [360, 367]
 
 
+def test_the_history_of_outcomes_tells_a_late_paper_as_its_authors_step(office):
+    clerk = typed(office, REVIEW, LARGE)
+    own = clerk.type(SMALL).events[0]
+    year = replayed_year(clerk.ledger.reckoning(), "2024", "C1", clerk.ledger.today(), True)  # noqa: FBT003
+    step = year.histories[A].steps[-1]
+    assert [r.position for r in step.events] == [own.position]
+    assert (step.corrector, step.author) == (None, own.author)
+
+
 def test_a_request_that_names_a_step_finds_its_copy(office):
     clerk = typed(office, REVIEW)
     at = clerk.type(LARGE).position
@@ -175,6 +185,14 @@ def test_no_head_changes_a_locked_card(office, by):
 def test_a_deputy_appends_behind_the_heads_step(office):
     clerk = typed(office, REVIEW, LARGE, by=HEAD)
     assert len(clerk.type(SMALL, DEPUTY).events) == 1
+
+
+def test_a_head_appends_where_it_would_have_to_copy_the_councils_decision(office):
+    decision = Paper("decision", december(3), {(A, "I.3"): "-4"})
+    clerk = Clerk(office, [*PAPERS, decision])
+    for one in (REVIEW, LARGE, decision):
+        clerk.type(one, HEAD, **{"late": False} if one is decision else {})
+    assert len(clerk.type(SMALL, HEAD).events) == 1
 
 
 def test_a_review_behind_the_minutes_shows_as_late_and_accuses_nobody(office):
