@@ -69,7 +69,7 @@ def short_explanation(
             if row.amount or row.kind == "FIRST"
         ]
         if quiet := len(answer.postings) - len(rows):
-            foot.insert(0, f"{quiet} lần chấm giữ nguyên điểm.")
+            foot.insert(0, f"{quiet} lần chấm không làm đổi điểm được tính.")
         return ShortAnswer(head, rows, foot, noun="lần đổi điểm")
     line, rows = answer.lines[0], []
     reached = [p for p in (line.own, line.review, line.agreed, line.council) if p is not None]

@@ -210,7 +210,7 @@ def say_receipt(receipt: Receipt) -> None:
     for recorded in receipt.events:
         event, note = event_view(recorded), " [ghi muộn]" if recorded.inserted_at else ""
         if event.corrects:
-            if isinstance(recorded.facts, EnteredInError):
+            if isinstance(recorded.facts, EnteredInError) or recorded.makes_room:
                 continue
             changes = "; ".join(event.corrects.changes)
             note = f" [đã sửa: {changes}]" if changes else " [tính lại]"

@@ -312,6 +312,12 @@ def keeps_agreed(recorded: AnyRecorded) -> bool:
     return is_added and type(recorded.facts) is CriterionAdjusted
 
 
+def is_forestalled(recorded: AnyRecorded) -> bool:
+    """Tell whether an adjustment changes nothing, because a late paper had made its change."""
+    e = recorded.facts
+    return recorded.makes_room and type(e) is CriterionAdjusted and e.before == e.after
+
+
 def typist(recorded: AnyRecorded) -> Actor:
     """Return who typed a version; a carried copy keeps the author of its step."""
     return recorded.corrects.by if recorded.corrects and not carried_from(recorded) else recorded.by

@@ -357,7 +357,7 @@ class Trial:
     def findings(self, *codes):
         return open_findings(self.office.stand.ledger, *codes, season=str(self.year))
 
-    def later_first(self, accepted, right):
+    def later_first(self, accepted, right):  # noqa: PLR0911 — one for each outcome
         """Enter both, go the way that the ledger names, and return the outcome."""
         if isinstance(first := self.enter(*self.later), Refused):
             assert self.in_order() == accepted

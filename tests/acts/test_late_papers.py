@@ -14,6 +14,7 @@ from ledger.kernel.refusals import Conflict, Refused, WrongStage
 from ledger.projections.versions import is_inserted
 from ledger.questions.answer import event_view
 from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.awarding.outcomes import replayed_year
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.inspecting.overrides import overrides_in
@@ -62,7 +63,8 @@ def shape(clerk):
 
 def undo(office, receipt):
     first = receipt.events[0].position
-    return office.put("event.declare-error", STANDING, position=first, along="ACT", reason="nhầm")
+    undone = office.put("event.declare-error", STANDING, position=first, along="ACT", reason="nhầm")
+    assert not any("còn dựa vào" in says for says in undone.notices)
 
 
 SHUFFLES = [
@@ -203,6 +205,16 @@ def test_a_review_behind_the_minutes_shows_as_late_and_accuses_nobody(office):
     assert {one[0] for one in reported(clerk.ledger)} <= {one[0] for one in before}  # law 6
     view = scorecard(clerk.ledger, "2024", B)
     assert (view.totals.review, view.totals.agreed) == (Decimal("943.5"), Decimal("945.5"))
+
+
+def test_a_late_review_is_named_for_the_award_that_its_cut_cost(office):
+    deep = Paper("review", december(2), {(A, "I.1"): "-60", (B, "I.2"): "-4"})
+    clerk = Clerk(office, [deep, MINUTES])
+    office.rated(A)
+    clerk.type(MINUTES)
+    cut = next(r for r in clerk.type(deep).events if vars(r.facts).get("criterion") == "I.1")
+    [changed] = (one for one in outcome_changes(clerk.ledger, "2024").units if one.unit == A)
+    assert [at for act in changed.comparisons[0].deciding for at in act.decisive] == [cut.position]
 
 
 def test_minutes_that_came_as_a_table_keep_their_figure(office):

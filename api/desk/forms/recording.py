@@ -379,7 +379,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     if form.recorded is None:
         return _to(hat, form)
     hat, names = hat.about(form.place.get("season")), names_now(ledger)
-    events = already_recorded(ledger, form.by, form.command)
+    events = tuple(r for r in already_recorded(ledger, form.by, form.command) if not r.makes_room)
     if (
         events
         and action_of(form.act).records

@@ -13,7 +13,7 @@ def depending(desk: Desk, meant: AnyRecorded, of: Falling | None = None) -> tupl
     `of` is all that is voided; by default only `meant` is. Points that a decision set name it too.
     A later change of the same line is left out: the notice of its remainder says what to do.
     """
-    if isinstance(meant.facts, EnteredInError):
+    if isinstance((of.meant[0] if of else meant).facts, EnteredInError):
         return ()
     gone = {r.position for r in (of.declared if of else [meant])}
     of, left = of or falling(desk.ledger, meant.position, "DEPENDENT"), dict[str, list[str]]()

@@ -28,6 +28,7 @@ from ledger.aggregates.scorecard import (
     CardStage,
     Layer,
     ReprimandApplied,
+    ResultNotified,
     ReviewCompleted,
     ReviewOpened,
     Scorecard,
@@ -386,6 +387,14 @@ class _Insertion(Rewriting):
                 under=refusal.under,
                 field="on",
             ) from None
+        if (
+            isinstance(e, ResultNotified)
+            and isinstance(facts, ResultNotified)
+            and e.total != facts.total
+        ):
+            told = f"đã thông báo {viet(e.total)} điểm ngày {viet_day(step.on)}"
+            unit = Scorecard.part(step.stream, "unit")
+            self.notices.append(f"{unit}: {told}, mà theo văn bản này là {viet(facts.total)}")
         if isinstance(e, Move) and isinstance(facts, Move) and (how := resized(e, facts, None)):
             self.notices.append(f"{Scorecard.part(step.stream, 'unit')}: việc {said(step)} {how}")
         return facts

@@ -16,7 +16,7 @@ from ledger.audit.evidence.findings import ERASED, SOUND, BundleFindings
 from ledger.audit.evidence.phrases import REGISTERS, Glossary, Phrases, day_said
 
 _DECLARED, _OBJECTED = "fact.entered-in-error.v1", "objection.raised.v1"
-_LAYER_NAMES = ("tự chấm", "sau rà soát", "thống nhất", "sau thẩm định")
+_LAYER_NAMES = ("tự chấm", "sau rà soát", "thống nhất", "ở Hội đồng")
 _FIRST_POINTS = "scorecard.self-score-submitted.v1"
 _OUTCOMES = (
     "ballot-recorded",
@@ -131,7 +131,9 @@ class _Account:
             1, "Điều gói này không cho biết", [*([] if self.story else [scope]), *_UNKNOWN]
         )
 
-        yield Passage(1, "Diễn biến, theo thứ tự ghi sổ")
+        yield Passage(
+            1, "Diễn biến, theo thứ tự ghi sổ; việc sửa sai hoặc ghi muộn đứng ở đúng chỗ của nó"
+        )
         for e in steps:
             yield Passage(2, self.cited(e.position), [*self.marks(e), *self.who(e), *self.what(e)])
 

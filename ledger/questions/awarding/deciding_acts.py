@@ -8,7 +8,7 @@ be incomplete without any one scorer, and each of them would decide.
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from functools import cache, lru_cache, partial
-from itertools import chain, combinations, islice
+from itertools import chain, combinations, filterfalse, islice
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
@@ -25,7 +25,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import SETTING_TOPICS, lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
-from ledger.projections.versions import carried_from
+from ledger.projections.versions import carried_from, is_forestalled, keeps_agreed
 from ledger.questions.awarding.outcomes import (
     ActEvents,
     AwardOutcome,
@@ -115,7 +115,8 @@ def _causes(
 ) -> Iterator[Cause]:
     """Yield the fewest acts that decided a change; none if no such set is found."""
     change, had = changed_traits(baseline.outcome, history.outcome), traits_of(baseline.outcome)
-    acts = {a[0].position: a for a in reversed(year.acts) if a[0].position > baseline.position}
+    since = {a[0].position: a for a in reversed(year.acts) if a[0].position > baseline.position}
+    acts = _as_papers(since)
 
     def is_undone(*gone: Iterable[int]) -> bool:
         supposed = without(frozenset(chain(*gone))).outcome(history.unit)
@@ -125,7 +126,9 @@ def _causes(
         return is_undone(r.position for at in some for r in acts[at])
 
     def undo_changes(some: Sequence[int]) -> bool:
-        return is_undone(r.position for at in some for r in acts[at] if r.corrects or is_change(r))
+        return is_undone(
+            r.position for at in some for r in acts[at] if _is_corrected(r) or is_change(r)
+        )
 
     # Preferred is the latest step that moved the unit, then its other steps, then any other act.
     # A step that only brought it back to where it had been, as after a typo, comes last.
@@ -137,14 +140,14 @@ def _causes(
         is_last = is_back or (Guidance.owns(step.events[0].stream) and not had_places)
         order[step.position] = 3 if is_last and step.moved else 0 if step.moved else 1
         been.add((step.before, step.total_before))
-    ends = {at: telling_events(act)[-1].position for at, act in acts.items()}
+    ends = {at: telling_events(act)[-1].position for at, act in since.items()}
     likely = sorted(
         acts.keys() - year.idle - history.counted, key=lambda at: (order.get(ends[at], 2), -at)
     )
     # An act that changed no figure can uphold one without the first: the same points set again, a
     # voiding of replaced points, a verification after an agreement.
     upholding = {*SETTING_TOPICS, EnteredInError.topic, ScoresAgreed.topic, ScoreVerified.topic}
-    idle = [at for at in acts if at in year.idle and acts[at][0].topic in upholding]
+    idle = [at for at in acts if at in year.idle and since[at][0].topic in upholding]
     fewest = fewest_that(undo, likely) or fewest_that(undo, likely + idle)
     # An agreement or the like gives way to the changes that it made count.
     changing = [at for at in likely + idle if any(map(is_change, acts[at]))]
@@ -162,9 +165,9 @@ def _causes(
 
     gone = {at: [r.position for r in acts[at]] for at in fewest}
     for at in sorted(gone):
-        events = telling_events(acts[at])
+        events = (*telling_events(since[at]), *filter(keeps_agreed, acts[at]))
         # A correction goes as a whole, and so does an act that moves units between clusters.
-        if events[1:] and not any(r.corrects or Cluster.owns(r.stream) for r in acts[at]):
+        if events[1:] and not any(_is_corrected(r) or Cluster.owns(r.stream) for r in acts[at]):
             own_first = sorted(events, key=lambda r: not is_about(history.unit, r))
             suffice = partial(is_undone, *(gone[other] for other in gone if other != at))
             moving = [r.position for r in own_first if is_change(r)]
@@ -174,6 +177,24 @@ def _causes(
             some = fewest_that(suffice, moving) or fewest_that(suffice, moving + settling)
             gone[at] = [*some] or gone[at]
         yield Cause(events, tuple(r.position for r in events if r.position in gone[at]))
+
+
+def _as_papers(acts: Mapping[int, ActEvents]) -> dict[int, ActEvents]:
+    """Return acts as if they had been typed in order: no late paper takes later steps with it."""
+    added = [(r, r.corrects) for act in acts.values() for r in act if keeps_agreed(r)]
+    return {
+        at: (
+            *own,
+            *(r for r, minutes in added if minutes and (r.stream, minutes.act_from) in whose),
+        )
+        for at, act in acts.items()
+        for own in [[r for r in act if not r.makes_room] or act]
+        for whose in [{(r.stream, r.act_from) for r in own}]
+    }
+
+
+def _is_corrected(recorded: AnyRecorded) -> bool:
+    return bool(recorded.corrects) and not recorded.makes_room
 
 
 def is_about(unit: str, recorded: AnyRecorded) -> bool:
@@ -226,7 +247,7 @@ def fewest_that(suffice: Callable[[Sequence[int]], bool], among: Sequence[int]) 
 def _overwritten(history: Sequence[AnyRecorded]) -> Iterator[int]:
     """Yield the positions of changes of points that have no effect now: all were set again."""
     later: set[tuple[str, str]] = set()
-    for recorded in reversed(standing(history)):
+    for recorded in filterfalse(is_forestalled, reversed(standing(history))):
         if type(recorded.facts) in {CriterionAdjusted, CouncilScoreDetermined}:
             lines = {(line.layer, line.criterion) for line in lines_set(recorded.facts)}
             if lines and lines <= later:
@@ -240,7 +261,7 @@ def _without(year: ReplayedYear, positions: frozenset[int]) -> KnownYear:
     streams = {r.stream for act in year.acts for r in act if r.position in gone}
     histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in streams}
     for stream, kept in histories.items():
-        for recorded in year.events[stream]:
+        for recorded in filterfalse(is_forestalled, year.events[stream]):
             if gone.isdisjoint((recorded.position, carried_from(recorded))):
                 kept.append(recorded)
                 continue

@@ -32,7 +32,7 @@ def findings_said(findings: Sequence[FindingView]) -> str:
     if harmful := len(serious(findings)):
         return f"{counted(harmful)} phát hiện về khen thưởng, điểm số chưa được khắc phục"
     if left := sum(finding.cured_on is None for finding in findings):
-        return f"{counted(left)} phát hiện chưa khắc phục, đều không về khen thưởng, điểm số"
+        return f"{counted(left)} phát hiện chưa khắc phục"
     return "Mọi phát hiện đã được khắc phục" if findings else "Không có phát hiện nào"
 
 

@@ -49,7 +49,7 @@ from ledger.aggregates.year import DocumentAdopted
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import VIETNAM, viet, viet_day
-from ledger.projections.versions import FactVersions
+from ledger.projections.versions import FactVersions, is_forestalled
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.in_force import out_of_date_in
 from ledger.questions.scoring.notified import corrected_after
@@ -211,6 +211,7 @@ def moved_after_notice(of: Dossier) -> Iterator[Finding]:
             *of.of(CriterionAdjusted, stream),
             *of.of(ReprimandApplied, stream),
         ]
+        moves = [r for r in moves if not is_forestalled(r)]
         after = sorted((r for r in moves if r.position > first), key=lambda r: r.position)
         if not after:
             continue
