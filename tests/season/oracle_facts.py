@@ -116,6 +116,7 @@ def day_of_season(day: date) -> date:
 def cluster_of(known: list[Fact], unit: str, day: date) -> str | None:
     """Return the cluster of a unit in the season: that day's, else the last it was in."""
     rows = sorted((m for m in memberships(known) if m["unit"] == unit), key=lambda m: m["from"])
+    rows = [m for m in rows if of(known, "cluster established", cluster=m["cluster"])]
     now = [m for m in rows if covers(m, day_of_season(day))]
     if not now:
         now = [m for m in rows if meets(m, STARTS, ENDS)]
