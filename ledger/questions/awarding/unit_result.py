@@ -330,7 +330,7 @@ class _Standing:
         return ""
 
     def _name(self, code: str) -> str:
-        if self.rules.awards:
+        if self.rules.awards or code not in self.among.ladder:  # granted under another regulation
             return self.rules.award_label(code)
         return f"loại «{self.among.ladder[code].name}»"
 
