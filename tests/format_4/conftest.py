@@ -46,7 +46,9 @@ SHARED_DRAFT = "/desk/PX06:MEMBER/forms/8d7c6ea29ca2eddd"
 PASS = "thidua_d0dbbb4537bbd2e91a5fe9d77730073dddf04389e2539aafca50157c9f7c1aa0"
 INVITATION = "IDnA-_Sbevnlq4o0wLTXguMtTlg_2UWukV-apTSjFB8"
 _CORRECTED = {
-    "Cuộc họp, chủ trì là cụm trưởng, Khối trưởng": "Cuộc họp, đứng tên cụm trưởng, Khối trưởng"
+    "Cuộc họp, chủ trì là cụm trưởng, Khối trưởng": "Cuộc họp, đứng tên cụm trưởng, Khối trưởng",
+    "thống nhất tại họp trừ bị": "thống nhất",
+    "đã thống nhất tại họp trừ bị": "đã thống nhất điểm",
 }
 """Wrong answers of earlier releases, with the right ones. The changelog has a line for each."""
 _SENT_AGAIN = {
@@ -95,6 +97,8 @@ def changed_answers(ledger, kept_in):
             for new in now[_FINDINGS]["findings"]
             if any(not any(differences(old, new)) for old in findings["findings"])
         ]
+    for address in (a for a in then if "/clusters/" in a and "/standings" in a):
+        _as_listed_then(then[address], now[address])
     for address, (last_key, may_move) in _SENT_AGAIN.items():
         if feed := then.get(address):
             key = itemgetter("season", "unit", last_key)
@@ -103,6 +107,17 @@ def changed_answers(ledger, kept_in):
                 old["position"] = max(old["position"], rows[key(old)]["position"])
             feed["rows"].sort(key=lambda row: (row["position"], key(row)))
     return [line for line in differences(then, now) if " witnesses 0 at was " not in line]
+
+
+def _as_listed_then(then, now):
+    """Undo two corrections of the standings: a tie's order, and places by a quota paper alone."""
+    assert [row["rank"] for row in now["rows"]] == [row["rank"] for row in then["rows"]]
+    units = [row["unit"] for row in then["rows"]]
+    now["rows"].sort(key=lambda row: units.index(row["unit"]))
+    if then.get("places") == []:
+        now["places"] = []
+        for row in now["rows"]:
+            row["place"] = None
 
 
 def expect_drafts_recorded(ledger, shared, own):
