@@ -48,8 +48,7 @@ def upheld(request: Request, ledger: Asked, season: Code, dispute: Code, cut: Cu
     answer = _supposed(ledger, season, decision, cut)
     title = f"Nếu ý kiến về tiêu chí {criterion} được chấp nhận"
     question = _question(ledger, season, unit, criterion, cut, viet(about.claimed))
-    path = f"/seasons/{season}/disputes/{dispute}/what-if"
-    return _page(request, ledger, (title, path), unit, cut, question, answer)
+    return _page(request, ledger, title, season, unit, cut, question, answer)
 
 
 @router.get("/seasons/{season}/units/{unit}/what-if")
@@ -75,8 +74,7 @@ def other_points(
         except (Invalid, Refused) as fault:
             question = question._replace(fault=fault.says)
     title = f"Nếu tiêu chí {criterion} được điểm khác"
-    path = f"/seasons/{season}/units/{unit}/what-if"
-    return _page(request, ledger, (title, path), unit, cut, question, answer)
+    return _page(request, ledger, title, season, unit, cut, question, answer)
 
 
 @router.get("/seasons/{season}/what-if")
@@ -127,13 +125,13 @@ def _question(
 def _page(
     request: Request,
     ledger: Ledger,
-    here: tuple[str, str],
+    title: str,
+    season: str,
     unit: str,
     cut: PageCut,
     question: SupposedPoints,
     answer: Supposition | None,
 ) -> Response:
-    season = here[1].split("/")[2]
     names = names_in_season(ledger, season, **cut._asdict())
     card = f"/seasons/{season}/units/{unit}/scorecard"
     whose = f"{names.get(unit, unit)}, năm {season}"
@@ -141,8 +139,8 @@ def _page(
     return render(
         request,
         "what_if.html",
-        Page(f"{here[0]}: {whose}", *cut, trail=((whose, card), here)),
-        title=here[0],
+        Page(f"{title}: {whose}", *cut, trail=((whose, card),)),
+        title=title,
         season=season,
         unit=unit,
         question=question,
