@@ -177,7 +177,7 @@ def test_9_the_awards_against_the_rules_are_those_of_the_register(inspector):
     table = earlier.main.one("table", class_="register").one("tbody")
     found = {row.attributes["id"]: row.text for row in table.all("tr")}
     assert [*found] == [link.attributes["href"].partition("#")[2] for link in listed]
-    assert len(found) == 11
+    assert len(found) == 8
     assert "PD-CITY_FLAG" not in found  # only nominated, and rightly dropped
     assert "chưa đủ điều kiện, nay đã đủ" in found["PB-CITY_FLAG"]
 

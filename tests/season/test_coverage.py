@@ -105,8 +105,8 @@ JUDGED: dict[str, tuple[Any, ...]] = {
 }  # fmt: skip
 """Where the oracle judges each rule card of the domain."""
 RICH = (
-    106, 121, 117, 108, 110, 100, 114, 122, 116, 123, 103, 105, 134, 150, 154, 155, 159, 169, 174,
-    180, 191, 218, 240, 243, 273, 285, 294, 303,
+    322, 333, 106, 121, 117, 108, 110, 100, 114, 122, 116, 123, 103, 105, 134, 150, 154, 155, 159,
+    169, 174, 180, 191, 218, 240, 243, 273, 285, 294, 303,
 )  # fmt: skip
 """Seeds of `MANY` that reach everything together. If they cease to, the others are played too."""
 

@@ -16,7 +16,7 @@ from tests.season.walking import BrokenError, fails_again, shortest, walk_on
 from tests.seeds import EXCUSED, MENDED, PINNED, REACHED
 
 ACTS = 150
-MANY = (*range(100, 299), 303)
+MANY = (*range(100, 299), 303, 322, 333)
 """The seeds of the walks that the oracle follows."""
 SEEDS = {Start.SHIPPED: (1, 2, 3, *MANY), Start.ISSUED: range(24), Start.DEMO: range(12)}
 DRAWN = {Start.SHIPPED: 75, Start.ISSUED: 25, Start.DEMO: 4}
