@@ -17,6 +17,7 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.aggregates.meeting import (
@@ -242,6 +243,12 @@ class Dossier:
     def members_on(self, day: date) -> tuple[str, ...]:
         """Return the cluster's members on a day of the season, or on its nearest one."""
         return self.cluster.roster(min(max(day, self.starts_on), self.ends_on))
+
+    def is_ours(self, recorded: AnyRecorded) -> bool:
+        """Return whether an event is the cluster's; a disagreement stays where it was raised."""
+        if not Dispute.owns(recorded.stream):
+            return True
+        return recorded.facts.matter.raised_by in self.members_on(recorded.on)
 
     def head_on(self, day: date) -> str | None:
         """Return the unit that led the season's matters as Head on a day."""

@@ -76,6 +76,14 @@ def test_an_absence_is_one_line_until_the_cluster_has_the_step_somewhere(code):
     assert _of_finding(_finding_view(lack, "C1"), {}, ()).tag == UNRECORDED
 
 
+def test_a_meeting_of_another_cluster_is_no_record_of_this_one():
+    bare, stream = Played(H=900, D=900).record().dossier, "meeting/2024/1"
+    facts = MeetingHeld.model_construct(cluster="C2")
+    held = bare.streams["cluster/C1"][0].model_copy(update={"stream": stream, "facts": facts})
+    kept = replace(bare, streams={**bare.streams, stream: [held]}, by_class={})
+    assert [f.only_unrecorded for f in shared_marked(kept, [finding("FEW_SESSIONS")])] == [True]
+
+
 def test_a_recorded_flaw_of_a_decision_stays_though_the_cluster_has_no_session():
     flawed = [finding("FLAWED_DECISION")]
     assert [*shared_marked(Played(H=900, D=900).record().dossier, flawed)] == flawed

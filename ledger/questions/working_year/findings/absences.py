@@ -14,12 +14,14 @@ from ledger.aggregates.dispute import (
     CouncilDecisionIssued,
     CouncilDecisionNotified,
     DisagreementEscalated,
+    DisagreementRaised,
     DisagreementSettled,
     DisagreementWithdrawn,
 )
 from ledger.aggregates.meeting import AttendanceDetailed, ContentRecorded, MeetingHeld
 from ledger.aggregates.scorecard import ChangesConfirmed, ScoresAgreed
 from ledger.kernel.events import Event
+from ledger.projections.events import cluster_of
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding
 from ledger.questions.working_year.findings.kinds import ABSENCE, basis_of
@@ -37,8 +39,18 @@ class LackingStep(NamedTuple):
     is_recorded: Callable[[Dossier], bool]
 
 
+def _own(of: Dossier, kind: str, *classes: type[Event]) -> Iterator[Event]:
+    """Yield some facts, without those of other clusters' meetings and disagreements."""
+    for recorded in of.of(classes, kind):
+        first = of.streams[recorded.stream][0]
+        if isinstance(first.facts, DisagreementRaised) and not of.is_ours(first):
+            continue
+        if kind != "meeting" or cluster_of(first) in {None, of.cluster.code(1)}:
+            yield recorded.facts
+
+
 def _any(kind: str, *classes: type[Event]) -> Callable[[Dossier], bool]:
-    return lambda of: next(of.of(classes, kind), None) is not None
+    return lambda of: next(_own(of, kind, *classes), None) is not None
 
 
 def _has_deputy(of: Dossier) -> bool:
@@ -49,14 +61,12 @@ def _has_deputy(of: Dossier) -> bool:
 
 
 def _has_council_vote(of: Dossier) -> bool:
-    steps = [
-        vars(r.facts) for r in of.of((CouncilBallotRecorded, CouncilDecisionIssued), "dispute")
-    ]
+    steps = [*map(vars, _own(of, "dispute", CouncilBallotRecorded, CouncilDecisionIssued))]
     return all(any(step.get(part) for step in steps) for part in ("ballot", "meeting"))
 
 
 def _has_observer(of: Dossier) -> bool:
-    return any(r.facts.council_observer for r in of.of(AttendanceDetailed, "meeting"))
+    return any(vars(e)["council_observer"] for e in _own(of, "meeting", AttendanceDetailed))
 
 
 def _has_next_cluster(of: Dossier) -> bool:

@@ -132,7 +132,7 @@ def miscounted(of: Dossier) -> Iterator[Finding]:
     which depend on other clusters and seasons.
     """
     events = of.of(Event, "meeting", "award", "dispute") if of.count_faults else ()
-    counts = {r.position: count for r in events if (count := head_count(r)) and _ours(of, r)}
+    counts = {r.position: count for r in events if (count := head_count(r)) and of.is_ours(r)}
     faulty = {fault.positions[0] for fault in of.count_faults}
     for fault in (fault for fault in of.count_faults if fault.positions[0] in counts):
         r, on, *_ = counts[fault.positions[0]]
@@ -158,7 +158,7 @@ def own_unit(of: Dossier) -> Iterator[Finding]:
         if kind not in {"scorecard", "award", "dispute"}:
             continue
         for recorded in history:
-            if not getattr(recorded.facts, "conflict", None) or not _ours(of, recorded):
+            if not getattr(recorded.facts, "conflict", None) or not of.is_ours(recorded):
                 continue
             by = recorded.author
             yield Finding(
@@ -299,7 +299,7 @@ def disagreements(of: Dossier) -> Iterator[Finding]:
         if not Dispute.owns(stream):
             continue
         raised = next((r for r in history if isinstance(r.facts, DisagreementRaised)), None)
-        if raised is None or not _ours(of, raised):
+        if raised is None or not of.is_ours(raised):
             continue
         code = stream.split("/")[2]
         if held is not None and of.asked("dispute.council"):
@@ -560,13 +560,6 @@ def sessions(of: Dossier) -> Iterator[Finding]:
             positions=tuple(s.held.position for s in (*held, *thematic) if s.held),
             arose_on=last + _ONE_DAY, before_ledger=count >= asked_from(of.knows_from),
         )  # fmt: skip
-
-
-def _ours(of: Dossier, recorded: AnyRecorded) -> bool:
-    """Return whether an event belongs to the cluster; a disagreement stays where it was raised."""
-    if not Dispute.owns(recorded.stream):
-        return True
-    return recorded.facts.matter.raised_by in of.members_on(recorded.on)
 
 
 AGAIN = "luân phiên không được quy định cụ thể; ghi để biết"
