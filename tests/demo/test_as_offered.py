@@ -138,7 +138,7 @@ STOPS = {
     "raised": ("acts|adjust|reprimands", "dispute.state-position", (), ()),
     "heard": ("acts|adjust|reprimands|party", "dispute.decide", (), ("465", "490")),
     "on a penalty line": ("acts|adjust|reprimands", "dispute.decide", PENALTY, ("−5", "−2")),
-    "before the agreement": ("acts", "dispute.decide", PENALTY, ("−5",)),
+    "before the agreement": ("acts", "dispute.decide", PENALTY, ("−5", "−2")),
     "decided": ("acts|adjust|reprimands|party", "dispute.notify", (), ()),
     "whole": (".", None, (), ()),
 }

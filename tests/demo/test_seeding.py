@@ -236,8 +236,10 @@ def test_evidence_stands_beside_the_criterion_it_speaks_of(demo):
 def test_the_award_register_shows_the_quota_the_late_file_and_the_failed_ballot(demo):
     seed_state = award_register(demo.ledger, "2024")
     assert seed_state.guidance is not None
-    flags = next(q for q in seed_state.structure if (q.cluster, q.level) == ("CUM-01", "CITY_FLAG"))
-    assert flags.over == flags.nominated - 2 > 0
+    levels = {q.level: q for q in seed_state.structure if q.cluster == "CUM-01"}
+    flags, merits = levels["CITY_FLAG"], levels["CITY_MERIT"]
+    assert (flags.quota, flags.nominated, flags.over) == (2, 4, 0)  # dropped ones use no place
+    assert (merits.quota, merits.granted, merits.over) == (3, 5, 2)
     found = {(a.unit, a.level): {c.code for c in a.contradictions} for a in seed_state.awards}
     assert "BALLOT_UNMET" in found["PM02", "CITY_FLAG"]
     assert "FILE_LATE" in found["PM03", "CITY_MERIT"]
