@@ -210,7 +210,7 @@ def stored(card, monkeypatch):
     card.apply(1, points="-15", seen="0")
     card.apply(2, points="-20", seen="-15")
     with monkeypatch.context() as old:
-        old.setattr(replaying, "applied_from", lambda e, _, before, __: {"before": before, "after": e.after})  # fmt: skip
+        old.setattr(replaying, "applied_from", lambda e, _, before, __, **___: {"before": before, "after": e.after})  # fmt: skip
         card.apply(1, points="-5", seen="0", **card.mends(2))
     assert [move[:3] for move in card.moves()] == [(0, -5, None), (-5, -20, None)]
     return card

@@ -141,7 +141,8 @@ def test_a_unit_that_has_left_is_not_counted_at_a_later_meeting(
     (held,) = (r.facts for r in valid(stand, MeetingHeld))
     assert {*held.present} == {*held.members} == {"DAO", "MAI", "SEN"}
     assert (
-        "họp trừ bị: cả 3 đơn vị" in browser.read("/seasons/2024/clusters/C1/standings").main.text
+        "thống nhất điểm: cả 3 đơn vị"
+        in browser.read("/seasons/2024/clusters/C1/standings").main.text
     )
 
 

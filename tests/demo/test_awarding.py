@@ -50,7 +50,8 @@ def test_the_board_leads_through_files_standards_and_publication_of_a_cluster(op
     page.click("main >> text=Việc cần làm")
     follow(page, "li:has-text('Cụm thi đua số 6') >> text=Nhận hồ sơ khen thưởng")
     assert page.url.endswith(FILES)
-    row(page, "Mẫu C").locator("text=Báo cáo thành tích").uncheck()
+    own = row(page, "Mẫu C").filter(has_text="899,99 điểm")  # the rows it passes name it too
+    own.locator("text=Báo cáo thành tích").uncheck()
     record(page)
     page.click("text=Ghi kết quả thẩm định tiêu chuẩn của nhiều đơn vị")
     page.fill("#standards", "Luật Thi đua, khen thưởng năm 2022, Điều 26")
