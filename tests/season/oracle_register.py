@@ -183,7 +183,7 @@ def against(known: list[Fact], unit: str, level: str, steps: Any, dropped: Any) 
         before = {
             f["awarded"]
             for f in of(known, "proposed", "award decided", level=level)
-            if (f["on"], known.index(f)) < (own["on"], known.index(own))
+            if f["on"] <= own["on"] and known.index(f) < known.index(own)
         }
         rivals = (u for u in before - {unit} if cluster_in_register(known, u) == home)
         if sum(bool(in_quota(known, u, level, ())) for u in rivals) >= of_quota[0]:

@@ -101,13 +101,17 @@ def is_passed_over(
 
 
 def came_too_late(award: Award, level: Level, units: ClusterResult, number: int) -> bool:
-    """Tell whether a unit was nominated after others were proposed or granted for all places."""
+    """Tell whether a unit was nominated after others were proposed or granted for all places.
+
+    It must also be recorded after them, since its day may be only that on which it was typed.
+    """
     nomination = award.judged(level)[-1]
     chosen = (one.award for one in units.staying if one.award.stages_in_quota(level))
     return number <= sum(
         any(
             type(r.facts) is not AwardNominated
-            and (r.on, r.order) < (nomination.on, nomination.order)
+            and r.on <= nomination.on
+            and r.order < nomination.order
             for r in one.judged(level)
         )
         for one in chosen
