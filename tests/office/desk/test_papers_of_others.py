@@ -14,7 +14,7 @@ from tests.office.desk.mistakes import step
 ACTS = "/desk/PNV:STANDING_BODY/acts"
 
 
-def test_a_report_asks_for_its_paper_and_a_decision_leads_to_the_agreement(office, at_desk):
+def test_a_report_asks_for_its_paper_and_a_decision_awaits_no_agreement(office, at_desk):
     office.reviewed(A)
     office.put(
         "dispute.raise", member(A), season="2024", cluster="C1", code="YK", kind="SCORE", unit=A,
@@ -26,7 +26,8 @@ def test_a_report_asks_for_its_paper_and_a_decision_leads_to_the_agreement(offic
     assert optional not in clerk.read(f"{report}&on_behalf_of={HEAD_UNIT}").main.text
     office.put("dispute.escalate", HEAD, season="2024", dispute="YK", reason="Chưa thống nhất")
     form = clerk.read(f"{ACTS}/dispute.decide?{place}")
-    assert f"{ACTS}/cluster.agree-scores?season=2024&cluster=C1" in form.links
+    assert not any("cluster.agree-scores" in link for link in form.links)
+    assert "Điểm sau quyết định" in form.main.text
 
 
 def test_a_verification_is_asked_about_if_its_total_was_decided_later(office):
@@ -43,7 +44,8 @@ def test_a_verification_is_asked_about_if_its_total_was_decided_later(office):
 
 def test_a_head_is_not_named_for_what_others_did(office):
     missed = office.put("scorecard.miss", STANDING, reason="Không nộp", **office.of(A)).events[0]
-    assert attributed(event_view(missed)).startswith("Thường trực")
+    assert attributed(event_view(missed)) == "Ghi nhận đơn vị không gửi điểm tự chấm"
+    assert event_view(missed).author.role == "STANDING_BODY"
     office.reviewed(HEAD_UNIT)
     completed = event_view(step(office, f"scorecard/2024/{HEAD_UNIT}", "review-completed"))
     assert completed.conflict
