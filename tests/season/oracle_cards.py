@@ -46,7 +46,7 @@ def submit(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
         no(422, "B.II.1")
     table = table_for(known, scope.cluster, act.path["unit"])
     if table is None:
-        no(422, "B.I")
+        no(422, "B.I" if scope.cluster else "A.I.1")
         return []
     leaves = table["leaves"]
     given = [line["criterion"] for line in act.body["lines"]]

@@ -113,10 +113,13 @@ def day_of_season(day: date) -> date:
     return min(max(day, STARTS), ENDS)
 
 
-def cluster_of(known: list[Fact], unit: str, day: date) -> str | None:
-    """Return the cluster of a unit in the season: that day's, else the last it was in."""
+def cluster_of(known: list[Fact], unit: str, day: date, *, void: bool = False) -> str | None:
+    """Return the cluster of a unit in the season: that day's, else the last it was in.
+
+    With `void`, a cluster that was entered in error counts too.
+    """
     rows = sorted((m for m in memberships(known) if m["unit"] == unit), key=lambda m: m["from"])
-    rows = [m for m in rows if of(known, "cluster established", cluster=m["cluster"])]
+    rows = [m for m in rows if void or of(known, "cluster established", cluster=m["cluster"])]
     now = [m for m in rows if covers(m, day_of_season(day))]
     if not now:
         now = [m for m in rows if meets(m, STARTS, ENDS)]

@@ -249,9 +249,11 @@ def unknown(  # noqa: C901, PLR0911, PLR0912, PLR0915 — one case per thing an 
     if unit is not None and target is None and not registered(known, "unit", unit):
         return 404
     if unit is not None and cluster is None:
-        cluster = cluster_of(known, unit, act.on)
+        cluster = cluster_of(known, unit, act.on, void=season is None)
     if cluster is not None and not registered(known, "cluster", cluster):
-        return 404
+        if target is None:
+            return 404
+        cluster = None  # the events of a void cluster remain, but it has no head
     if "organisation" in path and not of(
         known, "organisation registered", organisation=path["organisation"]
     ):
