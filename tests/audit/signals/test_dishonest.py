@@ -170,7 +170,8 @@ def searched(ledgers, role, many):
     print("  never recorded:", ", ".join(sorted({*kinds} - search.accepted.keys())))
     assert counts["listed or ordinary"] == counts["all"]
     assert counts["listed and in the first ten"] >= 0.95 * counts["listed"] > 0
-    assert many == FEW or counts["insertions"] > 0
+    # Every start is notified, and a head can insert nothing before a notice.
+    assert many == FEW or role is Role.HEAD or counts["insertions"] > 0
     assert many == FEW or len(reached) >= 0.9 * len(kinds)
     return counts
 
