@@ -21,9 +21,9 @@ MeetingRows = dict[str, dict[str, str]]
 """What a meeting puts into each unit's row of the table."""
 _UNSTATED = "khong-ghi"
 _FEW = 3
+"""So many answers for each unit, besides «không ghi», are all shown; more go into a list."""
 _AGREED = re.compile(r"(?<!chua )(?<!khong )\bthong nhat (?:\w+ ){0,5}diem\b|\bdiem thong nhat\b")
 _PREPARED = re.compile(r"(?<!khong )\bhop tru bi\b")
-"""So many answers for each unit, besides «không ghi», are all shown; more go into a list."""
 _LABEL = re.compile(
     r"(?i)\b(?:(?P<absent>vắng(?: mặt)?(?: (?:không )?có (?:lý do|phép))?)"
     r"|(?P<present>có mặt|thành phần(?: tham dự| tham gia| dự họp| dự| cuộc họp| hội nghị)?"

@@ -492,7 +492,8 @@ class _ClusterRegister:
         quota, inside = self.structure.get(level, (None, frozenset()))
         dropped = self._dropped.get((member.unit, level))
         excess = quota.over if quota and self._taking(member, level) else 0
-        if dropped and quota and quota.quota is not None:  # then the fault is its own only
+        # A dropped nomination is over the quota only if no place was left when it was made.
+        if dropped and quota and quota.quota is not None:
             excess = int(came_too_late(award, level, self._listed, quota.quota))
         case = case_of_award(award, level, self._listed.guidance, over=excess)
         unknown = unrecorded(self._steps, self._stored[award.stream], level)

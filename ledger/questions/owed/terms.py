@@ -22,7 +22,7 @@ DEBTS: dict[DebtCode, str] = {
     "RECOMPUTATION_DUE": "Điểm đã khóa khác với điểm tính lại",
     "HEARING_HINDERED": "Hội đồng chưa quyết định điểm được",
 }
-"""Nothing is owed as `HEARING_HINDERED` any more; the code stays for programs that name it."""
+"""No debt has the code `HEARING_HINDERED`; it is listed for programs that name it."""
 name_codes(DebtCode, DEBTS)
 
 

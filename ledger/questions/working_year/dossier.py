@@ -245,7 +245,7 @@ class Dossier:
         return self.cluster.roster(min(max(day, self.starts_on), self.ends_on))
 
     def is_ours(self, recorded: AnyRecorded) -> bool:
-        """Return whether an event is the cluster's; a disagreement stays where it was raised."""
+        """Return False only for an event of a disagreement that a non-member raised."""
         if not Dispute.owns(recorded.stream):
             return True
         return recorded.facts.matter.raised_by in self.members_on(recorded.on)
