@@ -19,7 +19,7 @@ from ledger.kernel.fields import Topics, marks_of
 from ledger.ledger import Ledger
 from ledger.office.desk.mending import body_yet_to_object
 from ledger.office.desk.next_steps import event_subject
-from ledger.questions.organising.directory import council_of, standing_bodies
+from ledger.questions.organising.directory import council_of, names_now, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
 from ledger.questions.owed.terms import Debt
 
@@ -71,6 +71,7 @@ def debt_forms(
         )
         by, says = next(filter(owed.is_owed_by, roles), None), action.says
         says = "Trả lời Hội đồng" if way.act == "dispute.state-position" else says
+        says = names_now(ledger).within(way.label) if way.label else says
         if not by and clerk and owed.code:
             by = clerk
             if owed.role != Role.COUNCIL or STANDING_BODY not in action.may:

@@ -30,6 +30,7 @@ from ledger.kernel.events import State
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
+from ledger.questions.disagreements.moved_places import lost_places
 from ledger.rulebook.regulation import Regulation
 
 GuardedPlace = Mapping[str, Any]
@@ -94,7 +95,10 @@ def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
     if offer.follows_award and scope.season and scope.unit:
         if place.get("complaint"):  # its ruling is answered on any grant, flagged or not
             offer = offer._replace(levels=Award.granted)
-        return offer.has_level(ledger.state(Award, scope.season, scope.unit))
+        reviewed = scope.cluster if offer.as_debtors else None
+        lost = lost_places(ledger.reckoning(), scope.season, reviewed) if reviewed else ()
+        is_lost = any(one.unit == scope.unit for one in lost)
+        return is_lost or offer.has_level(ledger.state(Award, scope.season, scope.unit))
     if action.parameters == ("cluster",) and (cluster := scope.cluster_state) and cluster.to_day:
         return not (cluster.to_day < ledger.today() or offer.ends_cluster)
     if scope.season and (scope.unit or scope.cluster):

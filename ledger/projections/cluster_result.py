@@ -224,7 +224,8 @@ class ClusterResult:
     @cached_property
     def has_nominations(self) -> bool:
         """Whether the ledger has a nomination of any member."""
-        return any(one.award.nominated or one.award.titles for one in self.staying)
+        awards = (one.award for one in self.staying)
+        return any(award.nominated or award.titles or award.ended for award in awards)
 
     @property
     def as_asked(self) -> "ClusterResult":
@@ -244,7 +245,8 @@ class ClusterResult:
     def _is_unasked(self, award: AwardRule) -> bool:
         """Tell whether the recorded steps show that nobody asked for an award."""
         code, aims = award.code, self._aims
-        if any(one.is_up_for(code) or code in aims[one.unit] for one in self.staying):
+        asked = {level for one in self.staying for level in (*aims[one.unit], *one.award.ended)}
+        if code in asked or any(one.is_up_for(code) for one in self.staying):
             return False
         placing = self.placing
         fallen = (unit for unit, higher in placing.lowered.items() if higher == code)

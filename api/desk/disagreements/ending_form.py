@@ -10,10 +10,19 @@ from ledger.office.desk.forms import Typed
 ENDING = "ending"
 """The radio buttons of the hearing: a figure, an outcome, `BACK`, or empty for a typed figure."""
 BACK = "BACK"
+ALL_FOR = "all_for"
+"""The button that takes every member without a tick to be in favour."""
 
 
 def with_motion(typed: Typed) -> Typed:
-    """Return what was typed, with the motion that the chosen button stands for."""
+    """Return what was typed, with the motion and the votes that the buttons stand for."""
+    if ALL_FOR in (given := dict(typed)):
+        rows = (name.removesuffix("member") for name in given if name.endswith(".member"))
+        unticked = [f"{row}opinion" for row in rows if f"{row}opinion" not in given]
+        typed = [
+            *(one for one in typed if one[0] != ALL_FOR),
+            *((name, "FOR") for name in unticked),
+        ]
     if not (ending := dict(typed).get(ENDING)) or two_motions(typed):
         return typed
     field = "back" if ending == BACK else "outcome" if ending in OUTCOMES else "points"

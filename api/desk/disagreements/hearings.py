@@ -4,7 +4,7 @@ The forms on the sheet are those of the acts, sent to the same address as their 
 stored, checked and recorded in the same way.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from decimal import Decimal
 from functools import cache, partial
@@ -16,7 +16,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, By, page_router
 from api.desk.disagreements.hearing_stands import cautions, motion_of, option_of
-from api.desk.disagreements.onward import BALLOT, DECISION, SEND_BACK, next_matter
+from api.desk.disagreements.onward import BALLOT, DECISION, next_matter, steps_of
 from api.desk.disagreements.stake_chart import stake_chart
 from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopened
 from api.desk.hats import Hat
@@ -31,13 +31,12 @@ from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import TEXT_LENGTH, Code, DocumentRef, points, typed_points
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import Choices
+from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.fields import drawn, with_file_needed
 from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.reprimand_fields import asked_together, of_raise, whose_points
 from ledger.projections.reprimand_citations import cites
-from ledger.questions.disagreements.dispute import DisputeProgress, dispute_progress, voided_steps
-from ledger.questions.disagreements.dispute_list import DisputeRow
+from ledger.questions.disagreements.dispute import voided_steps
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
 from ledger.questions.disagreements.roll_call import member_names, present_at
 from ledger.questions.disagreements.stake_words import answer_of, at_figure, question_of
@@ -45,24 +44,16 @@ from ledger.questions.inspecting.attribution import objections_at
 from ledger.questions.organising.directory import (
     NamesView,
     names_in_season,
-    names_now,
     standing_bodies,
 )
 from ledger.questions.organising.persons import seer
 from ledger.questions.organising.present_roles import at_work
-from ledger.questions.owed.terms import OwedBy
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands
+from ledger.rulebook.leadership import leaders_called
 
 router = page_router()
 
-_STEPS = {
-    DisputeStage.RAISED: ("dispute.settle", "dispute.escalate"),
-    DisputeStage.DECIDED: ("dispute.notify",),
-}
-"""What the head of the cluster can do next, by stage; the council does its part on the sheet."""
-
-_Links = list[tuple[str, str]]
 _AGAIN = "/seasons/{season}/disputes/{dispute}/hearing"
 PAGES.update({BALLOT: f"{_AGAIN}#ballot", DECISION: f"{_AGAIN}#decide"})
 WITH_FIELDS.update((BALLOT, DECISION))
@@ -103,7 +94,10 @@ def hearing_page(
     until = Cut(answer.as_of.position, answer.valid_on)
     contested = {at for one in objections_at(ledger, until) for at in one.events}
     in_cluster = [one.unit for one in answer.peers or answer.standings] or answer.stake.units
-    steps, for_others = _steps(ledger, caller.person, answer) if now else ([], [])
+    clerk = _hat(ledger, caller.person, "dispute.notify", answer.council) if now else None
+    steps, for_others = (
+        steps_of(ledger, caller.person, clerk, season, answer.matter) if now else ([], [])
+    )
     return render(
         request,
         "desk/hearing.html",
@@ -140,6 +134,7 @@ def hearing_page(
         and voted
         and next_matter(ledger, voter, season, dispute, voted.meeting, names),
         tried=tried,
+        decides_now="decide" in request.query_params,
         fault=fault,
         steps=[*steps, *_unreported(hats[DECISION], answer)],
         for_others=for_others,
@@ -156,10 +151,9 @@ def hearing_page(
         ),
         ballot_day=tuple(f.within("ballot") for f in _fields(BALLOT, vote, "on")),
         decision_fields=_decision(decision, hats[DECISION]),
+        led=partial(leaders_called, kind="KHOI" if answer.matter.head == "Khối trưởng" else "CUM"),
         paper_fields=_whose_points(ledger, answer, decision, hats[DECISION]),
-        outcome_fields=_fields(
-            DECISION, decision if decision.typed else _as_voted(answer), "outcome"
-        ),
+        outcome_fields=_outcome(ledger, answer, decision, hats[DECISION]),
     )
 
 
@@ -171,43 +165,6 @@ def _reprimands(ledger: Ledger, answer: HearingSheet) -> Sequence[ReprimandView]
     at = answer.as_of.position
     found = reprimands(ledger, season, unit=unit, as_of=at, valid_on=answer.valid_on)
     return [p for p in found.papers if p.belongs_to == season and not p.duplicate_of]
-
-
-def _steps(ledger: Ledger, person: str, answer: HearingSheet) -> tuple[_Links, _Links]:
-    """Return the reader's next acts, and the further ones that a clerk can enter from papers."""
-    held = at_work(ledger, person, ledger.today(), answer.season).roles
-    actors = [Actor(person=person, body=role.body, role=role.role) for role in held]
-    clerk, own, further = _hat(ledger, person, "dispute.notify", answer.council), _Links(), _Links()
-    state, names = dispute_progress(ledger, answer.season, answer.dispute), names_now(ledger)
-    for owed, act in _possible(answer.matter, state, answer.council):
-        says, place = ACTIONS[act].says, {"season": answer.season, "dispute": answer.dispute}
-        if by := next(filter(owed.is_owed_by, actors), None):
-            is_usual = act != SEND_BACK or (state.ballot and state.ballot.sends_back)
-            form = Hat(by).offer(ledger, act, **place)
-        else:
-            is_usual = owed == answer.matter.turn and act in _STEPS.get(state.stage, ())
-            says = f"{'Ghi thay' if is_usual else names.get(owed.code or '', owed.code)}: {says}"
-            stead = f"{owed.code}:{owed.role}" if owed.role == Role.MEMBER else owed.code
-            form = (
-                clerk.offer(ledger, act, **place, on_behalf_of=stead) if clerk and stead else None
-            )
-        if form:
-            (own if is_usual else further).append((says, form))
-    return [*dict(own).items()], further
-
-
-def _possible(
-    row: DisputeRow, state: DisputeProgress, council: str
-) -> Iterator[tuple[OwedBy, str]]:
-    """Yield who may move a disagreement on, and by which act; the vote and decision have forms."""
-    if row.turn and not state.is_with_council:
-        yield from ((row.turn, act) for act in _STEPS.get(state.stage, ()))
-    yield OwedBy(role=Role.COUNCIL, role_name=Role.COUNCIL.viet, code=council), SEND_BACK
-    for party in row.parties:
-        if not state.is_closed:
-            yield party, "dispute.state-position"
-        if party.role == Role.MEMBER:
-            yield party, "dispute.withdraw"
 
 
 def _unreported(hat: Hat | None, answer: HearingSheet) -> list[tuple[str, str]]:
@@ -244,10 +201,22 @@ def _hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
     return own or next((hat for hat in hats if hat.enters(act)), None)
 
 
-def _as_voted(answer: HearingSheet) -> Filled:
-    """Return a decision's form with the outcome that was carried."""
+def _outcome(
+    ledger: Ledger, answer: HearingSheet, filled: Filled, hat: Hat | None
+) -> tuple[FormField, ...]:
+    """Return the choice of an outcome, at first the one that was carried; and of another unit."""
     motion = answer.ballot.motion if answer.ballot and answer.matter.voted else None
-    return Filled([("outcome", motion.outcome)] if motion and motion.outcome else [])
+    if not filled.typed and motion and motion.outcome:
+        filled = Filled([("outcome", motion.outcome)])
+    [outcome] = _fields(DECISION, filled, "outcome")
+    named = {code: name for code, name in outcome.choices.items() if code}
+    by_order = {"": "theo thứ tự xét ở dưới"} if answer.tied else {}
+    outcome = replace(outcome, hint="", groups=(ChoiceGroup("", by_order | named),))
+    if hat is None or not (answer.matter.level or answer.matter.instead):
+        return (outcome,)
+    place = {"season": answer.season, "cluster": answer.matter.cluster or ""}
+    choices = Choices(ledger, hat.actor, ACTIONS["dispute.raise"], place)
+    return outcome, *drawn(ACTIONS[DECISION].body, filled, choices=choices, only={"chosen"})
 
 
 def _decision(filled: Filled, hat: Hat | None) -> tuple[FormField, ...]:

@@ -1,38 +1,117 @@
-"""Where a session of the council goes on (việc tiếp theo) after a ballot or a decision."""
+"""How a disagreement and a session of the council go on (việc tiếp theo) after an act."""
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from urllib.parse import urlencode
 
 from api.desk.awarding.award_ballots import AWARD_BALLOT
 from api.desk.disagreements.roll_form import HOLD
 from api.desk.hats import Hat
 from api.pages.rendering import address, called
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.dispute import DisputeStage
+from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import takes
-from ledger.questions.disagreements.dispute import dispute_progress
-from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.disagreements.dispute import DisputeProgress, dispute_progress
+from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.disagreements.roll_call import is_council_session
 from ledger.questions.disagreements.stake import agenda_order, stakes_of
 from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import council_of, names_now
+from ledger.questions.organising.present_roles import at_work
+from ledger.questions.owed.debts import debts, debts_around
+from ledger.questions.owed.terms import Debt, OwedBy
 from ledger.questions.working_year.turns import council_ballots
 
 BALLOT, DECISION = "dispute.record-ballot", "dispute.decide"
-SEND_BACK = "dispute.send-back"
+SEND_BACK, POSITION = "dispute.send-back", "dispute.state-position"
 IN_SESSION = frozenset({BALLOT, DECISION, SEND_BACK, AWARD_BALLOT})
 """The acts that are recorded while the council watches."""
+_STEPS = {
+    DisputeStage.RAISED: ("dispute.escalate", "dispute.settle"),
+    DisputeStage.DECIDED: ("dispute.notify",),
+}
+"""What the head of the cluster can do next, by stage; the council does its part on the sheet."""
+_Links = list[tuple[str, str]]
+
+
+def steps_of(
+    ledger: Ledger, person: str, clerk: Hat | None, season: str, row: DisputeRow
+) -> tuple[_Links, _Links]:
+    """Return a person's next acts, and the further ones that they can enter as a `clerk`."""
+    held = at_work(ledger, person, ledger.today(), season).roles
+    actors = [Actor(person=person, body=role.body, role=role.role) for role in held]
+    own, further, place = _Links(), _Links(), {"season": season, "dispute": row.dispute}
+    state, names = dispute_progress(ledger, season, row.dispute), names_now(ledger)
+    for owed, act in _possible(row, state, council_of(ledger, season)):
+        says = ACTIONS[act].says
+        if by := next(filter(owed.is_owed_by, actors), None):
+            is_usual = act != SEND_BACK or (state.ballot and state.ballot.sends_back)
+            form = Hat(by).offer(ledger, act, **place)
+        else:
+            is_usual = owed == row.turn and act in _STEPS.get(state.stage, ())
+            says = f"{'Ghi thay' if is_usual else names.get(owed.code or '', owed.code)}: {says}"
+            has_roles = owed.role == Role.MEMBER or act == POSITION
+            stead = f"{owed.code}:{owed.role}" if has_roles and owed.code else owed.code
+            form = (
+                clerk.offer(ledger, act, **place, on_behalf_of=stead) if clerk and stead else None
+            )
+        if form:
+            (own if is_usual else further).append((says, form))
+    return [*dict(own).items()], further
+
+
+def _possible(
+    row: DisputeRow, state: DisputeProgress, council: str
+) -> Iterator[tuple[OwedBy, str]]:
+    """Yield who may move a disagreement on, and by which act; the vote and decision have forms."""
+    if row.turn and not state.is_with_council:
+        yield from ((row.turn, act) for act in _STEPS.get(state.stage, ()))
+    yield OwedBy(role=Role.COUNCIL, role_name=Role.COUNCIL.viet, code=council), SEND_BACK
+    for party in row.parties:
+        if not state.is_closed:
+            yield party, POSITION
+        if party.role == Role.MEMBER:
+            yield party, "dispute.withdraw"
+
+
+def after_step(ledger: Ledger, hat: Hat, season: str, dispute: str) -> _Links:
+    """Return what a role can record next on a disagreement, each form for the body whose it is."""
+    rows = disputes(ledger, season, code=dispute).disputes
+    if not rows:
+        return []
+    [row], clerk = rows, hat if hat.actor.role is Role.STANDING_BODY else None
+    own, further = steps_of(ledger, hat.actor.person, clerk, season, row)
+    steps = [step for step in own if step[1].startswith(hat.link())]
+    state = dispute_progress(ledger, season, dispute)
+    if state.is_with_council and not state.ballot and (hat.may(BALLOT) or hat.enters(BALLOT)):
+        sheet = _sheet(season, dispute)
+        steps += [
+            ("Ghi biểu quyết", f"{sheet}#ballot"),
+            ("Ghi quyết định", f"{sheet}?decide#decide"),
+        ]
+    unheard = [f"on_behalf_of={party.code}" for party in row.unheard]
+    return steps + [
+        (says, form)
+        for says, form in further
+        if POSITION in form and any(f"{one}%3A" in form for one in unheard)
+    ]
 
 
 def after_act(
     ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str], names: Mapping[str, str]
 ) -> list[tuple[str, str]]:
-    """Return at most two ways on, in words and by address; none unless the council is next.
+    """Return the ways on, in words and by address.
 
-    The first ends a disagreement that was voted on, the last leads to the next matter.
+    In a session, the first ends a disagreement that was voted on, or gives notice of its decision.
+    The last leads to the next matter.
     """
     if act == HOLD and is_council_session(ledger, place["season"], place["meeting"]):
         return [("Chương trình phiên họp", hat.link(f"/seasons/{place['season']}/session"))]
     if act not in IN_SESSION:
-        return []
+        return (
+            after_step(ledger, hat, place["season"], place["dispute"]) if "dispute" in place else []
+        )
     season, heard, steps = place["season"], place.get("dispute", ""), []
     state = dispute_progress(ledger, season, heard) if heard else None
     ballot = state.ballot if state else None
@@ -45,6 +124,8 @@ def after_act(
             steps += [("Ghi điều cần làm rõ và hạn", form)] if form else []
         elif hat.may(DECISION) or hat.enters(DECISION):
             steps.append(("Ghi quyết định về ý kiến này", f"{_sheet(season, heard)}#decide"))
+    if act == DECISION:
+        steps += after_step(ledger, hat, season, heard)
     if act == DECISION and not ballot and hat.enters(DECISION):  # typed from the minutes
         rows = disputes(ledger, season, state="OPEN").disputes
         waiting = [r for r in rows if takes(ledger, act, {"season": season, "dispute": r.dispute})]
@@ -52,6 +133,17 @@ def after_act(
             form = hat.form_of(DECISION, season=season, dispute=row.dispute)
             steps.append((f"Ghi quyết định về ý kiến của {called(row.raised_by, names)}", form))
     return [*steps, next_matter(ledger, hat, season, heard, meeting, names)]
+
+
+def owed_after(ledger: Ledger, act: str, place: Mapping[str, str]) -> list[Debt]:
+    """Return what disagreements leave to be done: the one of an act, or those around its unit."""
+    read, season, dispute = ledger.reckoning(), place.get("season", ""), place.get("dispute")
+    if dispute:
+        clusters = [row.cluster for row in disputes(ledger, season, code=dispute).disputes]
+        return [d for d in debts(read, season, ledger.today(), clusters) if d.dispute == dispute]
+    if "unit" not in place or not act.startswith(("award.", "conduct.", "party-rating.")):
+        return []
+    return [d for d in debts_around(read, season, ledger.today(), place["unit"]) if d.dispute]
 
 
 def next_matter(

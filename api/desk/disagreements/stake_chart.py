@@ -41,7 +41,7 @@ class StakeChart(NamedTuple):
 
 def stake_chart(sheet: HearingSheet) -> StakeChart | None:
     """Return the chart of a hearing; None if no award hangs on it."""
-    if not (stake := sheet.stake).awards:
+    if not ((stake := sheet.stake).awards and stake.suppositions):
         return None
     first, unit = stake.suppositions[0].bands, rivals(stake)[0]
     lowest, highest = first[0].lowest, first[-1].highest

@@ -15,7 +15,7 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, page_router
 from api.desk.awarding.unproposed import with_reasons_moved
 from api.desk.disagreements.ending_form import with_motion
-from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act
+from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act, owed_after
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
 from api.desk.forms.beside_tables import keep_letters, letter_in
 from api.desk.forms.charges import doubtful_lines, reprimands_moved
@@ -63,6 +63,7 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.corrected import net_effect
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form, already_recorded, with_values
+from ledger.office.desk.matter_fields import with_matter
 from ledger.office.desk.office_files import supposed_in, unfinished_file
 from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.paper_lines import details_read, lines_read
@@ -171,6 +172,8 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
     typed = (
         with_attendance(typed) if act == HOLD else with_motion(typed) if act == BALLOT else typed
     )
+    if act == "dispute.raise":
+        typed = with_matter(ledger, typed, hat.actor.body)
     if act == "award.propose-all" and sent.own.get("_do", "check") in {"check", "draft"}:
         typed = with_reasons_moved(ledger, place["season"], typed)
     opened = _number(sent.own.get("_opened", ""))
@@ -387,7 +390,10 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     ):
         return RedirectResponse(hat.link(f"/corrections/{events[0].position}/receipt"), 303)
     adopted = any(isinstance(event.facts, RegulationAdopted) for event in events)
-    onward = after_act(ledger, hat, form.act, form.place, names)
+    offer = action_of(form.act).offer
+    made = named_by_stream(events[0].stream) if events and offer.numbered else {}
+    done, stages = form._replace(place={**made, **form.place}), offer.then_at
+    onward = after_act(ledger, hat, form.act, done.place, names)
     if positions := still_to_erase(form.notices):
         order, council = action_of("erasure.order"), form.place["council"]
         onward = [(order.says, hat.form_of(order.name, council=council, positions=positions))]
@@ -399,12 +405,11 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
     waiting = up_next(ledger, hat, form.place.get("season"), form.place.get("cluster"))
     work = (one for items in waiting.values() for one in items)
     listed = [path for one in work for path in (one.path, *dict(one.ways).values())]
-    offer = action_of(form.act).offer
-    made = named_by_stream(events[0].stream) if events and offer.numbered else {}
-    done, stages = form._replace(place={**made, **form.place}), offer.then_at
     is_past = stages and stages_after(ledger, events).isdisjoint(stages)
     is_last = adopted or is_past or form.act in IN_SESSION
     following = [] if is_last else _next_steps(ledger, hat, done, listed)
+    if "dispute" in done.place:  # `onward` has its forms, each for the body whose act it is
+        following = [step for step in following if not step.path]
     return render(
         request,
         "desk/receipt.html",
@@ -417,6 +422,7 @@ def receipt(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # 
         place=_place_of(ledger, hat, form, names, events),
         events=described(ledger, events, names),
         onward=onward,
+        debts=owed_after(ledger, form.act, done.place),
         following=[step for step in following if step.says not in dict(onward)],
         up_next=waiting,
         pages=list(dict.fromkeys(page for e in events for page in _pages(hat, e.stream, names))),

@@ -121,6 +121,7 @@ def of_cluster(
     of = [
         *(WantedPaper(kind, cluster) for kind in kinds_about("cluster", rules)),
         *(WantedPaper(PaperKind.DISAGREEMENT_REPORT, row.dispute) for row in found),
+        *(WantedPaper(PaperKind.DISPUTE_NOTICE, row.dispute) for row in found if row.outcome),
     ]
     units = sorted((row.unit for row in rows if row.has_points), key=lambda u: names.get(u, u))
     unsent = {row.unit for row in rows if row.own is None}

@@ -60,6 +60,7 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.topics import clause_about
 from ledger.projections.versions import carried_from
+from ledger.questions.disagreements.moved_places import lost_places
 from ledger.questions.owed.on_awards import overruled_by
 from ledger.rulebook.regulation import AwardLevel, Regulation
 
@@ -442,14 +443,17 @@ def close_review(
     document: Document | None = None,
     complaint: AmendedAfter | None = None,
 ) -> Receipt:
-    """Record that a granted award was looked into and stays; a later change flags it again.
+    """Record that an award was looked into and stays; a later change asks for a new review.
 
-    It closes the open flags, or else a `complaint` whose decision amends the grant. The grantor
-    may close only such a complaint. One that cancels the grant cannot be closed.
+    It closes the open flags of a grant, and the review of a nomination, proposal or grant whose
+    place a decision took; or else a `complaint` whose decision amends the grant. The grantor may
+    close only such a complaint. One that cancels the grant cannot be closed.
     """
     rules, role = rules_of_recorded(desk, season, unit, level), desk.mandate.by.role
     award, read = desk.ledger.state(Award, season, unit), dict[str, int]()
-    if complaint or role in _GRANTORS or not award.is_flagged(level):
+    lost = lost_places(desk.ledger.reckoning(), season, desk.scope.cluster or "")
+    is_lost = any((one.unit, one.level) == (unit, level) for one in lost)
+    if complaint or role in _GRANTORS or not (is_lost or award.is_flagged(level)):
         complaints = desk.ledger.states(Complaint, season)
         upheld = filter(None, (overruled_by(one, award) for one in complaints.values()))
         meant = [u for u in upheld if u.level == level and complaint in {None, u.complaint}]
@@ -462,7 +466,12 @@ def close_review(
             desk.faults.add(Refused(says, field="complaint"))
     return desk.on(Award, season, unit).decide(
         lambda a: a.close_review(
-            level, reason=reason, document=document, rules=rules, complaint=complaint
+            level,
+            reason=reason,
+            document=document,
+            rules=rules,
+            complaint=complaint,
+            is_lost=is_lost,
         ),
         relies_on=read,
     )

@@ -29,7 +29,6 @@ from ledger.aggregates.conduct import (
     Conduct,
 )
 from ledger.aggregates.dispute import CouncilDecisionIssued, HearingFileFrozen
-from ledger.aggregates.guidance import Guidance, QuotaTieDecided
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.name_register import NameErased
@@ -423,19 +422,19 @@ def _nothing_rests_on(
 ) -> dict[str, int]:
     """Return the versions of what a decision on a disagreement can have changed.
 
-    Refused while its figure or order of a tie still applies. It must be declared an error first;
-    otherwise it would depend on a void decision.
+    Refused while one of its parts still applies. That must be declared an error first; otherwise
+    it would depend on a void decision.
     """
     if not isinstance(meant.facts, CouncilDecisionIssued):
         return {}
     cards = [Scorecard.stream_id(meant.stream.split("/")[1], e.unit) for e in meant.facts.effects]
-    guidance = Guidance.stream_id(meant.stream.split("/")[1])
-    histories = desk.ledger.journal.histories([*cards, guidance])
+    parts = (r.stream for r in desk.ledger.journal.with_its_act(meant) if r.stream != meant.stream)
+    histories = desk.ledger.journal.histories(sorted({*cards, *parts}))
     for stream, history in histories.items():
         for recorded in standing(history, positions.get(stream, ())):
             facts = recorded.facts
             by_it = isinstance(facts, CouncilScoreDetermined) and facts.dispute == meant.stream
-            by_it |= isinstance(facts, QuotaTieDecided) and recorded.causation == meant.position
+            by_it |= facts.nature != "DERIVED" and recorded.causation == meant.position
             if by_it and recorded.position > meant.position:
                 raise Refused(
                     f"{viet_stream(stream)}: còn theo quyết định này ở sự kiện số "

@@ -1,7 +1,8 @@
 """Acts on disagreements (ý kiến khác nhau): members raise them, the council decides them."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from datetime import date
 from decimal import Decimal
 from functools import partial
@@ -10,6 +11,7 @@ from typing import Annotated, Any
 from pydantic import BeforeValidator, create_model
 
 from ledger.acts.act import Desk, act
+from ledger.acts.awarding.awards import must_be_award
 from ledger.acts.combined import Combined
 from ledger.acts.faults import at_places
 from ledger.acts.judging import would_record
@@ -40,6 +42,8 @@ from ledger.acts.rights import (
 from ledger.acts.scoring.cited_numbers import CitedNumbers
 from ledger.acts.scoring.determining import CitedForUnit, Withdrawals, determining
 from ledger.acts.scoring.scorecards import CARD
+from ledger.aggregates.award import Award
+from ledger.aggregates.award.terms import NominatedLevel
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import (
     Ballot,
@@ -56,14 +60,19 @@ from ledger.aggregates.dispute import (
     Motion,
 )
 from ledger.aggregates.dispute.terms import (
+    KINDS,
+    OUTCOMES,
     OUTSIDE_FACTS,
     UNREFERRED,
+    ChosenUnit,
     ClaimedPoints,
     Clarification,
     CouncilOutcome,
     DisputedAt,
     DisputeKind,
     Dissent,
+    InsteadUnit,
+    LedSeason,
     ProposedPoints,
     ReportBy,
     SettledPoints,
@@ -71,14 +80,15 @@ from ledger.aggregates.dispute.terms import (
     Statement,
     Unreferred,
 )
-from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.terms import ForOther
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
 from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.fields import ORDERED, Called, blank_counts
 from ledger.kernel.refusals import Conflict, Moved, OutOfRange, Refused
 from ledger.kernel.terms import (
@@ -97,16 +107,25 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Value, viet, viet_day
-from ledger.projections.cluster_result import result_around
 from ledger.projections.history import units_of
-from ledger.questions.disagreements.dispute_list import Leaders, arose_on
-from ledger.questions.disagreements.disputed import outside_fact
+from ledger.questions.disagreements.dispute_list import arose_on
+from ledger.questions.disagreements.disputed import only_fact, outside_fact
 from ledger.questions.disagreements.hearing import papers, prepared, procedure_heard
-from ledger.questions.disagreements.ties import orders_by_award, outcome_by_order, tied_units
+from ledger.questions.disagreements.leaders import Leaders
+from ledger.questions.disagreements.remedies import (
+    Parts,
+    Remedy,
+    Ruling,
+    Tie,
+    outcome_by_choice,
+    remedy_of,
+)
+from ledger.questions.disagreements.ties import outcome_by_order
+from ledger.questions.organising.coming_season import coming_season, opened_after
 from ledger.questions.organising.season_streams import season_of
-from ledger.questions.owed.on_disputes import referee
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.working_year.dossier import Upto
+from ledger.rulebook.leadership import LeadingRole
 from ledger.rulebook.steps import asks_for_report, scoring_meeting
 
 DISPUTE = Dispute.stream_template
@@ -165,6 +184,10 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     ] = None,
     claimed: ClaimedPoints | None = None,
     disputed: DisputedAt | None = None,
+    level: Annotated[NominatedLevel | None, NeededWhen("khi ý kiến về việc suy tôn")] = None,
+    instead: Annotated[InsteadUnit | None, NeededWhen("khi ý kiến về trưởng, phó năm sau")] = None,
+    role: LeadingRole | None = None,
+    for_season: LedSeason | None = None,
     meeting: MeetingCode | None = None,
     documents: Documents = (),
     reason: Reason = None,
@@ -172,36 +195,44 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     """Raise a differing opinion in the name of the author's unit; any member may do so (R-04).
 
     The disputed figure is taken from the card. Before there is one, members may disagree about a
-    criterion, but not about a figure.
+    criterion, but not about a figure. A claim on a line of deductions is read as a deduction.
+
+    A matter of eligibility that names no `disputed` event is about the unit's own rating or case
+    of conduct, if only one hinders it. One on a NOMINATION names the `level`, the `unit` that was
+    nominated, and who should be `instead`. One on LEADERSHIP is about next season's head, unless
+    it names another `role` or `for_season`.
     """
-    del cluster  # it is the scope
     of_cluster(desk, [unit] if unit else [], "unit")
+    of_cluster(desk, [instead] if instead else [], "instead")
+    matter = Matter(
+        raised_by=desk.mandate.by.body, kind=kind, unit=unit, criterion=criterion, level=level,
+        instead=instead, role=role, for_season=for_season,
+    )  # fmt: skip
+    _must_fit_kind(desk, kind, {**dict(matter), "claimed": claimed, "disputed": disputed})
     card = desk.state(Scorecard, CARD.format(season=season, unit=unit))
     of_figure = kind == "SCORE" or claimed is not None
     sent = [r for r in card.past if of_figure and isinstance(r.facts, SelfScoreSubmitted)][:1]
-    if disputed is not None:
-        spoken_of = desk.ledger.journal.at(disputed, "disputed")
-        is_outside = spoken_of.topic.startswith(OUTSIDE_FACTS) and unit in units_of(spoken_of)
-        if desk.faults.check(
-            spoken_of.stream == card.stream
-            or (is_outside and season_of(spoken_of.stream) == season),
-            f"sự kiện số {disputed} không thuộc phiếu của đơn vị, cũng không phải là xếp loại, "
-            "phê bình hay kỷ luật đối với đơn vị trong năm này",
-            under=COLLECTIVE,
-            field="disputed",
-        ):
-            sent.append(spoken_of)
-    for earlier in sent:
+    for earlier in (*sent, *_named(desk, season, card, disputed)):
         after_what(desk, earlier)
     if criterion is not None:
         _must_be_scored(desk, season, card, unit, criterion, kind)
     if claimed is not None and abs(claimed) > card.scale.top:
         says = f"điểm đề nghị {viet(claimed)} vượt quá {viet(card.scale.top)} điểm của cả phiếu"
         desk.faults.add(OutOfRange(says, under=clause_about("criteria.scale"), field="claimed"))
-    leaf = card.leaves.get(criterion or "")
+    leaf, notices = card.leaves.get(criterion or ""), []
     figure = card.figure(criterion, Layer.COUNCIL) if criterion and leaf else None
+    if leaf and leaf.type == "penalty" and claimed and claimed > 0:
+        notices.append(f"tiêu chí {criterion} là điểm trừ, nên sổ hiểu là trừ {viet(claimed)} điểm")
+        claimed = -claimed
+    if kind == "ELIGIBILITY" and not disputed and unit == matter.raised_by:
+        fact = only_fact(desk.ledger.reckoning(), season, matter.raised_by, desk.mandate.on)
+        disputed = fact.position if fact else None
+        notices += [_taken_for(fact)] if fact else []
+    if kind == "LEADERSHIP":
+        matter = _with_leader(desk, season, cluster, matter)
+    if level:
+        notices += _on_nomination(desk, season, matter, level)
     at = meeting_named(desk, season, meeting)
-    matter = Matter(raised_by=desk.mandate.by.body, kind=kind, unit=unit, criterion=criterion)
     receipt = desk.on(Dispute, season, code).decide(
         new(
             lambda d: d.raise_disagreement(
@@ -215,15 +246,72 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
             )
         )
     )
-    if kind != "ELIGIBILITY" or disputed:
-        return receipt
-    raised = Dispute.folded(Dispute.stream_id(season, code), receipt.events[:1])
-    says = "chưa nêu việc có ý kiến, nên " + (
-        "sổ hiểu là ý kiến về xếp loại tổ chức đảng"
-        if outside_fact(raised, desk.ledger.journal.below)
-        else "nơi đã ghi việc đó không được báo"
+    if kind == "ELIGIBILITY" and not disputed:
+        raised = Dispute.folded(Dispute.stream_id(season, code), receipt.events[:1])
+        notices.append(_taken_for(outside_fact(raised, desk.ledger.journal.below)))
+    return receipt._replace(notices=(*receipt.notices, *notices))
+
+
+def _must_fit_kind(desk: Desk, kind: Kind, given: Mapping[str, object]) -> None:
+    """Refuse the fields of other kinds. The first four kinds have always taken each other's."""
+    first_four = {"SCORE", "CRITERION", "ELIGIBILITY", "RANKING"}
+    kin = first_four if kind in first_four else {kind}
+    taken = {name for code, one in KINDS.items() if code in kin for name in one.takes.split()}
+    for name in sorted(given.keys() - taken - {"raised_by", "kind", "unit"}):
+        says = f"ý kiến về {KINDS[kind].name} không có mục này; hãy để trống"
+        desk.faults.check(given[name] is None, says, under=COLLECTIVE, field=name)
+
+
+def _named(desk: Desk, season: str, card: Scorecard, disputed: int | None) -> list[AnyRecorded]:
+    """Return the disputed event, if one is named. Refused: it is not about the unit's season."""
+    if disputed is None:
+        return []
+    spoken_of = desk.ledger.journal.at(disputed, "disputed")
+    is_outside = spoken_of.topic.startswith(OUTSIDE_FACTS) and card.code(2) in units_of(spoken_of)
+    fits = desk.faults.check(
+        spoken_of.stream == card.stream or (is_outside and season_of(spoken_of.stream) == season),
+        f"sự kiện số {disputed} không thuộc phiếu của đơn vị, cũng không phải là xếp loại, "
+        "phê bình hay kỷ luật đối với đơn vị trong năm này",
+        under=COLLECTIVE,
+        field="disputed",
     )
-    return receipt._replace(notices=(*receipt.notices, says))
+    return [spoken_of] if fits else []
+
+
+def _taken_for(fact: AnyRecorded | None) -> str:
+    """Return in Vietnamese what a matter of eligibility that names no event is taken for."""
+    if fact is None:
+        return "chưa nêu việc có ý kiến, nên nơi đã ghi việc đó không được báo"
+    what = "xếp loại tổ chức đảng" if PartyRating.owns(fact.stream) else f"«{fact.facts.words()}»"
+    return f"chưa nêu việc có ý kiến, nên sổ hiểu là ý kiến về {what}"
+
+
+def _with_leader(desk: Desk, season: str, cluster: str, matter: Matter) -> Matter:
+    """Return a matter on leaders with its role and year, and the unit that was introduced."""
+    coming, role = coming_season(desk.ledger, season), matter.role or "HEAD"
+    opened, known = opened_after(desk.ledger, season), coming.clusters.get(cluster)
+    year = opened.code(1) if opened else coming.code
+    desk.faults.check(
+        matter.for_season in {None, year} or not (opened or matter.for_season == season),
+        f"năm ngay sau là {year}", under=COLLECTIVE, field="for_season",
+    )  # fmt: skip
+    named = known.leaders.get(role) if known and role not in known.staying else None
+    unit = matter.unit or (None if named == matter.instead else named)
+    return matter.model_copy(
+        update={"role": role, "for_season": matter.for_season or year, "unit": unit}
+    )
+
+
+def _on_nomination(desk: Desk, season: str, matter: Matter, level: str) -> Iterator[str]:
+    """Yield what a matter on a nomination would not bring about. Refused: no such award."""
+    with desk.faults.at():
+        must_be_award(desk, level, desk.scope.rules.requestable)
+    if matter.unit and not desk.ledger.state(Award, season, matter.unit).is_nominated(level):
+        yield f"sổ chưa ghi việc suy tôn {matter.unit} ở mức này"
+    elif not matter.unit:
+        yield "chưa nêu đơn vị đang được suy tôn, nên nếu chấp nhận thì không ai bị thay"
+    if not matter.instead:
+        yield "chưa nêu đơn vị thay vào, nên nếu chấp nhận thì suất này để trống"
 
 
 def _must_be_scored(
@@ -273,9 +361,12 @@ def state_position(
     if points is not None:
         _figure_replaced(desk, season, desk.ledger.state(Dispute, season, dispute), points)
     by = desk.mandate.by.body
+    of_council = desk.mandate.by.role in {Role.COUNCIL, Role.STANDING_BODY}
     is_answer = desk.ledger.state(Dispute, season, dispute).awaits == by
     receipt = desk.on(Dispute, season, dispute).decide(
-        lambda d: d.state_position(by, statement=statement, documents=documents, points=points)
+        lambda d: d.state_position(
+            by, statement=statement, documents=documents, points=points, of_council=of_council
+        )
     )
     says = (
         "đây là trả lời cuối cùng cho Hội đồng: việc này sẽ hết chờ, và trả lời không làm đổi điểm "
@@ -423,6 +514,8 @@ def settle(  # noqa: PLR0913 — each is a field of the body
             "việc thống nhất không làm đổi thứ hạng hay kết quả xét; muốn đổi thì điều chỉnh điểm, "
             "hoặc báo cáo Hội đồng"
         )
+    elif matter and (matter.level or matter.role):
+        notices.append("nếu cụm, khối thống nhất chọn đơn vị khác, hãy ghi tiếp việc đó")
     return receipt._replace(notices=(*receipt.notices, *notices))
 
 
@@ -687,8 +780,13 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     withdrawals: Withdrawals = (),
     for_other: ForOther = False,
     unreferred: Unreferred = False,
+    chosen: ChosenUnit | None = None,
 ) -> Receipt:
-    """Decide the disagreement and determine every line that it names, in one transaction.
+    """Decide the disagreement and carry out what is the council's own, in one transaction.
+
+    That sets every line that it names. If the matter is ACCEPTED, it also withdraws the disputed
+    shortcoming, ends the disputed nomination, or assigns next year's leader; `chosen` does the last
+    two for a unit that nobody asked for. Another body's fact is referred to that body.
 
     The council may decide at any time (A.I.3), also before the cluster has agreed the card. Lines
     that it leaves unchanged may be named too; they are then determined as they are.
@@ -696,17 +794,15 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     `order` breaks the tie that a disagreement on a ranking is about, as `guidance.decide-tie` does.
     """
     ours = of_cluster(desk, (e.unit for e in effects), "effects")
+    of_cluster(desk, [chosen] if chosen else [], "chosen")
     registered(desk, voters_from, "voters_from")
-    stream = DISPUTE.format(season=season, dispute=dispute)
-    known = desk.state(Dispute, stream)
+    known = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
     held = _session(desk, season, meeting, known)
     effects = tuple(_with_seen(desk, season, line) for line in effects)
     lines = [
         Effect(unit=e.unit, criterion=e.criterion, before=e.seen, after=e.points) for e in effects
     ]
     units = tuple(dict.fromkeys(e.unit for e in effects if e.unit in ours))
-    fact = outside_fact(known, desk.ledger.journal.below)
-    matter, rules, result = known.matter, desk.scope.rules, None
     leaders = Leaders(desk.ledger.reckoning(), desk.ledger.state(Season, season), desk.mandate.on)
     cards, read = list[Act[Scorecard]](), dict[str, int]()
     for n, cited in enumerate(reprimands):
@@ -722,7 +818,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
                 n: at for n, at in enumerate(withdrawals)
                 if unit in answered.get(at, ()) or not {*units} & {*answered.get(at, ())}
             },
-            document=document, reason=reasons, for_other=for_other, dispute=stream,
+            document=document, reason=reasons, for_other=for_other, dispute=known.stream,
         )  # fmt: skip
         placed = at_places(decision, "lines", [("effects", n) for n, _ in mine.values()])
         cards.append(Act(Scorecard, Scorecard.stream_id(season, unit), placed))
@@ -730,63 +826,87 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     after = leaders.read
     with suppress(Refused, Conflict):  # they are reported with those of the decision
         after = after.supposing(would_record(desk.ledger.journal, cards, desk.mandate))
-    referred = None if order else referee(leaders, desk.scope.cluster, known, lines, after)
-    if matter and matter.kind == "RANKING":
-        result = result_around(leaders.read, season, matter.unit or matter.raised_by, rules)
-    tied, ties = tied_units(result, matter), list[Act[Guidance]]()
-    if order and (effects or sorted(order) != sorted(tied)):
-        says = f"hãy xếp đủ {', '.join(tied)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc"
-        says = says if tied else "ý kiến này không về các đơn vị ngang nhau ở suất cuối"
-        desk.faults.add(Refused(says, under=COLLECTIVE, field="order"))
-    elif order and matter and result and document and reasons:
-        outcome, orders = outcome or outcome_by_order(matter, order), orders_by_award(result, order)
-        desk.faults.check(orders, "quy định không giao Hội đồng xếp thứ tự", field="order")
-        read = {card.stream: card.version for card in (one.card for one in result.staying)}
-        tie = partial(
-            Guidance.decide_tie, cluster=result.cluster, meeting=held.stream if held else None,
-            document=document, reason=reasons, rules=rules,
-        )  # fmt: skip
-
-        def ordered(guidance: Guidance) -> Sequence[Decision]:
-            return [tie(guidance, level=level, units=among) for level, among in orders.items()]
-
-        ties.append(Act(Guidance, Guidance.stream_id(season), ordered, caused_by=0))
+    ruling = Ruling(outcome, lines, order, chosen, held.stream if held else None)
+    parts, referred, notices = Parts(), None, list[str]()
+    if matter := known.matter:
+        choose = Tie if order else remedy_of
+        remedy = choose(leaders, desk.scope.cluster, known, matter)
+        ruling = _checked(desk, remedy, ruling)
+        if document and reasons and not desk.faults:
+            parts = remedy.parts(ruling._replace(document=document, reason=reasons))
+            desk.faults.check(
+                parts or not order, "quy định không giao Hội đồng xếp thứ tự", field="order"
+            )
+        if order and isinstance(remedy, Tie) and remedy.result:
+            read = {one.card.stream: one.card.version for one in remedy.result.staying}
+        referred = remedy.referee(ruling, after)
+        notices += _left_as_it_is(remedy, ruling, parts)
     decided = Act(
         Dispute,
-        stream,
+        known.stream,
         lambda d: d.decide(
             lines,
             document=document,
             reasons=reasons,
-            outcome=outcome,
+            outcome=ruling.outcome,
             ballot=ballot,
             dissent=dissent,
-            meeting=held.stream if held else None,
+            meeting=ruling.meeting,
             voters_from=voters_from,
             needs_report=asks_for_report(desk.scope.rules),
             fact_of=referred,
             unreferred=unreferred,
+            chosen=ruling.chosen,
+            carried_out=bool(parts and not order),
         ),
     )
-
-    receipt = desk.record([decided, *cards, *ties], relies_on=read)
-    if tied and not (order or effects):
-        says = "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi"
-    elif outcome not in {None, "STANDS"} and not (effects or fact or order):
-        says = "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi"
-    else:
-        says = _taken_as(receipt.events[0].facts, order, is_named=outcome is not None)
+    parts = [replace(part, caused_by=0) for part in parts]
+    receipt = desk.record([decided, *cards, *parts], relies_on=read)
+    notices = notices or [_taken_as(receipt.events[0].facts, order, is_named=outcome is not None)]
     cut = {e.unit for e in lines if e.before is not None and e.after < e.before} - {
         c.unit for c in reprimands
     }
-    unapplied = (
+    notices += (
         f"quyết định giảm điểm của {paper.unit} mà không dẫn {paper.document.printed}, "
         "nên văn bản đó vẫn chưa được áp dụng"
         for paper in (reprimands_in(after, season, cut) if cut else ())
         if paper.state == "UNAPPLIED" and paper.belongs_to == season
     )
-    notices = filter(None, (*receipt.notices, says, *unapplied))
-    return _compared(receipt._replace(notices=tuple(notices)), known)
+    return _compared(receipt._replace(notices=(*receipt.notices, *filter(None, notices))), known)
+
+
+def _checked(desk: Desk, remedy: Remedy, ruling: Ruling) -> Ruling:
+    """Return a ruling with the outcome that its order or choice gives. Refused: they do not fit."""
+    matter, outcome, chosen = remedy.matter, ruling.outcome, ruling.chosen
+    if ruling.order and isinstance(remedy, Tie):
+        tied = remedy.tied
+        says = f"hãy xếp đủ {', '.join(tied)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc"
+        says = says if tied else "ý kiến này không về các đơn vị ngang nhau ở suất cuối"
+        fits = not ruling.effects and sorted(ruling.order) == sorted(tied)
+        desk.faults.check(fits, says, under=COLLECTIVE, field="order")
+        outcome = outcome or outcome_by_order(matter, ruling.order)
+    if chosen:
+        follows = outcome_by_choice(matter, chosen)
+        says = f"chọn {chosen} là {OUTCOMES[follows]}; hãy sửa kết quả, hoặc để trống đơn vị"
+        if not (chooses := "instead" in KINDS[matter.kind].takes):
+            says = f"ý kiến về {matter.subject} không chọn đơn vị nào; hãy để trống"
+        desk.faults.check(chooses and outcome in {None, follows}, says, field="chosen")
+        outcome, chosen = follows, chosen if follows == "OTHERWISE" else None
+    return ruling._replace(outcome=outcome, chosen=chosen)
+
+
+def _left_as_it_is(remedy: Remedy, ruling: Ruling, parts: Parts) -> Iterator[str]:
+    """Yield in Vietnamese that a decision changes nothing, where its author may expect more."""
+    matter = remedy.matter
+    if ruling.effects or parts or remedy.fact:
+        return
+    if isinstance(remedy, Tie) and remedy.tied:
+        yield "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi"
+    elif "instead" in KINDS[matter.kind].takes:
+        if ruling.outcome == "OTHERWISE" and not ruling.chosen:
+            yield "chưa nêu đơn vị Hội đồng chọn, nên sổ chưa đổi gì"
+    elif ruling.outcome not in {None, "STANDS"} and matter.kind != "OTHER":
+        yield "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi"
 
 
 def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named: bool) -> str:
@@ -801,6 +921,8 @@ def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named
         )
     if decision.outcome == "ACCEPTED" and unit in order[-1:]:
         return f"quyết định chấp nhận ý kiến của {unit}, mà xếp đơn vị đó sau cùng"
+    if decision.outcome == "STANDS" and not (is_named or decision.effects):
+        return "chưa ghi kết quả, nên sổ ghi là Hội đồng không chấp nhận ý kiến"
     return ""
 
 

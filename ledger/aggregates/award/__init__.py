@@ -9,6 +9,7 @@ from ledger.aggregates.award.events import (
     AwardProposed,
     AwardReviewClosed,
     AwardReviewFlagged,
+    NominationEnded,
     Verdict,
 )
 from ledger.aggregates.award.procedure import Procedure, Received, Votes
@@ -58,6 +59,7 @@ __all__ = [
     "FileReturned",
     "FoundStandards",
     "Level",
+    "NominationEnded",
     "NominationPublished",
     "Outcome",
     "Procedure",

@@ -3,6 +3,7 @@
     AwardNominated -> AwardProposed*, ProposalReturned* -> AwardDecided DEFERRED*
       -> AwardDecided GRANTED | REFUSED
       GRANTED -> AwardReviewFlagged*, AwardReviewClosed*, AwardCancelled
+    AwardNominated -> NominationEnded                   by the council's decision on a disagreement
     at any time: BallotRecorded*, NominationPublished*, StandardsFound*, FileReceived* …
 
 Nominations, proposals and decisions are recorded even if they break the rules: the event contains
@@ -24,6 +25,7 @@ from ledger.aggregates.award.events import (
     AwardProposed,
     AwardReviewClosed,
     AwardReviewFlagged,
+    NominationEnded,
     Verdict,
     only_lowered,
 )
@@ -33,7 +35,14 @@ from ledger.aggregates.award.procedure_events import (
     FileReturned,
     ProposalReturned,
 )
-from ledger.aggregates.award.terms import Cancellation, Level, Outcome, Requested, ReviewCause
+from ledger.aggregates.award.terms import (
+    Cancellation,
+    Level,
+    OpenStep,
+    Outcome,
+    Requested,
+    ReviewCause,
+)
 from ledger.aggregates.award.wording import Wording
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Faults, Refused, WrongStage, resting_on
@@ -139,6 +148,8 @@ class Award(
     """The level of the unit's nomination before any lowering; later steps are judged from it."""
     lowered_to: Level | None = None
     """The level to which the latest verdict on the nomination lowered the unit from there."""
+    ended: frozenset[Level] = frozenset()
+    """The awards whose nomination the council ended. The cluster has asked for them even so."""
     proposals: tuple[tuple[str, Level], ...] = ()
     decisions: Mapping[Level, Decision] = field(default_factory=dict)
     procedure: Procedure = field(default_factory=Procedure)
@@ -316,6 +327,15 @@ class Award(
 
     # Decisions above the cluster
 
+    def end_nomination(
+        self, level: Level, *, document: DocumentRef, rules: Regulation | None = None
+    ) -> NominationEnded:
+        """End a nomination; what was proposed or granted upon it stays."""
+        said = Wording.of(rules)
+        if not self.is_nominated(level):
+            raise WrongStage(f"đơn vị không được suy tôn {said.award(level)}", under=CONFERENCE)
+        return NominationEnded(level=level, document=document, wording=said.stored(level))
+
     def propose(
         self,
         level: Level,
@@ -449,18 +469,20 @@ class Award(
         document: DocumentRef | None = None,
         rules: Regulation | None = None,
         complaint: str | None = None,
+        is_lost: bool = False,
     ) -> AwardReviewClosed:
-        """Close the open flags on a granted award, or the amendment that a complaint asks for."""
+        """Close the review of a flagged grant, of a lost place, or of a complaint's amendment."""
         said, faults = Wording.of(rules), Faults(LAW)
         says = f"{said.award(level)} không có gì cần xem xét lại"
-        faults.check(
-            self.granted(level) if complaint else self.is_flagged(level), says, field="level"
-        )
+        is_due = self.granted(level) if complaint else is_lost or self.is_flagged(level)
+        faults.check(is_due, says, field="level")
+        step: OpenStep = "PROPOSED" if self.is_returnable(level) else "NOMINATED"
         faults.reason(reason, "kết thúc xem xét lại")
         faults.refuse()
         return AwardReviewClosed(
             level=level,
             complaint=complaint,
+            step=None if self.granted(level) else step,
             document=document,
             reason=reason,
             wording=said.stored(level),
@@ -570,6 +592,10 @@ class Award(
                     lowered_to=_lowered(e.verdict),
                     against=against,
                 )
+            case NominationEnded(level=level):
+                left = replace(self, titles=self.titles - {level}, ended=self.ended | {level})
+                unnamed = replace(left, nominated=None, nominated_for=None, lowered_to=None)
+                return unnamed if level == self.nominated else left
             case AwardProposed(level=level, proposed_by=body) as e:
                 against = self._contradicted(body, level, at, against=e.contradicts)
                 proposals = (*self.proposals, (body, level))

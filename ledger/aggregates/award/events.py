@@ -8,6 +8,7 @@ from typing import Annotated
 from ledger.aggregates.award.terms import (
     CAUSES,
     GROUNDS,
+    STEPS,
     AgainstRules,
     AmendedAfter,
     AwardOutcome,
@@ -16,6 +17,7 @@ from ledger.aggregates.award.terms import (
     Level,
     MovedWhat,
     NominatedLevel,
+    OpenStep,
     ProposedBy,
 )
 from ledger.aggregates.award.wording import SHIPPED_WORDING, EventOnAwards, Wording
@@ -153,6 +155,28 @@ class AwardNominated(
         return super().happens_under() if self.meeting else clause_about("award.nominate")
 
 
+class NominationEnded(
+    EventOnAwards,
+    topic="award.nomination-ended.v1",
+    about="dispute.council",
+    called="thôi suy tôn",
+):
+    """The council's decision on a disagreement ended a nomination; it is a part of that act."""
+
+    follows = (AwardNominated,)
+    identity = ("level",)
+    sets = ()
+    rests_on = (*steps(*follows),)
+
+    level: NominatedLevel
+    document: Document
+
+    def words(self) -> str:
+        """Return what happened in plain Vietnamese."""
+        award = self.said.award(self.level)
+        return f"Hội đồng quyết định thôi suy tôn {award}, theo {self.document.printed}"
+
+
 class AwardProposed(
     EventOnAwards, topic="award.proposed.v1", about="award.propose", called="đề nghị khen thưởng"
 ):
@@ -279,7 +303,10 @@ class AwardReviewClosed(
     about="award.decide",
     called="đã xem xét lại, giữ nguyên khen thưởng",
 ):
-    """The award stays: its open flags were looked into, or else a `complaint`'s amendment."""
+    """The award stays: its flags or lost place were looked into, or a `complaint`'s amendment.
+
+    `step` is what stays of an award that is not granted yet.
+    """
 
     follows = (AwardDecided,)
     identity = ("level", "complaint")
@@ -288,6 +315,7 @@ class AwardReviewClosed(
 
     level: AwardLevel
     complaint: AmendedAfter | None = None
+    step: Annotated[OpenStep | None, Called("Việc được giữ nguyên")] = None
     document: Document | None = None
     reason: StatedText = None
 
@@ -295,7 +323,8 @@ class AwardReviewClosed(
         """Return what happened in plain Vietnamese."""
         paper = f", theo {self.document.printed}" if self.document else ""
         after = f" sau khiếu nại số {self.complaint}" if self.complaint else ""
-        return f"Đã xem xét lại{after} và giữ nguyên {self.said.award(self.level)}{paper}"
+        step = f"việc {STEPS[self.step]} " if self.step else ""
+        return f"Đã xem xét lại{after} và giữ nguyên {step}{self.said.award(self.level)}{paper}"
 
 
 class AwardCancelled(

@@ -16,6 +16,10 @@ Level = AnyAward
 Outcome = Literal["GRANTED", "REFUSED", "DEFERRED"]
 name_codes(Outcome, {"GRANTED": "tặng", "REFUSED": "không tặng", "DEFERRED": "chưa xét"})
 
+OpenStep = Literal["NOMINATED", "PROPOSED"]
+STEPS: dict[OpenStep, str] = {"NOMINATED": "suy tôn", "PROPOSED": "đề nghị"}
+name_codes(OpenStep, STEPS)
+
 ReviewCause = Literal["SCORE_MOVED", "PARTY_RATING_MOVED", "CONDUCT_MOVED", "GRADE_MOVED"]
 CAUSES: dict[ReviewCause, str] = {
     "SCORE_MOVED": "điểm thay đổi",

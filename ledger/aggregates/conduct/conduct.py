@@ -348,9 +348,10 @@ class Conduct(
     def withdraw_shortcoming(
         self, code: str, *, document: DocumentRef | None, reason: str | None
     ) -> ShortcomingWithdrawn:
-        """Record that the council withdrew a finding."""
+        """Record that the council withdrew a finding; once more, if a decision did that along."""
         found = known(self.shortcomings, code, "hạn chế, khuyết điểm", DOWNGRADE)
-        if found.withdrawn:
+        last = next(r for r in self.past if r.position == found.positions[-1])
+        if found.withdrawn and last.causation is None:
             raise WrongStage(f"kết luận {code} đã rút", under=DOWNGRADE, field="code")
         basis, why = resting_on(document, reason, "rút kết luận", DOWNGRADE)
         return ShortcomingWithdrawn(

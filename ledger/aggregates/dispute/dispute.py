@@ -54,7 +54,7 @@ from ledger.aggregates.dispute.hearing import (
     check_ballot,
     decision_flaws,
 )
-from ledger.aggregates.dispute.terms import Outcome
+from ledger.aggregates.dispute.terms import KINDS, Outcome
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Faults, NotAllowed, Refused, WrongStage
 from ledger.kernel.values import DocumentRef, viet_day
@@ -89,6 +89,12 @@ CLOSED = frozenset(
     {DisputeStage.SETTLED, DisputeStage.WITHDRAWN, DisputeStage.DECIDED, DisputeStage.NOTIFIED}
 )
 VOTED_ON = frozenset({DisputeStage.ESCALATED, DisputeStage.DECIDED, DisputeStage.NOTIFIED})
+_NEEDED = {
+    "unit": "đơn vị mà ý kiến nói đến",
+    "criterion": "tiêu chí mà ý kiến nói đến",
+    "level": "mức khen thưởng mà ý kiến nói đến",
+    "instead": "đơn vị được đề nghị",
+}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -155,20 +161,15 @@ class Dispute(
         meeting: str | None = None,
         documents: Sequence[DocumentRef] = (),
     ) -> DisagreementRaised:
-        """Raise a differing opinion; a score needs unit and criterion, a condition the unit."""
+        """Raise a differing opinion, with the fields that its kind needs."""
         if self.stage is not DisputeStage.EMPTY:
             raise WrongStage("ý kiến này đã được nêu", under=COLLECTIVE)
         faults = Faults(COLLECTIVE)
-        faults.check(
-            matter.unit or matter.kind not in {"SCORE", "ELIGIBILITY"},
-            "phải nêu đơn vị mà ý kiến nói đến",
-            field="unit",
-        )
-        faults.check(
-            matter.criterion or matter.kind not in {"SCORE", "CRITERION"},
-            "phải nêu tiêu chí mà ý kiến nói đến",
-            field="criterion",
-        )
+        for name in KINDS[matter.kind].needs.split():
+            faults.check(getattr(matter, name), f"phải nêu {_NEEDED[name]}", field=name)
+        if matter.kind == "NOMINATION" or matter.instead:
+            says = "phải nêu đơn vị đã được chọn, hoặc một đơn vị khác nên được chọn"
+            faults.check(matter.unit != matter.instead, says, field="instead")
         faults.check(
             claimed is None or claimed != figure,
             "điểm đề nghị trùng với điểm hiện có",
@@ -193,9 +194,15 @@ class Dispute(
         statement: str | None,
         documents: Sequence[DocumentRef] = (),
         points: Decimal | None = None,
+        of_council: bool = False,
     ) -> PositionStated:
-        """State the position of a unit or body: before the decision, or in answer to it."""
-        matter = (stated_by == self.awaits and self.matter) or self._open("trình bày quan điểm")
+        """State the position of a unit or body: before the decision, or in answer to it.
+
+        Somebody `of_council` may also confirm what a decision has carried out by itself.
+        """
+        confirms = of_council and self.decision and self.decision.carried_out
+        is_answer = confirms or stated_by == self.awaits
+        matter = (is_answer and self.matter) or self._open("trình bày quan điểm")
         return PositionStated(
             matter=matter,
             stated_by=stated_by,
@@ -379,6 +386,8 @@ class Dispute(
         needs_report: bool = True,
         fact_of: str | None = None,
         unreferred: bool = False,
+        chosen: str | None = None,
+        carried_out: bool = False,
     ) -> CouncilDecisionIssued:
         """Decide the disagreement with the effect on each line; without effects, the figure stays.
 
@@ -420,6 +429,8 @@ class Dispute(
             conflict="OWN_UNIT" if interested else None,
             referred_to=None if unreferred else fact_of,
             unreferred=unreferred or None,
+            chosen=chosen,
+            carried_out=carried_out or None,
             reasons=reasons,
             dissent=dissent,
         )

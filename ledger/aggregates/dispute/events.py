@@ -8,9 +8,12 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
+from ledger.aggregates.award.terms import NominatedLevel
 from ledger.aggregates.dispute.terms import (
+    KINDS,
     OUTCOMES,
     UNREFERRED,
+    ChosenUnit,
     ClaimedPoints,
     Clarification,
     CouncilOutcome,
@@ -19,8 +22,10 @@ from ledger.aggregates.dispute.terms import (
     DisputeKind,
     Dissent,
     Escalator,
+    InsteadUnit,
     InterestedUnits,
     InWriting,
+    LedSeason,
     ProposedPoints,
     ReportBy,
     SettledPoints,
@@ -46,30 +51,47 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.values import Code, Value, viet, viet_day
 from ledger.rulebook.ballots import counts_said
+from ledger.rulebook.leadership import VIET_LEADS, LeadingRole
 
 
 class Matter(Value):
-    """What a disagreement is about: who raised it, and the score, criterion or rank concerned."""
+    """What a disagreement is about, and who raised it. `KINDS` has the fields of each kind.
+
+    In one on a nomination or on next year's leaders, `unit` was chosen and `instead` is asked for.
+    """
 
     raised_by: Annotated[UnitCode, Called("Đơn vị nêu ý kiến")]
     kind: DisputeKind
     unit: UnitCode | None = None
     criterion: CriterionCode | None = None
+    level: NominatedLevel | None = None
+    instead: InsteadUnit | None = None
+    role: LeadingRole | None = None
+    for_season: LedSeason | None = None
 
     @property
     def parties(self) -> tuple[str, ...]:
-        """Return the unit that raised it and the unit it is about."""
-        return tuple(dict.fromkeys(u for u in (self.raised_by, self.unit) if u))
+        """Return the unit that raised it and the units it is about."""
+        return tuple(dict.fromkeys(u for u in (self.raised_by, self.unit, self.instead) if u))
+
+    @property
+    def subject(self) -> str:
+        """Return in a few Vietnamese words what it is about, without the units."""
+        if self.role:
+            return f"{VIET_LEADS[self.role]} năm {self.for_season}"
+        line = {"SCORE": f" tiêu chí {self.criterion}", "CRITERION": f" {self.criterion}"}
+        return KINDS[self.kind].name + line.get(self.kind, "")
 
     def words(self) -> str:
         """Return the matter in plain Vietnamese."""
-        about = {
-            "SCORE": f"điểm tiêu chí {self.criterion} của {self.unit}",
-            "CRITERION": f"cách hiểu tiêu chí {self.criterion}",
-            "ELIGIBILITY": f"điều kiện khen thưởng của {self.unit}",
-            "RANKING": "xếp hạng" + (f" của {self.unit}" if self.unit else " trong cụm, khối"),
-        }[self.kind]
-        return f"ý kiến khác nhau của {self.raised_by} về {about}"
+        whose = f" của {self.unit}" if self.unit and self.kind != "CRITERION" else ""
+        if self.kind == "RANKING":
+            whose = whose or " trong cụm, khối"
+        elif self.instead and self.unit:
+            whose = f" (đề nghị {self.instead} thay {self.unit})"
+        elif self.instead or self.level:
+            whose = f" (đề nghị {self.instead})" if self.instead else f" {self.unit}"
+        return f"ý kiến khác nhau của {self.raised_by} về {self.subject}{whose}"
 
 
 class Effect(Value):
@@ -358,6 +380,8 @@ class CouncilDecisionIssued(
     `interested` are the parties that had a member among those who voted. `referred_to` is the body
     that is to look again at its own fact, which the council cannot change. `unreferred`: the
     council gave back a reprimand's points and did not ask its issuer to look at it again.
+    `chosen` is a nominee or leader that neither side asked for. `carried_out`: events of the same
+    act withdraw a finding, end a nomination or assign a leader.
     """
 
     follows = (DisagreementRaised, DisagreementEscalated)
@@ -381,6 +405,8 @@ class CouncilDecisionIssued(
     conflict: Conflicted = None
     referred_to: Annotated[Code | None, Called("Nơi cần xem xét lại")] = None
     unreferred: Annotated[Literal[True] | None, Called(UNREFERRED)] = None
+    chosen: ChosenUnit | None = None
+    carried_out: Annotated[Literal[True] | None, Called("Thi hành ngay")] = None
     reasons: StatedText = None
     dissent: Annotated[Dissent | None, ERASABLE] = None
 
@@ -390,17 +416,20 @@ class CouncilDecisionIssued(
             f"{e.unit} tiêu chí {e.criterion} từ {viet(e.before)} thành {viet(e.after)} điểm"
             for e in self.effects
         )
+        moves = moves or (f"chọn {self.chosen}" if self.chosen else "")
         ballot = f"; biểu quyết {self.ballot.words()}" if self.ballot else ""
+        task = "suy tôn theo quyết định" if self.matter.level else "xem xét lại"
         return (
             f"Hội đồng quyết định theo {self.document.printed} đối với {self.matter.words()}: "
             f"{OUTCOMES[self.outcome]}{': ' + moves if moves else ''}{ballot}"
             f"{_conflict(self.conflict)}"
-            + (f"; đề nghị {self.referred_to} xem xét lại" if self.referred_to else "")
+            + (f"; đề nghị {self.referred_to} {task}" if self.referred_to else "")
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the parties and every unit whose figures move."""
-        return tuple(dict.fromkeys((*self.matter.parties, *(e.unit for e in self.effects))))
+        """Return the parties, the chosen unit, and every unit whose figures move."""
+        others = filter(None, (self.chosen, *(e.unit for e in self.effects)))
+        return tuple(dict.fromkeys((*self.matter.parties, *others)))
 
 
 class CouncilDecisionNotified(

@@ -1,6 +1,7 @@
 """Terms of a disagreement (ý kiến khác nhau): fields that its events and its acts share."""
 
-from typing import Annotated, Literal
+from collections.abc import Mapping
+from typing import Annotated, Literal, NamedTuple
 
 from pydantic import Field
 
@@ -8,16 +9,44 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called, CodeOf, Link, Topics
 from ledger.kernel.values import Code, EffectiveDay, Points, Position, Text
 
-Kind = Literal["SCORE", "CRITERION", "ELIGIBILITY", "RANKING"]
-name_codes(
-    Kind,
-    {
-        "SCORE": "điểm",
-        "CRITERION": "cách hiểu tiêu chí",
-        "ELIGIBILITY": "điều kiện khen thưởng",
-        "RANKING": "xếp hạng",
-    },
-)
+Kind = Literal["SCORE", "CRITERION", "ELIGIBILITY", "RANKING", "NOMINATION", "LEADERSHIP", "OTHER"]
+
+
+class KindOfMatter(NamedTuple):
+    """What a kind is called, how its form offers it, and the fields that it takes and needs."""
+
+    name: str
+    offered_as: str
+    takes: str
+    needs: str = ""
+
+
+KINDS: Mapping[str, KindOfMatter] = {
+    "SCORE": KindOfMatter(
+        "điểm", "Điểm của một tiêu chí", "unit criterion claimed", "unit criterion"
+    ),
+    "CRITERION": KindOfMatter(
+        "cách hiểu tiêu chí", "Cách hiểu một tiêu chí", "unit criterion", "criterion"
+    ),
+    "ELIGIBILITY": KindOfMatter(
+        "điều kiện khen thưởng",
+        "Kết luận hạn chế, xếp loại đảng, phê bình, kỷ luật, thanh tra",
+        "unit disputed",
+        "unit",
+    ),
+    "RANKING": KindOfMatter("xếp hạng", "Thứ tự của các đơn vị bằng điểm", "unit"),
+    "NOMINATION": KindOfMatter(
+        "việc suy tôn", "Đơn vị nào được suy tôn", "level unit instead", "level"
+    ),
+    "LEADERSHIP": KindOfMatter(
+        "cụm, khối trưởng, phó năm sau",
+        "Đơn vị nào làm cụm, khối trưởng, phó năm sau",
+        "instead role for_season",
+        "instead",
+    ),
+    "OTHER": KindOfMatter("việc khác", "Việc khác", "unit"),
+}
+name_codes(Kind, {code: kind.name for code, kind in KINDS.items()})
 Outcome = Literal["STANDS", "ACCEPTED", "OTHERWISE"]
 OUTCOMES: dict[Outcome, str] = {
     "STANDS": "giữ nguyên",
@@ -45,6 +74,17 @@ OUTSIDE_FACTS = (
 """Topic prefixes of disputable facts outside a card. Only their own bodies can change them."""
 
 DisputeKind = Annotated[Kind, Called("Loại", "Ý kiến khác nhau về việc gì.")]
+InsteadUnit = Annotated[
+    Code,
+    Called("Đề nghị thay bằng", "Đơn vị nên được suy tôn, hoặc nên làm trưởng, phó năm sau.", "PB"),
+    CodeOf("unit"),
+]
+ChosenUnit = Annotated[
+    Code,
+    Called("Đơn vị Hội đồng chọn", "Chỉ nêu khi khác với đơn vị được đề nghị.", "PC"),
+    CodeOf("unit"),
+]
+LedSeason = Annotated[Code, Called("Cho năm thi đua", "Bỏ trống là năm ngay sau.", "2025")]
 CurrentPoints = Annotated[Points, Called("Số điểm")]
 ClaimedPoints = Annotated[Points, Called("Đề nghị", "Số điểm mà đơn vị đề nghị.", "18.50")]
 ProposedPoints = Annotated[Points, Called("Mức điểm đề xuất", "Nếu có đề xuất một mức.", "18.00")]

@@ -10,12 +10,14 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.award import Award, AwardNominated
+from ledger.aggregates.dispute import CouncilDecisionIssued
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.grants import nominations
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView, Stake
 from ledger.kernel.events import Recorded
 from ledger.kernel.values import viet
+from ledger.questions.disagreements.moved_places import carries_out
 from ledger.questions.inspecting.corrected import is_reasoned
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.regulation import Regulation
@@ -71,8 +73,12 @@ def _passings(record: ClusterRecord) -> Iterator[_Passing]:
     """Yield the nominations that passed over a unit which stood higher then, and still does."""
     rules, members, votes = record.rules, record.result.units, record.result.votes
     units = sorted((u for u in record.units.values() if not u.left), key=_share, reverse=True)
+    decisions = record.dossier.of(CouncilDecisionIssued, "dispute")
+    ruled = [one for one in decisions if one.facts.matter.level]
     for r, unit in nominations(record):
         level = r.facts.level
+        if any(one.order < r.order and carries_out(one.facts, one.stream, r) for one in ruled):
+            continue
         then, won = unit.per_cent(unit.total_at(r.order)), votes.get(unit.code, {}).get(level)
         passed = [
             other
@@ -97,6 +103,8 @@ def _is_left_out(unit: UnitRecord, award: Award, level: str, rules: Regulation) 
     for code in [level] if level in rules.titles else higher:
         if award.is_nominated(code) or code in proposed or award.granted(code):
             return False
+    if level in award.ended:
+        return False
     facts = unit.facts._replace(points=unit.total, scale=unit.card.scale.total)
     grounds = UnitGrounds(facts, rules)
     return grounds.admits(level) and grounds.at_best(level)[1] == level

@@ -93,7 +93,7 @@ def annex(title: str, kind: str, letter: Letterhead, over: str = "DANH SÁCH") -
     )
 
 
-def decision(
+def decision(  # noqa: PLR0913 — each is a part of the form
     letter: Letterhead,
     year: CouncilYear,
     *,
@@ -103,11 +103,13 @@ def decision(
     articles: Sequence[Sequence[Part]],
     bound: str,
     annexed: Sequence[Part] = (),
+    copies: Sequence[str] = (),
 ) -> PrintedPaper:
     """Return a decision by Nghị định 30/2020/NĐ-CP, Phụ lục III, mẫu 1.2.
 
     Each article begins with a paragraph. The last one is added: it says who is `bound`. The council
-    decides as a body; any other office by its head, who then signs without «TM.».
+    decides as a body; any other office by its head, who then signs without «TM.». `copies` are the
+    bodies that the council only asks.
     """
     numbered: list[Part] = []
     for n, (begin, *rest) in enumerate(articles, start=1):
@@ -130,7 +132,7 @@ def decision(
                 Paragraph("Quyết định này có hiệu lực kể từ ngày ký.", f"{final}."),
                 Closing(
                     f"{bound} chịu trách nhiệm thi hành Quyết định này./.",
-                    letter.receivers((f"Như {final}", *([] if by_council else [year.council]))),
+                    letter.receivers((f"Như {final}", *(copies if by_council else [year.council]))),
                     sign,
                 ),
                 *annexed,

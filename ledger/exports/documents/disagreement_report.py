@@ -56,10 +56,16 @@ def matter(sheet: HearingSheet, known: ClusterNames, *, introduced: bool = False
     """Return what the disagreement is about, in a sentence or two.
 
     `introduced`: the paper has just named who raised it. A claim on that unit's own points is then
-    given by its figures alone.
+    given by its figures alone; any other matter with its fact and the unit's own words.
     """
     row, line = sheet.matter, sheet.line
-    said = sentence(known.within(row.says))
+    said = sentence(known.led(known.within(row.says)))
+    if row.level:
+        said += f" Mức được suy tôn: {known.rules.award_name(row.level)}."
+    if introduced and sheet.fact:
+        said += f" Việc có ý kiến: {sentence(known.within(sheet.fact.says))}"
+    if introduced and row.kind != "SCORE" and sheet.request:
+        said += f" Đơn vị nêu: «{sheet.request.rstrip('. ')}»."
     if line is None:
         return said
     claimed = f"; đơn vị đề nghị {viet(row.claimed)}" if row.claimed is not None else ""

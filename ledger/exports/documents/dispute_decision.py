@@ -1,19 +1,25 @@
-"""The council's decision (quyết định) on a disagreement."""
+"""The council's decision (quyết định) on a disagreement, and the head's notice of it."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
-from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementReopened
+from ledger.aggregates.dispute import (
+    CouncilDecisionIssued,
+    CouncilDecisionNotified,
+    DisagreementReopened,
+)
 from ledger.aggregates.dispute.events import Effect
 from ledger.aggregates.meeting import Meeting
-from ledger.exports.documents.council import CouncilYear, decision
+from ledger.exports.documents.council import CouncilYear, decision, listed
 from ledger.exports.documents.disagreement_report import matter, orders
 from ledger.exports.documents.office import Letterhead
-from ledger.exports.documents.parts import Paragraph, Part, PrintedPaper
+from ledger.exports.documents.parts import Paragraph, PrintedPaper
 from ledger.exports.documents.scores import ClusterNames, papers, sentence
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.proceedings import subject
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
+from ledger.questions.disagreements.rulings import RulingView
 from ledger.questions.organising.directory import short_name
 
 _RULINGS = {
@@ -24,57 +30,23 @@ _RULINGS = {
 
 
 def dispute_decision(
-    sheet: HearingSheet,
-    known: ClusterNames,
-    year: CouncilYear,
-    letter: Letterhead,
-    referral: tuple[str, str] | None = None,
+    sheet: HearingSheet, known: ClusterNames, year: CouncilYear, letter: Letterhead
 ) -> PrintedPaper:
     """Return the decision as it was recorded, or before that as the council voted.
 
-    `referral` is the body that must carry it out, and what it is asked to do.
+    It binds the standing body, the cluster and its units; any other body is only asked.
     Refused: the council has neither decided nor carried a motion.
     """
-    row, voted = sheet.matter, sheet.ballot
-    unit = year.name(row.raised_by)
-    past = [r for r in year.proceedings.of(CouncilDecisionIssued) if subject(r) == sheet.dispute]
-    decided = past.pop().facts if sheet.decision and past else None
-    if decided:
-        ruling, reasons = _ruling(year, unit, decided.outcome, decided.effects), decided.reasons
-    elif voted and voted.motion and voted.ballot.carried:
-        about, points = row.unit or row.raised_by, voted.motion.points
-        effects = (
-            []
-            if points is None
-            else [Effect(unit=about, criterion=row.criterion or "", after=points)]
-        )
-        ruling, reasons = _ruling(year, unit, voted.motion.outcome, effects), None
-    else:
-        raise Refused(
-            f"{year.council} chưa thông qua phương án nào về ý kiến này; hãy biểu quyết trước, "
-            "hoặc lập dự thảo từ phiếu ghi quyết định"
-        )
-    ruling = " ".join((ruling, *orders(sheet, known)))
-    articles: list[Sequence[Part]] = [
-        [
-            Paragraph(f"Giải quyết ý kiến của {unit} về kết quả thi đua {letter.year} như sau:"),
-            Paragraph(f"1. Nội dung: {matter(sheet, known, introduced=True)}"),
-            Paragraph(f"2. Kết luận: {ruling}"),
-            *([Paragraph(f"3. Lý do: {sentence(reasons)}")] if reasons else []),
-        ]
-    ]
-    concerned = [row.raised_by, row.unit, *(effect.unit for effect in sheet.effects)]
-    if referral:
-        body, asked = referral
-        concerned.append(body)
-        asks = f"Đề nghị {year.name(body)} {known.within(asked)} và trả lời Hội đồng."
-        articles.append([Paragraph(asks)])
-    names = (year.name(code) for code in concerned if code)
+    row, ruling = sheet.matter, sheet.ruling or RulingView()
+    unit, decided = year.name(row.raised_by), _decided(sheet, year)
+    units = [row.raised_by, row.unit, row.instead, decided and decided.chosen]
+    units += (effect.unit for effect in sheet.effects)
+    asked = [ruling.referred_to] if ruling.referred_to else []
+    is_outside = bool(sheet.fact) or row.kind == "SCORE"
+    names = (year.name(code) for code in (*units, *([] if is_outside else asked)) if code)
     *bound, last = dict.fromkeys((year.standing_body, short_name(known.cluster), *names))
-    reopened = [r for r in year.proceedings.of(DisagreementReopened) if subject(r) == sheet.dispute]
-    if past and reopened:
-        articles.append([Paragraph(f"Quyết định này thay thế {past[-1].facts.document.printed}.")])
-    articles.append([Paragraph(f"{row.head} thông báo Quyết định này tới các đơn vị thành viên.")])
+    copies = [name for name in map(year.name, asked) if name not in {*bound, last, year.council}]
+    notice = Paragraph(f"{row.head} thông báo Quyết định này tới các đơn vị thành viên.")
     report = papers(sheet.report.documents) if sheet.report else ""
     return decision(
         letter,
@@ -85,9 +57,91 @@ def dispute_decision(
             f"Xét ý kiến ngày {viet_day(row.raised_on)} của {unit}{report and f' và {report}'}",
             *_vote(sheet, decided, year),
         ],
-        articles=articles,
+        articles=[*_articles(sheet, known, year, letter), [notice]],
         bound=f"{', '.join(bound)} và {last}",
+        copies=copies,
     )
+
+
+def dispute_notice(
+    sheet: HearingSheet, known: ClusterNames, year: CouncilYear, letter: Letterhead
+) -> PrintedPaper:
+    """Return the notice, with the decision's articles. Refused: nothing is decided yet."""
+    if not (decided := _decided(sheet, year)) or not sheet.decision:
+        raise Refused(f"{year.council} chưa quyết định về ý kiến này, nên chưa có gì để thông báo")
+    sent = [r for r in year.proceedings.of(CouncilDecisionNotified) if subject(r) == sheet.dispute]
+    sent = [r for r in sent if r.order > sheet.decision.order]
+    members = (unit for unit, cluster in year.clusters.items() if cluster == sheet.matter.cluster)
+    to = [*map(year.name, sent[-1].facts.addressees if sent else members)]
+    unit = year.name(sheet.matter.raised_by)
+    articles = [
+        part
+        for n, (begin, *rest) in enumerate(_articles(sheet, known, year, letter), 1)
+        for part in (replace(begin, lead=f"Điều {n}."), *rest)
+    ]
+    return letter.paper(
+        title="Thông báo",
+        about=f"Quyết định giải quyết ý kiến khác nhau của {unit}",
+        parts=(
+            Paragraph(f"{year.council} đã ban hành {decided.document.printed}, với nội dung:"),
+            *articles,
+            letter.closing(
+                f"{sheet.matter.head} thông báo để các đơn vị biết và thực hiện",
+                (*to, year.standing_body),
+            ),
+        ),
+    )
+
+
+def _decided(sheet: HearingSheet, year: CouncilYear) -> CouncilDecisionIssued | None:
+    return _decisions(sheet, year)[-1] if sheet.decision else None
+
+
+def _decisions(sheet: HearingSheet, year: CouncilYear) -> list[CouncilDecisionIssued]:
+    every = year.proceedings.of(CouncilDecisionIssued)
+    return [r.facts for r in every if subject(r) == sheet.dispute]
+
+
+def _articles(
+    sheet: HearingSheet, known: ClusterNames, year: CouncilYear, letter: Letterhead
+) -> list[list[Paragraph]]:
+    """Return what is decided, what changes by it, who is asked to act, and what it replaces."""
+    row, voted, ruling = sheet.matter, sheet.ballot, sheet.ruling or RulingView()
+    unit, decided = year.name(row.raised_by), _decided(sheet, year)
+    if decided:
+        said = _ruling(year, unit, decided.outcome, decided.effects)
+    elif voted and voted.motion and voted.ballot.carried:
+        about, line, points = row.unit or row.raised_by, row.criterion or "", voted.motion.points
+        effects = [] if points is None else [Effect(unit=about, criterion=line, after=points)]
+        said = _ruling(year, unit, voted.motion.outcome, effects)
+    else:
+        raise Refused(
+            f"{year.council} chưa thông qua phương án nào về ý kiến này; hãy biểu quyết trước, "
+            "hoặc lập dự thảo từ phiếu ghi quyết định"
+        )
+    does = (sentence(known.led(known.within(says))) for says in ruling.does)
+    reasons = decided and decided.reasons
+    articles = [
+        [
+            Paragraph(f"Giải quyết ý kiến của {unit} về kết quả thi đua {letter.year} như sau:"),
+            Paragraph(f"1. Nội dung: {matter(sheet, known, introduced=True)}"),
+            Paragraph(" ".join(("2. Kết luận:", said, *does, *orders(sheet, known)))),
+            *([Paragraph(f"3. Lý do: {sentence(reasons)}")] if reasons else []),
+        ]
+    ]
+    if ruling.changes:
+        changes = listed([known.within(says) for says in ruling.changes])
+        articles.append(
+            [Paragraph("Theo Điều 1, kết quả của các đơn vị thay đổi như sau:"), *changes]
+        )
+    if ruling.referred_to and ruling.asks:
+        title = f" ({row.head})" if ruling.referred_to == known.head_unit else ""
+        asks = f"Đề nghị {year.name(ruling.referred_to)}{title} {known.within(ruling.asks)}"
+        articles.append([Paragraph(f"{asks} và trả lời Hội đồng.")])
+    past = _decisions(sheet, year)[: -1 if decided else None]
+    if past and any(subject(r) == sheet.dispute for r in year.proceedings.of(DisagreementReopened)):
+        articles.append([Paragraph(f"Quyết định này thay thế {past[-1].document.printed}.")])
+    return articles
 
 
 def _ruling(year: CouncilYear, unit: str, outcome: str | None, effects: Sequence[Effect]) -> str:

@@ -10,7 +10,6 @@ from ledger.aggregates.award import AwardProposed
 from ledger.aggregates.dispute import (
     CouncilBallotRecorded,
     CouncilDecisionIssued,
-    Dispute,
     DisputeStage,
 )
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
@@ -20,7 +19,7 @@ from ledger.exports.documents.award_proposal import ProposingCouncil, award_prop
 from ledger.exports.documents.council import CouncilYear, head_title, in_full, is_committee
 from ledger.exports.documents.council_minutes import ballot_record, council_minutes
 from ledger.exports.documents.disagreement_report import disagreement_report, matter
-from ledger.exports.documents.dispute_decision import dispute_decision
+from ledger.exports.documents.dispute_decision import dispute_decision, dispute_notice
 from ledger.exports.documents.grade_decision import by_council, grade_decision, last_grades
 from ledger.exports.documents.hearing_paper import hearing_paper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
@@ -49,7 +48,7 @@ from ledger.questions.awarding.award_register import homes, register_in
 from ledger.questions.awarding.proceedings import Proceedings, subject
 from ledger.questions.awarding.unit_result import UnitResult, result_on_card
 from ledger.questions.disagreements.dispute import hearing_file
-from ledger.questions.disagreements.dispute_list import DisputeRow, Leaders, dispute_rows
+from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, sheet_in
 from ledger.questions.disagreements.roll_call import RollCall, roll_call
 from ledger.questions.inspecting.attribution import concerning, objections_at, positions_in
@@ -64,7 +63,6 @@ from ledger.questions.organising.directory import (
 )
 from ledger.questions.organising.districts import districts
 from ledger.questions.organising.persons import NOBODY, Seer
-from ledger.questions.owed.on_disputes import referral_of
 from ledger.questions.scoring.explanation import Explanation, explained, in_its_cluster
 from ledger.questions.scoring.scorecard import card_in
 from ledger.questions.working_year.year import meetings_in
@@ -212,6 +210,8 @@ class Drawing:
         known = self._known(sheet.matter.cluster)
         if wanted.kind is PaperKind.DISAGREEMENT_REPORT:
             return disagreement_report(sheet, known, letter)
+        if wanted.kind is PaperKind.DISPUTE_NOTICE:
+            return dispute_notice(sheet, known, self._council_year, letter)
         file = hearing_file(self._ledger, self._code, wanted.about, **self._moment)
         return hearing_paper(sheet, file, known, letter)
 
@@ -228,10 +228,7 @@ class Drawing:
                 return ballot_record(ballots, roll, year, letter)
             case PaperKind.DISPUTE_DECISION:
                 sheet = self._sheet(about)
-                cluster, state = sheet.matter.cluster, self._read.state(Dispute, self._code, about)
-                leaders = Leaders(self._read, self._season, self.valid_on or self._ledger.today())
-                referral = referral_of(leaders, cluster, state)
-                return dispute_decision(sheet, self._known(cluster), year, letter, referral)
+                return dispute_decision(sheet, self._known(sheet.matter.cluster), year, letter)
             case PaperKind.GRADE_DECISION:
                 own = self.office(wanted) == self._season.council
                 return grade_decision(year, about, letter, of_council=own)
@@ -270,7 +267,7 @@ class Drawing:
         if wanted.kind in OF_PROCEEDINGS:
             return council if self._is_councils(wanted) else self._district_code()
         match wanted.kind:
-            case PaperKind.DISAGREEMENT_REPORT:
+            case PaperKind.DISAGREEMENT_REPORT | PaperKind.DISPUTE_NOTICE:
                 return self._sheet(wanted.about).matter.cluster or wanted.about
             case PaperKind.HEARING_PAPER | PaperKind.RESULT_STATEMENT:
                 return council

@@ -40,6 +40,7 @@ def hearing_paper(
         Heading("Nội dung"),
         Notes((matter(sheet, known), *_fact(sheet, known))),
         *_stake(sheet, known),
+        *_if_upheld(sheet, known),
         *_earlier(sheet, known),
         Heading("Quan điểm của các bên"),
         sides(sheet, known, size=11),
@@ -59,9 +60,11 @@ def hearing_paper(
             f"Tiêu chí {e.criterion} của {known.names.get(e.unit, e.unit)}: {viet(e.after)} điểm."
             for e in sheet.other_effects
         )
+        does = sheet.ruling.does if sheet.ruling else ()
+        done = (sentence(known.led(known.within(says))) for says in does)
         parts += [
             Heading("Hội đồng đã quyết định"),
-            Notes((decided, *lines, *orders(sheet, known))),
+            Notes((decided, *lines, *orders(sheet, known), *done)),
         ]
     elif options and sheet.matter.is_unresolved:
         parts += [
@@ -122,9 +125,8 @@ def _fact(sheet: HearingSheet, known: ClusterNames) -> list[str]:
     said = [sheet.fact.says] if sheet.fact else []
     if ranked := [f"thứ {p.rank}: {p.unit}, {viet(p.points)} điểm" for p in sheet.standings]:
         said.append(f"Xếp hạng hiện nay, {'; '.join(ranked)}")
-    if sheet.award and sheet.award.status == "GRANTED":
-        unit = sheet.matter.unit or sheet.matter.raised_by
-        said.append(f"{unit} đã được tặng {known.rules.award_name(sheet.award.level)}")
+    for unit, step in sheet.under_way.items():
+        said.append(f"{unit} đã được {step.done} {known.rules.award_name(step.level)}")
     for found in hindering:
         clause = known.rules.cite(found.clause) if found.clause else None
         said.append(f"{found.says} ({clause})" if clause else found.says)
@@ -145,6 +147,15 @@ def _stake(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
     said += [f"Ý kiến khác đang chờ: {'; '.join(claims)}."] if stake.claims else []
     notes = Notes(tuple(known.within(says) for says in said if says))
     return [Heading(known.within(question or "Kết quả xét")), notes] if any(said) else []
+
+
+def _if_upheld(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
+    """Return what upholding an open matter would record, and ask of others."""
+    ruling = sheet.ruling if sheet.matter.is_unresolved else None
+    said = tuple(
+        sentence(known.led(known.within(says))) for says in (ruling.orders if ruling else ())
+    )
+    return [Heading("Nếu chấp nhận ý kiến"), Notes(said)] if said else []
 
 
 def _earlier(sheet: HearingSheet, known: ClusterNames) -> list[Part]:

@@ -23,6 +23,7 @@ class PaperKind(StrEnum):
     HEARING_PAPER = "hearing-paper"
     SCORE_SHEET = "score-sheet"
     DISPUTE_DECISION = "dispute-decision"
+    DISPUTE_NOTICE = "dispute-notice"
     BALLOT_RECORD = "ballot-record"
     COUNCIL_MINUTES = "council-minutes"
     GRADE_DECISION = "grade-decision"
@@ -121,6 +122,10 @@ _TRAITS = {
     PaperKind.DISPUTE_DECISION: Trait(
         "Quyết định giải quyết ý kiến khác nhau", "dispute", "Ký sau khi Hội đồng biểu quyết.",
         symbol="QĐ", word=True, act="dispute.decide",
+    ),
+    PaperKind.DISPUTE_NOTICE: Trait(
+        "Thông báo quyết định của Hội đồng", "dispute", "Gửi các đơn vị thành viên.",
+        symbol="TB", word=True, act="dispute.notify",
     ),
     PaperKind.BALLOT_RECORD: Trait(
         "Biên bản kiểm phiếu", "level", "Số phiếu của từng tập thể.",

@@ -53,8 +53,10 @@ from ledger.office.desk.long_lists import under_headings
 from ledger.office.desk.meetings import kinds_for
 from ledger.office.desk.open_matters import open_within, takes
 from ledger.office.desk.represented import represented
+from ledger.projections.history import units_of
 from ledger.questions.answer import reason_of
 from ledger.questions.disagreements.dispute_list import arose_on
+from ledger.questions.disagreements.disputed import adverse_facts, ratings_of
 from ledger.questions.inspecting.entries import entered_for
 from ledger.questions.organising.directory import (
     NamesView,
@@ -331,6 +333,31 @@ class Choices(KnownPlace):
             str(r.position): self._about(r, units) + self._numbered(r) + self._quoted(r)
             for r in sorted(latest, key=lambda r: -r.position)
         }
+
+    def facts_against(self) -> tuple[ChoiceGroup, ...]:
+        """Return by unit what a disagreement on eligibility can be about; the own unit's first."""
+        read, units = self._ledger.reckoning(), self.names("unit")
+        own = self._place.get("on_behalf_of", self._by.body).partition(":")[0]
+        said: dict[str, dict[str, str]] = {unit: {} for unit in (own, *units) if unit in units}
+        for fact in (
+            *adverse_facts(read, self.season, units),
+            *ratings_of(read, self.season, units),
+        ):
+            for unit in said.keys() & units_of(fact):
+                said[unit][str(fact.position)] = self._about(fact, units) + self._said(fact)
+        for paper in (one for one in self.reprimands_of(*units) if one.withdrawal is None):
+            listed, at = said[paper.unit], str(paper.forwarded)
+            before = (
+                f"{listed[at]}; "
+                if at in listed
+                else f"{units[paper.unit]}: phê bình, nhắc nhở tại "
+            )
+            listed[at] = before + paper.document.printed
+        return tuple(ChoiceGroup(units[unit], facts) for unit, facts in said.items() if facts)
+
+    def led(self, text: str) -> str:
+        """Return a text with the leaders called as in the cluster or block of the place."""
+        return leaders_called(text, self.cluster_kind)
 
     def grouped(self, events: Names) -> tuple[ChoiceGroup, ...]:
         """Return a long list of events by unit, that of the place first; others by their kind."""

@@ -36,6 +36,7 @@ from ledger.kernel.values import KEPT_FILE, DayMark, DocumentRef
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, SCORED, Filled, FormField, FormRow, every
 from ledger.office.desk.hints import beyond_label
+from ledger.office.desk.matter_fields import as_objection, by_kind
 from ledger.office.desk.reprimand_fields import with_reprimands
 from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leadership import leaders_called
@@ -72,7 +73,6 @@ _MONTH = "month"
 """A batch of reprimands takes it from its papers, so a form does not require it."""
 _OF_EVERY_ACT = {"on": "Ngày của việc", "on_behalf_of": "Ghi thay cho"}
 """What forms call these fields, as check pages and lists of events do."""
-_OF_OBJECTION = {"claimed": "Điểm đề nghị", "documents": "Minh chứng"}
 _LIKE = "Ví dụ: Quyết định số 77/QĐ-UBND ngày 05/12/2024"
 _CODE_LABELS = {"Mã": "Tên", "Mã văn bản": "Văn bản", "Mã nơi xếp loại": "Nơi xếp loại trong sổ"}
 """What fields are called in which a code is chosen by name."""
@@ -85,8 +85,6 @@ _ABOUT = (".organisation", ".criterion", ".cluster")
 """What a line of a table is about: its name begins the line."""
 _FOLLOWING_THE_ROW = frozenset({"covers"})
 """What follows from that where nothing else is said."""
-_OBJECTION = ("claimed", "reason", "documents", "on_behalf_of", "source", "on")
-"""What a unit says against a score."""
 
 
 def drawn(
@@ -113,9 +111,11 @@ def drawn(
         return shown
     if choices and choices.file_needed:
         shown = with_file_needed(shown, choices.paper_needed)
-    if "claimed" in model.model_fields and filled.value("kind") == "SCORE":
-        return _as_objection(shown)
     ranked = _with_day_placed(sorted(shown, key=_rank))
+    if "claimed" in model.model_fields and filled.value("kind") == "SCORE":
+        return as_objection(shown)
+    if "claimed" in model.model_fields and choices and not only:
+        return by_kind(ranked, choices)
     return with_reprimands(ranked, filled, choices) if choices else ranked
 
 
@@ -136,22 +136,6 @@ def _rank(field: FormField) -> tuple[bool, bool, bool]:
 
 def _can_wait(field: FormField) -> bool:
     return field.is_optional or field.name == _MONTH
-
-
-def _as_objection(fields: Sequence[FormField]) -> tuple[FormField, ...]:
-    """Return an objection to a score: figure, reason and evidence. What is known is folded."""
-    named = {field.name: field for field in fields}
-    about = [field for field in fields if field.name in {"unit", "criterion"}]
-    asked = [field for field in about if not field.value]
-    said = [named[name] for name in _OBJECTION if name in named]
-    short = (replace(f, label=_OF_OBJECTION.get(f.name, f.label)) for f in said)
-    more = tuple(replace(f, seldom=False) for f in fields if f not in (*asked, *said))
-    known = "; ".join(f.choices.get(f.value, f.value) for f in about if f.value)
-    return (
-        FormField("objection", "preset", f"Về điểm: {known}" if known else "Về điểm", parts=more),
-        *(replace(field, required=True, hint="") for field in asked),
-        *(field if field.name == "on" else replace(field, hint="") for field in short),
-    )
 
 
 def _with_day_placed(fields: Sequence[FormField]) -> tuple[FormField, ...]:

@@ -51,6 +51,8 @@ class FormField:
     """Whether it has the cursor when the page opens."""
     is_open: bool = False
     """Whether its choices stand in an open list, where one click replaces what is chosen."""
+    shown_for: tuple[str, ...] = ()
+    """The values of its form's `kind` with which it is shown; by default with any."""
 
     @property
     def id(self) -> str:

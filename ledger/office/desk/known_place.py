@@ -45,6 +45,7 @@ from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.desk.meetings import offered
 from ledger.office.desk.represented import last_source, represented
+from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_candidates import awaited_awards, award_by_place
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.organising.clauses import rules_at_hand
@@ -701,6 +702,13 @@ class KnownPlace:
         """Return the cluster's unresolved disagreements."""
         rows = disputes(self._ledger, self.season, cluster=self._place["cluster"]).disputes
         return [row for row in rows if row.is_unresolved]
+
+    @property
+    def members_of_dispute(self) -> list[str]:
+        """Return the units of the cluster in which the place's disagreement was raised."""
+        rows = disputes(self._ledger, self.season, code=self._place.get("dispute")).disputes
+        staying = rosters(self._ledger.reckoning(), self.season)
+        return [u for row in rows[:1] for u, left in staying.get(row.cluster or "", ()) if not left]
 
     def unapplied_reprimands(self, unit: str | None = None) -> list[ReprimandView]:
         """Return the season's reprimands, or a unit's, that have cost no points yet."""

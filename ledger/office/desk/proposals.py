@@ -102,7 +102,9 @@ def _known(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[
         yield "end_memberships", "1"
     if "addressees" in fields and names_something(fields["addressees"]) and choices.own_cluster:
         yield from (("addressees", unit) for unit in choices.names("unit"))
-    if "level" in fields and choices.nominated:
+    elif choices.act == "dispute.notify":
+        yield from (("addressees", unit) for unit in choices.members_of_dispute)
+    if "level" in fields and "instead" not in fields and choices.nominated:
         yield "level", choices.nominated
     if "dossier_deadline" in fields and choices.guidance.deadline:
         yield "dossier_deadline", viet_day(choices.guidance.deadline)

@@ -19,6 +19,7 @@ from ledger.questions.awarding.award_register import (
 from ledger.questions.awarding.eligibility import Eligibility, VerdictView, eligibilities
 from ledger.questions.awarding.empty_places import empty_places
 from ledger.questions.awarding.place_views import PlaceOfUnit, places_of_units
+from ledger.questions.disagreements.moved_places import LostPlace, lost_places
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import clusters_of
@@ -118,6 +119,7 @@ def candidates(
         placed = placed_awards(ledger, season, code, register.awards)
         has_nominated = any(row.unit in nominated for row in rows)
         empty = empty_places(ledger.reckoning(), season, code, rules) if has_nominated else {}
+        lost = lost_places(ledger.reckoning(), season, code) if has_nominated else ()
         for place in rows:
             if place.left_on is not None:
                 continue
@@ -137,7 +139,7 @@ def candidates(
                     place=by_quota.get(place.unit),
                     by_place=tuple(one.level for one in placed if one.unit == place.unit),
                     free_place=_on_ladder((of for of in empty if place.unit in empty[of]), rules),
-                    awaited=_awaited(award, verdict, rules) if award else None,
+                    awaited=_awaited(award, verdict, rules, lost) if award else None,
                 )
             )
     return found
@@ -165,7 +167,8 @@ def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:
     """Return, by nominated unit, the award that pages may fill in or remind of.
 
     It is the one that the verdict allows, or the nominated one while facts are missing. A unit is
-    left out if the verdict allows none, or if it is proposed for a higher one or was granted that.
+    left out if the verdict allows none, if it is proposed for a higher one or was granted that, or
+    if a decision took its place.
     """
     read, rules = ledger.reckoning(), rules_at_hand(ledger, season)
     parts = (_awaited_in(read, season, cluster, rules.id) for cluster in listed_units(read, season))
@@ -180,7 +183,7 @@ def _awaited_in(read: Reckoning, season: str, cluster: str, regulation: str) -> 
         if nominated := member.award.nominated:
             of = case(member.known)
             verdict = dict(verdicts(of, read.regulations.by_id(of.regulation))).get(nominated)
-            if level := _awaited(member.award, verdict, rules):
+            if level := _awaited(member.award, verdict, rules, lost_places(read, season, cluster)):
                 awaited[member.unit] = level
     return awaited
 
@@ -191,8 +194,13 @@ def _verdict(award: Award, basis: Eligibility | None) -> VerdictView | None:
 
 
 def _awaited(
-    award: Award, verdict: VerdictView | CaseVerdict | None, rules: Regulation
+    award: Award,
+    verdict: VerdictView | CaseVerdict | None,
+    rules: Regulation,
+    lost: Iterable[LostPlace],
 ) -> str | None:
+    if any((one.unit, one.level) == (award.code(2), award.nominated) for one in lost):
+        return None
     pending = verdict is None or (verdict.award is None and verdict.headline == "PENDING")
     level = verdict.award if verdict and not pending else award.nominated
     undecided = {of for _, of in award.proposals} - award.decisions.keys()

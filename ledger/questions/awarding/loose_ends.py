@@ -9,7 +9,7 @@ from contextlib import suppress
 from datetime import date
 from typing import NamedTuple
 
-from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
+from ledger.aggregates.award import AwardBallotRecorded, AwardDecided, AwardNominated, AwardProposed
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
@@ -35,7 +35,7 @@ from ledger.questions.supposing.foreseen import before_and_after
 
 _SETTLING = (
     ReviewCompleted, ScoresAgreed, ScoreVerified, CouncilScoreDetermined, GradeDecided,
-    AwardNominated, AwardProposed, AwardDecided,
+    AwardNominated, AwardBallotRecorded, AwardProposed, AwardDecided,
 )  # fmt: skip
 UNDECIDED = "UNDECIDED_DISAGREEMENT"
 

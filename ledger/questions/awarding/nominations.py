@@ -7,17 +7,19 @@ from collections.abc import Mapping
 from typing import Literal
 
 from ledger.aggregates.award import Award, AwardNominated, Level
+from ledger.kernel.events import AnyRecorded
 from ledger.projections.cluster_result import ClusterResult, MemberResult
 from ledger.questions.awarding.award_grounds import AwardGrounds
 from ledger.questions.awarding.place_views import outside_places
 from ledger.rulebook.placing import Placing, depends_on_cluster
 
-Ending = Literal["OTHER_AWARD", "UNMET", "OUTSIDE", "PASSED_OVER"]
+Ending = Literal["OTHER_AWARD", "UNMET", "OUTSIDE", "PASSED_OVER", "REPLACED"]
 ENDINGS: Mapping[Ending, str] = {
     "OTHER_AWARD": "đơn vị đã được xét mức khác",
     "UNMET": "đơn vị nay không đủ điều kiện",
     "OUTSIDE": "đơn vị nay ở ngoài số được xét theo thứ hạng",
     "PASSED_OVER": "chỉ tiêu đã dành cho đơn vị khác",
+    "REPLACED": "sau đó cụm, khối đã suy tôn đơn vị xếp trên",
 }
 Dropped = Mapping[tuple[str, Level], str]
 """By unit and award, why a nomination has ended, in Vietnamese."""
@@ -70,16 +72,39 @@ def _ending(
             return "UNMET"
     if placing and went_on and outside_places(placing, rules, member.unit, level):
         return "OUTSIDE"
-    return "PASSED_OVER" if is_passed_over(award, level, units, placing) else None
+    if is_passed_over(award, level, units, placing):
+        return "PASSED_OVER"
+    return "REPLACED" if _is_replaced(member, nomination, units, placing) else None
+
+
+def _is_replaced(
+    member: MemberResult, nomination: AnyRecorded, units: ClusterResult, placing: Placing | None
+) -> bool:
+    """Tell whether better nominees fill the quota, one of them since a later day."""
+    level = nomination.facts.level
+    later = {
+        one.unit
+        for one in units.staying
+        if one.award.is_nominated(level) and one.award.judged(level)[0].on > nomination.on
+    }
+    if not later or _is_chosen(member.award, level) or not _is_fit(member, level):
+        return False
+    fitting = _fitting(level, units, placing)
+    return member.unit not in fitting and not later.isdisjoint(fitting)
 
 
 def _is_hopeless(
     member: MemberResult, level: Level, units: ClusterResult, placing: Placing | None
 ) -> bool:
     """Tell whether a nominee is lowered or unfit, or better nominees fill the quota."""
+    return member.unit not in _fitting(level, units, placing)
+
+
+def _fitting(level: Level, units: ClusterResult, placing: Placing | None) -> set[str]:
+    """Return the fit nominees that the quota has room for, with those in an open tie."""
     unfit = {one.unit for one in units.staying if not _is_fit(one, level)}
     fitting = units.within(level, _number(level, units, placing), without=unfit)
-    return member.unit not in (*fitting.inside, *(fitting.tied if fitting.state == "OPEN" else ()))
+    return {*fitting.inside, *(fitting.tied if fitting.state == "OPEN" else ())}
 
 
 def _is_fit(member: MemberResult, level: Level) -> bool:

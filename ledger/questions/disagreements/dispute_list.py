@@ -6,13 +6,11 @@ conference, which nominates by the figures.
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import date
-from functools import cached_property, partial
-from typing import Literal, NamedTuple
+from functools import partial
+from typing import Literal
 
-from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import (
     CouncilDecisionIssued,
     DisagreementRaised,
@@ -21,8 +19,8 @@ from ledger.aggregates.dispute import (
     DisputeStage,
     HearingFileFrozen,
 )
-from ledger.aggregates.dispute.terms import OUTCOMES, OUTSIDE_FACTS
-from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.aggregates.dispute.terms import OUTCOMES
+from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
@@ -37,19 +35,15 @@ from ledger.questions.answer import Answer, Moment, cut_view, event_view, unknow
 from ledger.questions.disagreements.disputed import (
     declined_referral,
     disputed_event,
-    is_referred,
-    outside_fact,
-    returned_papers,
     unapplied_lines,
 )
 from ledger.questions.disagreements.ending import COURSE, ending_of
+from ledger.questions.disagreements.leaders import Deadline, Leaders
+from ledger.questions.disagreements.remedies import body_of, remedy_of
 from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.owed.terms import OwedBy
 from ledger.questions.scoring.reprimands import reprimands_in
-from ledger.questions.working_year.dossier import meeting_days
-from ledger.rulebook.deadlines import due_before
-from ledger.rulebook.steps import has_meeting
 
 StateAsked = Literal["OPEN", "CLOSED"]
 name_codes(StateAsked, {"OPEN": "đang chờ", "CLOSED": "đã xong"})
@@ -76,6 +70,11 @@ class DisputeRow:
     dispute: str
     says: str
     kind: str
+    subject: str = ""
+    """What it is about in a few words, without the units."""
+    level: str | None = None
+    instead: str | None = None
+    """The unit that should be nominated for `level`, or lead next year."""
     cluster: str | None = None
     head: str
     """What the head of this cluster or block is called."""
@@ -138,11 +137,6 @@ class Disputes(Answer):
     disputes: tuple[DisputeRow, ...]
 
 
-class _Deadline(NamedTuple):
-    due: date | None
-    due_for: str
-
-
 def disputes(
     ledger: Ledger,
     season: str,
@@ -202,65 +196,6 @@ def _asked(
     )
 
 
-class Leaders:
-    """Who acts for the clusters and the council of a season on a day, and their deadlines."""
-
-    def __init__(self, read: Reckoning, season: Season, on: date) -> None:
-        """Read no cluster until one is asked for."""
-        self.read, self._season, self._on = read, season, on
-        self.rules = read.regulations.of(season, season.within(on))
-        self.has_heads = self.rules.scoring.review
-
-    @cached_property
-    def _known(self) -> Mapping[str, Cluster]:
-        every = self.read.states(Cluster).values()
-        return {c.code(1): c for c in every if c.council == self._season.council}
-
-    def of(self, unit: str, day: date) -> str | None:
-        """Return the cluster in which a unit was on a day of the season."""
-        on = self._season.within(day)
-        return next((code for code, c in self._known.items() if unit in c.roster(on)), None)
-
-    def owes(self, role: Role, cluster: str | None) -> OwedBy:
-        """Return who acts for a cluster, or the council, on the day that is asked about."""
-        code: str | None = self._season.council
-        if role is Role.STANDING_BODY:
-            council = self.read.state(Council, self._season.council)
-            code = council.standing_body(self._on)
-        elif role is Role.HEAD:
-            day, season = self._season.within(self._on), self._season.code(1)
-            code = self._known[cluster].holder("HEAD", day, season) if cluster else None
-        return OwedBy(role=role.value, role_name=self.title(role, cluster), code=code)
-
-    def reviewer(self, cluster: str | None) -> OwedBy:
-        """Return who reviews a cluster's cards: its head, or the standing body without heads."""
-        return self.owes(Role.HEAD if self.has_heads else Role.STANDING_BODY, cluster)
-
-    def title(self, role: Role, cluster: str | None) -> str:
-        """Return what a role is called: the head of a block is not that of a cluster."""
-        if role is Role.HEAD and not self.has_heads:
-            return Role.STANDING_BODY.viet
-        if role is not Role.HEAD or cluster is None:
-            return role.viet
-        return "Khối trưởng" if self._known[cluster].kind == "KHOI" else "Cụm trưởng"
-
-    def deadline(self, cluster: str | None, stage: DisputeStage) -> _Deadline | None:
-        """Return for what a disagreement of a cluster has to be ready, and by when."""
-        if cluster is None or stage not in {DisputeStage.RAISED, DisputeStage.ESCALATED}:
-            return None
-        of = meeting_days(self.read, self._season.code(1), cluster, self._on)
-        day, met = of.day_of("YEAREND", of.conference), of.sitting(MeetingKind.PREPARATORY)
-        before = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
-        if (
-            stage is DisputeStage.RAISED
-            and before
-            and has_meeting(of.rules, "PREPARATORY")
-            and not any(one and one.valid for one in (met, of.conference))
-        ):
-            return _Deadline(before.last, "họp trừ bị")
-        return _Deadline(day, "hội nghị tổng kết")
-
-
 def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> DisputeRow | None:
     """Return the row of a disagreement; None: it was raised by error."""
     state = Dispute.folded(stream, history)
@@ -278,7 +213,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
     if state.sent_back:
         step, deadline = (
             "làm rõ và báo cáo lại",
-            _Deadline(state.sent_back.due, "hạn Hội đồng giao"),
+            Deadline(state.sent_back.due, "hạn Hội đồng giao"),
         )
     decision = next(
         (r for r in reversed(events) if isinstance(r.facts, CouncilDecisionIssued)), None
@@ -292,7 +227,8 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
     ending = next(ends, None) if state.is_closed else None
     settled = None if state.is_decided else ending
     head, read = clusters.title(Role.HEAD, cluster), clusters.read
-    fact = outside_fact(state, read.below)
+    remedy = remedy_of(clusters, cluster, state, matter)
+    fact = remedy.fact
     parties = _parties(clusters, cluster, state, fact)
     since = state.arose.order if state.arose else raised.order
     spoken = (r for r in events if type(r.facts) is not HearingFileFrozen)
@@ -302,6 +238,9 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
         dispute=state.code(2),
         says=matter.words(),
         kind=matter.kind,
+        subject=matter.subject,
+        level=matter.level,
+        instead=matter.instead,
         cluster=cluster,
         head=head,
         raised_by=matter.raised_by,
@@ -332,7 +271,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
         parties=parties,
         unheard=tuple(one for one in parties if one.code not in heard and not state.is_closed),
         fact_at=fact.position if fact else None,
-        referred_to=referred_to(clusters, cluster, state, fact),
+        referred_to=remedy.awaited(),
         declined=declined_referral(read, state),
         sent_back=state.sent_back is not None,
         unapplied=next((named for *_, named in unapplied_lines(read, state)), None),
@@ -359,34 +298,8 @@ def _parties(
         units += tied_units(result, matter)
     leads = clusters.reviewer(cluster)
     member = partial(OwedBy, role=Role.MEMBER.value, role_name=Role.MEMBER.viet)
-    recorders = [leads if r.author.role in {Role.HEAD, Role.DEPUTY} else _body_of(r) for r in facts]
+    recorders = [leads if r.author.role in {Role.HEAD, Role.DEPUTY} else body_of(r) for r in facts]
     return tuple(dict.fromkeys((*(member(code=u) for u in units), *(recorders or [leads]))))
-
-
-def _body_of(fact: AnyRecorded) -> OwedBy:
-    role = fact.author.role
-    return OwedBy(role=role.value, role_name=role.viet, code=fact.whose or fact.by.body)
-
-
-def referred_to(
-    leaders: Leaders, cluster: str | None, state: Dispute, fact: AnyRecorded | None
-) -> OwedBy | None:
-    """Return who has yet to answer the council's decision; nobody, once its fact is void."""
-    read, body, named = leaders.read, state.awaits, state.past[0].facts.disputed
-    if not (body and state.matter):
-        return None
-    if fact:
-        return replace(_body_of(fact), code=body) if is_referred(read, state, fact) else None
-    if named and read.chosen([named])[0].topic.startswith(OUTSIDE_FACTS):
-        return None
-    if state.matter.kind == "SCORE":
-        *_, last = (r.facts for r in state.past if isinstance(r.facts, CouncilDecisionIssued))
-        batches = read.chosen([one.forwarded for one in returned_papers(read, state, last.effects)])
-        return next((_body_of(batch) for batch in batches if batch.whose == body), None)
-    asked = [leaders.reviewer(cluster), leaders.owes(Role.STANDING_BODY, None)]
-    if state.matter.kind != "ELIGIBILITY":  # a head whose term has ended still answers
-        asked.append(OwedBy(role=Role.MEMBER.value, role_name=Role.MEMBER.viet, code=body))
-    return next((one for one in asked if one.code == body), None)
 
 
 def _settlement(settled: AnyRecorded, head: str) -> str:

@@ -1,11 +1,12 @@
 """Which recorded fact is a disagreement (ý kiến khác nhau) about?
 
-A unit need not name it. The disagreement is then about the figure that stood when it was raised,
-or, if it is on eligibility and the unit has no record of conduct, about a party rating below the
-highest.
+Raising it stores the fact if only one fits. One that names none is about the figure that stood when
+it was raised, or, if it is on eligibility and the unit has no record of conduct, about a party
+rating below the highest.
 """
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
@@ -35,6 +36,7 @@ from ledger.questions.scoring.reprimands import reprimands_in
 
 RATED = ("level", "after")
 """The field with the level, in a first and in a revised rating."""
+_DEFERRING = {"OPEN", "REMEDIATION_PENDING"}
 
 
 def disputed_event(raised: AnyRecorded, card: Sequence[AnyRecorded]) -> int | None:
@@ -74,7 +76,40 @@ def outside_fact(dispute: Dispute, below: Callable[[str], Histories]) -> AnyReco
     before = sorted((r for r in facts if r.order < raised.order), key=lambda r: r.order)
     if not before or any(Conduct.owns(r.stream) for r in before):
         return None
-    return None if "EXCELLENT" in map(vars(before[-1].facts).get, RATED) else before[-1]
+    return None if _is_highest(before[-1]) else before[-1]
+
+
+def adverse_facts(read: Reckoning, season: str, units: Collection[str]) -> list[AnyRecorded]:
+    """Return the last word on each case of conduct that still counts against some units."""
+    facts: list[AnyRecorded] = []
+    for conduct in (read.state(Conduct, season, unit) for unit in units):
+        grounds = [
+            *(one for one in conduct.inspections.values() if one.status in _DEFERRING),
+            *(one for one in conduct.prosecutions.values() if not one.ended),
+            *conduct.disciplines.values(),
+            *conduct.shortcomings.values(),
+        ]
+        last = {r.facts.code: r for r in conduct.past if r.topic.startswith(OUTSIDE_FACTS)}
+        facts += (last[one.code] for one in grounds if one.counts and one.code in last)
+    return facts
+
+
+def ratings_of(read: Reckoning, season: str, units: Collection[str]) -> list[AnyRecorded]:
+    """Return the present party ratings of some units."""
+    histories = read.below(PartyRating.stream_prefix(season)).values()
+    rated = ([r for r in standing(past) if r.topic.startswith(OUTSIDE_FACTS)] for past in histories)
+    return [own[-1] for own in rated if own and not {*units}.isdisjoint(units_of(own[-1]))]
+
+
+def only_fact(read: Reckoning, season: str, unit: str, on: date) -> AnyRecorded | None:
+    """Return the one thing that hindered a unit on a day: a case of conduct, or a lower rating."""
+    ratings = (r for r in ratings_of(read, season, [unit]) if not _is_highest(r))
+    fitting = [*adverse_facts(read, season, [unit]), *ratings]
+    return fitting[0] if len(fitting) == 1 and fitting[0].on <= on else None
+
+
+def _is_highest(rating: AnyRecorded) -> bool:
+    return "EXCELLENT" in map(vars(rating.facts).get, RATED)
 
 
 def is_referred(read: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:

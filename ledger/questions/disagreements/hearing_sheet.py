@@ -10,6 +10,7 @@ from datetime import date
 from decimal import Decimal
 
 from ledger.aggregates.award import Award
+from ledger.aggregates.award.terms import STEPS
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.dispute import (
     CouncilDecisionIssued,
@@ -52,6 +53,7 @@ from ledger.questions.disagreements.ending import COURSE
 from ledger.questions.disagreements.hearing import papers
 from ledger.questions.disagreements.hindrances import Hindrance, hindrances
 from ledger.questions.disagreements.like_cases import LikeCase, like_cases
+from ledger.questions.disagreements.rulings import RulingView, ruling_of
 from ledger.questions.disagreements.stake import DisputeStake, stake_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.disagreements.ties import tied_units
@@ -145,6 +147,11 @@ class AwardStep:
     level: str
     status: str
 
+    @property
+    def done(self) -> str:
+        """Return the step as a Vietnamese verb."""
+        return dict[str, str](STEPS.items()).get(self.status, "tặng")
+
 
 class HearingSheet(Answer):
     """A disagreement as the council hears it.
@@ -186,6 +193,16 @@ class HearingSheet(Answer):
     standings: tuple[PeerPoints, ...] = ()
     tied: tuple[str, ...] = ()
     owed: tuple[Debt, ...] = ()
+    ruling: RulingView | None = None
+    """What the decision did; before that, what the carried motion or else upholding would do."""
+    under_way: Mapping[str, AwardStep] = {}
+    """How far the awards of the units have come on which the matter bears."""
+
+    @property
+    def request(self) -> str | None:
+        """Return the words with which it was raised."""
+        said = (one for side in self.sides for one in side.statements)
+        return next((one.says for one in said if one.event.topic == DisagreementRaised.topic), None)
 
     @property
     def other_effects(self) -> list[Effect]:
@@ -245,7 +262,13 @@ def sheet_in(
     arose = arose_on(ledger, state, cut)
     sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
     result = cluster.result
-    ranked = in_order(result.placing) if row.kind == "RANKING" else ()
+    ranked = in_order(result.placing) if row.kind in {"RANKING", "NOMINATION"} else ()
+    stake, ruling = stake_of(read, state, tried, cluster), ruling_of(ledger, read, state, cluster)
+    moved = (shift.unit for shift in (ruling.shifts if ruling else ()) if shift.at_stake)
+    touched = [u for u in (*stake.units, *moved) if u in result.units]
+    steps = {u: _award(result.units[u].award, rules) for u in touched}
+    own = _award(Award.folded(award, histories[award]), rules)
+    steps |= {unit: own} if own and own.status == "GRANTED" else {}
     ties = [r for r in result.guidance.past if r.causation in state.positions]
     course = [version_view(r, versions) for r in state.past if type(r.facts) in COURSE]
     return HearingSheet(
@@ -259,7 +282,7 @@ def sheet_in(
         sides=tuple(_sides(row, head, card, histories[card], events, versions)),
         report=_last(events, DisagreementEscalated),
         consequences=options_in(read, state, cluster, tried),
-        award=_award(Award.folded(award, histories[award]), rules),
+        award=own,
         like=like_cases(ledger, stream, cut),
         ballot=_ballot(read, state, events),
         decision=_last(events, CouncilDecisionIssued) if state.decision else None,
@@ -269,7 +292,9 @@ def sheet_in(
         votable=state.votable,
         decidable=state.is_decidable(needs_report=asks_for_report(rules)),
         waits_for=hindrances(rules, row),
-        stake=stake_of(read, state, tried, cluster),
+        stake=stake,
+        ruling=ruling,
+        under_way={of: step for of, step in steps.items() if step},
         course=tuple(sorted((*course, *map(event_view, ties)), key=lambda e: e.order)),
         fact=event_view(read.chosen([row.fact_at])[0]) if row.fact_at else None,
         effects=state.decision.effects if state.decision else (),
@@ -290,7 +315,7 @@ def sheet_in(
             debt
             for debt in debts_around(read, season, ledger.today(), row.unit or row.raised_by)
             if debt.dispute == row.dispute
-            or (state.is_closed and debt.level and debt.unit == row.unit)
+            or (state.is_closed and debt.level and debt.unit == row.unit and not debt.dispute)
         ),
         peers=tuple(
             PeerPoints(unit=peer, points=points)
@@ -377,9 +402,14 @@ def _sides(
             papers=tuple(
                 ShownPaper(document=paper, position=r.position)
                 for r, _ in its
-                for paper in papers(r.facts, row.criterion)
+                for paper in (*_letter(r), *papers(r.facts, row.criterion))
             ),
         )
+
+
+def _letter(said: AnyRecorded) -> tuple[DocumentRef, ...]:
+    """Return the paper from which a side's word on the matter was entered."""
+    return (said.source,) if said.source and Dispute.owns(said.stream) else ()
 
 
 def _words(facts: Event, criterion: str | None) -> str | None:

@@ -8,20 +8,19 @@ counts at that figure in both.
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import ROUND_FLOOR, Decimal
-from functools import cache
+from functools import cache, partial
 from itertools import chain
 from typing import Literal
 
 from ledger.aggregates.dispute import Dispute, PositionStated
-from ledger.aggregates.party_rating import PartyRating
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import Points, Value, viet
 from ledger.projections.eligibility import case as case_of
-from ledger.questions.disagreements.disputed import RATED, outside_fact
+from ledger.questions.disagreements.remedies import Remedy, Upheld
+from ledger.questions.disagreements.rulings import remedy_in, supposed_parts
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
 from ledger.questions.supposing.shifts import shifts
-from ledger.questions.supposing.what_if import imagined
 from ledger.rulebook.placing import Placing
 
 CENT = Decimal("0.01")
@@ -91,7 +90,8 @@ class DisputeStake(Value):
     """What a decision would change. `awards` and `units` are those that hang on it, if any.
 
     `tips` are the lowest figures of all bands but the first. Without `suppositions`, nothing can
-    be computed: the matter is no figure, rating, document or open tie.
+    be computed: the matter is no figure, rating, document or tie. One on a nomination then has
+    its award and the two units.
     """
 
     suppositions: tuple[StakeSupposition, ...] = ()
@@ -169,6 +169,7 @@ def stake_of(
     cluster = cluster or SupposedCluster(read, season, unit)
     claims, criterion = pending_claims(read, dispute, cluster), matter.criterion or ""
     cases = {case: _lines(claims, case, unit) for case in _CASES}
+    remedy = remedy_in(read, dispute, matter, cluster)
     if (standing := cluster.figure(matter.unit, criterion)) is not None:
         named = {points for points, _ in figures_spoken_of(dispute, standing)}
         if len(named) == 1:  # nobody has named another, so any may be decided
@@ -178,27 +179,14 @@ def stake_of(
         for lines in cases.values():
             lines.pop((unit, criterion), None)
 
-        def bands(lines: Lines) -> Bands:
-            at = cache(lambda points: cluster.placing({**lines, (unit, criterion): points}))
-            return _bands(cluster, at, min(figures), max(figures))
-
-    elif fact := outside_fact(dispute, read.below):
-        changed = SupposedCluster(read, season, unit, _at_its_best(read, fact), [fact])
-        label = "nếu được xếp loại cao nhất" if PartyRating.owns(fact.stream) else "nếu được bỏ"
-
-        def bands(lines: Lines) -> Bands:
-            ends = {"nếu giữ nguyên": cluster.placing(lines), label: changed.placing(lines)}
-            return _two_bands(cluster, ends)
-
-    elif matter.kind == "RANKING" and (tied := _tied(cluster, matter.unit)):
-        unit = unit if unit in tied else tied[0]
-
-        def bands(lines: Lines) -> Bands:
-            lost, won = (cluster.tie_broken(lines, unit, wins=wins) for wins in (False, True))
-            return _two_bands(cluster, {"nếu xếp sau": lost, "nếu được xếp trước": won})
-
+        bands: Callable[[Lines], Bands] = partial(_bands, cluster, (unit, criterion), figures)
+    elif upheld := remedy.upheld():
+        unit = upheld.winner or unit
+        bands = _two_ends(read, remedy, upheld, cluster)
     else:
-        return DisputeStake(claims=claims)
+        chosen = (matter.unit, matter.instead) if matter.level else ()
+        levels = (matter.level,) if matter.level else ()
+        return DisputeStake(claims=claims, awards=levels, units=(*filter(None, chosen),))
     best = bands(cases["BEST"])
     by_case = best, best if cases["BEST"] == cases["WORST"] else bands(cases["WORST"])
     suppositions = [
@@ -213,14 +201,28 @@ def stake_of(
     return stake.model_copy(update={"unrated": unrated})
 
 
-def _two_bands(cluster: SupposedCluster, ends: Mapping[str, Placing]) -> Bands:
-    return {StakeBand(label=says, holdings=_held(cluster, end)): end for says, end in ends.items()}
+def _two_ends(
+    read: Reckoning, remedy: Remedy, upheld: Upheld, cluster: SupposedCluster
+) -> Callable[[Lines], Bands]:
+    """Return the bands of a matter without a figure: it is rejected, or upheld."""
+    unit, coming = remedy.unit, supposed_parts(read, upheld.parts)
+    changed = SupposedCluster(read, remedy.season, unit, coming, upheld.without)
 
+    def bands(lines: Lines) -> Bands:
+        if winner := upheld.winner:
+            lost, won = (cluster.tie_broken(lines, winner, wins=wins) for wins in (False, True))
+        else:
+            back = {
+                (unit, line): (cluster.figure(unit, line) or 0) + points
+                for line, points in upheld.returned.items()
+            }
+            lost, won = cluster.placing(lines), changed.placing({**lines, **back})
+        ends = {"nếu xếp sau" if winner else "nếu giữ nguyên": lost, upheld.label: won}
+        return {
+            StakeBand(label=say, holdings=_held(cluster, end)): end for say, end in ends.items()
+        }
 
-def _tied(cluster: SupposedCluster, unit: str | None) -> list[str]:
-    """Return the units in open ties; with a unit, in its own."""
-    ties = (places.contending for places in cluster.result.placing.awards.values())
-    return [one for tied in ties if unit in {None, *tied} for one in tied]
+    return bands
 
 
 def _held(cluster: SupposedCluster, placing: Placing) -> tuple[Holding, ...]:
@@ -311,9 +313,11 @@ def _supposed(
 
 
 def _bands(
-    cluster: SupposedCluster, at: Callable[[Decimal], Placing], lowest: Decimal, highest: Decimal
+    cluster: SupposedCluster, line: tuple[str, str], figures: Sequence[Decimal], others: Lines
 ) -> Bands:
-    """Return the bands between two figures, by halving; more points never undo a change."""
+    """Return the bands between a line's figures, by halving; more points never undo a change."""
+    lowest, highest = min(figures), max(figures)
+    at = cache(lambda points: cluster.placing({**others, line: points}))
     held = cache(lambda points: _held(cluster, at(points)))
 
     def tips(low: Decimal, high: Decimal) -> list[Decimal]:
@@ -340,14 +344,6 @@ def _bands(
         ): at(low)
         for low, high in spans
     }
-
-
-def _at_its_best(read: Reckoning, fact: AnyRecorded) -> list[AnyRecorded]:
-    """Return a rating at the highest level, to suppose in its place; nothing for another fact."""
-    if not PartyRating.owns(fact.stream):
-        return []
-    best = fact.facts.model_copy(update={n: "EXCELLENT" for n in RATED if n in vars(fact.facts)})
-    return [imagined(fact.stream, best, read.cut.position + 1)]
 
 
 def _with_differences(

@@ -23,7 +23,7 @@ def rivals(stake: DisputeStake) -> list[str]:
 
 def question_of(sheet: HearingSheet) -> str | None:
     """Return the question that the council really decides; None if no award hangs on it."""
-    if not (stake := sheet.stake).awards:
+    if not ((stake := sheet.stake).awards and stake.suppositions):
         return None
     award, units = top_award(stake, stake.suppositions[0].bands[0]), rivals(stake)
     if not units[1:]:
@@ -60,7 +60,7 @@ def _tipping(stake: DisputeStake) -> str:
 
 def at_figure(stake: DisputeStake, points: Decimal) -> str:
     """Return who gets the highest award at stake if a figure is decided; empty if none hangs."""
-    if not stake.awards:
+    if not (stake.awards and stake.suppositions):
         return ""
     bands = (b for one in stake.suppositions for b in one.bands if b.highest is not None)
     there = (b for b in bands if (b.lowest or 0) <= points <= (b.highest or 0))

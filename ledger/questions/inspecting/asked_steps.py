@@ -9,7 +9,6 @@ from decimal import Decimal
 
 from ledger.aggregates import award, dispute, scorecard
 from ledger.aggregates.complaint import ComplaintDecided
-from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandDocumentWithdrawn
 from ledger.aggregates.scorecard.movements import lines_set
@@ -20,10 +19,10 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.projections.reprimand_account import Accounts
+from ledger.questions.disagreements.moved_places import OUTSIDE, carries_out, moved_places
 from ledger.questions.organising.season_streams import season_of, streams_of
 from ledger.questions.scoring.reprimand_states import accounts_on, listed
 
-_OUTSIDE = ("party-rating", "reprimand", "conduct")
 _WITH_CAUSES = ("dispute", "complaint", "reprimand")
 _REVIEWED = {award.AwardDecided, award.AwardReviewClosed}
 _RESETTING = {
@@ -52,7 +51,7 @@ def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> boo
     facts = step.facts
     # Clusters share the streams of ties and outside facts, and must all get the same answer.
     near = streams_of(read, season, facts.cluster if type(facts) is QuotaTieDecided else cluster)
-    if kind_of(step.stream) in _OUTSIDE:
+    if kind_of(step.stream) in OUTSIDE:
         near = (*read.streams(dispute.Dispute.stream_prefix(season)),)
     streams = sorted({step.stream, *(s for s in near if kind_of(s) in _WITH_CAUSES)})
     known = {
@@ -63,7 +62,7 @@ def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> boo
     if any(_asks(cause, step, past[n + 1 :]) for n, cause in enumerate(past)):
         return True
     if not isinstance(facts, scorecard.CriterionAdjusted | scorecard.CouncilScoreDetermined):
-        return False
+        return award.Award.owns(step.stream) and _follows_place(read, season, cluster, step)
     if _deducts_first(read, step, known[step.stream]):
         return True
     due = [*_points_due(step, known[step.stream], past)]
@@ -97,7 +96,7 @@ def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -
         is_asked = isinstance(facts, dispute.DisagreementSentBack)
     elif isinstance(why, dispute.CouncilDecisionIssued):
         answers = (vars(r.facts).get("stated_by", "") for r in since if r.stream == cause.stream)
-        is_asked = _refers(why, cause.stream, step) and why.referred_to not in answers
+        is_asked = carries_out(why, cause.stream, step) and why.referred_to not in answers
     elif isinstance(facts, award.AwardCancelled | award.AwardDecided | award.AwardReviewClosed):
         own = (r.facts for r in since if r.stream == step.stream)
         code = cause.stream.rpartition("/")[2] if isinstance(why, ComplaintDecided) else None
@@ -117,19 +116,17 @@ def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -
     )
 
 
-def _refers(decision: dispute.CouncilDecisionIssued, stream: str, step: AnyRecorded) -> bool:
-    """Tell whether a step is of a kind by which the council's decision takes effect."""
-    matter, facts, body = decision.matter, step.facts, decision.referred_to
-    if isinstance(facts, QuotaTieDecided | award.AwardNominated):
-        is_open = body or type(facts) is QuotaTieDecided
-        return bool(is_open) and matter.kind == "RANKING" and decision.outcome != "STANDS"
-    if isinstance(facts, CriteriaSetIssued | scorecard.CriterionAdjusted):
-        line = vars(facts).get("criterion", matter.criterion)
-        return bool(body) and (matter.kind, matter.criterion) == ("CRITERION", line)
-    if isinstance(facts, dispute.PositionStated):
-        return (step.stream, facts.stated_by) == (stream, body)
-    is_its_fact = kind_of(step.stream) in _OUTSIDE and matter.unit in units_of(step)
-    return bool(body) and is_its_fact and body in {step.whose, step.author.body}
+def _follows_place(read: Reckoning, season: str, cluster: str, step: AnyRecorded) -> bool:
+    """Tell whether a step on an award is the first to follow a place that a decision moved."""
+    [unit], level = units_of(step), vars(step.facts).get("level")
+    [own] = read.histories([step.stream]).values()
+    same = (r.position for r in own if r.subject == step.subject and r.position < step.position)
+    since = max(same, default=0)
+    return any(
+        level in {*moved.step.before.inside} ^ {*moved.step.after.inside}
+        for moved in moved_places(read, season, cluster)
+        if moved.unit == unit and since < moved.step.position < step.position
+    )
 
 
 def _deducts_first(read: Reckoning, step: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:

@@ -55,6 +55,7 @@ from ledger.projections.versions import (
     went_by_paper,
 )
 from ledger.questions.answer import documents_of
+from ledger.questions.disagreements.moved_places import OUTSIDE
 from ledger.questions.inspecting.asked_steps import is_asked_for
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.season_streams import ELSEWHERE, parts_of, season_of, streams_of
@@ -546,7 +547,9 @@ class _Settled:
         other = self._restating(r) or self._backdated(r, min(_day(r), r.on))
         if other and ((is_asked := self.is_asked(r)) or self._is_only_entered(other)):
             self.overriding.add(r.position)  # whoever changes it again goes over the same
-            return self._backdated(r, r.on) if is_asked else None
+            # A fact that the council referred may well have ended before it asked.
+            is_dated = is_asked and kind_of(r.stream) not in OUTSIDE
+            return self._backdated(r, r.on) if is_dated else None
         return other._replace(earlier=earlier) if other and earlier else other or link
 
     def _is_only_entered(self, link: OverrideLink) -> bool:

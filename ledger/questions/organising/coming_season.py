@@ -78,16 +78,21 @@ def awaits_next(ledger: Ledger, season: str) -> bool:
     return begun and opened_after(ledger, season) is None
 
 
+def days_after(this: Season) -> tuple[date, date]:
+    """Return the usual first and last day of the season after one."""
+    after = (this.ends_on or date.min) + _ONE_DAY
+    again = years_later(this.starts_on or date.min, 1)
+    return max(after, again) if this.kind == "SCHOOL" else after, years_later(after, 1) - _ONE_DAY
+
+
 def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) -> ComingSeason:
     """Return the next season, by default a year after this one. Unknown: there is no such one."""
     seasons = _seasons(ledger)
     this = seasons.get(season)
     if this is None or this.starts_on is None or this.ends_on is None:
         raise unknown_season(ledger, season)
-    after = this.ends_on + _ONE_DAY
-    school = this.kind == "SCHOOL"
-    first = starts_on or (max(after, years_later(this.starts_on, 1)) if school else after)
-    last = years_later(after, 1) - _ONE_DAY
+    usual, last = days_after(this)
+    first, school = starts_on or usual, this.kind == "SCHOOL"
     likely = a_year_later(season) or str(first.year)
     codes = chain([likely], (f"{likely}-{n}" for n in count(2)))
     code = next(one for one in codes if one not in seasons or not seasons[one].starts_on)
@@ -136,9 +141,11 @@ def _leaders(
             or (r.facts.meeting or "").startswith(Meeting.stream_prefix(season))
         )
     }
+    assigned = {role: cluster.holder(role, first, code) for role in VIET_LEADS}
     leaders: dict[Leads, str] = {}
-    for role in VIET_LEADS:
-        if (unit := cluster.holder(role, first, code) or introduced.get(role)) in members and unit:
+    for role, holder in assigned.items():
+        unit = holder or introduced.get(role)
+        if unit and unit in members and (holder or unit not in assigned.values()):
             leaders[role] = unit
     staying: list[Leads] = []
     for role in VIET_LEADS:

@@ -87,8 +87,10 @@ def ballot_notes(read: Reckoning, ballot: AnyRecorded) -> tuple[str, ...]:
     for r in standing(read.histories([ballot.stream])[ballot.stream]):
         if r.subject == ballot.subject and r.order < ballot.order and (count := head_count(r)):
             votes = r.facts.in_favour if Award.owns(r.stream) else r.facts.ballot.votes_for
+            motion = vars(r.facts).get("motion")
             notes.append(
                 f"Lần bỏ phiếu trước, ngày {viet_day(r.on)}: {votes}/{count.members} đồng ý"
+                + (f" với phương án {motion.words()}" if motion else "")
             )
     return tuple(notes)
 

@@ -12,8 +12,8 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.projections.rosters import bearing_on, clusters_by_unit, rosters
-from ledger.questions.disagreements.dispute_list import Leaders
-from ledger.questions.owed.on_awards import award_debts
+from ledger.questions.disagreements.leaders import Leaders
+from ledger.questions.owed.on_awards import award_debts, place_debts
 from ledger.questions.owed.on_cards import card_debts, withdrawal_debts
 from ledger.questions.owed.on_disputes import dispute_debts
 from ledger.questions.owed.terms import Debt, OwedAct
@@ -49,6 +49,7 @@ def _of_cluster(read: Reckoning, season: str, cluster: str | None, on: date) -> 
     for state in (Dispute.folded(*one) for one in read.histories(disputes).items()):
         if (matter := state.matter) and homes.get(matter.unit or matter.raised_by) == cluster:
             owed += dispute_debts(leaders, cluster, state, matter)
+    owed += place_debts(leaders, season, cluster) if cluster else ()
     owed += withdrawal_debts(leaders, season, cluster, units)
     for history in read.histories([Scorecard.stream_id(season, u) for u in units]).values():
         owed += card_debts(leaders, cluster, history)

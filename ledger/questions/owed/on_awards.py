@@ -1,6 +1,7 @@
-"""Debts on awards: a grant whose basis moved, and a decision that a complaint overruled."""
+"""Debts on awards: a basis that moved, a place that was lost, a decision that was overruled."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import NamedTuple
 
 from ledger.aggregates.award import Award, AwardCancelled, AwardDecided, AwardReviewClosed
@@ -9,7 +10,10 @@ from ledger.aggregates.complaint import Complaint, ComplaintDecided
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, successors
-from ledger.questions.disagreements.dispute_list import Leaders
+from ledger.projections.cluster_result import cluster_result
+from ledger.questions.disagreements.leaders import Leaders
+from ledger.questions.disagreements.moved_places import LostPlace, lost_places
+from ledger.questions.disagreements.remedies import nominating
 from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 
 
@@ -103,6 +107,62 @@ def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
             step="ghi là giữ nguyên, trừ khi cấp đã tặng hủy",
             ways=(OwedAct("award.close-review", asked), cancel),
         )  # fmt: skip
+
+
+def place_debts(leaders: Leaders, season: str, cluster: str) -> Iterator[Debt]:
+    """Yield the reviews that the council owes for steps whose place its decisions took."""
+    for lost in lost_places(leaders.read, season, cluster):
+        unit, level, rules = lost.unit, lost.level, leaders.rules
+        result = cluster_result(leaders.read, season, cluster).as_asked
+        award, placing = result.units[unit].award, result.placing
+        asked, status = {"unit": unit, "level": level}, award.status(level)
+        others = [
+            u for u in placing.awards[level].inside if not result.units[u].award.stages(level)
+        ]
+        others = others if lost.is_by_rank else []
+        why = "Hội đồng đã thôi việc suy tôn"
+        if lost.is_by_rank:
+            why = "sau quyết định của Hội đồng, " + (
+                "suất đó còn chờ phân định"
+                if unit in placing.awards[level].contending
+                else f"suất đó về {', '.join(others)}"
+                if others
+                else "đơn vị không còn suất đó"
+            )
+        anew = [(u, level) for u in others] + [(unit, own) for own in placing.gives(unit)]
+        nominations = (
+            replace(
+                nominating(leaders.read, season, cluster, u, of), by=leaders.reviewer(cluster),
+                step=f"suy tôn {rules.award_name(of)} đối với {u}", label=f"Suy tôn {u}",
+            )
+            for u, of in (anew if lost.is_by_rank else ())
+            if of in rules.requestable and not result.units[u].award.stages(of)
+        )  # fmt: skip
+        step, ending = _ending(leaders, lost, status)
+        yield Debt(
+            code="PLACE_LOST", unit=unit, level=level, dispute=lost.decision.stream.split("/")[2],
+            says=f"đã được {_STAGES.get(status, 'đề nghị')} {rules.award_name(level)}, nhưng {why}",
+            fact=lost.step.position, cause=lost.decision.position,
+            debtor=leaders.owes(Role.COUNCIL, None),
+            step=f"xem xét lại: {step}, hoặc ghi lý do giữ nguyên",
+            ways=(OwedAct("award.close-review", asked), *ending, *nominations),
+        )  # fmt: skip
+
+
+_STAGES = {"NOMINATED": "suy tôn", "GRANTED": "tặng"}
+
+
+def _ending(leaders: Leaders, lost: LostPlace, status: str) -> tuple[str, list[OwedAct]]:
+    """Return in Vietnamese how a step ends, and the act of the body above that ends it."""
+    asked = {"unit": lost.unit, "level": lost.level}
+    if status == "GRANTED":
+        grantor, stead = _grantor(leaders, lost.step)
+        return "đề nghị cấp đã tặng hủy", [OwedAct("award.cancel", asked | stead, grantor)]
+    if status == "NOMINATED":
+        return "để cụm, khối suy tôn lại", []
+    clerk = leaders.owes(Role.STANDING_BODY, None)
+    asked["proposed_by"] = vars(lost.step.facts).get("proposed_by", "")
+    return "đề nghị cấp trên trả lại", [OwedAct("award.return-proposal", asked, clerk)]
 
 
 def _grantor(leaders: Leaders, decision: AnyRecorded) -> tuple[OwedBy, dict[str, str]]:

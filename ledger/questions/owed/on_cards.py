@@ -19,7 +19,7 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import viet_whole
-from ledger.questions.disagreements.dispute_list import Leaders
+from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 from ledger.questions.scoring.reprimands import reprimands_in
 

@@ -9,10 +9,11 @@ from ledger.kernel.code_names import name_codes
 
 DebtCode = Literal[
     "COMPLAINT_UPHELD", "MOVED_AFTER_AWARD", "REFERRED", "TIE_UNORDERED", "UNAPPLIED_POINTS",
-    "WITHDRAWAL_UNANSWERED", "REMAINDER", "RECOMPUTATION_DUE", "HEARING_HINDERED",
+    "WITHDRAWAL_UNANSWERED", "REMAINDER", "RECOMPUTATION_DUE", "HEARING_HINDERED", "PLACE_LOST",
 ]  # fmt: skip
 DEBTS: dict[DebtCode, str] = {
     "COMPLAINT_UPHELD": "Chưa thi hành quyết định giải quyết khiếu nại",
+    "PLACE_LOST": "Mất suất sau quyết định của Hội đồng",
     "MOVED_AFTER_AWARD": "Khen thưởng cần xem xét lại",
     "REFERRED": "Chưa trả lời đề nghị xem xét lại của Hội đồng",
     "TIE_UNORDERED": "Chưa phân định các đơn vị ngang điểm",
@@ -52,6 +53,8 @@ class OwedAct:
     asked: Mapping[str, str | int]
     by: OwedBy | None = None
     step: str | None = None
+    label: str | None = None
+    """What its link says, if the act's name would not tell it from another."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -33,7 +33,7 @@ _OF_ANY_SEASON = (Cluster.stream_prefix(), Unit.stream_prefix(), ReprimandBatch.
 """Begins the streams whose events may cause findings in every season."""
 _OF_AWARDS = (Award.stream_prefix(), Guidance.stream_prefix(), Cluster.stream_prefix())
 """Begins the streams on which the breaches in the award register depend."""
-_NOT_RECORDED = {"NO_STANDARDS", "NO_BALLOT", "NOT_PUBLISHED", "NO_FILE", "DECISION_NOT_TOLD"}
+_NOT_RECORDED = {"NO_STANDARDS", "NO_BALLOT", "NOT_PUBLISHED", "NO_FILE"}
 """What only says that a step is not recorded yet; it is listed after the rest."""
 
 
@@ -165,7 +165,8 @@ def _findings(
     where: dict[Finding, list[str]] = {}
     for cluster in clusters:
         now, then = (_of_cluster(read, code, cluster, today) for read in (before, after))
-        for finding in _new(now, then):
+        # No notice can come before its decision.
+        for finding in (f for f in _new(now, then) if f.code != "DECISION_NOT_TOLD"):
             where.setdefault(finding, []).append(cluster)
     rules = after.regulations.of(season, today).id
     return [

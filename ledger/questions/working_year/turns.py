@@ -67,12 +67,6 @@ _SCORERS = frozenset(
 )  # fmt: skip
 _ALSO_SCORERS = frozenset({Role.MEMBER, Role.CITY, Role.PARTY_COMMITTEE})
 """Who else can be given lines to score under an office's own regulation."""
-_MATTERS = {
-    "SCORE": "điểm tiêu chí {}",
-    "CRITERION": "cách hiểu tiêu chí {}",
-    "ELIGIBILITY": "điều kiện khen thưởng",
-    "RANKING": "xếp hạng",
-}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -321,7 +315,7 @@ def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     for row in disputes(ledger, season).disputes:
         signs = row.voted and by.role in {Role.COUNCIL, Role.STANDING_BODY}
         if step := _step_of(row, by):
-            says = f"Ý kiến khác nhau về {_MATTERS[row.kind].format(row.criterion)}: {step}"
+            says = f"Ý kiến khác nhau về {row.subject}: {step}"
             yield Turn(
                 says=says, cluster=row.cluster, dispute=row.dispute,
                 units=tuple(dict.fromkeys((row.raised_by, row.unit or row.raised_by))),

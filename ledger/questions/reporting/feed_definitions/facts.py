@@ -45,7 +45,9 @@ _KINDS = {
     ),
     "REPRIMAND": ("chuyển, thu hồi văn bản phê bình, nhắc nhở", "reprimand."),
     "PARTY_RATING": ("xếp loại tổ chức đảng", "party-rating."),
-    "NOMINATION": ("suy tôn, trình khen thưởng", "award.nominated", "award.proposed"),
+    "NOMINATION": (
+        "suy tôn, trình khen thưởng", "award.nominated", "award.nomination-ended", "award.proposed",
+    ),
     "AWARD": ("quyết định tặng, không tặng, chưa xét, hủy", "award.decided", "award.cancelled"),
     "CONDUCT": ("thanh tra, kỷ luật, khởi tố, hạn chế", "conduct.", "matter."),
 }  # fmt: skip

@@ -22,6 +22,7 @@ from ledger.aggregates.dispute import (
     CouncilBallotRecorded,
     CouncilDecisionIssued,
     CouncilDecisionNotified,
+    DisagreementEscalated,
     DisagreementRaised,
     DisagreementReopened,
     DisagreementSentBack,
@@ -82,7 +83,7 @@ from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.steps import has_meeting
 
-READING = 12
+READING = 13
 """The version of the rules that compute findings. It rises when the same events give other findings
 or other texts. Findings that a hearing file froze under an earlier version are not recomputed.
 """
@@ -159,6 +160,8 @@ def own_unit(of: Dossier) -> Iterator[Finding]:
             continue
         for recorded in history:
             if not getattr(recorded.facts, "conflict", None) or not of.is_ours(recorded):
+                continue
+            if isinstance(recorded.facts, DisagreementEscalated):  # it asks others to decide
                 continue
             by = recorded.author
             yield Finding(

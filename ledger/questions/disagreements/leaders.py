@@ -1,0 +1,84 @@
+"""Who acts on a disagreement for a cluster and for the council, and by when."""
+
+from collections.abc import Mapping
+from datetime import date
+from functools import cached_property
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
+from ledger.aggregates.dispute import DisputeStage
+from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.actors import Role
+from ledger.questions.owed.terms import OwedBy
+from ledger.questions.working_year.dossier import meeting_days
+from ledger.rulebook.deadlines import due_before
+from ledger.rulebook.steps import has_meeting
+
+
+class Deadline(NamedTuple):
+    """The day by which a disagreement should have ended, and what it is due for."""
+
+    due: date | None
+    due_for: str
+
+
+class Leaders:
+    """Who acts for the clusters and the council of a season on a day, and their deadlines."""
+
+    def __init__(self, read: Reckoning, season: Season, on: date) -> None:
+        """Read no cluster until one is asked for."""
+        self.read, self._season, self.on = read, season, on
+        self.rules = read.regulations.of(season, season.within(on))
+        self.has_heads = self.rules.scoring.review
+
+    @cached_property
+    def _known(self) -> Mapping[str, Cluster]:
+        every = self.read.states(Cluster).values()
+        return {c.code(1): c for c in every if c.council == self._season.council}
+
+    def of(self, unit: str, day: date) -> str | None:
+        """Return the cluster in which a unit was on a day of the season."""
+        on = self._season.within(day)
+        return next((code for code, c in self._known.items() if unit in c.roster(on)), None)
+
+    def owes(self, role: Role, cluster: str | None) -> OwedBy:
+        """Return who acts for a cluster, or the council, on the day that is asked about."""
+        code: str | None = self._season.council
+        if role is Role.STANDING_BODY:
+            council = self.read.state(Council, self._season.council)
+            code = council.standing_body(self.on)
+        elif role is Role.HEAD:
+            day, season = self._season.within(self.on), self._season.code(1)
+            code = self._known[cluster].holder("HEAD", day, season) if cluster else None
+        return OwedBy(role=role.value, role_name=self.title(role, cluster), code=code)
+
+    def reviewer(self, cluster: str | None) -> OwedBy:
+        """Return who reviews a cluster's cards: its head, or the standing body without heads."""
+        return self.owes(Role.HEAD if self.has_heads else Role.STANDING_BODY, cluster)
+
+    def title(self, role: Role, cluster: str | None) -> str:
+        """Return what a role is called: the head of a block is not that of a cluster."""
+        if role is Role.HEAD and not self.has_heads:
+            return Role.STANDING_BODY.viet
+        if role is not Role.HEAD or cluster is None:
+            return role.viet
+        return "Khối trưởng" if self._known[cluster].kind == "KHOI" else "Cụm trưởng"
+
+    def deadline(self, cluster: str | None, stage: DisputeStage) -> Deadline | None:
+        """Return for what a disagreement of a cluster has to be ready, and by when."""
+        if cluster is None or stage not in {DisputeStage.RAISED, DisputeStage.ESCALATED}:
+            return None
+        of = meeting_days(self.read, self._season.code(1), cluster, self.on)
+        day, met = of.day_of("YEAREND", of.conference), of.sitting(MeetingKind.PREPARATORY)
+        before = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
+        if (
+            stage is DisputeStage.RAISED
+            and before
+            and has_meeting(of.rules, "PREPARATORY")
+            and not any(one and one.valid for one in (met, of.conference))
+        ):
+            return Deadline(before.last, "họp trừ bị")
+        return Deadline(day, "hội nghị tổng kết")

@@ -1,0 +1,146 @@
+"""Query: the places that a decision on a disagreement moved, and the steps that lost theirs.
+
+A place is lost if a unit had it when it was nominated, proposed or granted the award. A nomination
+that never had a place loses none: clusters vote.
+"""
+
+from collections.abc import Iterator, Sequence
+from datetime import date
+from typing import NamedTuple
+
+from ledger.aggregates import award, dispute, scorecard
+from ledger.aggregates.criteria import CriteriaSetIssued
+from ledger.aggregates.guidance import QuotaTieDecided
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.projections.cluster_result import ClusterResult, cluster_result
+from ledger.projections.history import units_of
+from ledger.projections.projection import kind_of
+from ledger.projections.rosters import bearing_on, rosters
+from ledger.questions.awarding.nominations import dropped_in
+from ledger.questions.awarding.outcomes import OutcomeStep, cluster_outcomes
+
+OUTSIDE = ("party-rating", "reprimand", "conduct")
+"""The kinds of streams whose facts a decision refers to their bodies."""
+
+
+class MovedPlace(NamedTuple):
+    """A step that changed a unit's places, and the decision that it carried out."""
+
+    unit: str
+    step: OutcomeStep
+    decision: AnyRecorded
+
+
+class LostPlace(NamedTuple):
+    """An award that has come to a `step`, though a decision took its place or its nomination."""
+
+    unit: str
+    level: str
+    step: AnyRecorded
+    decision: AnyRecorded
+    is_by_rank: bool
+
+
+def carries_out(  # noqa: PLR0911 — one for each kind of step
+    decision: dispute.CouncilDecisionIssued, stream: str, step: AnyRecorded
+) -> bool:
+    """Tell whether a step is of a kind by which the council's decision takes effect."""
+    matter, facts, body = decision.matter, step.facts, decision.referred_to
+    if isinstance(facts, award.AwardNominated) and matter.kind == "NOMINATION":
+        [unit], is_same = units_of(step), facts.level == matter.level
+        wanted = (decision.chosen or matter.instead) if is_same else matter.unit
+        return bool(body or decision.carried_out) and unit == wanted
+    if isinstance(facts, QuotaTieDecided | award.AwardNominated):
+        is_open = body or type(facts) is QuotaTieDecided
+        return bool(is_open) and matter.kind == "RANKING" and decision.outcome != "STANDS"
+    if isinstance(facts, scorecard.ReprimandReversed):
+        return bool(body) and matter.unit in units_of(step)
+    if isinstance(facts, CriteriaSetIssued | scorecard.CriterionAdjusted):
+        line = vars(facts).get("criterion", matter.criterion)
+        return bool(body) and (matter.kind, matter.criterion) == ("CRITERION", line)
+    if isinstance(facts, scorecard.CouncilScoreDetermined) and matter.kind == "CRITERION":
+        return bool(body) and all(line.criterion == matter.criterion for line in facts.lines)
+    if isinstance(facts, dispute.PositionStated):
+        return (step.stream, facts.stated_by) == (stream, body)
+    is_its_fact = kind_of(step.stream) in OUTSIDE and matter.unit in units_of(step)
+    return bool(body) and is_its_fact and body in {step.whose, step.author.body, step.by.body}
+
+
+@reckoned
+def decisions_in(read: Reckoning, season: str, cluster: str) -> Sequence[AnyRecorded]:
+    """Return the decisions on a cluster's disagreements that did not let the matter stand."""
+    streams = bearing_on(read, cluster, dispute.Dispute.stream_prefix(season)) if cluster else ()
+    events = (r for history in read.histories(streams).values() for r in standing(history))
+    decided = (r for r in events if type(r.facts) is dispute.CouncilDecisionIssued)
+    members = {unit for unit, _ in rosters(read, season).get(cluster, ())}
+    own = (r for r in decided if r.facts.matter.raised_by in members)
+    return sorted((r for r in own if r.facts.outcome != "STANDS"), key=lambda r: r.order)
+
+
+@reckoned
+def moved_places(read: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
+    """Return, by unit and in order, how decisions changed the places in a cluster."""
+    if not (decisions := decisions_in(read, season, cluster)):
+        return ()
+    on = read.valid_on or read.state(Season, season).ends_on or date.max
+    return [
+        MovedPlace(unit, step, causes[-1])
+        for unit, history in cluster_outcomes(read, season, cluster, on).items()
+        for step in history.steps
+        if step.before.inside != step.after.inside
+        if (causes := _causes(decisions, step.events))
+    ]
+
+
+def _causes(decisions: Sequence[AnyRecorded], act: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+    """Return the decision that an act is a part of, or else those that it obeys."""
+    begins = {r.act_from for r in act} - {None}
+    own = [
+        one
+        for one in decisions
+        if one.act == act[0].act or (one.corrects and one.corrects.act_from in begins)
+    ]
+    return own or [
+        one
+        for one in decisions
+        if any(r.order > one.order and carries_out(one.facts, one.stream, r) for r in act)
+    ]
+
+
+@reckoned
+def lost_places(read: Reckoning, season: str, cluster: str) -> Sequence[LostPlace]:
+    """Return those of a cluster, until the step ends, the place returns or a review keeps it."""
+    if not decisions_in(read, season, cluster):
+        return ()
+    result = cluster_result(read, season, cluster).as_asked
+    dropped, lost = dropped_in(result), []
+    for member in result.staying:
+        own = member.award
+        for level in result.rules.in_order(filter(own.stages_in_quota, own.levels)):
+            reviews = (r for r in own.past if type(r.facts) is award.AwardReviewClosed)
+            kept = [r.position for r in reviews if r.facts.level == level and not r.facts.complaint]
+            if (member.unit, level) not in dropped:
+                losses = [*_losses(read, result, own, level)]
+                lost += [one for at, one in losses[-1:] if at > max(kept, default=0)]
+    return lost
+
+
+def _losses(
+    read: Reckoning, result: ClusterResult, own: award.Award, level: str
+) -> Iterator[tuple[int, LostPlace]]:
+    """Yield each time that an award lost its place or its nomination, with the position."""
+    (season, unit), steps = (own.code(1), own.code(2)), own.judged(level)
+    places = result.placing.awards.get(level) if result.has_places else None
+    has_place = not places or unit in places.inside
+    for moved in () if has_place else moved_places(read, season, result.cluster):
+        step, act = moved.step, moved.step.events[0]
+        is_lost = moved.unit == unit and level in {*step.before.inside} - {*step.after.inside}
+        if is_lost and any(r.order < act.order or r.on < act.on for r in steps):
+            yield step.position, LostPlace(unit, level, steps[-1], moved.decision, is_by_rank=True)
+    for ended in () if own.is_nominated(level) else own.past:
+        is_ended = type(ended.facts) is award.NominationEnded and ended.facts.level == level
+        if is_ended and any(r.order < ended.order for r in steps[1:]):
+            for one in _causes(decisions_in(read, season, result.cluster), [ended]):
+                yield ended.position, LostPlace(unit, level, steps[-1], one, is_by_rank=False)

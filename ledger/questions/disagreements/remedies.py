@@ -1,0 +1,566 @@
+"""Remedies: what upholding each kind of matter records, and who follows up (ADR 73).
+
+`dispute.decide` records a remedy's `parts`. The stake supposes the same parts, the decision's paper
+words them, and what is left to another body is that body's task.
+"""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import timedelta
+from decimal import Decimal
+from functools import cached_property, partial
+from typing import Any, ClassVar, NamedTuple
+
+from ledger.aggregates.award import Award
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.conduct import Conduct, ShortcomingFound
+from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, Effect, Matter, Outcome
+from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
+from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Act
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, Event
+from ledger.kernel.values import DocumentRef
+from ledger.projections.cluster_result import ClusterResult, cluster_result, result_around
+from ledger.questions.disagreements.disputed import (
+    RATED,
+    is_referred,
+    outside_fact,
+    returned_papers,
+)
+from ledger.questions.disagreements.leaders import Leaders
+from ledger.questions.disagreements.ties import orders_by_award, tied_units
+from ledger.questions.organising.coming_season import days_after
+from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
+from ledger.questions.scoring.reprimands import reprimands_in
+from ledger.rulebook.regulation import PARTY_LEVELS
+
+_ONE_DAY = timedelta(days=1)
+_KEEP = "hoặc trả lời là giữ nguyên"
+Parts = list[Act[Any]]
+NewDebt = Callable[..., Debt]
+"""Makes a referral's debt from what it says, its step and its ways."""
+
+
+class Ruling(NamedTuple):
+    """What the council decides; by default it upholds the matter as it was raised."""
+
+    outcome: Outcome | None = "ACCEPTED"
+    effects: Sequence[Effect] = ()
+    order: tuple[str, ...] = ()
+    chosen: str | None = None
+    meeting: str | None = None
+    document: DocumentRef = DocumentRef(printed="quyết định của Hội đồng")
+    reason: str = "Theo quyết định của Hội đồng"
+
+
+class Upheld(NamedTuple):
+    """What would be otherwise if a matter were upheld, and its body obeyed.
+
+    `returned` are points by criterion. The `winner` would come first in its open tie.
+    """
+
+    label: str
+    parts: Sequence[Act[Any]] = ()
+    without: Sequence[AnyRecorded] = ()
+    returned: Mapping[str, Decimal] = {}
+    winner: str | None = None
+
+
+@dataclass(frozen=True)
+class Remedy:
+    """The remedy of a matter that is upheld in words, and leaves nothing to anybody."""
+
+    leaders: Leaders
+    cluster: str | None
+    state: Dispute
+    matter: Matter
+    fact: AnyRecorded | None = None
+    """The disputed rating, finding or document."""
+
+    def parts(self, ruling: Ruling) -> Parts:
+        """Return the council's own acts that carry out a ruling, besides setting points."""
+        del ruling
+        return []
+
+    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return the body that must follow up; `after` has the cards as the ruling leaves them."""
+        del ruling, after
+        return None
+
+    def request(self, ruling: Ruling) -> str:
+        """Return in Vietnamese what that body is asked to do."""
+        del ruling
+        return "thực hiện kết luận tại Điều 1"
+
+    def awaited(self) -> OwedBy | None:
+        """Return who has yet to follow up the recorded decision."""
+        if not (body := self.state.awaits) or self._is_fact_void:
+            return None
+        # A head whose term has ended still answers.
+        former = OwedBy(role=Role.MEMBER.value, role_name=Role.MEMBER.viet, code=body)
+        return next((one for one in (self.head, self.clerk) if one.code == body), former)
+
+    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+        """Yield what that body owes."""
+        del debt, body
+        return iter(())
+
+    def upheld(self) -> Upheld | None:
+        """Return what to suppose for the stake; None if no rank or award can follow from it."""
+        return None
+
+    @property
+    def read(self) -> Reckoning:
+        """The events that count."""
+        return self.leaders.read
+
+    @property
+    def season(self) -> str:
+        """The code of the season."""
+        return self.state.code(1)
+
+    @property
+    def unit(self) -> str:
+        """The unit that it is about, or else that raised it."""
+        return self.matter.unit or self.matter.raised_by
+
+    @property
+    def head(self) -> OwedBy:
+        """Who reviews the cluster's cards and nominates."""
+        return self.leaders.reviewer(self.cluster)
+
+    @property
+    def clerk(self) -> OwedBy:
+        """The standing body."""
+        return self.leaders.owes(Role.STANDING_BODY, None)
+
+    @property
+    def answer(self) -> OwedAct:
+        """The act by which a body answers the council."""
+        return OwedAct("dispute.state-position", {"dispute": self.state.code(2)})
+
+    @property
+    def decision(self) -> AnyRecorded:
+        """The last decision, of whichever round."""
+        return next(r for r in self.state.past[::-1] if type(r.facts) is CouncilDecisionIssued)
+
+    @property
+    def _is_fact_void(self) -> bool:
+        named = self.state.past[0].facts.disputed
+        return bool(named and self.read.chosen([named])[0].topic.startswith(OUTSIDE_FACTS))
+
+
+class Points(Remedy):
+    """The decision sets the points. If it gives back all that a reprimand cost, it is referred."""
+
+    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return who forwarded such a reprimand."""
+        papers = returned_papers(after, self.state, ruling.effects)
+        return next((r.whose for r in self.read.chosen([p.forwarded for p in papers])), None)
+
+    def request(self, ruling: Ruling) -> str:
+        """Ask it to look at the reprimand again."""
+        del ruling
+        return "xem xét lại văn bản phê bình, nhắc nhở đã làm căn cứ trừ điểm"
+
+    def awaited(self) -> OwedBy | None:
+        """Return that body, while the reprimand stands."""
+        if not self.state.awaits or self._is_fact_void:
+            return None
+        papers = returned_papers(self.read, self.state, self.decision.facts.effects)
+        batches = self.read.chosen([paper.forwarded for paper in papers])
+        return next((body_of(r) for r in batches if r.whose == self.state.awaits), None)
+
+    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+        """Yield one for each such reprimand."""
+        for paper in returned_papers(self.read, self.state, self.decision.facts.effects):
+            if self.read.chosen([paper.forwarded])[0].whose == body.code:
+                asked = {"season": paper.season, "batch": paper.batch, "code": paper.code}
+                asked["units"] = paper.unit
+                yield debt(
+                    says="Hội đồng đã trả lại hết điểm trừ theo văn bản phê bình, nhắc nhở",
+                    step=f"thu hồi «{paper.document.printed}» đối với {paper.unit}, {_KEEP}",
+                    ways=(OwedAct("reprimand.withdraw", asked), self.answer),
+                    fact=paper.forwarded,
+                )  # fmt: skip
+
+
+class Unrecorded(Remedy):
+    """A matter that no act of the council carries out: somebody does that, and then answers."""
+
+    undone: ClassVar[str] = "kết quả xét"
+
+    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return the head, unless the decision sets points itself."""
+        del after
+        return None if ruling.effects else self.head.code or self.clerk.code
+
+    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+        """Yield the answer, with the acts that may have to come before it."""
+        yield debt(
+            says=f"Hội đồng đã quyết định về {self.matter.subject}, {self.undone} chưa tự đổi theo",
+            step="thực hiện xong mới trả lời Hội đồng",
+            ways=(self.answer, *self.ways(body)),
+        )
+
+    def ways(self, body: OwedBy) -> Iterator[OwedAct]:
+        """Yield those acts."""
+        raise NotImplementedError
+
+
+class Reading(Unrecorded):
+    """The reading of a criterion is given in words, and the head scores by it."""
+
+    undone = "điểm"
+
+    def request(self, ruling: Ruling) -> str:
+        """Ask the head to score anew."""
+        del ruling
+        return f"rà soát lại điểm tiêu chí {self.matter.criterion} theo kết luận tại Điều 1"
+
+    def ways(self, body: OwedBy) -> Iterator[OwedAct]:
+        """Yield new criteria, and an adjustment while the card is open."""
+        if body == self.head:
+            yield OwedAct("criteria.issue", {"cluster": self.cluster or ""})
+        line = {"unit": self.unit, "criterion": self.matter.criterion or ""}
+        if self.read.state(Scorecard, self.season, self.unit).stage not in OPEN_FOR_HEAD:
+            council = self.leaders.owes(Role.COUNCIL, None)
+            yield OwedAct("scorecard.determine", {"unit": self.unit}, council)
+        elif body == self.head:
+            yield OwedAct("scorecard.adjust", line)
+
+
+class Unnamed(Unrecorded):
+    """A matter of eligibility that names no fact is left to the standing body."""
+
+    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return the standing body, unless the decision sets points itself."""
+        del after
+        return None if ruling.effects else self.clerk.code
+
+    def awaited(self) -> OwedBy | None:
+        """Return the standing body, if it is still the one that was asked."""
+        body = super().awaited()
+        return body if body in {self.head, self.clerk} else None
+
+    def ways(self, body: OwedBy) -> Iterator[OwedAct]:
+        """Yield the council's acts: to withdraw a finding, or to make one against a rival."""
+        del body
+        council, unit = self.leaders.owes(Role.COUNCIL, None), {"unit": self.unit}
+        if self.unit != self.matter.raised_by:
+            yield OwedAct("conduct.find-shortcoming", unit, council)
+            return
+        for code, found in self.read.state(Conduct, self.season, self.unit).shortcomings.items():
+            if found.counts:
+                yield OwedAct("conduct.withdraw-shortcoming", unit | {"shortcoming": code}, council)
+
+
+class Tie(Unrecorded):
+    """The decision orders the tied units. A ranking without a tie is left to the head."""
+
+    @cached_property
+    def result(self) -> ClusterResult | None:
+        """The result of the cluster."""
+        return result_around(self.read, self.season, self.unit, self.leaders.rules)
+
+    @property
+    def tied(self) -> tuple[str, ...]:
+        """The units to order."""
+        return tied_units(self.result, self.matter)
+
+    @property
+    def open_levels(self) -> list[str]:
+        """The awards for which they are still tied, the highest first."""
+        awards = self.result.as_asked.placing.awards if self.result else {}
+        return [code for code, places in awards.items() if {*self.tied} & {*places.contending}]
+
+    def parts(self, ruling: Ruling) -> Parts:
+        """Return the order, for each award whose tie it breaks."""
+        orders = orders_by_award(self.result, ruling.order) if self.result and ruling.order else {}
+        tie = partial(
+            Guidance.decide_tie, cluster=self.cluster or "", meeting=ruling.meeting,
+            document=ruling.document, reason=ruling.reason, rules=self.leaders.rules,
+        )  # fmt: skip
+
+        def ordered(guidance: Guidance) -> list[Event]:
+            return [tie(guidance, level=level, units=among) for level, among in orders.items()]
+
+        return [Act(Guidance, Guidance.stream_id(self.season), ordered)] if orders else []
+
+    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return nobody if there is a tie: to order it is the council's own task."""
+        return None if ruling.order or self.open_levels else super().referee(ruling, after)
+
+    def ways(self, body: OwedBy) -> Iterator[OwedAct]:
+        """Yield a nomination."""
+        if body == self.head:
+            yield OwedAct("award.nominate", {"unit": self.unit})
+
+    def upheld(self) -> Upheld | None:
+        """Suppose that the unit comes first."""
+        if not self.tied:
+            return None
+        unit, label = self.unit if self.unit in self.tied else self.tied[0], "nếu được xếp trước"
+        if self.open_levels:
+            return Upheld(label, winner=unit)
+        return Upheld(label, self.parts(Ruling(order=(*dict.fromkeys((unit, *self.tied)),))))
+
+
+_REVISED_BY = {
+    "party-rating.recorded": ("party-rating.revise", "organisation"),
+    "party-rating.revised": ("party-rating.revise", "organisation"),
+    "reprimand.batch-forwarded": ("reprimand.withdraw", "batch"),
+    "conduct.discipline-recorded": ("conduct.annul-discipline", "discipline"),
+    "conduct.shortcoming-found": ("conduct.withdraw-shortcoming", "shortcoming"),
+    "conduct.inspection-opened": ("conduct.conclude-inspection", "inspection"),
+    "conduct.inspection-concluded": ("conduct.complete-remediation", "inspection"),
+    "conduct.prosecution-recorded": ("conduct.end-prosecution", "prosecution"),
+}
+"""For each of `OUTSIDE_FACTS`: the act by which its body changes it, and what that act calls it."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class OutsideFact(Remedy):
+    """A rating, reprimand, discipline or inspection is referred to its body, which may keep it."""
+
+    fact: AnyRecorded
+
+    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return whose fact it is."""
+        del ruling, after
+        return self.fact.by.body if self._is_clerks else self.fact.whose
+
+    def request(self, ruling: Ruling) -> str:
+        """Ask it to look at the fact again."""
+        del ruling
+        return f"xem xét lại {self._called} đối với {self.unit}"
+
+    def awaited(self) -> OwedBy | None:
+        """Return that body, until it answers or changes the fact."""
+        is_open = is_referred(self.read, self.state, self.fact)
+        return replace(body_of(self.fact), code=self.state.awaits) if is_open else None
+
+    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+        """Yield the change of the fact, or else the answer."""
+        who = self.clerk if self._is_clerks else body
+        yield debt(
+            says=f"Hội đồng đề nghị xem xét lại {self._called}", step=f"xem xét lại, {_KEEP}",
+            ways=(self._revising(), replace(self.answer, by=None if who == body else body)),
+            fact=self.fact.position, debtor=who,
+        )  # fmt: skip
+
+    def upheld(self) -> Upheld:
+        """Suppose the fact gone. A unit's own rating becomes the highest, a rival's one lower."""
+        fact, facts = self.fact, vars(self.fact.facts)
+        if ReprimandBatch.owns(fact.stream):
+            papers = reprimands_in(self.read, self.season, {self.unit})
+            costs = [cost for p in papers if p.forwarded == fact.position for cost in p.lines]
+            lines = {cost.criterion for cost in costs}
+            back = {c: sum((n.lost for n in costs if n.criterion == c), Decimal(0)) for c in lines}
+            return Upheld("nếu được thu hồi và trả lại điểm", returned=back)
+        if not PartyRating.owns(fact.stream):
+            past = self.read.state(Conduct, self.season, self.unit).past
+            case = [r for r in past if vars(r.facts).get("code") == facts["code"]]
+            return Upheld("nếu được bỏ", without=case)
+        name, levels = next(name for name in RATED if name in facts), [*PARTY_LEVELS]
+        level, label = levels[0], "nếu được xếp loại cao nhất"
+        if self.unit != self.matter.raised_by:
+            level, label = levels[: levels.index(facts[name]) + 2][-1], "nếu bị hạ một mức xếp loại"
+        rated = fact.facts.model_copy(update={name: level})
+        return Upheld(label, [Act(PartyRating, fact.stream, lambda _: rated)], without=[fact])
+
+    @property
+    def _papers(self) -> list[Any]:
+        papers = self.fact.facts.documents if ReprimandBatch.owns(self.fact.stream) else ()
+        return [paper for paper in papers if self.unit in paper.units]
+
+    @property
+    def _called(self) -> str:
+        own = (f"«{paper.document.printed}»" for paper in self._papers)
+        return ", ".join(own) or f"việc {self.fact.facts.viet_name}"
+
+    @property
+    def _is_clerks(self) -> bool:
+        """Whether only the standing body can change it, whoever signed its paper."""
+        return Conduct.owns(self.fact.stream) and self.fact.author.role is Role.STANDING_BODY
+
+    def _revising(self) -> OwedAct:
+        fact, facts = self.fact, vars(self.fact.facts)
+        (act, name), own = _REVISED_BY[fact.topic.rpartition(".")[0]], fact.stream.split("/")[-1]
+        if code := facts.get("code"):
+            stead = {"on_behalf_of": fact.on_behalf_of or ""} if self._is_clerks else {}
+            return OwedAct(act, {"unit": own, name: code} | stead)
+        if rater := facts.get("rated_by"):
+            body = facts.get("rated_by_body") or ""
+            return OwedAct(act, {name: own, "rated_by": rater, "rated_by_body": body})
+        codes = [paper.code for paper in self._papers]
+        asked = {name: own} | ({"units": self.unit} if codes else {})
+        return OwedAct(act, asked | ({"code": codes[0]} if len(codes) == 1 else {}))
+
+
+class Shortcoming(OutsideFact):
+    """The council withdraws its own finding. If it decides otherwise, that is left to it."""
+
+    def parts(self, ruling: Ruling) -> Parts:
+        """Return the withdrawal."""
+        code, stream = self.fact.facts.code, self.fact.stream
+        found = self.read.state(Conduct, self.season, self.unit).shortcomings[code]
+        withdraw = partial(
+            Conduct.withdraw_shortcoming, code=code, document=ruling.document, reason=ruling.reason
+        )
+        is_due = ruling.outcome == "ACCEPTED" and not found.withdrawn
+        return [Act(Conduct, stream, withdraw)] if is_due else []
+
+    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return nobody if the matter is upheld."""
+        return None if ruling.outcome == "ACCEPTED" else super().referee(ruling, after)
+
+    def upheld(self) -> Upheld:
+        """Suppose the withdrawal."""
+        return Upheld("nếu rút kết luận", self.parts(Ruling()))
+
+
+class Nomination(Remedy):
+    """The decision ends a nomination, and the head nominates the unit that replaces it."""
+
+    def parts(self, ruling: Ruling) -> Parts:
+        """Return the end of the old nomination."""
+        level, old = self.matter.level or "", self.read.state(Award, self.season, self.unit)
+        is_ended = ruling.outcome == "ACCEPTED" or ruling.chosen
+        if not (is_ended and self.matter.unit and old.is_nominated(level)):
+            return []
+        rules = self.leaders.rules
+        end = partial(Award.end_nomination, level=level, document=ruling.document, rules=rules)
+        return [Act(Award, old.stream, end)]
+
+    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return the head, if there is somebody to nominate."""
+        del after
+        return (self.head.code or self.clerk.code) if self._nominee(ruling) else None
+
+    def request(self, ruling: Ruling) -> str:
+        """Ask the head to nominate."""
+        award = self.leaders.rules.award_name(self.matter.level or "")
+        return f"suy tôn {award} đối với {_wanted(self.matter, ruling)}"
+
+    def awaited(self) -> OwedBy | None:
+        """Return the head, until the unit is nominated."""
+        return super().awaited() if self.state.awaits and self._nominee(self._ruled) else None
+
+    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+        """Yield the nomination."""
+        del body
+        unit, level = self._nominee(self._ruled) or "", self.matter.level or ""
+        yield debt(
+            unit=unit, level=level, step="ghi việc suy tôn",
+            says=f"Hội đồng đã quyết định suy tôn {self.leaders.rules.award_name(level)}",
+            ways=(nominating(self.read, self.season, self.cluster, unit, level), self.answer),
+        )  # fmt: skip
+
+    @property
+    def _ruled(self) -> Ruling:
+        return Ruling(self.decision.facts.outcome, chosen=self.decision.facts.chosen)
+
+    def _nominee(self, ruling: Ruling) -> str | None:
+        unit = _wanted(self.matter, ruling)
+        stages = unit and self.read.state(Award, self.season, unit).stages(self.matter.level or "")
+        return None if stages else unit
+
+
+class Leadership(Remedy):
+    """The decision assigns next year's head or deputy."""
+
+    def parts(self, ruling: Ruling) -> Parts:
+        """Return the assignment, after the end of any term in its way."""
+        unit, role, season = _wanted(self.matter, ruling), self.matter.role, self.matter.for_season
+        if not (unit and role and season and self.cluster):
+            return []
+        coming, this = self.read.state(Season, season), self.read.state(Season, self.season)
+        first, last = days_after(this)
+        first, last = max(coming.starts_on or first, self.leaders.on), coming.ends_on or last
+        known = self.read.state(Cluster, self.cluster, undated=True)
+        if known.holder(role, first, season) == unit and coming.starts_on:
+            return []
+        terms = [
+            term
+            for term in known.leadership.terms
+            if term.what.season in {season, None} and term.overlaps(first, last)
+            if role == term.what.role or unit == term.what.unit
+        ]
+        # A term cannot be ended before its first day.
+        first = max([first, *(term.from_day + _ONE_DAY for term in terms)])
+        paper, eve = ruling.document, first - _ONE_DAY
+
+        def assign(cluster: Cluster) -> Iterator[Event]:
+            for old in (term.what for term in terms):
+                yield cluster.end_leadership(
+                    old.unit, old.role, to_day=eve, season=old.season, reason=ruling.reason,
+                    document=paper,
+                )  # fmt: skip
+                cluster = cluster.but(leadership=cluster.leadership.cut(old, eve))
+            yield cluster.assign(
+                unit, role, from_day=first, to_day=last, season=season, document=paper
+            )
+
+        return [Act(Cluster, known.stream, lambda cluster: [*assign(cluster)])]
+
+
+REMEDIES: Mapping[str, type[Remedy]] = {
+    "SCORE": Points,
+    "RANKING": Tie,
+    "SHORTCOMING": Shortcoming,
+    "OUTSIDE_FACT": OutsideFact,
+    "ELIGIBILITY": Unnamed,
+    "NOMINATION": Nomination,
+    "LEADERSHIP": Leadership,
+    "CRITERION": Reading,
+    "OTHER": Remedy,
+}
+"""By the kind of a matter. One that is about a recorded fact goes by that fact."""
+
+
+def remedy_of(leaders: Leaders, cluster: str | None, state: Dispute, matter: Matter) -> Remedy:
+    """Return the remedy of a disagreement. A rival's word on a finding does not ask to end it."""
+    kind: str = matter.kind
+    if fact := outside_fact(state, leaders.read.below):
+        is_own = type(fact.facts) is ShortcomingFound and matter.unit == matter.raised_by
+        kind = "SHORTCOMING" if is_own else "OUTSIDE_FACT"
+    return REMEDIES[kind](leaders, cluster, state, matter, fact=fact)
+
+
+def body_of(fact: AnyRecorded) -> OwedBy:
+    """Return whose fact it is."""
+    role = fact.author.role
+    return OwedBy(role=role.value, role_name=role.viet, code=fact.whose or fact.by.body)
+
+
+def nominating(read: Reckoning, season: str, cluster: str | None, unit: str, level: str) -> OwedAct:
+    """Return the act that nominates a unit, at the conference of the cluster's last nomination."""
+    members = cluster_result(read, season, cluster).staying if cluster else ()
+    steps = sorted((r for one in members for r in one.award.judged()), key=lambda r: r.order)
+    meetings = [stream for r in steps if (stream := vars(r.facts).get("meeting"))]
+    at = {"meeting": meetings[-1].rpartition("/")[2]} if meetings else {}
+    return OwedAct("award.nominate", {"unit": unit, "level": level} | at)
+
+
+def outcome_by_choice(matter: Matter, chosen: str) -> Outcome:
+    """Return the outcome of a decision that names a nominee or leader."""
+    return (
+        "ACCEPTED"
+        if chosen == matter.instead
+        else "STANDS"
+        if chosen == matter.unit
+        else "OTHERWISE"
+    )
+
+
+def _wanted(matter: Matter, ruling: Ruling) -> str | None:
+    """Return the unit that a ruling wants nominated, or leading."""
+    return ruling.chosen or (matter.instead if ruling.outcome == "ACCEPTED" else None)

@@ -1,0 +1,170 @@
+"""Query: what a decision on a disagreement does, as recorded or as supposed (ADR 73).
+
+The sentences have the codes of units and bodies; whoever shows them puts in the names.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+from ledger.aggregates.award import NominationEnded
+from ledger.aggregates.cluster import Cluster, LeadershipAssigned, LeadershipEnded
+from ledger.aggregates.conduct import ShortcomingWithdrawn
+from ledger.aggregates.dispute import Dispute, Matter
+from ledger.aggregates.season import Season
+from ledger.journal.journal import Act, Cut
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.events import AnyRecorded, Event, standing
+from ledger.kernel.refusals import LedgerError
+from ledger.kernel.values import viet, viet_day
+from ledger.ledger import Ledger
+from ledger.projections.cluster_result import histories_of
+from ledger.projections.history import units_of
+from ledger.questions.disagreements.leaders import Leaders
+from ledger.questions.disagreements.remedies import Remedy, Ruling, remedy_of
+from ledger.questions.disagreements.supposed_cluster import SupposedCluster
+from ledger.questions.supposing.shifts import Allotment, Shift, shifts
+from ledger.questions.supposing.what_if import imagined
+from ledger.rulebook.leadership import VIET_LEADS
+from ledger.rulebook.regulation import Regulation
+
+
+@dataclass(frozen=True, kw_only=True)
+class RulingView:
+    """What a ruling `does` besides points and ties, and what it `asks` of the body `referred_to`.
+
+    `shifts` are the totals, ranks and awards that it changes by itself, as of its own moment;
+    `changes` has them in words.
+    """
+
+    does: tuple[str, ...] = ()
+    referred_to: str | None = None
+    asks: str | None = None
+    shifts: tuple[Shift, ...] = ()
+    changes: tuple[str, ...] = ()
+
+    @property
+    def orders(self) -> tuple[str, ...]:
+        """What it does and asks, in sentences."""
+        return *self.does, *([f"Đề nghị {self.referred_to} {self.asks}"] if self.asks else ())
+
+
+def remedy_in(read: Reckoning, state: Dispute, matter: Matter, cluster: SupposedCluster) -> Remedy:
+    """Return a disagreement's remedy on the day of its last event."""
+    leaders = Leaders(read, read.state(Season, state.code(1)), max(r.on for r in state.past))
+    return remedy_of(leaders, cluster.result.cluster or None, state, matter)
+
+
+def supposed_parts(read: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyRecorded]:
+    """Return the events that some parts would record; none of a part that would be refused."""
+    events: list[tuple[str, Any]] = []
+    for part in parts:
+        with suppress(LedgerError):
+            [history] = read.histories([part.stream], undated=True).values()
+            made = part.decision(part.kind.folded(part.stream, history))
+            events += ((part.stream, e) for e in (made if isinstance(made, list) else [made]))
+    return [imagined(*event, at) for at, event in enumerate(events, read.cut.position + 1)]
+
+
+def ruling_of(
+    ledger: Ledger, read: Reckoning, state: Dispute, cluster: SupposedCluster
+) -> RulingView | None:
+    """Return what the decision did, or the carried motion would do; without either, upholding.
+
+    None: it has ended otherwise, or it is about points and no figure is carried.
+    """
+    if not (matter := state.matter) or (state.is_closed and not state.decision):
+        return None
+    remedy = remedy_in(read, state, matter, cluster)
+    if state.decision:
+        return _recorded(ledger, remedy, cluster)
+    motion = state.ballot.motion if state.ballot and state.ballot.ballot.carried else None
+    if motion and motion.points is not None:
+        line = {(remedy.unit, matter.criterion or ""): motion.points}
+        return _view(remedy, Ruling(), (), None, shifts(cluster.placing({}), cluster.placing(line)))
+    ruling = Ruling((motion and motion.outcome) or "ACCEPTED")
+    if ruling.outcome == "STANDS" or (matter.kind == "SCORE" and not remedy.fact):
+        return None
+    parts = supposed_parts(read, remedy.parts(ruling))
+    after = SupposedCluster(read, remedy.season, remedy.unit, parts) if parts else cluster
+    moved = shifts(cluster.placing({}), after.placing({}))
+    return _view(remedy, ruling, parts, remedy.referee(ruling, read), moved)
+
+
+def _recorded(ledger: Ledger, remedy: Remedy, cluster: SupposedCluster) -> RulingView:
+    read, decision, result = remedy.read, remedy.decision, cluster.result
+    histories = {
+        **histories_of(read, remedy.season, result.cluster, result.members),
+        **read.histories([Cluster.stream_id(result.cluster)]),
+    }
+    events = (r for history in histories.values() for r in standing(history))
+    parts = sorted((r for r in events if r.act == decision.act), key=lambda r: r.position)
+    if decision.corrects:  # the correction recorded other steps anew too
+        parts = [
+            r for r in parts if r.corrects and r.corrects.act_from == decision.corrects.act_from
+        ]
+    moved: list[Shift] = []
+    if parts and decision.position > read.cut.position:  # it is only rehearsed
+        before = SupposedCluster(read.supposing(), remedy.season, remedy.unit)
+        moved = shifts(before.placing({}), cluster.placing({}))
+    elif parts:
+        then = ledger.reckoning(Cut(parts[-1].position, read.valid_on))
+        sides = (SupposedCluster(then, remedy.season, remedy.unit, (), out) for out in (parts, ()))
+        moved = shifts(*(side.placing({}) for side in sides))
+    ruling = Ruling(decision.facts.outcome, chosen=decision.facts.chosen)
+    return _view(remedy, ruling, parts, decision.facts.referred_to, moved)
+
+
+def _view(
+    remedy: Remedy,
+    ruling: Ruling,
+    parts: Sequence[AnyRecorded],
+    body: str | None,
+    moved: Sequence[Shift],
+) -> RulingView:
+    rules = remedy.leaders.rules
+    return RulingView(
+        does=tuple(says for r in parts if (says := _operative(remedy, r.facts, units_of(r)))),
+        referred_to=body,
+        asks=remedy.request(ruling) if body else None,
+        shifts=tuple(moved),
+        changes=tuple(f"{one.unit}: {'; '.join(_changes(one, rules))}" for one in moved),
+    )
+
+
+def _operative(remedy: Remedy, part: Event, units: Sequence[str]) -> str | None:
+    """Return the sentence by which a paper orders a part."""
+    match part:
+        case ShortcomingWithdrawn() if remedy.fact:
+            paper = remedy.fact.facts.document.printed
+            return f"Rút kết luận về hạn chế, khuyết điểm của {units[0]} nêu tại {paper}"
+        case NominationEnded(level=level):
+            return f"Thôi suy tôn {part.said.award(level)} đối với {units[0]}"
+        case LeadershipEnded(unit=unit, role=role, to_day=day):
+            return f"{unit} thôi làm {VIET_LEADS[role]} sau ngày {viet_day(day)}"
+        case LeadershipAssigned(unit=unit, role=role, season=season, from_day=day):
+            return f"Phân công {unit} làm {VIET_LEADS[role]} năm {season}, từ ngày {viet_day(day)}"
+    return None
+
+
+def _changes(shift: Shift, rules: Regulation) -> Iterator[str]:
+    """Yield in Vietnamese how a unit's total, rank, award and grade change."""
+    was, now = shift.before, shift.after
+    if was.total != now.total:
+        yield f"tổng điểm từ {viet(was.total)} thành {viet(now.total)}"
+    if was.rank != now.rank:
+        yield f"từ hạng {was.rank or '—'} sang hạng {now.rank or '—'}"
+    if (was.awards, was.tied) != (now.awards, now.tied):
+        old, new = (_reach(side, rules) for side in (was, now))
+        yield f"{new}, thay vì {old}" if old and new else new or f"không còn {old}"
+    if was.grade != now.grade:
+        names = {grade.code: f"«{grade.name}»" for grade in rules.grades}
+        yield f"xếp loại theo quy định: {names.get(now.grade or '', 'chưa có')}"
+
+
+def _reach(has: Allotment, rules: Regulation) -> str:
+    awards, tied = (", ".join(map(rules.award_name, codes)) for codes in (has.awards, has.tied))
+    return ", ".join(
+        filter(None, (tied and f"ngang nhau ở suất {tied}", awards and f"được xét {awards}"))
+    )

@@ -1,0 +1,354 @@
+"""A decision does what it says, whatever it is about. The laws run on the code's own table."""
+
+import lzma
+import subprocess
+import sys
+from datetime import date
+from pathlib import Path
+from typing import get_args
+
+import pytest
+
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.dispute import Dispute, Kind
+from ledger.aggregates.dispute.terms import KINDS
+from ledger.audit.evidence.bundle import bundle
+from ledger.audit.signals.query import signals
+from ledger.exports.documents.kinds import PaperKind
+from ledger.kernel.refusals import Refused
+from ledger.office.desk.choices import Choices
+from ledger.questions.awarding.award_candidates import candidates
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.disagreements.hearing_sheet import hearing_sheet
+from ledger.questions.disagreements.remedies import REMEDIES
+from ledger.questions.inspecting.overrides import overrides_in
+from ledger.questions.organising.coming_season import coming_season
+from ledger.questions.working_year.calendar import findings_of_unit
+from tests.acts.conftest import (
+    CITY,
+    COUNCIL,
+    HEAD,
+    HEAD_UNIT,
+    INSPECTOR,
+    INSPECTORATE,
+    PAPER,
+    PARTY,
+    STANDING,
+    A,
+    member,
+)
+from tests.audit.evidence.published import Log
+from tests.conftest import standing
+from tests.office.desk.debtors import Debtors
+from tests.office.desk.matters import (
+    CASES,
+    DECISION,
+    FLAG,
+    LOCAL,
+    MERIT,
+    TODAY,
+    YEAR,
+    YK,
+    B,
+    C,
+    Case,
+    D,
+    after_nominations,
+    award,
+    find_fault,
+    next_head,
+    on_paper,
+    places,
+    report,
+    uphold,
+)
+
+pytestmark = pytest.mark.slow
+each_kind = pytest.mark.parametrize("kind", REMEDIES)
+
+
+@pytest.fixture
+def office(postgres, template):
+    with standing(postgres, after_nominations(postgres, template)) as stand:
+        stand.ledger.today = lambda: TODAY
+        yield Debtors(stand)
+
+
+def sheet(office):
+    return hearing_sheet(office.stand.ledger, "2024", "YK-01")
+
+
+def obey(office):
+    """Do what each task of the disagreement asks, by the acts that it offers."""
+    typed = {
+        "award.nominate": (HEAD, {}),
+        "conduct.conclude-inspection": (INSPECTORATE, {"outcome": "CLEAN", "document": PAPER}),
+    }
+    for _ in range(4):
+        for debt in office.owed(dispute="YK-01")[:1]:
+            if way := next((way for way in debt.ways if way.act in typed), None):
+                by, given = typed[way.act]
+                office.put(way.act, by, **way.asked, **given, **YEAR)
+            else:
+                by = HEAD if debt.debtor.is_owed_by(HEAD) else STANDING
+                office.put("dispute.state-position", by, statement="Đã thực hiện", **YK)
+    assert not office.owed()
+
+
+def accusations(office):
+    ledger = office.stand.ledger
+    strong = [one.says for one in signals(ledger, "2024").signals if one.strength == "STRONG"]
+    return strong + [one.event.facts.words() for one in overrides_in(ledger.reckoning(), "2024")]
+
+
+def faults(office):
+    rows = award_register(office.stand.ledger, "2024").awards
+    return [(row.unit, row.level, fault.code) for row in rows for fault in row.faults]
+
+
+def test_every_kind_has_a_remedy_a_form_and_a_case():
+    assert {*get_args(Kind)} == KINDS.keys() <= REMEDIES.keys() == CASES.keys()
+
+
+@each_kind
+def test_an_upheld_matter_changes_its_fact_or_leaves_a_task_and_its_papers_say_so(office, kind):
+    case = CASES[kind]
+    report(office, case)
+    before = case.fact and case.fact(office)
+    uphold(office, case)
+    is_changed = case.fact and case.fact(office) != before
+    assert is_changed or office.owed(dispute="YK-01") or kind == "OTHER"
+    assert bool(is_changed) == bool(case.fact)
+    for paper in (PaperKind.DISPUTE_DECISION, PaperKind.DISPUTE_NOTICE):
+        assert case.says in on_paper(office, paper)
+
+
+@each_kind
+def test_the_stake_is_what_comes_about_and_obeying_raises_no_signal(office, kind):
+    report(office, case := CASES[kind])
+    shown, before, accused = sheet(office), places(office), accusations(office)
+    uphold(office, case)
+    if kind not in {"SCORE", "RANKING"}:  # the council is still to name their figure or order
+        assert sheet(office).ruling == shown.ruling
+    obey(office)
+    bands = shown.stake.suppositions[0].bands if shown.stake.suppositions else ()
+    held = {one.award: one.units for band in bands[-1:] for one in band.holdings if one.units}
+    assert places(office) == (held or before)
+    assert bool(bands) == (places(office) != before)
+    assert accusations(office) == accused
+    assert "OVER_QUOTA" not in [code for *_, code in faults(office)]
+
+
+@each_kind
+def test_voiding_a_decision_voids_its_parts_and_ends_its_tasks(office, kind):
+    report(office, case := CASES[kind])
+    before = case.fact and case.fact(office), places(office)
+    first, *parts = uphold(office, case).events
+    void = {"position": first.position, "reason": "Ghi nhầm"}
+    if parts:
+        office.refused(Refused, "event.declare-error", COUNCIL, **void)
+    office.put("event.declare-error", COUNCIL, along="DEPENDENT", **void)
+    assert (case.fact and case.fact(office), places(office)) == before
+    assert not office.owed(dispute="YK-01")
+
+
+@each_kind
+def test_a_rejected_matter_changes_nothing(office, kind):
+    report(office, CASES[kind])
+    assert len(office.put("dispute.decide", COUNCIL, outcome="STANDS", **DECISION, **YK).events) == 1
+    assert not office.owed(dispute="YK-01")
+    assert "Không chấp nhận" in on_paper(office, PaperKind.DISPUTE_DECISION)
+
+
+@pytest.mark.parametrize("kind", ["SHORTCOMING", "NOMINATION", "LEADERSHIP"])
+def test_kept_verifiers_accept_a_bundle_with_a_decisions_parts(office, tmp_path, kind):
+    log = Log(office.stand, tmp_path / "log")
+    report(office, case := CASES[kind])
+    uphold(office, case)
+    unit = case.about.get("unit", case.by)
+    made = office.put("evidence-bundle.make", INSPECTOR, unit=unit, reason="thanh tra", **YEAR)
+    log.publish()
+    (tmp_path / "goi.zip").write_bytes(bundle(office.stand.ledger, made.position))
+    kept = Path(__file__).parents[2].glob("format_*/verify.py.xz")
+    for verifier in {lzma.decompress(path.read_bytes()) for path in kept}:
+        (tmp_path / "verify.py").write_bytes(verifier)
+        command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
+        ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+        assert ran.returncode == 0, ran.stdout + ran.stderr
+
+
+# A lost place
+
+
+def overtake(office):
+    """Put C first: A and B each move down one place."""
+    report(office, CASES["SCORE"])
+    uphold(office, CASES["SCORE"])
+    return [(debt.unit, debt.level) for debt in office.owed(code="PLACE_LOST")]
+
+
+def test_an_overtaken_nominee_is_a_task_and_no_longer_preset(office):
+    ledger = office.stand.ledger
+
+    def presets():
+        ballot = Choices(ledger, STANDING, ACTIONS["award.record-ballot"], YEAR)
+        rows = candidates(ledger, "2024", "C1", award_register(ledger, "2024"))
+        proposed = {row.unit: row.suggested(ballot.rules) for row in rows}
+        return ballot.without_ballot(FLAG), proposed[A]
+
+    assert presets() == ([A], FLAG)
+    assert overtake(office) == [(A, FLAG), (B, MERIT)]
+    assert presets() == ([], None)
+    assert f"suất đó về {C}" in sheet(office).owed[0].says
+    obey(office)
+    assert presets() == ([C], MERIT)
+    assert not faults(office)
+
+
+def test_a_review_keeps_a_nomination_with_its_reason(office):
+    office.refused(Refused, "award.close-review", COUNCIL, unit=A, level=FLAG, reason="x", **YEAR)
+    overtake(office)
+    office.follow(office.owed(unit=A)[0], COUNCIL, "award.close-review")
+    assert "giữ nguyên việc suy tôn Cờ" in award(office, A).past[-1].facts.words()
+    assert [debt.unit for debt in office.owed()] == [B]
+
+
+def test_a_passed_holder_is_named_at_the_hearing_and_owed_until_its_award_is_cancelled(office):
+    office.granted(A)
+    report(office, CASES["SCORE"])
+    assert sheet(office).under_way[A].status == "GRANTED"
+    uphold(office, CASES["SCORE"])
+    [debt] = office.owed(unit=A)
+    assert debt.says.startswith("đã được tặng Cờ") and debt.ways[1].act == "award.cancel"
+    given = {"ground": "UNLAWFUL_APPRAISAL", "document": PAPER, "reason": "Điểm đã đổi"}
+    office.put("award.cancel", CITY, unit=A, level=FLAG, **given, **YEAR)
+    assert not office.owed(unit=A)
+
+
+def test_the_task_ends_when_the_place_returns(office):
+    overtake(office)
+    office.put("dispute.reopen", member(A), reason="Có căn cứ mới", **YK)
+    office.put("dispute.escalate", HEAD, reason="Chưa thống nhất", **YK)
+    assert office.owed(code="PLACE_LOST")
+    back = {"unit": C, "criterion": "I.1", "points": "380", "seen": "390"}
+    office.put("dispute.decide", COUNCIL, effects=[back], **DECISION, **YK)
+    assert not office.owed()
+
+
+def test_a_nomination_that_never_had_a_place_is_no_task(office):
+    office.put("award.nominate", HEAD, unit=D, level=MERIT, meeting="TK", **YEAR)
+    assert (D, MERIT) not in overtake(office)
+
+
+def test_a_place_that_an_obeyed_referral_takes_is_a_task(office):
+    rating = office.stand.journal.history(f"party-rating/2024/DB-{A}")[0]
+    case = Case(B, {"kind": "ELIGIBILITY", "unit": A, "disputed": rating.position}, "")
+    report(office, case)
+    assert sheet(office).stake.awards == (FLAG, MERIT)
+    uphold(office, case)
+    *_, bound = on_paper(office, PaperKind.DISPUTE_DECISION).partition("kể từ ngày ký")
+    assert "BTC" not in bound.partition("chịu trách nhiệm")[0]
+    office.put(
+        "party-rating.revise", PARTY, organisation=f"DB-{A}", level="GOOD", seen="EXCELLENT",
+        rated_by="Quận ủy", document=PAPER, reason="xét lại", **YEAR,
+    )  # fmt: skip
+    assert [(d.unit, d.dispute) for d in office.owed(level=FLAG)] == [(A, "YK-01")]
+
+
+def test_a_grant_whose_nomination_the_council_ends_is_reviewed(office):
+    office.granted(B, MERIT)
+    report(office, CASES["NOMINATION"])
+    uphold(office, CASES["NOMINATION"])
+    assert [(d.code, d.unit) for d in office.owed()] == [("REFERRED", C), ("PLACE_LOST", B)]
+
+
+# Each kind's own rules
+
+
+def test_a_program_may_repeat_the_withdrawal_and_answer_as_before(office):
+    raised = report(office, CASES["SHORTCOMING"])
+    assert raised.events[0].facts.disputed and "sổ hiểu là ý kiến về «Hội đồng" in raised.notices[0]
+    uphold(office, CASES["SHORTCOMING"])
+    again = {"unit": A, "shortcoming": "HC", "document": PAPER, "reason": "Theo quyết định", **YEAR}
+    office.put("conduct.withdraw-shortcoming", COUNCIL, **again)
+    office.put("dispute.state-position", STANDING, statement="Đã thực hiện", **YK)
+    office.refused(Refused, "conduct.withdraw-shortcoming", COUNCIL, **again)
+    assert not accusations(office)
+
+
+def test_of_two_findings_none_is_guessed_and_the_task_offers_each(office):
+    find_fault(office, code="HC-2")
+    assert report(office, CASES["SHORTCOMING"]).events[0].facts.disputed is None
+    uphold(office, CASES["SHORTCOMING"])
+    [debt] = office.owed()
+    assert [way.asked.get("shortcoming") for way in debt.ways] == [None, "HC-2", "HC"]
+
+
+def test_a_rivals_word_on_a_finding_does_not_withdraw_it(office):
+    about = {"kind": "ELIGIBILITY", "unit": A, "disputed": find_fault(office).position}
+    report(office, case := Case(B, about, ""))
+    assert len(uphold(office, case).events) == 1
+    assert places(office)[FLAG] == (B,)
+
+
+def test_a_conclusion_that_the_council_asked_for_may_have_its_true_day(office):
+    find_fault(office, code="HC")
+    office.granted(B, MERIT)
+    opened = CASES["OUTSIDE_FACT"].before(office)
+    case = Case(A, {"kind": "ELIGIBILITY", "unit": A, "disputed": opened.position}, "")
+    report(office, case)
+    uphold(office, case)
+    accused = accusations(office)
+    office.put(
+        "conduct.conclude-inspection", STANDING, date(2024, 11, 20), unit=A, inspection="TT",
+        outcome="CLEAN", document=PAPER, on_behalf_of="TTQ", **YEAR,
+    )  # fmt: skip
+    assert (accusations(office), office.owed(code="REFERRED")) == (accused, [])
+
+
+@pytest.mark.parametrize("is_opened", [False, True])
+def test_next_season_has_the_head_that_the_council_chose(office, is_opened):
+    if is_opened:
+        office.put("season.open-next", STANDING, document=PAPER, **YEAR)
+    matter = report(office, CASES["LEADERSHIP"]).events[0].facts.matter
+    assert (matter.unit, matter.role, matter.for_season) == (A, "HEAD", "2025")
+    uphold(office, CASES["LEADERSHIP"])
+    assert next_head(office) == C
+    if not is_opened:
+        leaders = coming_season(office.stand.ledger, "2024").clusters["C1"].leaders
+        assert leaders["HEAD"] == C != leaders.get("DEPUTY")
+
+
+@pytest.mark.parametrize("kind", ["NOMINATION", "LEADERSHIP"])
+def test_the_council_may_choose_a_third_unit(office, kind):
+    report(office, CASES[kind])
+    office.refused(Refused, "dispute.decide", COUNCIL, chosen=D, outcome="STANDS", **DECISION, **YK)
+    office.put("dispute.decide", COUNCIL, chosen=D, **DECISION, **YK)
+    assert office.stand.ledger.state(Dispute, "2024", "YK-01").outcome == "OTHERWISE"
+    obey(office)
+    assert next_head(office) == D or award(office, D).nominated == MERIT
+
+
+def test_a_claim_on_a_line_of_deductions_is_a_deduction(office):
+    about = {"kind": "SCORE", "unit": A, "criterion": "P.1", "claimed": "5"}
+    raised = report(office, Case(B, about, ""))
+    assert raised.events[0].facts.claimed == -5
+    assert raised.notices == ("tiêu chí P.1 là điểm trừ, nên sổ hiểu là trừ 5,00 điểm",)
+    assert [one.points for one in sheet(office).consequences.options] == [-5, 0]
+    assert sheet(office).stake.awards == (FLAG, MERIT, LOCAL)
+
+
+def test_a_kind_takes_only_its_own_fields(office):
+    given = {"cluster": "C1", "code": "YK", "reason": "Xét lại", **YEAR}
+    answer = office.refused(
+        Refused, "dispute.raise", member(A), kind="NOMINATION", criterion="I.1", role="HEAD", **given
+    )
+    assert {fault.path for fault in answer.errors} == {
+        (name,) for name in ("criterion", "role", "level", "instead")
+    }
+
+
+def test_a_head_that_reports_a_complaint_against_itself_decides_nothing(office):
+    report(office, Case(B, {"kind": "ELIGIBILITY", "unit": HEAD_UNIT}, ""))
+    found = findings_of_unit(office.stand.ledger, "2024", HEAD_UNIT)
+    assert "OWN_UNIT" not in str(found)
