@@ -562,7 +562,7 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
 
 ALONE = {
     "nothing can be wrong with it": """
-        Accounts.link Inquiries.volunteer Scorecard.flag_recomputation Scorecard.recompute
+        Accounts.link Award.end_nomination Inquiries.volunteer Scorecard.flag_recomputation Scorecard.recompute
     """,
     "one rule at most": """
         Accounts.unlink CalendarFeed.issue CalendarFeed.revoke Cluster.end_delegation

@@ -50,7 +50,6 @@ from ledger.questions.organising.persons import seer
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands
-from ledger.rulebook.leadership import leaders_called
 
 router = page_router()
 
@@ -150,8 +149,7 @@ def hearing_page(
             f.within("ballot") for f in _fields(BALLOT, vote, "document", "dissent")
         ),
         ballot_day=tuple(f.within("ballot") for f in _fields(BALLOT, vote, "on")),
-        decision_fields=_decision(decision, hats[DECISION]),
-        led=partial(leaders_called, kind="KHOI" if answer.matter.head == "Khối trưởng" else "CUM"),
+        decision_fields=_decision(answer, decision, hats[DECISION]),
         paper_fields=_whose_points(ledger, answer, decision, hats[DECISION]),
         outcome_fields=_outcome(ledger, answer, decision, hats[DECISION]),
     )
@@ -219,9 +217,12 @@ def _outcome(
     return outcome, *drawn(ACTIONS[DECISION].body, filled, choices=choices, only={"chosen"})
 
 
-def _decision(filled: Filled, hat: Hat | None) -> tuple[FormField, ...]:
+def _decision(answer: HearingSheet, filled: Filled, hat: Hat | None) -> tuple[FormField, ...]:
     """Return the fields of a decision; whoever enters it for the council adds the signed copy."""
-    fields = _fields(DECISION, filled, "reasons", "document", "on")
+    reasons, *others = _fields(DECISION, filled, "reasons", "document", "on")
+    if answer.is_in_words:
+        reasons = replace(reasons, label="Hội đồng kết luận cụ thể thế nào, vì sao", hint="")
+    fields = reasons, *others
     is_entered = hat is not None and hat.actor.role is not Role.COUNCIL
     return with_file_needed(fields, "document") if is_entered else fields
 

@@ -81,8 +81,7 @@ def after_step(ledger: Ledger, hat: Hat, season: str, dispute: str) -> _Links:
     if not rows:
         return []
     [row], clerk = rows, hat if hat.actor.role is Role.STANDING_BODY else None
-    own, further = steps_of(ledger, hat.actor.person, clerk, season, row)
-    steps = [step for step in own if step[1].startswith(hat.link())]
+    steps, _ = steps_of(ledger, hat.actor.person, clerk, season, row)
     state = dispute_progress(ledger, season, dispute)
     if state.is_with_council and not state.ballot and (hat.may(BALLOT) or hat.enters(BALLOT)):
         sheet = _sheet(season, dispute)
@@ -90,12 +89,12 @@ def after_step(ledger: Ledger, hat: Hat, season: str, dispute: str) -> _Links:
             ("Ghi biểu quyết", f"{sheet}#ballot"),
             ("Ghi quyết định", f"{sheet}?decide#decide"),
         ]
-    unheard = [f"on_behalf_of={party.code}" for party in row.unheard]
-    return steps + [
-        (says, form)
-        for says, form in further
-        if POSITION in form and any(f"{one}%3A" in form for one in unheard)
-    ]
+    names = names_now(ledger)
+    for party in (one for one in row.unheard if one.code) if clerk else ():
+        stead = f"{party.code}:{party.role}"
+        if form := hat.offer(ledger, POSITION, season=season, dispute=dispute, on_behalf_of=stead):
+            steps.append((f"Ghi quan điểm của {called(party.code or '', names)}", form))
+    return steps
 
 
 def after_act(

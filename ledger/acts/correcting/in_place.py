@@ -47,7 +47,13 @@ from ledger.acts.policy import holds_role, require
 from ledger.acts.rights import RECORDER
 from ledger.acts.scope import named_by_stream, scope_of
 from ledger.acts.scoring.recomputing import decision, lines_due, versions
-from ledger.aggregates.award import Award, AwardDecided, AwardReviewClosed, AwardReviewFlagged
+from ledger.aggregates.award import (
+    Award,
+    AwardDecided,
+    AwardReviewClosed,
+    AwardReviewFlagged,
+    NominationEnded,
+)
 from ledger.aggregates.award.award import needs_review
 from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.dispute import DisagreementSettled, HearingFileFrozen
@@ -124,7 +130,8 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
     events = [
         r
         for r in sorted(act, key=attrgetter("order"))
-        if r.position not in void and r.facts.nature != "DERIVED" and acts_that_record([r])
+        if r.position not in void and r.facts.nature != "DERIVED"
+        if acts_that_record([r]) or type(r.facts) is NominationEnded  # a decision records that
     ]
     if PartyRating.owns(named.stream):  # the organisations that its list founded stay
         events = [r for r in events if not PartyOrganisation.owns(r.stream)]

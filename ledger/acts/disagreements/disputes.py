@@ -72,7 +72,6 @@ from ledger.aggregates.dispute.terms import (
     DisputeKind,
     Dissent,
     InsteadUnit,
-    LedSeason,
     ProposedPoints,
     ReportBy,
     SettledPoints,
@@ -113,11 +112,10 @@ from ledger.questions.disagreements.disputed import only_fact, outside_fact
 from ledger.questions.disagreements.hearing import papers, prepared, procedure_heard
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.remedies import (
+    DisputeRemedy,
     Parts,
-    Remedy,
     Ruling,
-    Tie,
-    outcome_by_choice,
+    TieRemedy,
     remedy_of,
 )
 from ledger.questions.disagreements.ties import outcome_by_order
@@ -187,7 +185,6 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     level: Annotated[NominatedLevel | None, NeededWhen("khi ý kiến về việc suy tôn")] = None,
     instead: Annotated[InsteadUnit | None, NeededWhen("khi ý kiến về trưởng, phó năm sau")] = None,
     role: LeadingRole | None = None,
-    for_season: LedSeason | None = None,
     meeting: MeetingCode | None = None,
     documents: Documents = (),
     reason: Reason = None,
@@ -200,13 +197,13 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     A matter of eligibility that names no `disputed` event is about the unit's own rating or case
     of conduct, if only one hinders it. One on a NOMINATION names the `level`, the `unit` that was
     nominated, and who should be `instead`. One on LEADERSHIP is about next season's head, unless
-    it names another `role` or `for_season`.
+    it names another `role`.
     """
     of_cluster(desk, [unit] if unit else [], "unit")
     of_cluster(desk, [instead] if instead else [], "instead")
     matter = Matter(
         raised_by=desk.mandate.by.body, kind=kind, unit=unit, criterion=criterion, level=level,
-        instead=instead, role=role, for_season=for_season,
+        instead=instead, role=role,
     )  # fmt: skip
     _must_fit_kind(desk, kind, {**dict(matter), "claimed": claimed, "disputed": disputed})
     card = desk.state(Scorecard, CARD.format(season=season, unit=unit))
@@ -256,8 +253,8 @@ def _must_fit_kind(desk: Desk, kind: Kind, given: Mapping[str, object]) -> None:
     """Refuse the fields of other kinds. The first four kinds have always taken each other's."""
     first_four = {"SCORE", "CRITERION", "ELIGIBILITY", "RANKING"}
     kin = first_four if kind in first_four else {kind}
-    taken = {name for code, one in KINDS.items() if code in kin for name in one.takes.split()}
-    for name in sorted(given.keys() - taken - {"raised_by", "kind", "unit"}):
+    taken = {name for code, one in KINDS.items() if code in kin for name in one.takes}
+    for name in sorted(given.keys() - taken - {"raised_by", "kind", "unit", "for_season"}):
         says = f"ý kiến về {KINDS[kind].name} không có mục này; hãy để trống"
         desk.faults.check(given[name] is None, says, under=COLLECTIVE, field=name)
 
@@ -291,15 +288,9 @@ def _with_leader(desk: Desk, season: str, cluster: str, matter: Matter) -> Matte
     coming, role = coming_season(desk.ledger, season), matter.role or "HEAD"
     opened, known = opened_after(desk.ledger, season), coming.clusters.get(cluster)
     year = opened.code(1) if opened else coming.code
-    desk.faults.check(
-        matter.for_season in {None, year} or not (opened or matter.for_season == season),
-        f"năm ngay sau là {year}", under=COLLECTIVE, field="for_season",
-    )  # fmt: skip
     named = known.leaders.get(role) if known and role not in known.staying else None
     unit = matter.unit or (None if named == matter.instead else named)
-    return matter.model_copy(
-        update={"role": role, "for_season": matter.for_season or year, "unit": unit}
-    )
+    return matter.model_copy(update={"role": role, "for_season": year, "unit": unit})
 
 
 def _on_nomination(desk: Desk, season: str, matter: Matter, level: str) -> Iterator[str]:
@@ -829,15 +820,15 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     ruling = Ruling(outcome, lines, order, chosen, held.stream if held else None)
     parts, referred, notices = Parts(), None, list[str]()
     if matter := known.matter:
-        choose = Tie if order else remedy_of
-        remedy = choose(leaders, desk.scope.cluster, known, matter)
+        about = leaders, desk.scope.cluster, known, matter
+        remedy = TieRemedy(*about) if order else remedy_of(*about)
         ruling = _checked(desk, remedy, ruling)
         if document and reasons and not desk.faults:
             parts = remedy.parts(ruling._replace(document=document, reason=reasons))
             desk.faults.check(
                 parts or not order, "quy định không giao Hội đồng xếp thứ tự", field="order"
             )
-        if order and isinstance(remedy, Tie) and remedy.result:
+        if order and isinstance(remedy, TieRemedy) and remedy.result:
             read = {one.card.stream: one.card.version for one in remedy.result.staying}
         referred = remedy.referee(ruling, after)
         notices += _left_as_it_is(remedy, ruling, parts)
@@ -875,10 +866,12 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     return _compared(receipt._replace(notices=(*receipt.notices, *filter(None, notices))), known)
 
 
-def _checked(desk: Desk, remedy: Remedy, ruling: Ruling) -> Ruling:
+def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
     """Return a ruling with the outcome that its order or choice gives. Refused: they do not fit."""
     matter, outcome, chosen = remedy.matter, ruling.outcome, ruling.chosen
-    if ruling.order and isinstance(remedy, Tie):
+    if ruling.effects and not (outcome or ruling.order or chosen):
+        outcome = remedy.state.outcome_of(ruling.effects)
+    if ruling.order and isinstance(remedy, TieRemedy):
         tied = remedy.tied
         says = f"hãy xếp đủ {', '.join(tied)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc"
         says = says if tied else "ý kiến này không về các đơn vị ngang nhau ở suất cuối"
@@ -886,7 +879,7 @@ def _checked(desk: Desk, remedy: Remedy, ruling: Ruling) -> Ruling:
         desk.faults.check(fits, says, under=COLLECTIVE, field="order")
         outcome = outcome or outcome_by_order(matter, ruling.order)
     if chosen:
-        follows = outcome_by_choice(matter, chosen)
+        follows = remedy.outcome_by(chosen)
         says = f"chọn {chosen} là {OUTCOMES[follows]}; hãy sửa kết quả, hoặc để trống đơn vị"
         if not (chooses := "instead" in KINDS[matter.kind].takes):
             says = f"ý kiến về {matter.subject} không chọn đơn vị nào; hãy để trống"
@@ -895,16 +888,20 @@ def _checked(desk: Desk, remedy: Remedy, ruling: Ruling) -> Ruling:
     return ruling._replace(outcome=outcome, chosen=chosen)
 
 
-def _left_as_it_is(remedy: Remedy, ruling: Ruling, parts: Parts) -> Iterator[str]:
+def _left_as_it_is(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Iterator[str]:
     """Yield in Vietnamese that a decision changes nothing, where its author may expect more."""
     matter = remedy.matter
+    if ruling.outcome in {None, "STANDS"} and remedy.was_carried_out:
+        yield "việc đã thi hành theo quyết định trước vẫn giữ nguyên; muốn đổi thì phải ghi rõ"
     if ruling.effects or parts or remedy.fact:
         return
-    if isinstance(remedy, Tie) and remedy.tied:
+    if isinstance(remedy, TieRemedy) and remedy.tied:
         yield "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi"
     elif "instead" in KINDS[matter.kind].takes:
         if ruling.outcome == "OTHERWISE" and not ruling.chosen:
             yield "chưa nêu đơn vị Hội đồng chọn, nên sổ chưa đổi gì"
+        elif matter.role and ruling.outcome not in {None, "STANDS"}:
+            yield "sổ không phân công thêm: đơn vị đã được phân công, hoặc năm sau không còn ở đây"
     elif ruling.outcome not in {None, "STANDS"} and matter.kind != "OTHER":
         yield "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi"
 

@@ -17,8 +17,8 @@ Outcome = Literal["GRANTED", "REFUSED", "DEFERRED"]
 name_codes(Outcome, {"GRANTED": "tặng", "REFUSED": "không tặng", "DEFERRED": "chưa xét"})
 
 OpenStep = Literal["NOMINATED", "PROPOSED"]
-STEPS: dict[OpenStep, str] = {"NOMINATED": "suy tôn", "PROPOSED": "đề nghị"}
-name_codes(OpenStep, STEPS)
+STEPS = {"NOMINATED": "suy tôn", "PROPOSED": "đề nghị", "GRANTED": "tặng"}
+name_codes(OpenStep, {code: STEPS[code] for code in get_args(OpenStep)})
 
 ReviewCause = Literal["SCORE_MOVED", "PARTY_RATING_MOVED", "CONDUCT_MOVED", "GRADE_MOVED"]
 CAUSES: dict[ReviewCause, str] = {

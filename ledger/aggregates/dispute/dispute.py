@@ -165,7 +165,7 @@ class Dispute(
         if self.stage is not DisputeStage.EMPTY:
             raise WrongStage("ý kiến này đã được nêu", under=COLLECTIVE)
         faults = Faults(COLLECTIVE)
-        for name in KINDS[matter.kind].needs.split():
+        for name in KINDS[matter.kind].needs:
             faults.check(getattr(matter, name), f"phải nêu {_NEEDED[name]}", field=name)
         if matter.kind == "NOMINATION" or matter.instead:
             says = "phải nêu đơn vị đã được chọn, hoặc một đơn vị khác nên được chọn"

@@ -17,34 +17,34 @@ class KindOfMatter(NamedTuple):
 
     name: str
     offered_as: str
-    takes: str
-    needs: str = ""
+    takes: tuple[str, ...]
+    needs: tuple[str, ...] = ()
 
 
 KINDS: Mapping[str, KindOfMatter] = {
     "SCORE": KindOfMatter(
-        "điểm", "Điểm của một tiêu chí", "unit criterion claimed", "unit criterion"
+        "điểm", "Điểm của một tiêu chí", ("unit", "criterion", "claimed"), ("unit", "criterion")
     ),
     "CRITERION": KindOfMatter(
-        "cách hiểu tiêu chí", "Cách hiểu một tiêu chí", "unit criterion", "criterion"
+        "cách hiểu tiêu chí", "Cách hiểu một tiêu chí", ("unit", "criterion"), ("criterion",)
     ),
     "ELIGIBILITY": KindOfMatter(
         "điều kiện khen thưởng",
         "Kết luận hạn chế, xếp loại đảng, phê bình, kỷ luật, thanh tra",
-        "unit disputed",
-        "unit",
+        ("unit", "disputed"),
+        ("unit",),
     ),
-    "RANKING": KindOfMatter("xếp hạng", "Thứ tự của các đơn vị bằng điểm", "unit"),
+    "RANKING": KindOfMatter("xếp hạng", "Thứ tự của các đơn vị bằng điểm", ("unit",)),
     "NOMINATION": KindOfMatter(
-        "việc suy tôn", "Đơn vị nào được suy tôn", "level unit instead", "level"
+        "việc suy tôn", "Đơn vị nào được suy tôn", ("level", "unit", "instead"), ("level",)
     ),
     "LEADERSHIP": KindOfMatter(
         "cụm, khối trưởng, phó năm sau",
         "Đơn vị nào làm cụm, khối trưởng, phó năm sau",
-        "instead role for_season",
-        "instead",
+        ("instead", "role"),
+        ("instead",),
     ),
-    "OTHER": KindOfMatter("việc khác", "Việc khác", "unit"),
+    "OTHER": KindOfMatter("việc khác", "Việc khác", ("unit",)),
 }
 name_codes(Kind, {code: kind.name for code, kind in KINDS.items()})
 Outcome = Literal["STANDS", "ACCEPTED", "OTHERWISE"]
@@ -84,7 +84,7 @@ ChosenUnit = Annotated[
     Called("Đơn vị Hội đồng chọn", "Chỉ nêu khi khác với đơn vị được đề nghị.", "PC"),
     CodeOf("unit"),
 ]
-LedSeason = Annotated[Code, Called("Cho năm thi đua", "Bỏ trống là năm ngay sau.", "2025")]
+LedSeason = Annotated[Code, Called("Cho năm thi đua")]
 CurrentPoints = Annotated[Points, Called("Số điểm")]
 ClaimedPoints = Annotated[Points, Called("Đề nghị", "Số điểm mà đơn vị đề nghị.", "18.50")]
 ProposedPoints = Annotated[Points, Called("Mức điểm đề xuất", "Nếu có đề xuất một mức.", "18.00")]

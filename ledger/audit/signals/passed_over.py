@@ -73,11 +73,14 @@ def _passings(record: ClusterRecord) -> Iterator[_Passing]:
     """Yield the nominations that passed over a unit which stood higher then, and still does."""
     rules, members, votes = record.rules, record.result.units, record.result.votes
     units = sorted((u for u in record.units.values() if not u.left), key=_share, reverse=True)
-    decisions = record.dossier.of(CouncilDecisionIssued, "dispute")
-    ruled = [one for one in decisions if one.facts.matter.level]
+    ruled = defaultdict(list)
+    for decision in record.dossier.of(CouncilDecisionIssued, "dispute"):
+        ruled[decision.facts.matter.level].append(decision)
     for r, unit in nominations(record):
         level = r.facts.level
-        if any(one.order < r.order and carries_out(one.facts, one.stream, r) for one in ruled):
+        if any(
+            one.order < r.order and carries_out(one.facts, one.stream, r) for one in ruled[level]
+        ):
             continue
         then, won = unit.per_cent(unit.total_at(r.order)), votes.get(unit.code, {}).get(level)
         passed = [
@@ -101,10 +104,8 @@ def _is_left_out(unit: UnitRecord, award: Award, level: str, rules: Regulation) 
     higher = [one.code for one in rules.awards[: rules.rank[level] + 1] if not one.beside]
     proposed = {of for _, of in award.proposals}
     for code in [level] if level in rules.titles else higher:
-        if award.is_nominated(code) or code in proposed or award.granted(code):
+        if award.is_nominated(code) or code in proposed | award.ended or award.granted(code):
             return False
-    if level in award.ended:
-        return False
     facts = unit.facts._replace(points=unit.total, scale=unit.card.scale.total)
     grounds = UnitGrounds(facts, rules)
     return grounds.admits(level) and grounds.at_best(level)[1] == level

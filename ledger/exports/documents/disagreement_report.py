@@ -59,19 +59,20 @@ def matter(sheet: HearingSheet, known: ClusterNames, *, introduced: bool = False
     given by its figures alone; any other matter with its fact and the unit's own words.
     """
     row, line = sheet.matter, sheet.line
-    said = sentence(known.led(known.within(row.says)))
+    said = sentence(known.within(sheet.matter.led(row.says)))
     if row.level:
         said += f" Mức được suy tôn: {known.rules.award_name(row.level)}."
     if introduced and sheet.fact:
-        said += f" Việc có ý kiến: {sentence(known.within(sheet.fact.says))}"
+        said += f" Việc được đề nghị xem xét lại: {sentence(known.within(sheet.fact.says))}"
     if introduced and row.kind != "SCORE" and sheet.request:
         said += f" Đơn vị nêu: «{sheet.request.rstrip('. ')}»."
     if line is None:
         return said
     claimed = f"; đơn vị đề nghị {viet(row.claimed)}" if row.claimed is not None else ""
+    reviewed = "" if row.figure is None else f"; {known.kind} chấm {viet(row.figure)}"
     figures = (
         f"Tiêu chí {line.criterion} «{line.name}»: tối đa {most(line)} điểm; "
-        f"{known.first_scored} {viet(line.own)}; {known.kind} chấm {viet(row.figure)}{claimed}."
+        f"{known.first_scored} {viet(line.own)}{reviewed}{claimed}."
     )
     if row.changed_to is not None:
         when = "nay" if row.is_unresolved else "đến khi giải quyết"

@@ -41,6 +41,7 @@ def dispute_decision(
     unit, decided = year.name(row.raised_by), _decided(sheet, year)
     units = [row.raised_by, row.unit, row.instead, decided and decided.chosen]
     units += (effect.unit for effect in sheet.effects)
+    units += (shift.unit for shift in ruling.shifts if shift.at_stake)
     asked = [ruling.referred_to] if ruling.referred_to else []
     is_outside = bool(sheet.fact) or row.kind == "SCORE"
     names = (year.name(code) for code in (*units, *([] if is_outside else asked)) if code)
@@ -111,22 +112,23 @@ def _articles(
     if decided:
         said = _ruling(year, unit, decided.outcome, decided.effects)
     elif voted and voted.motion and voted.ballot.carried:
-        about, line, points = row.unit or row.raised_by, row.criterion or "", voted.motion.points
-        effects = [] if points is None else [Effect(unit=about, criterion=line, after=points)]
+        whose, line, points = row.unit or row.raised_by, row.criterion or "", voted.motion.points
+        effects = [] if points is None else [Effect(unit=whose, criterion=line, after=points)]
         said = _ruling(year, unit, voted.motion.outcome, effects)
     else:
         raise Refused(
             f"{year.council} chưa thông qua phương án nào về ý kiến này; hãy biểu quyết trước, "
             "hoặc lập dự thảo từ phiếu ghi quyết định"
         )
-    does = (sentence(known.led(known.within(says))) for says in ruling.does)
-    reasons = decided and decided.reasons
+    does = (sentence(known.within(sheet.matter.led(says))) for says in ruling.does)
+    reasons, why = decided and decided.reasons, "Cụ thể" if sheet.is_in_words else "Lý do"
+    about = "công tác" if row.kind in {"LEADERSHIP", "OTHER"} else "kết quả"
     articles = [
         [
-            Paragraph(f"Giải quyết ý kiến của {unit} về kết quả thi đua {letter.year} như sau:"),
+            Paragraph(f"Giải quyết ý kiến của {unit} về {about} thi đua {letter.year} như sau:"),
             Paragraph(f"1. Nội dung: {matter(sheet, known, introduced=True)}"),
             Paragraph(" ".join(("2. Kết luận:", said, *does, *orders(sheet, known)))),
-            *([Paragraph(f"3. Lý do: {sentence(reasons)}")] if reasons else []),
+            *([Paragraph(f"3. {why}: {sentence(reasons)}")] if reasons else []),
         ]
     ]
     if ruling.changes:

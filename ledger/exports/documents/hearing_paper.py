@@ -61,7 +61,7 @@ def hearing_paper(
             for e in sheet.other_effects
         )
         does = sheet.ruling.does if sheet.ruling else ()
-        done = (sentence(known.led(known.within(says))) for says in does)
+        done = (sentence(known.within(sheet.matter.led(says))) for says in does)
         parts += [
             Heading("Hội đồng đã quyết định"),
             Notes((decided, *lines, *orders(sheet, known), *done)),
@@ -153,7 +153,7 @@ def _if_upheld(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
     """Return what upholding an open matter would record, and ask of others."""
     ruling = sheet.ruling if sheet.matter.is_unresolved else None
     said = tuple(
-        sentence(known.led(known.within(says))) for says in (ruling.orders if ruling else ())
+        sentence(known.within(sheet.matter.led(says))) for says in (ruling.orders if ruling else ())
     )
     return [Heading("Nếu chấp nhận ý kiến"), Notes(said)] if said else []
 

@@ -22,7 +22,6 @@ from ledger.questions.organising.present_roles import leader_title
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explained
 from ledger.questions.scoring.scorecard import LineView, card_in
 from ledger.questions.scoring.standings import Standing, Standings, standings_in
-from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import first_points
 
@@ -75,10 +74,6 @@ class ClusterNames:
     def within(self, text: str) -> str:
         """Return a sentence with the names of units and bodies in place of their codes."""
         return self.names.within(text)
-
-    def led(self, text: str) -> str:
-        """Return a text with the leaders called as in this cluster or block."""
-        return leaders_called(text, "KHOI" if self.kind == "Khối" else "CUM")
 
     def author(self, step: FigureStep) -> str:
         """Return who set a figure, as a paper says it."""

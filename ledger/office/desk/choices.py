@@ -344,7 +344,7 @@ class Choices(KnownPlace):
             *ratings_of(read, self.season, units),
         ):
             for unit in said.keys() & units_of(fact):
-                said[unit][str(fact.position)] = self._about(fact, units) + self._said(fact)
+                said[unit][str(fact.position)] = f"{units[unit]}: {self._said(fact)}"
         for paper in (one for one in self.reprimands_of(*units) if one.withdrawal is None):
             listed, at = said[paper.unit], str(paper.forwarded)
             before = (

@@ -13,7 +13,7 @@ from ledger.projections.history import units_of
 
 _BY_KIND = "by_kind"
 """Marks a form that hides the fields of other kinds; what was typed into those is dropped."""
-_OF_KINDS = ("level", "disputed", "unit", "criterion", "claimed", "instead", "role", "for_season")
+_OF_KINDS = ("level", "disputed", "unit", "criterion", "claimed", "instead", "role")
 _OBJECTION = ("claimed", "reason", "documents", "on_behalf_of", "source", "on")
 """What a unit says against a score."""
 _OF_OBJECTION = {"claimed": "Điểm đề nghị", "documents": "Minh chứng"}
@@ -28,8 +28,12 @@ _ASKED = {
     "instead": ("Đề nghị chọn đơn vị", ""),
     "disputed": ("Về việc nào đã ghi", ""),
     "reason": ("Đề nghị gì, vì sao", ""),
+    "on_behalf_of": ("Đơn vị nêu ý kiến", ""),
+    "source": ("Văn bản của đơn vị", ""),
 }
 _RADIOS = 8
+_UNRECORDED = "NONE"
+"""The choice of no recorded fact. A blank would let the act take the only one."""
 
 
 def as_objection(fields: Sequence[FormField]) -> tuple[FormField, ...]:
@@ -57,6 +61,7 @@ def by_kind(fields: Sequence[FormField], choices: Choices) -> tuple[FormField, .
     for name in _ASKED.keys() & named.keys():
         label, hint = _ASKED[name]
         named[name] = replace(named[name], label=label, hint=hint, seldom=False, sometimes=True)
+    named["documents"] = replace(named["documents"], label="Tài liệu kèm theo", seldom=True)
     named["disputed"] = _facts(named["disputed"], choices)
     named["role"] = replace(
         named["role"], hint="", value=named["role"].value or "HEAD", required=True,
@@ -68,7 +73,7 @@ def by_kind(fields: Sequence[FormField], choices: Choices) -> tuple[FormField, .
         groups=(ChoiceGroup("", offered),),
     )  # fmt: skip
     own = [
-        replace(field, shown_for=tuple(c for c, k in KINDS.items() if name in k.takes.split()))
+        replace(field, shown_for=tuple(c for c, k in KINDS.items() if name in k.takes))
         for name in _OF_KINDS
         if (field := named.pop(name, None))
     ]
@@ -81,11 +86,11 @@ def _facts(field: FormField, choices: Choices) -> FormField:
     groups = choices.facts_against()
     if field.value and not any(field.value in group.names for group in groups):
         groups = (ChoiceGroup("Đã chọn", choices.event(field.value)), *groups)
-    if groups and sum(len(group.names) for group in groups) <= _RADIOS:
-        said = {at: says for group in groups for at, says in group.names.items()}
-        groups = (ChoiceGroup("", said | {"": "Việc chưa có trong sổ"}),)
-        return replace(field, kind="radio", groups=groups)
-    return replace(field, kind="select" if groups else "hidden", groups=groups, is_open=True)
+    groups = (*groups, ChoiceGroup("", {_UNRECORDED: "Việc chưa có trong sổ"}))
+    said = {at: says for group in groups for at, says in group.names.items()}
+    if len(said) <= _RADIOS:
+        return replace(field, kind="radio", groups=(ChoiceGroup("", said),))
+    return replace(field, kind="select", groups=groups, is_open=True)
 
 
 def with_matter(ledger: Ledger, typed: Typed, body: str) -> Typed:
@@ -93,11 +98,15 @@ def with_matter(ledger: Ledger, typed: Typed, body: str) -> Typed:
     given = dict(typed)
     if not (given.get(_BY_KIND) and (kind := KINDS.get(given.get("kind", "")))):
         return typed
-    kept = [(n, v) for n, v in typed if n not in _OF_KINDS or n in kind.takes.split()]
-    if given.get("unit") or "unit" not in kind.needs.split():
+    kept = [(n, v) for n, v in typed if n not in _OF_KINDS or n in kind.takes]
+    own = given.get("on_behalf_of", body).partition(":")[0]
+    if ("disputed", _UNRECORDED) in kept:
+        kept.remove(("disputed", _UNRECORDED))
+        if given.get("unit", "") in {"", own}:  # a unit's word against nothing that is recorded
+            return [*(one for one in kept if one[0] != "kind"), ("kind", "OTHER")]
+    if given.get("unit") or "unit" not in kind.needs:
         return kept
     named = ledger.journal.chosen([position_written(dict(kept).get("disputed", "")) or 0])
     units = [unit for fact in named for unit in units_of(fact)]
-    own = given.get("on_behalf_of", body).partition(":")[0]
     unit = units[0] if len(units) == 1 else own
     return [*((n, v) for n, v in kept if n != "unit"), ("unit", unit)]

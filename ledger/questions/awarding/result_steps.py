@@ -271,6 +271,7 @@ def _decisions(read: Reckoning, season: str, unit: str) -> list[int]:
             last[recorded.topic, recorded.facts.level] = recorded
     told = [r for r in last.values() if not getattr(r.facts, "met", False)]
     told += [r for r in award.past if type(r.facts) is AwardNominated][-1:]
+    told += [r for r in award.past if type(r.facts) is NominationEnded][-1:]
     return [r.position for r in (*told, *read.state(UnitGrade, season, unit).past[-1:])]
 
 

@@ -312,7 +312,8 @@ class _Standing:
         is_up = any(map(self.member.is_up_for, as_high))
         if "NOMINATED" in rule.before and result.has_nominations and not is_up:
             lower = award.nominated and f"cụm, khối chỉ suy tôn {self._name(award.nominated)}"
-            return "NOMINATION", lower or f"{never} được cụm, khối suy tôn"
+            ended = "Hội đồng đã quyết định thôi suy tôn" if code in award.ended else None
+            return "NOMINATION", ended or lower or f"{never} được cụm, khối suy tôn"
         is_due = is_up and "PROPOSED" in rule.before
         is_due |= any(level == code for one in result.staying for _, level in one.award.proposals)
         if (is_due or self.proposed) and self.proposed not in as_high:

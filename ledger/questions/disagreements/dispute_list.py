@@ -38,12 +38,13 @@ from ledger.questions.disagreements.disputed import (
     unapplied_lines,
 )
 from ledger.questions.disagreements.ending import COURSE, ending_of
-from ledger.questions.disagreements.leaders import Deadline, Leaders
+from ledger.questions.disagreements.leaders import DisputeDeadline, Leaders
 from ledger.questions.disagreements.remedies import body_of, remedy_of
 from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.owed.terms import OwedBy
 from ledger.questions.scoring.reprimands import reprimands_in
+from ledger.rulebook.leadership import leaders_called
 
 StateAsked = Literal["OPEN", "CLOSED"]
 name_codes(StateAsked, {"OPEN": "đang chờ", "CLOSED": "đã xong"})
@@ -76,6 +77,7 @@ class DisputeRow:
     instead: str | None = None
     """The unit that should be nominated for `level`, or lead next year."""
     cluster: str | None = None
+    cluster_kind: str = ""
     head: str
     """What the head of this cluster or block is called."""
     raised_by: str
@@ -117,6 +119,10 @@ class DisputeRow:
     sent_back: bool = False
     unapplied: Points | None = None
     """The points that were agreed or decided, while the card does not have them."""
+
+    def led(self, text: str) -> str:
+        """Return a text with the leaders called as in its cluster or block."""
+        return leaders_called(text, self.cluster_kind)
 
     @property
     def but_declined(self) -> str:
@@ -213,7 +219,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
     if state.sent_back:
         step, deadline = (
             "làm rõ và báo cáo lại",
-            Deadline(state.sent_back.due, "hạn Hội đồng giao"),
+            DisputeDeadline(state.sent_back.due, "hạn Hội đồng giao"),
         )
     decision = next(
         (r for r in reversed(events) if isinstance(r.facts, CouncilDecisionIssued)), None
@@ -242,6 +248,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
         level=matter.level,
         instead=matter.instead,
         cluster=cluster,
+        cluster_kind=clusters.kind(cluster),
         head=head,
         raised_by=matter.raised_by,
         unit=matter.unit,

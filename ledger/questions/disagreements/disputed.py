@@ -102,10 +102,11 @@ def ratings_of(read: Reckoning, season: str, units: Collection[str]) -> list[Any
 
 
 def only_fact(read: Reckoning, season: str, unit: str, on: date) -> AnyRecorded | None:
-    """Return the one thing that hindered a unit on a day: a case of conduct, or a lower rating."""
+    """Return the one thing that stood against a unit on a day: a case of conduct, or a rating."""
     ratings = (r for r in ratings_of(read, season, [unit]) if not _is_highest(r))
     fitting = [*adverse_facts(read, season, [unit]), *ratings]
-    return fitting[0] if len(fitting) == 1 and fitting[0].on <= on else None
+    is_reprimanded = any(p.withdrawal is None for p in reprimands_in(read, season, {unit}))
+    return fitting[0] if len(fitting) == 1 and fitting[0].on <= on and not is_reprimanded else None
 
 
 def _is_highest(rating: AnyRecorded) -> bool:

@@ -150,7 +150,7 @@ class AwardStep:
     @property
     def done(self) -> str:
         """Return the step as a Vietnamese verb."""
-        return dict[str, str](STEPS.items()).get(self.status, "tặng")
+        return STEPS[self.status]
 
 
 class HearingSheet(Answer):
@@ -197,6 +197,11 @@ class HearingSheet(Answer):
     """What the decision did; before that, what the carried motion or else upholding would do."""
     under_way: Mapping[str, AwardStep] = {}
     """How far the awards of the units have come on which the matter bears."""
+
+    @property
+    def is_in_words(self) -> bool:
+        """Tell whether only a decision's own words can say what it decides."""
+        return self.matter.kind in {"CRITERION", "ELIGIBILITY", "OTHER"} and not self.fact
 
     @property
     def request(self) -> str | None:

@@ -18,7 +18,7 @@ from ledger.rulebook.deadlines import due_before
 from ledger.rulebook.steps import has_meeting
 
 
-class Deadline(NamedTuple):
+class DisputeDeadline(NamedTuple):
     """The day by which a disagreement should have ended, and what it is due for."""
 
     due: date | None
@@ -59,6 +59,10 @@ class Leaders:
         """Return who reviews a cluster's cards: its head, or the standing body without heads."""
         return self.owes(Role.HEAD if self.has_heads else Role.STANDING_BODY, cluster)
 
+    def kind(self, cluster: str | None) -> str:
+        """Return whether it is a cluster (CUM) or a block (KHOI); empty for none."""
+        return (self._known[cluster].kind or "") if cluster else ""
+
     def title(self, role: Role, cluster: str | None) -> str:
         """Return what a role is called: the head of a block is not that of a cluster."""
         if role is Role.HEAD and not self.has_heads:
@@ -67,7 +71,7 @@ class Leaders:
             return role.viet
         return "Khối trưởng" if self._known[cluster].kind == "KHOI" else "Cụm trưởng"
 
-    def deadline(self, cluster: str | None, stage: DisputeStage) -> Deadline | None:
+    def deadline(self, cluster: str | None, stage: DisputeStage) -> DisputeDeadline | None:
         """Return for what a disagreement of a cluster has to be ready, and by when."""
         if cluster is None or stage not in {DisputeStage.RAISED, DisputeStage.ESCALATED}:
             return None
@@ -80,5 +84,5 @@ class Leaders:
             and has_meeting(of.rules, "PREPARATORY")
             and not any(one and one.valid for one in (met, of.conference))
         ):
-            return Deadline(before.last, "họp trừ bị")
-        return Deadline(day, "hội nghị tổng kết")
+            return DisputeDeadline(before.last, "họp trừ bị")
+        return DisputeDeadline(day, "hội nghị tổng kết")

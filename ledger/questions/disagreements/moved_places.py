@@ -18,8 +18,9 @@ from ledger.projections.cluster_result import ClusterResult, cluster_result
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import bearing_on, rosters
-from ledger.questions.awarding.nominations import dropped_in
+from ledger.questions.awarding.nominations import ENDINGS, dropped_in
 from ledger.questions.awarding.outcomes import OutcomeStep, cluster_outcomes
+from ledger.questions.disagreements.disputed import is_referred, outside_fact
 
 OUTSIDE = ("party-rating", "reprimand", "conduct")
 """The kinds of streams whose facts a decision refers to their bodies."""
@@ -31,6 +32,17 @@ class MovedPlace(NamedTuple):
     unit: str
     step: OutcomeStep
     decision: AnyRecorded
+
+    @property
+    def lost(self) -> set[str]:
+        """The awards whose place it had, or whose tie it has now lost."""
+        was, now = self.step.before, self.step.after
+        return {*was.inside, *({*was.tied} - {*now.tied})} - {*now.inside}
+
+    @property
+    def won(self) -> set[str]:
+        """The awards whose place it has now."""
+        return {*self.step.after.inside} - {*self.step.before.inside}
 
 
 class LostPlace(NamedTuple):
@@ -49,9 +61,9 @@ def carries_out(  # noqa: PLR0911 — one for each kind of step
     """Tell whether a step is of a kind by which the council's decision takes effect."""
     matter, facts, body = decision.matter, step.facts, decision.referred_to
     if isinstance(facts, award.AwardNominated) and matter.kind == "NOMINATION":
-        [unit], is_same = units_of(step), facts.level == matter.level
-        wanted = (decision.chosen or matter.instead) if is_same else matter.unit
-        return bool(body or decision.carried_out) and unit == wanted
+        if facts.level != matter.level:  # the unit that was replaced gets another award
+            return bool(decision.carried_out) and matter.unit in units_of(step)
+        return bool(body) and (decision.chosen or matter.instead) in units_of(step)
     if isinstance(facts, QuotaTieDecided | award.AwardNominated):
         is_open = body or type(facts) is QuotaTieDecided
         return bool(is_open) and matter.kind == "RANKING" and decision.outcome != "STANDS"
@@ -65,7 +77,23 @@ def carries_out(  # noqa: PLR0911 — one for each kind of step
     if isinstance(facts, dispute.PositionStated):
         return (step.stream, facts.stated_by) == (stream, body)
     is_its_fact = kind_of(step.stream) in OUTSIDE and matter.unit in units_of(step)
-    return bool(body) and is_its_fact and body in {step.whose, step.author.body, step.by.body}
+    return bool(body) and is_its_fact and body in {step.whose, step.author.body}
+
+
+def answers_referral(read: Reckoning, season: str, step: AnyRecorded) -> bool:
+    """Tell whether a step is the first by which a body changes the very fact that was referred."""
+    if kind_of(step.stream) not in OUTSIDE or step.corrects:
+        return False
+    then, own = read.at((step.act_from or step.position) - 1), vars(step.facts).get("code")
+    return any(
+        fact.stream == step.stream
+        and vars(fact.facts).get("code") in {None, own}
+        and is_referred(then, state, fact)
+        for state in then.states(dispute.Dispute, season).values()
+        if state.awaits in {step.whose, step.author.body, step.by.body} - {None}
+        if state.matter and state.matter.unit in units_of(step)
+        if (fact := outside_fact(state, then.below))
+    )
 
 
 @reckoned
@@ -89,7 +117,7 @@ def moved_places(read: Reckoning, season: str, cluster: str) -> Sequence[MovedPl
         MovedPlace(unit, step, causes[-1])
         for unit, history in cluster_outcomes(read, season, cluster, on).items()
         for step in history.steps
-        if step.before.inside != step.after.inside
+        if (step.before.inside, step.before.tied) != (step.after.inside, step.after.tied)
         if (causes := _causes(decisions, step.events))
     ]
 
@@ -103,10 +131,14 @@ def _causes(decisions: Sequence[AnyRecorded], act: Sequence[AnyRecorded]) -> lis
         if one.act == act[0].act or (one.corrects and one.corrects.act_from in begins)
     ]
     return own or [
-        one
-        for one in decisions
-        if any(r.order > one.order and carries_out(one.facts, one.stream, r) for r in act)
+        one for one in decisions if any(r.order > one.order and _obeys(one, r) for r in act)
     ]
+
+
+def _obeys(decision: AnyRecorded, step: AnyRecorded) -> bool:
+    """Tell whether a step carries out a decision, also if a clerk enters it for another body."""
+    clerks = step.model_copy(update={"on_behalf_of": None, "represented": None})
+    return any(carries_out(decision.facts, decision.stream, one) for one in (step, clerks))
 
 
 @reckoned
@@ -114,17 +146,30 @@ def lost_places(read: Reckoning, season: str, cluster: str) -> Sequence[LostPlac
     """Return those of a cluster, until the step ends, the place returns or a review keeps it."""
     if not decisions_in(read, season, cluster):
         return ()
-    result = cluster_result(read, season, cluster).as_asked
+    result = (whole := cluster_result(read, season, cluster)).as_asked
     dropped, lost = dropped_in(result), []
     for member in result.staying:
         own = member.award
         for level in result.rules.in_order(filter(own.stages_in_quota, own.levels)):
             reviews = (r for r in own.past if type(r.facts) is award.AwardReviewClosed)
             kept = [r.position for r in reviews if r.facts.level == level and not r.facts.complaint]
-            if (member.unit, level) not in dropped:
+            ending = dropped.get((member.unit, level))
+            is_open = ending == ENDINGS["REPLACED"] and due_instead(whole, member.unit, level)
+            if is_open or not ending:
                 losses = [*_losses(read, result, own, level)]
                 lost += [one for at, one in losses[-1:] if at > max(kept, default=0)]
     return lost
+
+
+def due_instead(result: ClusterResult, unit: str, lost: str) -> str | None:
+    """Return the award for which a unit that lost a place can now be nominated.
+
+    A lower award counts even if nobody asks for it any more, since its nominee has moved up.
+    """
+    rules, own = result.rules, result.units[unit].award
+    lower = (c for c in result.placing.gives(unit) if rules.rank[c] > rules.rank[lost])
+    codes = (*result.as_asked.placing.gives(unit), *lower)
+    return next((c for c in codes if c in rules.requestable and not own.stages(c)), None)
 
 
 def _losses(
@@ -136,8 +181,11 @@ def _losses(
     has_place = not places or unit in places.inside
     for moved in () if has_place else moved_places(read, season, result.cluster):
         step, act = moved.step, moved.step.events[0]
-        is_lost = moved.unit == unit and level in {*step.before.inside} - {*step.after.inside}
-        if is_lost and any(r.order < act.order or r.on < act.on for r in steps):
+        if (
+            moved.unit == unit
+            and level in moved.lost
+            and any(r.order < act.order or r.on < act.on for r in steps)
+        ):
             yield step.position, LostPlace(unit, level, steps[-1], moved.decision, is_by_rank=True)
     for ended in () if own.is_nominated(level) else own.past:
         is_ended = type(ended.facts) is award.NominationEnded and ended.facts.level == level

@@ -4,6 +4,7 @@
 words them, and what is left to another body is that body's task.
 """
 
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
@@ -74,7 +75,7 @@ class Upheld(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Remedy:
+class DisputeRemedy:
     """The remedy of a matter that is upheld in words, and leaves nothing to anybody."""
 
     leaders: Leaders
@@ -97,7 +98,7 @@ class Remedy:
     def request(self, ruling: Ruling) -> str:
         """Return in Vietnamese what that body is asked to do."""
         del ruling
-        return "thực hiện kết luận tại Điều 1"
+        return "thực hiện kết luận của Hội đồng"
 
     def awaited(self) -> OwedBy | None:
         """Return who has yet to follow up the recorded decision."""
@@ -115,6 +116,17 @@ class Remedy:
     def upheld(self) -> Upheld | None:
         """Return what to suppose for the stake; None if no rank or award can follow from it."""
         return None
+
+    def outcome_by(self, chosen: str) -> Outcome:
+        """Return the outcome of a decision that names a nominee or leader."""
+        if chosen == self.matter.instead:
+            return "ACCEPTED"
+        return "STANDS" if chosen == self.matter.unit and not self.was_carried_out else "OTHERWISE"
+
+    @property
+    def was_carried_out(self) -> bool:
+        """Whether the decision of an earlier round has changed the disputed fact."""
+        return any(vars(r.facts).get("carried_out") for r in self.state.past)
 
     @property
     def read(self) -> Reckoning:
@@ -157,7 +169,7 @@ class Remedy:
         return bool(named and self.read.chosen([named])[0].topic.startswith(OUTSIDE_FACTS))
 
 
-class Points(Remedy):
+class PointsRemedy(DisputeRemedy):
     """The decision sets the points. If it gives back all that a reprimand cost, it is referred."""
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
@@ -192,7 +204,7 @@ class Points(Remedy):
                 )  # fmt: skip
 
 
-class Unrecorded(Remedy):
+class AnsweredRemedy(DisputeRemedy, ABC):
     """A matter that no act of the council carries out: somebody does that, and then answers."""
 
     undone: ClassVar[str] = "kết quả xét"
@@ -210,12 +222,12 @@ class Unrecorded(Remedy):
             ways=(self.answer, *self.ways(body)),
         )
 
+    @abstractmethod
     def ways(self, body: OwedBy) -> Iterator[OwedAct]:
         """Yield those acts."""
-        raise NotImplementedError
 
 
-class Reading(Unrecorded):
+class CriterionRemedy(AnsweredRemedy):
     """The reading of a criterion is given in words, and the head scores by it."""
 
     undone = "điểm"
@@ -223,7 +235,7 @@ class Reading(Unrecorded):
     def request(self, ruling: Ruling) -> str:
         """Ask the head to score anew."""
         del ruling
-        return f"rà soát lại điểm tiêu chí {self.matter.criterion} theo kết luận tại Điều 1"
+        return f"rà soát lại điểm tiêu chí {self.matter.criterion} theo kết luận của Hội đồng"
 
     def ways(self, body: OwedBy) -> Iterator[OwedAct]:
         """Yield new criteria, and an adjustment while the card is open."""
@@ -237,7 +249,7 @@ class Reading(Unrecorded):
             yield OwedAct("scorecard.adjust", line)
 
 
-class Unnamed(Unrecorded):
+class UnnamedRemedy(AnsweredRemedy):
     """A matter of eligibility that names no fact is left to the standing body."""
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
@@ -262,7 +274,7 @@ class Unnamed(Unrecorded):
                 yield OwedAct("conduct.withdraw-shortcoming", unit | {"shortcoming": code}, council)
 
 
-class Tie(Unrecorded):
+class TieRemedy(AnsweredRemedy):
     """The decision orders the tied units. A ranking without a tie is left to the head."""
 
     @cached_property
@@ -327,7 +339,7 @@ _REVISED_BY = {
 
 
 @dataclass(frozen=True, kw_only=True)
-class OutsideFact(Remedy):
+class ReferralRemedy(DisputeRemedy):
     """A rating, reprimand, discipline or inspection is referred to its body, which may keep it."""
 
     fact: AnyRecorded
@@ -405,7 +417,7 @@ class OutsideFact(Remedy):
         return OwedAct(act, asked | ({"code": codes[0]} if len(codes) == 1 else {}))
 
 
-class Shortcoming(OutsideFact):
+class ShortcomingRemedy(ReferralRemedy):
     """The council withdraws its own finding. If it decides otherwise, that is left to it."""
 
     def parts(self, ruling: Ruling) -> Parts:
@@ -427,18 +439,24 @@ class Shortcoming(OutsideFact):
         return Upheld("nếu rút kết luận", self.parts(Ruling()))
 
 
-class Nomination(Remedy):
+class NominationRemedy(DisputeRemedy):
     """The decision ends a nomination, and the head nominates the unit that replaces it."""
 
     def parts(self, ruling: Ruling) -> Parts:
-        """Return the end of the old nomination."""
-        level, old = self.matter.level or "", self.read.state(Award, self.season, self.unit)
-        is_ended = ruling.outcome == "ACCEPTED" or ruling.chosen
-        if not (is_ended and self.matter.unit and old.is_nominated(level)):
+        """Return the end of the old nomination; in a later round, also of its replacement."""
+        matter, level, rules = self.matter, self.matter.level or "", self.leaders.rules
+        if not (ruling.outcome == "ACCEPTED" or ruling.chosen):
             return []
-        rules = self.leaders.rules
+        earlier = (matter.instead, *(vars(r.facts).get("chosen") for r in self.state.past))
+        units = {matter.unit, *(earlier if self.was_carried_out else ())} - {
+            _wanted(matter, ruling)
+        }
         end = partial(Award.end_nomination, level=level, document=ruling.document, rules=rules)
-        return [Act(Award, old.stream, end)]
+        return [
+            Act(Award, old.stream, end)
+            for old in (self.read.state(Award, self.season, u) for u in sorted(filter(None, units)))
+            if old.is_nominated(level) and old.judged(level)[0].on <= self.leaders.on
+        ]
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the head, if there is somebody to nominate."""
@@ -452,7 +470,10 @@ class Nomination(Remedy):
 
     def awaited(self) -> OwedBy | None:
         """Return the head, until the unit is nominated."""
-        return super().awaited() if self.state.awaits and self._nominee(self._ruled) else None
+        if not (self.state.awaits and (unit := self._nominee(self._ruled))):
+            return None
+        steps = self.read.state(Award, self.season, unit).judged(self.matter.level)
+        return None if any(r.order > self.decision.order for r in steps) else super().awaited()
 
     def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
         """Yield the nomination."""
@@ -460,7 +481,7 @@ class Nomination(Remedy):
         unit, level = self._nominee(self._ruled) or "", self.matter.level or ""
         yield debt(
             unit=unit, level=level, step="ghi việc suy tôn",
-            says=f"Hội đồng đã quyết định suy tôn {self.leaders.rules.award_name(level)}",
+            says=f"Hội đồng đề nghị suy tôn {self.leaders.rules.award_name(level)}",
             ways=(nominating(self.read, self.season, self.cluster, unit, level), self.answer),
         )  # fmt: skip
 
@@ -474,7 +495,7 @@ class Nomination(Remedy):
         return None if stages else unit
 
 
-class Leadership(Remedy):
+class LeaderRemedy(DisputeRemedy):
     """The decision assigns next year's head or deputy."""
 
     def parts(self, ruling: Ruling) -> Parts:
@@ -486,7 +507,8 @@ class Leadership(Remedy):
         first, last = days_after(this)
         first, last = max(coming.starts_on or first, self.leaders.on), coming.ends_on or last
         known = self.read.state(Cluster, self.cluster, undated=True)
-        if known.holder(role, first, season) == unit and coming.starts_on:
+        is_assigned = any(t.what == (unit, role, season) for t in known.leadership.of(unit, first))
+        if is_assigned or unit not in known.roster(first):
             return []
         terms = [
             term
@@ -512,21 +534,23 @@ class Leadership(Remedy):
         return [Act(Cluster, known.stream, lambda cluster: [*assign(cluster)])]
 
 
-REMEDIES: Mapping[str, type[Remedy]] = {
-    "SCORE": Points,
-    "RANKING": Tie,
-    "SHORTCOMING": Shortcoming,
-    "OUTSIDE_FACT": OutsideFact,
-    "ELIGIBILITY": Unnamed,
-    "NOMINATION": Nomination,
-    "LEADERSHIP": Leadership,
-    "CRITERION": Reading,
-    "OTHER": Remedy,
+REMEDIES: Mapping[str, type[DisputeRemedy]] = {
+    "SCORE": PointsRemedy,
+    "RANKING": TieRemedy,
+    "SHORTCOMING": ShortcomingRemedy,
+    "OUTSIDE_FACT": ReferralRemedy,
+    "ELIGIBILITY": UnnamedRemedy,
+    "NOMINATION": NominationRemedy,
+    "LEADERSHIP": LeaderRemedy,
+    "CRITERION": CriterionRemedy,
+    "OTHER": DisputeRemedy,
 }
 """By the kind of a matter. One that is about a recorded fact goes by that fact."""
 
 
-def remedy_of(leaders: Leaders, cluster: str | None, state: Dispute, matter: Matter) -> Remedy:
+def remedy_of(
+    leaders: Leaders, cluster: str | None, state: Dispute, matter: Matter
+) -> DisputeRemedy:
     """Return the remedy of a disagreement. A rival's word on a finding does not ask to end it."""
     kind: str = matter.kind
     if fact := outside_fact(state, leaders.read.below):
@@ -548,17 +572,6 @@ def nominating(read: Reckoning, season: str, cluster: str | None, unit: str, lev
     meetings = [stream for r in steps if (stream := vars(r.facts).get("meeting"))]
     at = {"meeting": meetings[-1].rpartition("/")[2]} if meetings else {}
     return OwedAct("award.nominate", {"unit": unit, "level": level} | at)
-
-
-def outcome_by_choice(matter: Matter, chosen: str) -> Outcome:
-    """Return the outcome of a decision that names a nominee or leader."""
-    return (
-        "ACCEPTED"
-        if chosen == matter.instead
-        else "STANDS"
-        if chosen == matter.unit
-        else "OTHERWISE"
-    )
 
 
 def _wanted(matter: Matter, ruling: Ruling) -> str | None:

@@ -6,6 +6,7 @@ The sentences have the codes of units and bodies; whoever shows them puts in the
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from datetime import date
 from typing import Any
 
 from ledger.aggregates.award import NominationEnded
@@ -22,7 +23,7 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import histories_of
 from ledger.projections.history import units_of
 from ledger.questions.disagreements.leaders import Leaders
-from ledger.questions.disagreements.remedies import Remedy, Ruling, remedy_of
+from ledger.questions.disagreements.remedies import DisputeRemedy, Ruling, remedy_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.supposing.shifts import Allotment, Shift, shifts
 from ledger.questions.supposing.what_if import imagined
@@ -50,9 +51,15 @@ class RulingView:
         return *self.does, *([f"Đề nghị {self.referred_to} {self.asks}"] if self.asks else ())
 
 
-def remedy_in(read: Reckoning, state: Dispute, matter: Matter, cluster: SupposedCluster) -> Remedy:
-    """Return a disagreement's remedy on the day of its last event."""
-    leaders = Leaders(read, read.state(Season, state.code(1)), max(r.on for r in state.past))
+def remedy_in(
+    read: Reckoning,
+    state: Dispute,
+    matter: Matter,
+    cluster: SupposedCluster,
+    on: date | None = None,
+) -> DisputeRemedy:
+    """Return a disagreement's remedy on a day, by default that of its last event."""
+    leaders = Leaders(read, read.state(Season, state.code(1)), on or max(r.on for r in state.past))
     return remedy_of(leaders, cluster.result.cluster or None, state, matter)
 
 
@@ -76,7 +83,7 @@ def ruling_of(
     """
     if not (matter := state.matter) or (state.is_closed and not state.decision):
         return None
-    remedy = remedy_in(read, state, matter, cluster)
+    remedy = remedy_in(read, state, matter, cluster, read.valid_on or ledger.today())
     if state.decision:
         return _recorded(ledger, remedy, cluster)
     motion = state.ballot.motion if state.ballot and state.ballot.ballot.carried else None
@@ -92,18 +99,20 @@ def ruling_of(
     return _view(remedy, ruling, parts, remedy.referee(ruling, read), moved)
 
 
-def _recorded(ledger: Ledger, remedy: Remedy, cluster: SupposedCluster) -> RulingView:
+def _recorded(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingView:
     read, decision, result = remedy.read, remedy.decision, cluster.result
     histories = {
         **histories_of(read, remedy.season, result.cluster, result.members),
         **read.histories([Cluster.stream_id(result.cluster)]),
     }
     events = (r for history in histories.values() for r in standing(history))
-    parts = sorted((r for r in events if r.act == decision.act), key=lambda r: r.position)
-    if decision.corrects:  # the correction recorded other steps anew too
-        parts = [
-            r for r in parts if r.corrects and r.corrects.act_from == decision.corrects.act_from
-        ]
+    versions = {decision.position, *(decision.corrects.replaced if decision.corrects else ())}
+    parts = [
+        r
+        for r in sorted(events, key=lambda r: r.position)
+        if r.causation in versions
+        or (vars(r.facts).get("dispute") == decision.stream and r.order > decision.order)
+    ]
     moved: list[Shift] = []
     if parts and decision.position > read.cut.position:  # it is only rehearsed
         before = SupposedCluster(read.supposing(), remedy.season, remedy.unit)
@@ -117,7 +126,7 @@ def _recorded(ledger: Ledger, remedy: Remedy, cluster: SupposedCluster) -> Rulin
 
 
 def _view(
-    remedy: Remedy,
+    remedy: DisputeRemedy,
     ruling: Ruling,
     parts: Sequence[AnyRecorded],
     body: str | None,
@@ -133,7 +142,7 @@ def _view(
     )
 
 
-def _operative(remedy: Remedy, part: Event, units: Sequence[str]) -> str | None:
+def _operative(remedy: DisputeRemedy, part: Event, units: Sequence[str]) -> str | None:
     """Return the sentence by which a paper orders a part."""
     match part:
         case ShortcomingWithdrawn() if remedy.fact:

@@ -17,7 +17,7 @@ from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import Points, Value, viet
 from ledger.projections.eligibility import case as case_of
-from ledger.questions.disagreements.remedies import Remedy, Upheld
+from ledger.questions.disagreements.remedies import DisputeRemedy, Upheld
 from ledger.questions.disagreements.rulings import remedy_in, supposed_parts
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
 from ledger.questions.supposing.shifts import shifts
@@ -202,7 +202,7 @@ def stake_of(
 
 
 def _two_ends(
-    read: Reckoning, remedy: Remedy, upheld: Upheld, cluster: SupposedCluster
+    read: Reckoning, remedy: DisputeRemedy, upheld: Upheld, cluster: SupposedCluster
 ) -> Callable[[Lines], Bands]:
     """Return the bands of a matter without a figure: it is rejected, or upheld."""
     unit, coming = remedy.unit, supposed_parts(read, upheld.parts)

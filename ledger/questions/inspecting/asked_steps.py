@@ -25,6 +25,7 @@ from ledger.questions.scoring.reprimand_states import accounts_on, listed
 
 _WITH_CAUSES = ("dispute", "complaint", "reprimand")
 _REVIEWED = {award.AwardDecided, award.AwardReviewClosed}
+_ENDING = {award.AwardCancelled, award.ProposalReturned, award.AwardReviewClosed}
 _RESETTING = {
     ReprimandDocumentWithdrawn, scorecard.RecomputationFlagged, dispute.CouncilDecisionIssued,
     dispute.DisagreementSettled,
@@ -123,7 +124,7 @@ def _follows_place(read: Reckoning, season: str, cluster: str, step: AnyRecorded
     same = (r.position for r in own if r.subject == step.subject and r.position < step.position)
     since = max(same, default=0)
     return any(
-        level in {*moved.step.before.inside} ^ {*moved.step.after.inside}
+        level in (moved.lost if type(step.facts) in _ENDING else moved.won)
         for moved in moved_places(read, season, cluster)
         if moved.unit == unit and since < moved.step.position < step.position
     )

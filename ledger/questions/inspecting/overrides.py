@@ -55,7 +55,7 @@ from ledger.projections.versions import (
     went_by_paper,
 )
 from ledger.questions.answer import documents_of
-from ledger.questions.disagreements.moved_places import OUTSIDE
+from ledger.questions.disagreements.moved_places import answers_referral
 from ledger.questions.inspecting.asked_steps import is_asked_for
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.season_streams import ELSEWHERE, parts_of, season_of, streams_of
@@ -302,7 +302,10 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
     histories = read.histories(streams_of(read, season, cluster)).values()
     versions = FactVersions((r for history in histories for r in history), read)
     is_asked = partial(is_asked_for, read, cluster)
-    past = _Settled(versions, opened, lambda r: _latest_season(read, r) == season, is_asked)
+    answers = partial(answers_referral, read, season)
+    past = _Settled(
+        versions, opened, lambda r: _latest_season(read, r) == season, is_asked, answers
+    )
     entries = {r.facts.entry for some in _objections(read).values() for r in some}
     found: list[Override] = []
     slips: set[object] = set()
@@ -397,8 +400,9 @@ class _Settled:
         opened: Sequence[AnyRecorded],
         is_latest: Callable[[AnyRecorded], bool],
         is_asked: Callable[[AnyRecorded], bool],
+        answers_referral: Callable[[AnyRecorded], bool],
     ) -> None:
-        self.is_asked = is_asked
+        self.is_asked, self.answers_referral = is_asked, answers_referral
         self.versions, self.at, self.is_latest = versions, versions.events, is_latest
         self.opened_at, self.ends_on = opened[0].position, opened[-1].facts.ends_on
         self.resting: dict[object, list[AnyRecorded]] = defaultdict(list)
@@ -545,11 +549,12 @@ class _Settled:
         if r.position not in self.at:
             return link
         other = self._restating(r) or self._backdated(r, min(_day(r), r.on))
+        if other and self.answers_referral(r):  # the fact may have ended before the council asked
+            self.overriding.add(r.position)
+            return None
         if other and ((is_asked := self.is_asked(r)) or self._is_only_entered(other)):
             self.overriding.add(r.position)  # whoever changes it again goes over the same
-            # A fact that the council referred may well have ended before it asked.
-            is_dated = is_asked and kind_of(r.stream) not in OUTSIDE
-            return self._backdated(r, r.on) if is_dated else None
+            return self._backdated(r, r.on) if is_asked else None
         return other._replace(earlier=earlier) if other and earlier else other or link
 
     def _is_only_entered(self, link: OverrideLink) -> bool:

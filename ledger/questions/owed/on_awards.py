@@ -5,14 +5,15 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from ledger.aggregates.award import Award, AwardCancelled, AwardDecided, AwardReviewClosed
+from ledger.aggregates.award.terms import STEPS
 from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.complaint import Complaint, ComplaintDecided
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, successors
-from ledger.projections.cluster_result import cluster_result
+from ledger.projections.cluster_result import ClusterResult, cluster_result
 from ledger.questions.disagreements.leaders import Leaders
-from ledger.questions.disagreements.moved_places import LostPlace, lost_places
+from ledger.questions.disagreements.moved_places import LostPlace, due_instead, lost_places
 from ledger.questions.disagreements.remedies import nominating
 from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 
@@ -112,44 +113,45 @@ def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
 def place_debts(leaders: Leaders, season: str, cluster: str) -> Iterator[Debt]:
     """Yield the reviews that the council owes for steps whose place its decisions took."""
     for lost in lost_places(leaders.read, season, cluster):
-        unit, level, rules = lost.unit, lost.level, leaders.rules
-        result = cluster_result(leaders.read, season, cluster).as_asked
-        award, placing = result.units[unit].award, result.placing
-        asked, status = {"unit": unit, "level": level}, award.status(level)
-        others = [
-            u for u in placing.awards[level].inside if not result.units[u].award.stages(level)
-        ]
-        others = others if lost.is_by_rank else []
-        why = "Hội đồng đã thôi việc suy tôn"
+        unit, level = lost.unit, lost.level
+        result = cluster_result(leaders.read, season, cluster)
+        status = result.units[unit].award.status(level)
+        why, anew = "Hội đồng đã thôi việc suy tôn", list[OwedAct]()
         if lost.is_by_rank:
-            why = "sau quyết định của Hội đồng, " + (
-                "suất đó còn chờ phân định"
-                if unit in placing.awards[level].contending
-                else f"suất đó về {', '.join(others)}"
-                if others
-                else "đơn vị không còn suất đó"
-            )
-        anew = [(u, level) for u in others] + [(unit, own) for own in placing.gives(unit)]
-        nominations = (
-            replace(
-                nominating(leaders.read, season, cluster, u, of), by=leaders.reviewer(cluster),
-                step=f"suy tôn {rules.award_name(of)} đối với {u}", label=f"Suy tôn {u}",
-            )
-            for u, of in (anew if lost.is_by_rank else ())
-            if of in rules.requestable and not result.units[u].award.stages(of)
-        )  # fmt: skip
+            why, anew = _by_rank(leaders, result, lost)
+        anew = anew if status == "NOMINATED" else []  # until then the place is not free
         step, ending = _ending(leaders, lost, status)
         yield Debt(
             code="PLACE_LOST", unit=unit, level=level, dispute=lost.decision.stream.split("/")[2],
-            says=f"đã được {_STAGES.get(status, 'đề nghị')} {rules.award_name(level)}, nhưng {why}",
+            says=f"đã được {STEPS.get(status, 'đề nghị')} {leaders.rules.award_name(level)}, "
+            f"nhưng {why}",
             fact=lost.step.position, cause=lost.decision.position,
             debtor=leaders.owes(Role.COUNCIL, None),
             step=f"xem xét lại: {step}, hoặc ghi lý do giữ nguyên",
-            ways=(OwedAct("award.close-review", asked), *ending, *nominations),
+            ways=(OwedAct("award.close-review", {"unit": unit, "level": level}), *ending, *anew),
         )  # fmt: skip
 
 
-_STAGES = {"NOMINATED": "suy tôn", "GRANTED": "tặng"}
+def _by_rank(leaders: Leaders, result: ClusterResult, lost: LostPlace) -> tuple[str, list[OwedAct]]:
+    """Return in Vietnamese where a place went, and the nominations that the new places allow."""
+    places, rules = result.as_asked.placing.awards[lost.level], leaders.rules
+    others = [u for u in places.inside if not result.units[u].award.stages(lost.level)]
+    says = f"theo thứ hạng suất đó về {', '.join(others)}" if others else "đơn vị không còn suất đó"
+    says = "suất đó còn chờ phân định" if lost.unit in places.contending else says
+    due = dict.fromkeys(others, lost.level) | {
+        lost.unit: due_instead(result, lost.unit, lost.level)
+    }
+    season = Award.part(lost.step.stream, "season")
+    return f"sau quyết định của Hội đồng, {says}", [
+        replace(
+            nominating(leaders.read, season, result.cluster, unit, level),
+            by=leaders.reviewer(result.cluster),
+            step=f"suy tôn {rules.award_name(level)} đối với {unit}",
+            label=f"Suy tôn {rules.award_label(level)} cho {unit}",
+        )
+        for unit, level in due.items()
+        if level and level in rules.requestable
+    ]
 
 
 def _ending(leaders: Leaders, lost: LostPlace, status: str) -> tuple[str, list[OwedAct]]:

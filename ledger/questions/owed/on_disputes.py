@@ -8,7 +8,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.values import viet_whole
 from ledger.questions.disagreements.disputed import unapplied_lines
 from ledger.questions.disagreements.leaders import Leaders
-from ledger.questions.disagreements.remedies import Tie, remedy_of
+from ledger.questions.disagreements.remedies import TieRemedy, remedy_of
 from ledger.questions.owed.on_cards import setting
 from ledger.questions.owed.terms import Debt, OwedAct
 
@@ -36,7 +36,9 @@ def dispute_debts(
         yield from remedy.debts(referred, body)
     elif state.decision and state.outcome != "STANDS" and not state.decision.effects:
         is_ranking = cluster and matter.kind == "RANKING"
-        for level in Tie(leaders, cluster, state, matter).open_levels[:1] if is_ranking else ():
+        for level in (
+            TieRemedy(leaders, cluster, state, matter).open_levels[:1] if is_ranking else ()
+        ):
             order = OwedAct("guidance.decide-tie", {"cluster": cluster or "", "level": level})
             yield debt(
                 code="TIE_UNORDERED", level=level, debtor=leaders.owes(Role.COUNCIL, None),

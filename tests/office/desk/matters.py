@@ -60,7 +60,9 @@ def nominated(office):
 
 
 def after_nominations(postgres, template):
-    return built(postgres, with_office(postgres, template), "matters", lambda s: nominated(Office(s)))
+    return built(
+        postgres, with_office(postgres, template), "matters", lambda s: nominated(Office(s))
+    )
 
 
 def find_fault(office, unit=A, code="HC"):

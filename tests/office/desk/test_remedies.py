@@ -155,7 +155,9 @@ def test_voiding_a_decision_voids_its_parts_and_ends_its_tasks(office, kind):
 @each_kind
 def test_a_rejected_matter_changes_nothing(office, kind):
     report(office, CASES[kind])
-    assert len(office.put("dispute.decide", COUNCIL, outcome="STANDS", **DECISION, **YK).events) == 1
+    assert (
+        len(office.put("dispute.decide", COUNCIL, outcome="STANDS", **DECISION, **YK).events) == 1
+    )
     assert not office.owed(dispute="YK-01")
     assert "Không chấp nhận" in on_paper(office, PaperKind.DISPUTE_DECISION)
 
@@ -219,7 +221,8 @@ def test_a_passed_holder_is_named_at_the_hearing_and_owed_until_its_award_is_can
     assert sheet(office).under_way[A].status == "GRANTED"
     uphold(office, CASES["SCORE"])
     [debt] = office.owed(unit=A)
-    assert debt.says.startswith("đã được tặng Cờ") and debt.ways[1].act == "award.cancel"
+    assert debt.says.startswith("đã được tặng Cờ")
+    assert [way.act for way in debt.ways] == ["award.close-review", "award.cancel"]
     given = {"ground": "UNLAWFUL_APPRAISAL", "document": PAPER, "reason": "Điểm đã đổi"}
     office.put("award.cancel", CITY, unit=A, level=FLAG, **given, **YEAR)
     assert not office.owed(unit=A)
@@ -267,7 +270,8 @@ def test_a_grant_whose_nomination_the_council_ends_is_reviewed(office):
 
 def test_a_program_may_repeat_the_withdrawal_and_answer_as_before(office):
     raised = report(office, CASES["SHORTCOMING"])
-    assert raised.events[0].facts.disputed and "sổ hiểu là ý kiến về «Hội đồng" in raised.notices[0]
+    assert raised.events[0].facts.disputed
+    assert "sổ hiểu là ý kiến về «Hội đồng" in raised.notices[0]
     uphold(office, CASES["SHORTCOMING"])
     again = {"unit": A, "shortcoming": "HC", "document": PAPER, "reason": "Theo quyết định", **YEAR}
     office.put("conduct.withdraw-shortcoming", COUNCIL, **again)
@@ -329,6 +333,55 @@ def test_the_council_may_choose_a_third_unit(office, kind):
     assert next_head(office) == D or award(office, D).nominated == MERIT
 
 
+@pytest.mark.parametrize("kind", ["SHORTCOMING", "NOMINATION", "LEADERSHIP"])
+def test_a_decision_that_is_corrected_to_a_rejection_takes_its_parts_back(office, kind):
+    report(office, case := CASES[kind])
+    before = case.fact(office)
+    wrong = {"position": uphold(office, case).events[0].position, "whole": True, "reason": "Nhầm"}
+    office.put("dispute.decide", COUNCIL, outcome="STANDS", corrects=wrong, **DECISION, **YK)
+    assert (case.fact(office), sheet(office).ruling.does) == (before, ())
+
+
+@pytest.mark.parametrize("kind", ["NOMINATION", "LEADERSHIP"])
+def test_a_later_round_can_choose_the_first_unit_again(office, kind):
+    report(office, case := CASES[kind])
+    uphold(office, case)
+    obey(office)
+    office.put("dispute.reopen", member(A), reason="Có căn cứ mới", **YK)
+    office.put("dispute.escalate", HEAD, reason="Chưa thống nhất", **YK)
+    office.put("dispute.decide", COUNCIL, chosen=case.about.get("unit", A), **DECISION, **YK)
+    obey(office)
+    assert [award(office, unit).nominated for unit in (B, C)] == [MERIT, None]
+    assert next_head(office) in {None, A}
+
+
+def test_a_nominee_that_loses_its_tie_is_a_task(office):
+    report(office, CASES["RANKING"])
+    uphold(office, CASES["RANKING"])
+    assert (A, FLAG) in [(debt.unit, debt.level) for debt in office.owed(code="PLACE_LOST")]
+
+
+def test_a_ruling_on_one_award_excuses_no_nomination_for_a_higher_one(office):
+    report(office, case := CASES["NOMINATION"])
+    uphold(office, case)
+    office.put("award.nominate", HEAD, unit=D, level=FLAG, meeting="TK", **YEAR)
+    assert "PASSED_OVER" in [one.signal for one in signals(office.stand.ledger, "2024").signals]
+
+
+def test_a_decision_on_no_fact_excuses_no_backdated_one(office):
+    office.granted(A)
+    report(office, case := CASES["ELIGIBILITY"])
+    uphold(office, case)
+    accused = accusations(office)
+    office.put(
+        "party-rating.revise", STANDING, date(2024, 12, 22), organisation=f"DB-{A}", level="GOOD",
+        seen="EXCELLENT", rated_by="Quận ủy", document=PAPER, reason="xét lại", on_behalf_of="BTC",
+        **YEAR,
+    )  # fmt: skip
+    assert len(overrides_in(office.stand.ledger.reckoning(), "2024")) == 1
+    assert not accused
+
+
 def test_a_claim_on_a_line_of_deductions_is_a_deduction(office):
     about = {"kind": "SCORE", "unit": A, "criterion": "P.1", "claimed": "5"}
     raised = report(office, Case(B, about, ""))
@@ -341,7 +394,13 @@ def test_a_claim_on_a_line_of_deductions_is_a_deduction(office):
 def test_a_kind_takes_only_its_own_fields(office):
     given = {"cluster": "C1", "code": "YK", "reason": "Xét lại", **YEAR}
     answer = office.refused(
-        Refused, "dispute.raise", member(A), kind="NOMINATION", criterion="I.1", role="HEAD", **given
+        Refused,
+        "dispute.raise",
+        member(A),
+        kind="NOMINATION",
+        criterion="I.1",
+        role="HEAD",
+        **given,
     )
     assert {fault.path for fault in answer.errors} == {
         (name,) for name in ("criterion", "role", "level", "instead")

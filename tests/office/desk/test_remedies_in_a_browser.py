@@ -1,7 +1,5 @@
 """A clerk takes each kind of disagreement from its letter to its notice, as the pages offer it."""
 
-import os
-
 import pytest
 
 from ledger.questions.disagreements.dispute_list import disputes
@@ -40,16 +38,16 @@ class Hand:
 
     def click(self, selector):
         self.clicks += 1
-        if shots := os.environ.get("SHOTS"):
-            self.page.screenshot(path=f"{shots}/{self.kind}-{self.clicks:02}.png", full_page=True)
-        self.page.click(selector, timeout=5000)
+        self.page.click(selector)
 
     def choose(self, name, value):
         if self.page.locator(f"select[name='{name}']").count():
             self.clicks += 1
             options = self.page.locator(f"select[name='{name}'] option").all()
             codes = (one.get_attribute("value") for one in options)
-            self.page.select_option(f"[name='{name}']", next(c for c in codes if c.startswith(value)))
+            self.page.select_option(
+                f"[name='{name}']", next(c for c in codes if c.startswith(value))
+            )
         else:
             self.click(f"[name='{name}'][value^='{value}']:visible")
 
@@ -70,7 +68,6 @@ def test_from_the_letter_to_the_notice(open_page, office, kind):
     page = open_page(person="q-02")
     page.goto("/seasons/2024/disputes")
     hand = Hand(page)
-    hand.kind = kind
 
     hand.click("a[href*='dispute.raise']")
     hand.choose("on_behalf_of", case.by)
@@ -86,7 +83,9 @@ def test_from_the_letter_to_the_notice(open_page, office, kind):
     page.fill("[id='source.printed']", "Công văn số 41/UBND ngày 24/12/2024")
     hand.record(check)
 
-    assert f"on_behalf_of={HEAD_UNIT}" in page.get_attribute(".onward a:has-text('Báo cáo')", "href")
+    assert f"on_behalf_of={HEAD_UNIT}" in page.get_attribute(
+        ".onward a:has-text('Báo cáo')", "href"
+    )
     hand.click(".onward a:has-text('Báo cáo')")
     page.fill("#reason", "Cụm chưa thống nhất")
     page.fill("[id='document.printed']", "Báo cáo số 7/BC-CTĐ ngày 25/12/2024")
@@ -115,11 +114,8 @@ def test_from_the_letter_to_the_notice(open_page, office, kind):
     [row] = disputes(office.stand.ledger, "2024").disputes
     assert (row.stage, row.outcome, row.raised_by) == ("NOTIFIED", "ACCEPTED", case.by)
     assert not [says for says in hand.warnings if "chưa được thông báo" in says]
-    print(kind, hand.clicks, *hand.warnings, sep="\n  ")
+    print(kind, hand.clicks)  # noqa: T201 — with -s
     assert kind != "SCORE" or hand.clicks <= MOST_CLICKS
     page.goto("/seasons/2024/disputes/YK-01/hearing")
     pdf = page.request.get(page.get_attribute("a:text-is('Quyết định (PDF)')", "href"))
     assert pdf.body().startswith(b"%PDF")
-    if shots := os.environ.get("SHOTS"):
-        __import__("pathlib").Path(f"{shots}/{kind}.pdf").write_bytes(pdf.body())
-        page.screenshot(path=f"{shots}/{kind}-end.png", full_page=True)
