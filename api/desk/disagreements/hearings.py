@@ -220,7 +220,7 @@ def _outcome(
 def _decision(answer: HearingSheet, filled: Filled, hat: Hat | None) -> tuple[FormField, ...]:
     """Return the fields of a decision; whoever enters it for the council adds the signed copy."""
     reasons, *others = _fields(DECISION, filled, "reasons", "document", "on")
-    if answer.is_in_words:
+    if answer.matter.kind != "SCORE":
         reasons = replace(reasons, label="Hội đồng kết luận cụ thể thế nào, vì sao", hint="")
     fields = reasons, *others
     is_entered = hat is not None and hat.actor.role is not Role.COUNCIL

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from datetime import date
 from functools import partial
 from typing import NamedTuple
@@ -207,9 +208,11 @@ def _debt(
     ledger: Ledger, hat: Hat, season: str, who: str, turn: Turn, debt: Debt
 ) -> Iterator[Awaiting]:
     more = (("căn cứ, cách xử lý khác", page_of_debt(debt, season)),)
-    for _, form in debt_forms(ledger, season, debt, [hat.actor]):
-        if f"/{turn.act}?" in form:
-            yield Awaiting(who, turn.says, form, turn.cluster, turn.units, ways=more)
+    own = [way for way in debt.ways if (way.act, way.asked) == (turn.act, turn.asked)]
+    for _, form in (
+        debt_forms(ledger, season, replace(debt, ways=(*own,)), [hat.actor]) if own else ()
+    ):
+        yield Awaiting(who, turn.says, form, turn.cluster, turn.units, ways=more)
 
 
 def _form(

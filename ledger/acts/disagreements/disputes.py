@@ -731,7 +731,7 @@ class Decided(Value):
     may=(COUNCIL,),
     stream=DISPUTE,
     locks=(
-        "Điểm Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa được; chỉ một quyết "
+        "Điều Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa được; chỉ một quyết "
         "định khác của Hội đồng thay được."
     ),
     then=("dispute.notify",),
@@ -893,6 +893,8 @@ def _left_as_it_is(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Itera
     matter = remedy.matter
     if ruling.outcome in {None, "STANDS"} and remedy.was_carried_out:
         yield "việc đã thi hành theo quyết định trước vẫn giữ nguyên; muốn đổi thì phải ghi rõ"
+    if matter.role and ruling.chosen and parts:
+        yield "nếu quyết định còn phân công đơn vị khác, hãy ghi khi mở năm thi đua sau"
     if ruling.effects or parts or remedy.fact:
         return
     if isinstance(remedy, TieRemedy) and remedy.tied:

@@ -68,7 +68,8 @@ def matter(sheet: HearingSheet, known: ClusterNames, *, introduced: bool = False
         said += f" Đơn vị nêu: «{sheet.request.rstrip('. ')}»."
     if line is None:
         return said
-    claimed = f"; đơn vị đề nghị {viet(row.claimed)}" if row.claimed is not None else ""
+    who = "đơn vị" if row.unit == row.raised_by else known.within(row.raised_by)
+    claimed = f"; {who} đề nghị {viet(row.claimed)}" if row.claimed is not None else ""
     reviewed = "" if row.figure is None else f"; {known.kind} chấm {viet(row.figure)}"
     figures = (
         f"Tiêu chí {line.criterion} «{line.name}»: tối đa {most(line)} điểm; "

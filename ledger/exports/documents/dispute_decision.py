@@ -121,7 +121,9 @@ def _articles(
             "hoặc lập dự thảo từ phiếu ghi quyết định"
         )
     does = (sentence(known.within(sheet.matter.led(says))) for says in ruling.does)
-    reasons, why = decided and decided.reasons, "Cụ thể" if sheet.is_in_words else "Lý do"
+    is_open = row.outcome == "OTHERWISE" and row.kind != "SCORE"
+    reasons = decided and decided.reasons
+    why = "Cụ thể" if is_open or (sheet.is_in_words and row.outcome != "STANDS") else "Lý do"
     about = "công tác" if row.kind in {"LEADERSHIP", "OTHER"} else "kết quả"
     articles = [
         [

@@ -7,7 +7,13 @@ from decimal import Decimal
 from heapq import merge
 from itertools import groupby
 
-from ledger.aggregates.award import Award, AwardCancelled, AwardDecided, AwardNominated
+from ledger.aggregates.award import (
+    Award,
+    AwardCancelled,
+    AwardDecided,
+    AwardNominated,
+    NominationEnded,
+)
 from ledger.aggregates.award.procedure_events import AwardBallotRecorded
 from ledger.aggregates.award.terms import VOTERS
 from ledger.aggregates.grade import GradeDecided, UnitGrade

@@ -216,6 +216,8 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
     if role is Role.HEAD and not clusters.has_heads:
         role = Role.STANDING_BODY
     deadline = clusters.deadline(cluster, state.stage) if role else None
+    if deadline and deadline.due and deadline.due < (state.arose or raised).on:
+        deadline = None  # it was raised after the meeting that it would have been due for
     if state.sent_back:
         step, deadline = (
             "làm rõ và báo cáo lại",

@@ -321,6 +321,7 @@ def sheet_in(
             for debt in debts_around(read, season, ledger.today(), row.unit or row.raised_by)
             if debt.dispute == row.dispute
             or (state.is_closed and debt.level and debt.unit == row.unit and not debt.dispute)
+            or (row.fact_at and (debt.code, debt.unit) == ("WITHDRAWAL_UNANSWERED", row.unit))
         ),
         peers=tuple(
             PeerPoints(unit=peer, points=points)

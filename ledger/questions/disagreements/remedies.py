@@ -60,6 +60,11 @@ class Ruling(NamedTuple):
     document: DocumentRef = DocumentRef(printed="quyết định của Hội đồng")
     reason: str = "Theo quyết định của Hội đồng"
 
+    @property
+    def is_in_words(self) -> bool:
+        """Whether it departs from both sides, and only its words say how."""
+        return self.outcome == "OTHERWISE" and not (self.effects or self.order or self.chosen)
+
 
 class Upheld(NamedTuple):
     """What would be otherwise if a matter were upheld, and its body obeyed.
@@ -439,7 +444,27 @@ class ShortcomingRemedy(ReferralRemedy):
         return Upheld("nếu rút kết luận", self.parts(Ruling()))
 
 
-class NominationRemedy(DisputeRemedy):
+class ChoiceRemedy(AnsweredRemedy):
+    """A choice between units. A ruling that takes none of them is left to the standing body."""
+
+    undone = "sổ"
+
+    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return the standing body for such a ruling."""
+        del after
+        return self.clerk.code if ruling.is_in_words else None
+
+    def ways(self, body: OwedBy) -> Iterator[OwedAct]:
+        """Yield a proposal or an assignment for the unit that was asked for."""
+        del body
+        unit = {"unit": self.matter.instead or self.unit}
+        if self.matter.level:
+            yield OwedAct("award.propose", unit, self.leaders.owes(Role.COUNCIL, None))
+        else:
+            yield OwedAct("cluster.assign-leadership", unit | {"cluster": self.cluster or ""})
+
+
+class NominationRemedy(ChoiceRemedy):
     """The decision ends a nomination, and the head nominates the unit that replaces it."""
 
     def parts(self, ruling: Ruling) -> Parts:
@@ -460,24 +485,30 @@ class NominationRemedy(DisputeRemedy):
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the head, if there is somebody to nominate."""
-        del after
-        return (self.head.code or self.clerk.code) if self._nominee(ruling) else None
+        if self._nominee(ruling):
+            return self.head.code or self.clerk.code
+        return super().referee(ruling, after)
 
     def request(self, ruling: Ruling) -> str:
         """Ask the head to nominate."""
         award = self.leaders.rules.award_name(self.matter.level or "")
-        return f"suy tôn {award} đối với {_wanted(self.matter, ruling)}"
+        unit = _wanted(self.matter, ruling)
+        return f"suy tôn {award} đối với {unit}" if unit else super().request(ruling)
 
     def awaited(self) -> OwedBy | None:
         """Return the head, until the unit is nominated."""
-        if not (self.state.awaits and (unit := self._nominee(self._ruled))):
+        if not self.state.awaits or self._ruled.is_in_words:
+            return super().awaited()
+        if not (unit := self._nominee(self._ruled)):
             return None
         steps = self.read.state(Award, self.season, unit).judged(self.matter.level)
         return None if any(r.order > self.decision.order for r in steps) else super().awaited()
 
     def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
         """Yield the nomination."""
-        del body
+        if self._ruled.is_in_words:
+            yield from super().debts(debt, body)
+            return
         unit, level = self._nominee(self._ruled) or "", self.matter.level or ""
         yield debt(
             unit=unit, level=level, step="ghi việc suy tôn",
@@ -495,7 +526,7 @@ class NominationRemedy(DisputeRemedy):
         return None if stages else unit
 
 
-class LeaderRemedy(DisputeRemedy):
+class LeaderRemedy(ChoiceRemedy):
     """The decision assigns next year's head or deputy."""
 
     def parts(self, ruling: Ruling) -> Parts:

@@ -9,7 +9,8 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from ledger.aggregates.award import NominationEnded
+from ledger.aggregates.award import Award, NominationEnded
+from ledger.aggregates.award.terms import STEPS
 from ledger.aggregates.cluster import Cluster, LeadershipAssigned, LeadershipEnded
 from ledger.aggregates.conduct import ShortcomingWithdrawn
 from ledger.aggregates.dispute import Dispute, Matter
@@ -28,6 +29,7 @@ from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.supposing.shifts import Allotment, Shift, shifts
 from ledger.questions.supposing.what_if import imagined
 from ledger.rulebook.leadership import VIET_LEADS
+from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import Regulation
 
 
@@ -89,14 +91,13 @@ def ruling_of(
     motion = state.ballot.motion if state.ballot and state.ballot.ballot.carried else None
     if motion and motion.points is not None:
         line = {(remedy.unit, matter.criterion or ""): motion.points}
-        return _view(remedy, Ruling(), (), None, shifts(cluster.placing({}), cluster.placing(line)))
+        return _view(remedy, Ruling(), (), None, (cluster, cluster.placing(line)))
     ruling = Ruling((motion and motion.outcome) or "ACCEPTED")
     if ruling.outcome == "STANDS" or (matter.kind == "SCORE" and not remedy.fact):
         return None
     parts = supposed_parts(read, remedy.parts(ruling))
     after = SupposedCluster(read, remedy.season, remedy.unit, parts) if parts else cluster
-    moved = shifts(cluster.placing({}), after.placing({}))
-    return _view(remedy, ruling, parts, remedy.referee(ruling, read), moved)
+    return _view(remedy, ruling, parts, remedy.referee(ruling, read), (cluster, after.placing({})))
 
 
 def _recorded(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingView:
@@ -113,16 +114,15 @@ def _recorded(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -
         if r.causation in versions
         or (vars(r.facts).get("dispute") == decision.stream and r.order > decision.order)
     ]
-    moved: list[Shift] = []
+    before, after = cluster, cluster
     if parts and decision.position > read.cut.position:  # it is only rehearsed
         before = SupposedCluster(read.supposing(), remedy.season, remedy.unit)
-        moved = shifts(before.placing({}), cluster.placing({}))
     elif parts:
         then = ledger.reckoning(Cut(parts[-1].position, read.valid_on))
-        sides = (SupposedCluster(then, remedy.season, remedy.unit, (), out) for out in (parts, ()))
-        moved = shifts(*(side.placing({}) for side in sides))
+        before = SupposedCluster(then, remedy.season, remedy.unit, without=parts)
+        after = SupposedCluster(then, remedy.season, remedy.unit)
     ruling = Ruling(decision.facts.outcome, chosen=decision.facts.chosen)
-    return _view(remedy, ruling, parts, decision.facts.referred_to, moved)
+    return _view(remedy, ruling, parts, decision.facts.referred_to, (before, after.placing({})))
 
 
 def _view(
@@ -130,15 +130,18 @@ def _view(
     ruling: Ruling,
     parts: Sequence[AnyRecorded],
     body: str | None,
-    moved: Sequence[Shift],
+    sides: tuple[SupposedCluster, Placing],
 ) -> RulingView:
-    rules = remedy.leaders.rules
+    """Return the view; `sides` are the cluster without the ruling, and its placing with it."""
+    before, after = sides
+    moved, rules, units = shifts(before.placing({}), after), before.rules, before.result.units
+    said = (f"{s.unit}: {'; '.join(_changes(s, units[s.unit].award, rules))}" for s in moved)
     return RulingView(
         does=tuple(says for r in parts if (says := _operative(remedy, r.facts, units_of(r)))),
         referred_to=body,
         asks=remedy.request(ruling) if body else None,
         shifts=tuple(moved),
-        changes=tuple(f"{one.unit}: {'; '.join(_changes(one, rules))}" for one in moved),
+        changes=tuple(said),
     )
 
 
@@ -157,7 +160,7 @@ def _operative(remedy: DisputeRemedy, part: Event, units: Sequence[str]) -> str 
     return None
 
 
-def _changes(shift: Shift, rules: Regulation) -> Iterator[str]:
+def _changes(shift: Shift, award: Award, rules: Regulation) -> Iterator[str]:
     """Yield in Vietnamese how a unit's total, rank, award and grade change."""
     was, now = shift.before, shift.after
     if was.total != now.total:
@@ -167,6 +170,9 @@ def _changes(shift: Shift, rules: Regulation) -> Iterator[str]:
     if (was.awards, was.tied) != (now.awards, now.tied):
         old, new = (_reach(side, rules) for side in (was, now))
         yield f"{new}, thay vì {old}" if old and new else new or f"không còn {old}"
+    for level in (level for level in shift.loses if award.stages_in_quota(level)):
+        step = STEPS.get(award.status(level), "đề nghị")
+        yield f"việc đã {step} {rules.award_name(level)} cần được xem xét lại"
     if was.grade != now.grade:
         names = {grade.code: f"«{grade.name}»" for grade in rules.grades}
         yield f"xếp loại theo quy định: {names.get(now.grade or '', 'chưa có')}"

@@ -136,7 +136,8 @@ def pending_claims(
         matter = other.matter
         if not (matter and own) or other.is_closed or other.stream == dispute.stream:
             continue
-        if (matter.unit or matter.raised_by) not in cluster.result.units:
+        is_on_places = matter.kind not in {"NOMINATION", "LEADERSHIP", "OTHER"}
+        if not is_on_places or (matter.unit or matter.raised_by) not in cluster.result.units:
             continue
         unit, criterion = matter.unit or "", matter.criterion or ""
         figure, valid = cluster.figure(unit, criterion), list[Decimal]()

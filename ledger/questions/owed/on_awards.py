@@ -137,6 +137,9 @@ def _by_rank(leaders: Leaders, result: ClusterResult, lost: LostPlace) -> tuple[
     places, rules = result.as_asked.placing.awards[lost.level], leaders.rules
     others = [u for u in places.inside if not result.units[u].award.stages(lost.level)]
     says = f"theo thứ hạng suất đó về {', '.join(others)}" if others else "đơn vị không còn suất đó"
+    own = result.as_asked.placing.gives(lost.unit)
+    if higher := [code for code in own if rules.rank[code] < rules.rank[lost.level]]:
+        says = f"theo thứ hạng đơn vị được xét {rules.award_name(higher[0])}"
     says = "suất đó còn chờ phân định" if lost.unit in places.contending else says
     due = dict.fromkeys(others, lost.level) | {
         lost.unit: due_instead(result, lost.unit, lost.level)

@@ -44,7 +44,7 @@ from ledger.questions.awarding.award_register import (
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.directory import is_former_standing_body
+from ledger.questions.organising.directory import is_former_standing_body, names_now
 from ledger.questions.organising.present_roles import roles_of_unit
 from ledger.questions.owed.debts import debts
 from ledger.questions.owed.terms import Debt
@@ -350,7 +350,8 @@ def _debts(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[
     """Yield what a role owes; those above also see what nobody can do, or what they prepare."""
     clusters = _of_role(ledger, read, season, by) if by.role in _OF_UNITS else None
     for debt in debts(read, season, ledger.today(), clusters):
-        says, way = debt.says[0].upper() + debt.says[1:], debt.ways[0]
+        named = names_now(ledger).within if debt.code == "PLACE_LOST" else str  # it names rivals
+        says, way = named(debt.says[0].upper() + debt.says[1:]), debt.ways[0]
         turn = partial(
             Turn, cluster=debt.cluster, units=(debt.unit,), dispute=debt.dispute, debt=debt,
             reviews=debt.code == "MOVED_AFTER_AWARD",
@@ -358,7 +359,7 @@ def _debts(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[
         if debt.debtor.is_owed_by(by):
             yield turn(says=f"{says}: {debt.step}", act=way.act, asked=way.asked)
         elif own := next((w for w in debt.ways if w.step and w.by and w.by.is_owed_by(by)), None):
-            yield turn(says=f"{says}: {own.step}", act=own.act, asked=own.asked)
+            yield turn(says=f"{says}: {named(own.step or '')}", act=own.act, asked=own.asked)
         elif not debt.debtor.code and by.role in {Role.COUNCIL, Role.STANDING_BODY}:
             yield turn(says=f"{says}: cần phân công {debt.debtor.role_name}")
         elif by.role is Role.STANDING_BODY and debt.dispute and debt.debtor.role == Role.COUNCIL:

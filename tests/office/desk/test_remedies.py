@@ -220,6 +220,9 @@ def test_a_passed_holder_is_named_at_the_hearing_and_owed_until_its_award_is_can
     report(office, CASES["SCORE"])
     assert sheet(office).under_way[A].status == "GRANTED"
     uphold(office, CASES["SCORE"])
+    assert (
+        "việc đã tặng Cờ thi đua Thành phố cần được xem xét lại" in sheet(office).ruling.changes[1]
+    )
     [debt] = office.owed(unit=A)
     assert debt.says.startswith("đã được tặng Cờ")
     assert [way.act for way in debt.ways] == ["award.close-review", "award.cancel"]
@@ -353,6 +356,15 @@ def test_a_later_round_can_choose_the_first_unit_again(office, kind):
     obey(office)
     assert [award(office, unit).nominated for unit in (B, C)] == [MERIT, None]
     assert next_head(office) in {None, A}
+
+
+@pytest.mark.parametrize("kind", ["NOMINATION", "LEADERSHIP"])
+def test_a_ruling_that_chooses_no_unit_is_left_to_the_standing_body(office, kind):
+    report(office, CASES[kind])
+    office.put("dispute.decide", COUNCIL, outcome="OTHERWISE", **DECISION, **YK)
+    assert "3. Cụ thể: Đã xem hồ sơ." in on_paper(office, PaperKind.DISPUTE_DECISION)
+    [debt] = office.owed()
+    office.follow(debt, STANDING, "dispute.state-position")
 
 
 def test_a_nominee_that_loses_its_tie_is_a_task(office):
