@@ -46,6 +46,11 @@ AwardLevel = Annotated[
     Called("Mức khen thưởng", "Danh hiệu hoặc hình thức khen thưởng.", "GOV_FLAG"),
     CodeOf("award"),
 ]
+NominatedLevel = Annotated[
+    AnyAward,
+    Called("Mức khen thưởng", "Danh hiệu hoặc hình thức khen thưởng được suy tôn.", "GOV_FLAG"),
+    CodeOf("requestable-award"),
+]
 
 RequestedAward = Literal["GOV_FLAG", "CITY_FLAG", "CITY_MERIT"]
 """What a unit may be nominated for under the shipped regulations."""

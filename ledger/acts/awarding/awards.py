@@ -37,7 +37,6 @@ from ledger.aggregates.award.terms import (
     AwardOutcome,
     CancelledFor,
     MovedWhat,
-    NominatedLevel,
     Outcome,
     ProposedBy,
     body_name,
@@ -62,7 +61,7 @@ from ledger.kernel.topics import clause_about
 from ledger.projections.versions import carried_from
 from ledger.questions.disagreements.moved_places import lost_places
 from ledger.questions.owed.on_awards import overruled_by
-from ledger.rulebook.regulation import AwardLevel, Regulation
+from ledger.rulebook.regulation import AwardLevel, NominatedLevel, Regulation
 
 AWARD = Award.stream_template
 OF_UNIT = "seasons/{season}/units/{unit}/award"

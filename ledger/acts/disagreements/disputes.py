@@ -43,7 +43,6 @@ from ledger.acts.scoring.cited_numbers import CitedNumbers
 from ledger.acts.scoring.determining import CitedForUnit, Withdrawals, determining
 from ledger.acts.scoring.scorecards import CARD
 from ledger.aggregates.award import Award
-from ledger.aggregates.award.terms import NominatedLevel
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import (
     Ballot,
@@ -124,6 +123,7 @@ from ledger.questions.organising.season_streams import season_of
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.working_year.dossier import Upto
 from ledger.rulebook.leadership import LeadingRole
+from ledger.rulebook.regulation import NominatedLevel
 from ledger.rulebook.steps import asks_for_report, scoring_meeting
 
 DISPUTE = Dispute.stream_template

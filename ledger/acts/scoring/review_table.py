@@ -17,7 +17,6 @@ from ledger.acts.combined import Combined
 from ledger.acts.lookups import with_cards_here
 from ledger.acts.needed import Seen
 from ledger.acts.scoring.determining import Cited
-from ledger.aggregates.award.terms import NominatedLevel
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScored
@@ -28,6 +27,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import CriterionCode, CriterionPoints, NewCode, ReasonText, UnitCode
 from ledger.kernel.values import DocumentRef, PastDay, Points, Value
+from ledger.rulebook.regulation import NominatedLevel
 from ledger.rulebook.steps import agrees_at_conference, has_meeting, scoring_meeting
 
 SelfScoredOn = Annotated[

@@ -25,7 +25,7 @@ from ledger.acts.scoring.agreement import AGREED_FOR_GOOD, Agreed, agree
 from ledger.acts.scoring.review import OF_CLUSTER, adjust_all
 from ledger.acts.working_year.meeting_details import UnitCame, detail, record_content
 from ledger.acts.working_year.meetings import MANY, hold
-from ledger.aggregates.award.terms import Against, Blank, InFavour, NominatedLevel
+from ledger.aggregates.award.terms import Against, Blank, InFavour
 from ledger.aggregates.dispute.terms import Settlement
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.meeting.terms import (
@@ -54,6 +54,7 @@ from ledger.kernel.terms import (
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, Points, Value, viet
 from ledger.rulebook.leadership import LeadingRole
+from ledger.rulebook.regulation import NominatedLevel
 from ledger.rulebook.sessions import AgendaItem, lacking
 
 MEMBERS = clause_about("cluster.members")

@@ -593,9 +593,9 @@ class Award(
                     against=against,
                 )
             case NominationEnded(level=level):
-                left = replace(self, titles=self.titles - {level}, ended=self.ended | {level})
-                unnamed = replace(left, nominated=None, nominated_for=None, lowered_to=None)
-                return unnamed if level == self.nominated else left
+                rest = replace(self, titles=self.titles - {level}, ended=self.ended | {level})
+                unnamed = replace(rest, nominated=None, nominated_for=None, lowered_to=None)
+                return unnamed if level == self.nominated else rest
             case AwardProposed(level=level, proposed_by=body) as e:
                 against = self._contradicted(body, level, at, against=e.contradicts)
                 proposals = (*self.proposals, (body, level))

@@ -16,7 +16,6 @@ from ledger.aggregates.award.terms import (
     DecidedBy,
     Level,
     MovedWhat,
-    NominatedLevel,
     OpenStep,
     ProposedBy,
 )
@@ -37,7 +36,7 @@ from ledger.kernel.terms import (
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Points, Position, Text, Value, viet
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, Headline
-from ledger.rulebook.regulation import AWARDS, AwardLevel
+from ledger.rulebook.regulation import AWARDS, AwardLevel, NominatedLevel
 
 LADDER: tuple[Level, ...] = tuple(AWARDS)
 """The awards of the shipped regulations, the highest first."""

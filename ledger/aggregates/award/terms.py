@@ -60,11 +60,6 @@ Voters = Literal["COUNCIL", "CLUSTER"]
 VOTERS: dict[Voters, str] = {"COUNCIL": "Hội đồng TĐKT", "CLUSTER": "Cụm, khối"}
 name_codes(Voters, VOTERS)
 
-NominatedLevel = Annotated[
-    AnyAward,
-    Called("Mức khen thưởng", "Danh hiệu hoặc hình thức khen thưởng được suy tôn.", "GOV_FLAG"),
-    CodeOf("requestable-award"),
-]
 ProposedBy = Annotated[
     CouncilOrDistrict,
     Called("Nơi đề nghị", "Hội đồng TĐKT hay cơ quan tổ chức thi đua đã đề nghị."),

@@ -8,7 +8,6 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
-from ledger.aggregates.award.terms import NominatedLevel
 from ledger.aggregates.dispute.terms import (
     KINDS,
     OUTCOMES,
@@ -52,6 +51,7 @@ from ledger.kernel.terms import (
 from ledger.kernel.values import Code, Value, viet, viet_day
 from ledger.rulebook.ballots import counts_said
 from ledger.rulebook.leadership import VIET_LEADS, LeadingRole
+from ledger.rulebook.regulation import NominatedLevel
 
 
 class Matter(Value):
