@@ -21,6 +21,12 @@ _SIGNED = re.compile(
     r"nguoi lap|ky ten|ky ghi ro|thu truong|chu tich$|chanh van phong$"
     r"|chu tich hoi dong|noi nhan|ngay \d* ?thang"
 )
+_STATIONERY = re.compile(
+    r"(?i:cộng h(?:òa|oà) xã hội|đảng cộng sản việt nam|độc lập ?[-–] ?tự do|nơi nhận ?(?::|\n))"
+    r"|S[ốỐ] ?:|(?:TM|KT|TL|T/M|K/T|T/L)\b"
+    r"|(?:PHÓ )?(?:CHỦ TỊCH|BÍ THƯ|GIÁM ĐỐC|\w+ TRƯỞNG|TRƯỞNG \w+|CHÁNH VĂN PHÒNG|THƯ KÝ)[^\n]*\n"
+    r"|THƯ KÝ$"
+)
 MOVED = "là tiêu đề của một bảng có thứ tự cột khác, nên từ đây không đọc; hãy xếp cột như ở trên"
 _HEADINGS = 2
 _NUMBERED = 4
@@ -77,6 +83,15 @@ def is_foot(cells: Sequence[Cell]) -> bool:
     (True, False)
     """
     return _SIGNED.search(" ".join(map(plain, cells))) is not None
+
+
+def is_stationery(cells: Sequence[Cell]) -> bool:
+    """Tell whether cells are of a letterhead, of the signatures or of «Nơi nhận».
+
+    >>> is_stationery(["UBND XÃ MẪU", "CỘNG HÒA XÃ HỘI CHỦ NGHĨA"]), is_stationery(["Số", "Tên"])
+    (True, False)
+    """
+    return any(_STATIONERY.match(unicodedata.normalize("NFC", words(cell))) for cell in cells)
 
 
 def is_figure(cell: Cell) -> bool:
@@ -288,7 +303,7 @@ def _likeliest(
         _header(at, texts, accepted)
         for at in among
         if sum(map(bool, texts := [*map(words, rows[at].cells or ())])) >= least
-        and (least == 1 or not any(map(is_figure, texts)))
+        and (least == 1 or not (any(map(is_figure, texts)) or is_stationery(texts)))
     )
     best = max(worded, key=lambda h: (len(h.places), sum(map(bool, h.headings))), default=None)
     return with_numbers(best, rows) if best else None

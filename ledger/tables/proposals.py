@@ -32,6 +32,7 @@ from ledger.tables.occasions import Occasion, occasion
 from ledger.tables.outsiders import OUTSIDE, listed_unit
 from ledger.tables.paper_head import is_signing, paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN
+from ledger.tables.prose import SOURCE
 from ledger.tables.sheets import Sheets
 from ledger.tables.shorthand import AWARD_BEGINS, is_none, several
 from ledger.tables.table import RowReading, SheetLayout, TableReading, read_sheets
@@ -50,6 +51,7 @@ HEADINGS: Mapping[str, Sequence[str]] = {
     "position": ("Chức vụ, đơn vị công tác", "Chức vụ", "Phân loại cán bộ", "Đơn vị công tác"),
     "kind": ("Phân loại khen thưởng", "Đối tượng", "Loại đối tượng", "Phân loại đối tượng"),
     "votes": ("Số phiếu đồng ý", "Số phiếu", "Phiếu đồng ý", "Kết quả bỏ phiếu"),
+    "clause": (SOURCE,),
 }  # fmt: skip
 
 _VOTES = re.compile(r"([0-9]{1,4})(?:\s*/\s*([0-9]{1,4}))?(?:\s*phiếu)?")
@@ -232,7 +234,8 @@ def proposals_in(
                 listing.read(row)
                 for one in result.proposals[known:]:
                     cells = [words(cell) for cell in row.cells]
-                    above = [listing.award_above, *introducing]
+                    own = row.text("clause")
+                    above = [own] if own else [listing.award_above, *introducing]
                     result.occasions[one] = occasion(cells, above, paper)
     table.name_left_out()
     return result

@@ -42,6 +42,8 @@ class SheetMarks(NamedTuple):
     """Which table of a Word file each row is in, and which row of it."""
     hides_merges: bool = False
     """Whether cells may be merged that `merged` lacks."""
+    is_prose: bool = False
+    """Whether its table was made from the lists in a paper's prose."""
 
 
 @dataclass(frozen=True, slots=True)

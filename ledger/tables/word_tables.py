@@ -2,7 +2,8 @@
 
 Each table is a sheet, with the paragraphs and the letterhead above it as its title rows. A table
 that only continues the one before it stays on that sheet. Text is read as Word shows it: with
-automatic numbers, styles and chosen entries, and without tracked deletions.
+automatic numbers, styles and chosen entries, and without tracked deletions. A paper without a
+table of data gets one from the lists in its prose.
 """
 
 import io
@@ -12,15 +13,18 @@ import time
 import zipfile
 import zlib
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
-from itertools import groupby
+from dataclasses import dataclass, field, replace
+from itertools import groupby, takewhile
 from typing import NamedTuple
+from unicodedata import normalize
 from xml.etree.ElementTree import Element, SubElement, TreeBuilder
 from xml.parsers.expat import ExpatError, ParserCreate
 
-from ledger.tables.headings import is_figure, is_foot, is_number
+from ledger.tables.headings import is_figure, is_foot, is_number, is_stationery
 from ledger.tables.limits import MEGABYTE, Counting, check_sheets
 from ledger.tables.note_marks import joined_runs
+from ledger.tables.paper_head import paper_head
+from ledger.tables.prose import prose_table
 from ledger.tables.sheets import Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile
 
 MOST_MARKUP = 16 * MEGABYTE
@@ -44,6 +48,11 @@ _OF_EQUATION = {"num": "(", "den": "/(", "sup": "(", "sub": "(", "deg": "("}
 _NOTES = ("footnoteReference", "endnoteReference")
 _LEAST_SHIFT = 3
 """In half points. Text converted from PDF is often off its line by one or two, unseen."""
+_RIGHT_OF_LETTERHEAD = re.compile(
+    r"(.+?) +(CỘNG H(?:ÒA|OÀ) XÃ HỘI .*|ĐẢNG CỘNG SẢN VIỆT NAM|Độc lập ?[-–] ?Tự do.*"
+    r"|(?:[A-ZĐ][a-zà-ỹ]* ?)+, ngày .*20\d\d)"
+)
+_LETTERHEAD_LINES = 6
 _ROMAN = ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX")
 
 
@@ -56,6 +65,8 @@ class _Row(NamedTuple):
     continued: Sequence[int] = ()
     is_paragraph: bool = False
     place: str = ""
+    is_bulleted: bool = False
+    is_stationery: bool = False
 
 
 class _Run(NamedTuple):
@@ -85,7 +96,7 @@ def _related(package: zipfile.ZipFile, source: str, kind: str, usual: str) -> st
 
 
 def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
-    """Return the tables of a .docx. UnreadableFile: it has none, is damaged or too large."""
+    """Return the tables of a .docx. UnreadableFile: it is no paper, is damaged or too large."""
     try:
         with zipfile.ZipFile(io.BytesIO(raw)) as package:
             body = _part(package, document)
@@ -93,16 +104,49 @@ def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
                 _part(package, _related(package, document, kind, f"word/{kind}.xml"))
                 for kind in ("numbering", "styles")
             )
-        if body.find(".//tbl") is None:
-            accepts = "gửi tệp có bảng gõ trong Word hoặc Excel; ảnh chụp bảng thì không đọc được"
-            raise UnreadableFile("là văn bản Word không có bảng nào", accepts)
         parts = _by_table(body, _Text(numbering, styles), Counting(most_rows=most_rows))
     except (
         zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, RecursionError,
         LookupError, OSError,
     ):  # fmt: skip
         raise _damaged() from None
-    return Sheets(file, tuple(_sheet(f"Bảng {n}", rows) for n, rows in enumerate(parts, start=1)))
+    if parts[1:] or not all(row.is_paragraph or row.is_stationery for row in parts[0]):
+        return Sheets(file, tuple(_sheet(f"Bảng {n}", rows) for n, rows in enumerate(parts, 1)))
+    return _paper(file, parts[0])
+
+
+def _paper(file: str, written: Sequence[_Row]) -> Sheets:
+    """Return a paper in prose; the table of its lists stands between its text and signatures."""
+    rows = _with_letterhead(written)
+    head = paper_head(whole := _sheet("Bảng 1", rows))
+    texts = {
+        at: "- " * row.is_bulleted + normalize("NFC", row.cells[0])
+        for at, row in enumerate(rows)
+        if row.is_paragraph
+    }
+    if not (table := prose_table(texts, head)):
+        if not (head.paper or head.issuer or any(row.is_stationery for row in rows)):
+            accepts = "gửi tệp có bảng gõ trong Word hoặc Excel; ảnh chụp bảng thì không đọc được"
+            raise UnreadableFile("là văn bản Word không có bảng nào", accepts)
+        return Sheets(file, (whole,))
+    below = [at for at, row in enumerate(rows) if row.is_stationery and at > min(texts)]
+    above = (row for at, row in enumerate(rows) if at not in table.items and at not in below)
+    listed = (_Row(cells, rows[at].struck, rows[at].hidden) for at, cells in table.rows)
+    sheet = _sheet("Lời văn", [*above, _Row(table.header), *listed, *(rows[at] for at in below)])
+    sheet = replace(sheet, marks=sheet.marks._replace(is_prose=True))
+    return Sheets(file, (sheet,), tuple(table.remarks))
+
+
+def _with_letterhead(rows: Sequence[_Row]) -> Sequence[_Row]:
+    """Return rows with a letterhead that was set with tabs as one row of two cells."""
+    top = [*takewhile(lambda row: row.is_paragraph, rows[:_LETTERHEAD_LINES])]
+    lines = [" ".join(normalize("NFC", row.cells[0][:300]).split()) for row in top]
+    split = [_RIGHT_OF_LETTERHEAD.fullmatch(line) for line in lines]
+    if not (end := max((n for n, both in enumerate(split, 1) if both), default=0)):
+        return rows
+    left = (both[1] if both else line for both, line in zip(split[:end], lines, strict=False))
+    cells = "\n".join(left), "\n".join(both[2] for both in split if both)
+    return [_Row(cells, is_stationery=True), *rows[end:]]
 
 
 def _damaged() -> UnreadableFile:
@@ -275,6 +319,14 @@ class _Text:
             name = _value(styles[-1], "basedOn")
         return styles
 
+    def is_bulleted(self, paragraph: Element) -> bool:
+        """Tell whether a paragraph is in one of Word's lists, but shows no number."""
+        formats = [paragraph, *self.styles(_value(paragraph, "pPr/pStyle"))]
+        own = self._lists.get(_nearest(formats, _LIST))
+        levels = self._kinds.get(self._kind(own), Element("none")).findall("lvl")
+        depth = str(_depth(formats, levels))
+        return any(_value(one, "numFmt") == "bullet" for one in levels if one.get("ilvl") == depth)
+
     def _kind(self, own: Element | None) -> str:
         """Return which definition has the levels of a list; a list style stands for another."""
         kind = _value(own, "abstractNumId")
@@ -387,17 +439,30 @@ def _blocks(element: Element) -> Iterator[Element]:
         yield from _blocks(block) if is_frame else [block]
 
 
+def _is_stationery(rows: Sequence[_Row]) -> bool:
+    """Tell whether a table is a letterhead or the signatures, however many rows it takes."""
+    cells = [cell for row in rows for cell in row.cells]
+    is_small = len(rows) <= _LETTERHEAD_LINES and not any(map(is_figure, cells))
+    is_narrow = all(sum(map(bool, row.cells)) <= _LETTERHEAD_ROWS for row in rows)
+    return is_small and is_narrow and (not any(cells) or is_stationery(cells))
+
+
 def _by_table(body: Element, text: _Text, counting: Counting) -> list[list[_Row]]:
     """Return the rows of each sheet. Short tables without figures are letterheads or signatures."""
     parts, tables = [_Part()], 0
     between: list[_Row] = []
     for block in _blocks(body):
         if block.tag == "p":
-            if says := text.of(block, (), []):
+            if says := text.of(block, (), runs := list[_Run]()):
                 counting.add(1)
-                between.append(_Row([says], is_paragraph=True))
+                struck, hidden = any(r.struck for r in runs), any(r.hidden for r in runs)
+                row = _Row([says], struck, hidden, is_paragraph=True)
+                between.append(row._replace(is_bulleted=text.is_bulleted(block)))
             continue
         rows = [*_rows(block, text, counting)]
+        if _is_stationery(rows):
+            between += (row._replace(is_stationery=True) for row in rows)
+            continue
         if len(rows) <= _LETTERHEAD_ROWS and not any(is_figure(c) for r in rows for c in r.cells):
             between += rows
             continue
@@ -432,8 +497,12 @@ def _sheet(name: str, rows: Sequence[_Row]) -> Sheet:
     marks = SheetMarks(
         in_word={n: row.place for n, row in numbered.items()},
         paragraphs_below=frozenset(below),
-        struck_rows=frozenset(n for n, row in numbered.items() if row.struck),
-        hidden_rows=frozenset(n for n, row in numbered.items() if row.hidden),
+        struck_rows=frozenset(
+            n for n, row in numbered.items() if row.struck and not row.is_paragraph
+        ),
+        hidden_rows=frozenset(
+            n for n, row in numbered.items() if row.hidden and not row.is_paragraph
+        ),
         merged=tuple((at, first, last) for (at, last), first in begins.items()),
     )
     filled = (SheetRow(n, tuple(row.cells)) for n, row in numbered.items() if any(row.cells))

@@ -8,12 +8,12 @@ from collections.abc import Callable, Mapping, Sequence
 
 from ledger.tables.faults import shown
 from ledger.tables.headings import plain
+from ledger.tables.prose_names import LEADING
 
 Ask = Callable[[str, Mapping[str, str]], str | None]
 """Asks a question at a cell, and returns the answer if there is one."""
 OUT = "bo-qua"
 TITLES = {"truong": "cụm, khối trưởng", "pho": "cụm, khối phó", "thanh-vien": "thành viên"}
-LEADING = r"(?:(?:cụm|khối) (?:trưởng|phó)|(?:trưởng|phó) (?:cụm|khối))"
 
 _PLACES = (
     "ấp|thôn|khóm|khu phố", "xã|phường|thị trấn|đặc khu", "huyện|quận|thị xã|thành phố", "tỉnh",

@@ -14,7 +14,6 @@ from functools import partial
 from ledger.exports.workbooks.sheet import Tab, TabColumn, workbook
 from ledger.office.desk.local_accounts import is_email
 from ledger.office.enrolment.listed_names import (
-    LEADING,
     OUT,
     TITLES,
     Ask,
@@ -56,6 +55,7 @@ from ledger.tables.left_out import around_left_out, row_words, rows_left_out, wi
 from ledger.tables.names import spelling
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
+from ledger.tables.prose_names import LEADING
 from ledger.tables.sheets import Cell, Sheet, SheetRow, UnreadableFile
 from ledger.tables.shorthand import is_none
 from ledger.tables.table import SheetLayout, TableReading, cell_at, find_table, split_by_comma

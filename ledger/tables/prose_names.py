@@ -1,0 +1,134 @@
+"""Find the names that stand in a row within a sentence, without knowing the ledger's units.
+
+A name that is cut wrongly is no unit's, so the reader of its table asks about it.
+"""
+
+import re
+from typing import NamedTuple
+
+LEADING = r"(?:(?:cụm|khối) (?:trưởng|phó)|(?:trưởng|phó) (?:cụm|khối))"
+_PLACES = r"ấp|thôn|khóm|khu phố|tổ dân phố|xã|phường|thị trấn|quận|huyện|thị xã|thành phố|tỉnh"
+_OFFICES = (
+    r"sở|phòng|ban|văn phòng|trung tâm|chi cục|cục|hội|đài|viện|công ty|ngân hàng|đội|liên đoàn"
+    r"|(?:ủy|uỷ) ban(?! nhân dân)|hợp tác xã|htx|xí nghiệp|bql"
+)
+"""Their names may have commas and «và», as «Sở Văn hóa, Thể thao và Du lịch» has."""
+_SCHOOLS = r"mầm non|mẫu giáo|tiểu học|trung học (?:cơ sở|phổ thông)|thcs|thpt|th|mn"
+_OTHERS = (
+    r"trường|tổ|tdp|trạm|ubnd|(?:ủy|uỷ) ban|bệnh viện|công an|thanh tra|(?:chi|đảng) (?:bộ|ủy)"
+    r"|(?:chi |công )?đoàn|chi (?:hội|nhánh)|kho bạc|bảo hiểm|nhân dân và cán bộ|cán bộ và nhân dân"
+)
+_KIND = (
+    rf"(?i:{_PLACES}|{_OFFICES}|{_SCHOOLS}|{_OTHERS})\b"
+    r"(?! (?:hội|chức|hành|nghị|hợp|viên|trưởng|phó|mình|này|trên|đồng kết)\b|,? chống)"
+)
+_BEGINS = re.compile(_KIND)
+_KINDS = re.compile(rf"(?:{_KIND} (?:số )?)+")
+_OFFICE = re.compile(rf"(?i)(?:(?:chi|đảng) bộ )?(?:{_OFFICES})\b")
+_PLACE = re.compile(rf"(?:{_PLACES})\b")
+_PERSON = re.compile(
+    r"(?i)(?:ông|bà|đồng chí|đ/c|cô|thầy|anh|chị|(?:hộ )?gia đình)\b(?! (?:nhà|các) )"
+)
+_OF_UNIT = re.compile(
+    r"(?i)(?:hiệu trưởng|giám đốc|chủ tịch|trưởng|lãnh đạo|ban giám hiệu|người đứng đầu) "
+)
+_SHARED = re.compile(rf"(?i:các|\d+) ((?:{_KIND} ?)+)")
+_IDLE = re.compile(r"(?i)^(?:(?:và|là|gồm(?: có)?|đối với|tập thể|đơn vị) )+")
+_ASIDE = re.compile(rf" ?\((?!(?i:cơ sở|phân hiệu|điểm trường|khu) )[^()]*\)")
+_TAIL = re.compile(
+    r" (?:do|vì|đã|chưa|không|chậm|về|trong|có|để|còn|thiếu|nộp|gửi|vắng|được|bị|đạt|làm|là|giữ"
+    r"|tại|thuộc|theo|với|kèm|vi phạm|thực hiện|xếp loại|năm (?:học )?20\d\d|rút kinh|cần)\b"
+    rf"|:| [-–] (?=\d|(?i:{LEADING}|thành viên|đơn vị|có |đã |chậm |không |chưa ))"
+    rf"|, (?=(?i:{LEADING}))"
+)
+_GOES_ON = re.compile(rf"(?:và|số|cơ sở|phân hiệu|{_KIND})")
+"""Small words that a name may have after its proper name."""
+_ANOTHER = re.compile(rf"(?:,| và) (?=[A-ZĐỦẤ]){_KIND}")
+
+
+class NamesInRow(NamedTuple):
+    """The names at the start of a text, and what it says after them."""
+
+    bodies: list[str]
+    persons: list[str]
+    tail: str
+
+    @property
+    def may_have_more(self) -> bool:
+        """Tell whether the words after the names go on with another one."""
+        return bool(self.bodies and _ANOTHER.search(self.tail))
+
+
+def is_name(text: str) -> bool:
+    """Tell whether a text begins as the name of a body or a person does."""
+    text = _IDLE.sub("", text)
+    return bool(_BEGINS.match(text) or _PERSON.match(text) or _OF_UNIT.match(text))
+
+
+def shared_kind(text: str) -> str:
+    """Return the kind that an introduction gives to bare names, as «các trường tiểu học» does."""
+    return kinds[-1].strip() if (kinds := _SHARED.findall(text)) else ""
+
+
+def names_in_row(text: str, kind: str = "") -> NamesInRow:
+    """Return the names with which a text begins; `kind` is put before those that have none.
+
+    >>> names_in_row("Trường Tiểu học Mẫu, Mẫu Lạ và Phòng Văn hóa và Thông tin do chậm").bodies
+    ['Trường Tiểu học Mẫu', 'Trường Tiểu học Mẫu Lạ', 'Phòng Văn hóa và Thông tin']
+    >>> names_in_row("các thôn 1, 2 (chậm 3 ngày) và thôn Mẫu Hạ báo cáo sai")[::2]
+    (['Thôn 1', 'Thôn 2', 'Thôn Mẫu Hạ'], 'báo cáo sai')
+    """
+    text = _IDLE.sub("", _ASIDE.sub("", text).strip(" .;/"))
+    if _PERSON.match(text):
+        return NamesInRow([], [re.split(r",| [-–] |:", text)[0]], "")
+    if shared := _SHARED.match(text):
+        kind, text = shared[1].strip(), text[shared.end() :]
+    names: list[str] = []
+    parts = re.split(r"(,? và |, )(?<!Nhân dân và )(?<![Cc]án bộ và )(?<!nhân dân và )", text)
+    for n in range(0, len(parts), 2):
+        written = _IDLE.sub("", parts[n])
+        piece, last = written[: _end_of_name(written)], names[-1] if names else ""
+        word = begins[0] if (begins := _BEGINS.match(piece)) else ""
+        before = re.search(rf"(?i)\b{word} ", last) if word.islower() else None
+        if before:  # «UBND xã Một, xã Hai»
+            names.append(last[: before.start()] + piece)
+        elif last and _PLACE.match(piece) and not kind:
+            pass  # where the last one is
+        elif word or _OF_UNIT.match(piece):
+            names.append(piece)
+        elif last and _OFFICE.match(last) and not kind and piece and not _PERSON.match(piece):
+            names[-1] += parts[n - 1] + piece
+        elif piece[:1] != piece[:1].lower() or (piece[:1].isdigit() and (kind or last)):
+            own = kinds[0] if (kinds := _KINDS.match(last)) and not kind else f"{kind} "
+            names.append(f"{own}{piece}".strip())
+        else:
+            return _listed(names, "".join(parts[n:]))
+        if piece != written:
+            return _listed(names, written[len(piece) :] + "".join(parts[n + 1 :]))
+    return _listed(names, "")
+
+
+def _listed(names: list[str], tail: str) -> NamesInRow:
+    """Return names that each have more than a kind, with a capital first."""
+    whole = (name for name in names if not _KINDS.fullmatch(f"{name} ") or name != name.lower())
+    return NamesInRow([name[0].upper() + name[1:] for name in whole], [], tail.strip())
+
+
+def _end_of_name(text: str) -> int:
+    """Return where a name ends: at a word that no name has, or after its capitals or its number."""
+    end = tail.start() if (tail := _TAIL.search(f" {text}")) else len(text) + 1
+    text = text[: max(end - 1, 0)]
+    kinds = _KINDS.match(text)
+    words = [*re.finditer(r"\S+", text[kinds.end() if kinds else 0 :])]
+    for n, word in enumerate(words[1:], 1):
+        is_proper = words[n - 1][0][0].isdigit() or (
+            n > 1 and words[n - 1][0].istitle() and words[n - 2][0].istitle()
+        )
+        at = word.start() + (kinds.end() if kinds else 0)
+        if (
+            is_proper
+            and word[0].islower()
+            and not (_GOES_ON.match(text, at) or _OFFICE.match(text))
+        ):
+            return at - 1
+    return len(text)
