@@ -7,20 +7,24 @@ import re
 from typing import NamedTuple
 
 LEADING = r"(?:(?:cụm|khối) (?:trưởng|phó)|(?:trưởng|phó) (?:cụm|khối))"
-_PLACES = r"ấp|thôn|khóm|khu phố|tổ dân phố|xã|phường|thị trấn|quận|huyện|thị xã|thành phố|tỉnh"
+_PLACES = (
+    r"ấp|thôn|bản|buôn|làng|xóm|khóm|khu phố|tổ dân phố|xã|phường|thị trấn|quận|huyện|thị xã"
+    r"|thành phố|tỉnh"
+)
 _OFFICES = (
     r"sở|phòng|ban|văn phòng|trung tâm|chi cục|cục|hội|đài|viện|công ty|ngân hàng|đội|liên đoàn"
-    r"|(?:ủy|uỷ) ban(?! nhân dân)|hợp tác xã|htx|xí nghiệp|bql"
+    r"|(?:ủy|uỷ) ban(?! nhân dân)|hợp tác xã|htx|xí nghiệp|bql|doanh nghiệp|báo|quỹ|hạt"
 )
 """Their names may have commas and «và», as «Sở Văn hóa, Thể thao và Du lịch» has."""
 _SCHOOLS = r"mầm non|mẫu giáo|tiểu học|trung học (?:cơ sở|phổ thông)|thcs|thpt|th|mn"
 _OTHERS = (
     r"trường|tổ|tdp|trạm|ubnd|(?:ủy|uỷ) ban|bệnh viện|công an|thanh tra|(?:chi|đảng) (?:bộ|ủy)"
     r"|(?:chi |công )?đoàn|chi (?:hội|nhánh)|kho bạc|bảo hiểm|nhân dân và cán bộ|cán bộ và nhân dân"
+    r"|t(?:òa|oà) án|nhà máy|mặt trận"
 )
 _KIND = (
     rf"(?i:{_PLACES}|{_OFFICES}|{_SCHOOLS}|{_OTHERS})\b"
-    r"(?! (?:hội|chức|hành|nghị|hợp|viên|trưởng|phó|mình|này|trên|đồng kết)\b|,? chống)"
+    r"(?! (?i:hội|chức|hành|nghị|hợp|viên|trưởng|phó|mình|này|trên|cáo|chế|đồng kết)\b|,? chống)"
 )
 _BEGINS = re.compile(_KIND)
 _KINDS = re.compile(rf"(?:{_KIND} (?:số )?)+")
@@ -32,18 +36,24 @@ _PERSON = re.compile(
 _OF_UNIT = re.compile(
     r"(?i)(?:hiệu trưởng|giám đốc|chủ tịch|trưởng|lãnh đạo|ban giám hiệu|người đứng đầu) "
 )
-_SHARED = re.compile(rf"(?i:các|\d+) ((?:{_KIND} ?)+)")
+_SHARED = re.compile(rf"(?i:các|\d+) (?!doanh nghiệp)((?:{_KIND} ?)+)")
 _IDLE = re.compile(r"(?i)^(?:(?:và|là|gồm(?: có)?|đối với|tập thể|đơn vị) )+")
-_ASIDE = re.compile(rf" ?\((?!(?i:cơ sở|phân hiệu|điểm trường|khu) )[^()]*\)")
+_BETWEEN = re.compile(
+    r"(,? và |, )(?<!HĐND và )(?<!THCS và )(?<! TH và )"
+    r"(?<!Trường Tiểu học và )(?<![Nn]hân dân và )(?<![Cc]án bộ và )"
+)
+_ASIDE = re.compile(r" ?\((?!(?i:cơ sở|phân hiệu|điểm trường|khu) )[^()]*\)")
 _TAIL = re.compile(
-    r" (?:do|vì|đã|chưa|không|chậm|về|trong|có|để|còn|thiếu|nộp|gửi|vắng|được|bị|đạt|làm|là|giữ"
+    r" (?:do|vì|đã|chưa|không|chậm|về|trong|có(?! công\b)|để|còn|thiếu|nộp|gửi|vắng|được|bị|đạt|là|giữ"
+    r"|(?<!iệc )làm|nêu|trên|sau"
     r"|tại|thuộc|theo|với|kèm|vi phạm|thực hiện|xếp loại|năm (?:học )?20\d\d|rút kinh|cần)\b"
-    rf"|:| [-–] (?=\d|(?i:{LEADING}|thành viên|đơn vị|có |đã |chậm |không |chưa ))"
-    rf"|, (?=(?i:{LEADING}))"
+    rf"|:| [-–] (?=\d|(?i:{LEADING}|phó|thành viên|đơn vị|có |đã |chậm |không |chưa ))"
+    rf"| (?i:(?:phó )?{LEADING}|thành viên$)"
 )
 _GOES_ON = re.compile(rf"(?:và|số|cơ sở|phân hiệu|{_KIND})")
 """Small words that a name may have after its proper name."""
-_ANOTHER = re.compile(rf"(?:,| và) (?=[A-ZĐỦẤ]){_KIND}")
+_NAME = re.compile(rf"\b(?=[A-ZĐỦẤ]){_KIND}|\b(?:{_PLACES}|trường|chi bộ) (?:[A-ZĐ]|\d)")
+_ANOTHER = re.compile(rf"(?:,| và) (?:{_NAME.pattern})")
 
 
 class NamesInRow(NamedTuple):
@@ -65,6 +75,11 @@ def is_name(text: str) -> bool:
     return bool(_BEGINS.match(text) or _PERSON.match(text) or _OF_UNIT.match(text))
 
 
+def has_name(text: str) -> bool:
+    """Tell whether a sentence seems to name a body after its first word."""
+    return bool(_NAME.search(text, 1))
+
+
 def shared_kind(text: str) -> str:
     """Return the kind that an introduction gives to bare names, as «các trường tiểu học» does."""
     return kinds[-1].strip() if (kinds := _SHARED.findall(text)) else ""
@@ -84,7 +99,7 @@ def names_in_row(text: str, kind: str = "") -> NamesInRow:
     if shared := _SHARED.match(text):
         kind, text = shared[1].strip(), text[shared.end() :]
     names: list[str] = []
-    parts = re.split(r"(,? và |, )(?<!Nhân dân và )(?<![Cc]án bộ và )(?<!nhân dân và )", text)
+    parts = _BETWEEN.split(text)
     for n in range(0, len(parts), 2):
         written = _IDLE.sub("", parts[n])
         piece, last = written[: _end_of_name(written)], names[-1] if names else ""
@@ -96,7 +111,7 @@ def names_in_row(text: str, kind: str = "") -> NamesInRow:
             pass  # where the last one is
         elif word or _OF_UNIT.match(piece):
             names.append(piece)
-        elif last and _OFFICE.match(last) and not kind and piece and not _PERSON.match(piece):
+        elif last and piece and not kind and _belongs_to(piece, last):
             names[-1] += parts[n - 1] + piece
         elif piece[:1] != piece[:1].lower() or (piece[:1].isdigit() and (kind or last)):
             own = kinds[0] if (kinds := _KINDS.match(last)) and not kind else f"{kind} "
@@ -106,6 +121,13 @@ def names_in_row(text: str, kind: str = "") -> NamesInRow:
         if piece != written:
             return _listed(names, written[len(piece) :] + "".join(parts[n + 1 :]))
     return _listed(names, "")
+
+
+def _belongs_to(piece: str, name: str) -> bool:
+    """Tell whether words without a kind go on with the name before them, and are no proper name."""
+    is_proper = all(word[0].isupper() or word[0].isdigit() for word in piece.split())
+    is_part = bool(_OFFICE.match(name)) or (piece[0].isupper() and not is_proper)
+    return is_part and not _PERSON.match(piece)
 
 
 def _listed(names: list[str], tail: str) -> NamesInRow:
@@ -120,15 +142,11 @@ def _end_of_name(text: str) -> int:
     text = text[: max(end - 1, 0)]
     kinds = _KINDS.match(text)
     words = [*re.finditer(r"\S+", text[kinds.end() if kinds else 0 :])]
-    for n, word in enumerate(words[1:], 1):
+    for n, word in enumerate(words[1:-1], 1):
         is_proper = words[n - 1][0][0].isdigit() or (
             n > 1 and words[n - 1][0].istitle() and words[n - 2][0].istitle()
         )
         at = word.start() + (kinds.end() if kinds else 0)
-        if (
-            is_proper
-            and word[0].islower()
-            and not (_GOES_ON.match(text, at) or _OFFICE.match(text))
-        ):
+        if is_proper and word[0].islower() and not _GOES_ON.match(text, at):
             return at - 1
     return len(text)

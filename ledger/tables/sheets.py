@@ -43,7 +43,7 @@ class SheetMarks(NamedTuple):
     hides_merges: bool = False
     """Whether cells may be merged that `merged` lacks."""
     is_prose: bool = False
-    """Whether its table was made from the lists in a paper's prose."""
+    """Whether it is a paper in prose; a table in it was made from its lists."""
 
 
 @dataclass(frozen=True, slots=True)

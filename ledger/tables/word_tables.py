@@ -14,17 +14,17 @@ import zipfile
 import zlib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import groupby, takewhile
+from itertools import chain, groupby, takewhile
 from typing import NamedTuple
 from unicodedata import normalize
 from xml.etree.ElementTree import Element, SubElement, TreeBuilder
 from xml.parsers.expat import ExpatError, ParserCreate
 
-from ledger.tables.headings import is_figure, is_foot, is_number, is_stationery
+from ledger.tables.headings import is_figure, is_foot, is_number, is_stationery, plain
 from ledger.tables.limits import MEGABYTE, Counting, check_sheets
 from ledger.tables.note_marks import joined_runs
 from ledger.tables.paper_head import paper_head
-from ledger.tables.prose import prose_table
+from ledger.tables.prose import ProseTable, prose_table
 from ledger.tables.sheets import Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile
 
 MOST_MARKUP = 16 * MEGABYTE
@@ -53,6 +53,7 @@ _RIGHT_OF_LETTERHEAD = re.compile(
     r"|(?:[A-ZĐ][a-zà-ỹ]* ?)+, ngày .*20\d\d)"
 )
 _LETTERHEAD_LINES = 6
+_HAS_ANNEX = "tệp có cả danh sách đơn vị và một bảng khác; mỗi lần gửi chỉ ghi một trong hai"
 _ROMAN = ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX")
 
 
@@ -110,31 +111,51 @@ def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
         LookupError, OSError,
     ):  # fmt: skip
         raise _damaged() from None
-    if parts[1:] or not all(row.is_paragraph or row.is_stationery for row in parts[0]):
-        return Sheets(file, tuple(_sheet(f"Bảng {n}", rows) for n, rows in enumerate(parts, 1)))
-    return _paper(file, parts[0])
-
-
-def _paper(file: str, written: Sequence[_Row]) -> Sheets:
-    """Return a paper in prose; the table of its lists stands between its text and signatures."""
-    rows = _with_letterhead(written)
-    head = paper_head(whole := _sheet("Bảng 1", rows))
+    rows = _with_letterhead([*takewhile(lambda r: r.is_paragraph or r.is_stationery, parts[0])])
+    whole, has_tables = (
+        _prose_sheet(rows),
+        any(not (r.is_paragraph or r.is_stationery) for r in parts[0]),
+    )
     texts = {
         at: "- " * row.is_bulleted + normalize("NFC", row.cells[0])
         for at, row in enumerate(rows)
         if row.is_paragraph
     }
-    if not (table := prose_table(texts, head)):
-        if not (head.paper or head.issuer or any(row.is_stationery for row in rows)):
-            accepts = "gửi tệp có bảng gõ trong Word hoặc Excel; ảnh chụp bảng thì không đọc được"
-            raise UnreadableFile("là văn bản Word không có bảng nào", accepts)
-        return Sheets(file, (whole,))
-    below = [at for at, row in enumerate(rows) if row.is_stationery and at > min(texts)]
-    above = (row for at, row in enumerate(rows) if at not in table.items and at not in below)
+    table = prose_table(texts, head := paper_head(whole))
+    if has_tables:
+        sheets = tuple(_sheet(f"Bảng {n}", rows) for n, rows in enumerate(parts, start=1))
+        # A decision that forms a cluster may have the criteria as its annex.
+        if not (table and table.forms_clusters) or any(map(_heads_units, chain(*parts))):
+            return Sheets(file, sheets)
+        return Sheets(file, (_listing(rows, table), *sheets), (*table.remarks, _HAS_ANNEX))
+    if table:
+        return Sheets(file, (_listing(rows, table),), tuple(table.remarks))
+    if not (head.paper or head.issuer or any(row.is_stationery for row in rows)):
+        accepts = "gửi tệp có bảng gõ trong Word hoặc Excel; ảnh chụp bảng thì không đọc được"
+        raise UnreadableFile("là văn bản Word không có bảng nào", accepts)
+    return Sheets(file, (whole,))
+
+
+def _heads_units(row: _Row) -> bool:
+    cells = () if row.is_paragraph or row.is_stationery else map(plain, row.cells)
+    return any(
+        re.match("(?:ten |cac )?(?:don vi|thanh vien|co quan|truong)(?! tinh)", c) for c in cells
+    )
+
+
+def _listing(rows: Sequence[_Row], table: ProseTable) -> Sheet:
+    """Return a paper's letterhead and text, and below them the table of its lists."""
+    first = next(at for at, row in enumerate(rows) if row.is_paragraph)
+    text = (
+        r for at, r in enumerate(rows) if at < first or (r.is_paragraph and at not in table.items)
+    )
     listed = (_Row(cells, rows[at].struck, rows[at].hidden) for at, cells in table.rows)
-    sheet = _sheet("Lời văn", [*above, _Row(table.header), *listed, *(rows[at] for at in below)])
-    sheet = replace(sheet, marks=sheet.marks._replace(is_prose=True))
-    return Sheets(file, (sheet,), tuple(table.remarks))
+    return _prose_sheet([*text, _Row(table.header), *listed])
+
+
+def _prose_sheet(rows: Sequence[_Row]) -> Sheet:
+    sheet = _sheet("Lời văn", rows)
+    return replace(sheet, marks=sheet.marks._replace(is_prose=True))
 
 
 def _with_letterhead(rows: Sequence[_Row]) -> Sequence[_Row]:

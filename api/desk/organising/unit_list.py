@@ -31,6 +31,7 @@ from ledger.tables.answers import Answers
 from ledger.tables.cells import BadCell, a_text, typed_day
 from ledger.tables.faults import FileFault
 from ledger.tables.paper_head import paper_head
+from ledger.tables.printed_sums import is_doubt
 
 router = page_router("/desk/{hat}")
 
@@ -157,7 +158,8 @@ class _UnitList(FileFlow):
         verdicts = signatures_of(
             self.ledger, [self.signed.sha256 if self.signed else None]
         ).values()
-        return {"verdicts": verdicts, "ways": invitation_ways(request, self.ledger)}
+        doubts, ways = [*filter(is_doubt, self.changes.remarks)], invitation_ways(request, self.ledger)
+        return {"verdicts": verdicts, "ways": ways, "doubts": doubts}
 
     def follow(self, request: Request, sent: Sent) -> Response:
         ledger, changes = self.ledger, self.changes

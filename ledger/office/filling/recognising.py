@@ -150,6 +150,8 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
             is_prose = is_letter or by_hand == REGULATION
             if by_hand == verifications.ACT or (is_prose and kind in {reviews.ACT, MANY}):
                 kind = ""
+            if sheet.marks.is_prose and kind != reviews.ACT:  # whose table is typed beside it
+                kind = ""
         elif verifications.is_verification(sheet, head, is_review=kind == reviews.ACT):
             kind = verifications.ACT
         elif kind in {"", MANY} and _is_of_cluster_meeting(head):

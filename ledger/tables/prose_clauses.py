@@ -1,0 +1,187 @@
+"""The clauses by which a paper puts units in a cluster, or rates, rewards or blames them."""
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from ledger.tables.names import units_mentioned
+from ledger.tables.prose_names import LEADING, is_name, shared_kind
+
+ADDRESSEE = "\0"
+"""Stands for the names after «Kính gửi»."""
+COUNT = re.compile(
+    r"(?i)(?<![\d/.,])(?<!số )(?<!năm )(\d{1,3})(?:/\d+)?(?: \(\w+(?: \w+)?\))? (?:đơn vị|tập thể"
+    r"|thành viên|chi bộ|đảng bộ|tổ chức|trường|thôn|tổ dân phố|xã|phường|cơ quan)"
+)
+DENIED = re.compile(r"(?i)\b(?:không|chưa|thay vì|thu hồi|h[ủu][yỷ])\b")
+_FOLLOW = re.compile(r"(?i):|\b(?:bao )?gồm(?: có)?\b(?!.*:)|\b(?:sau đây|cụ thể) là\b")
+_BRACKETS = re.compile(r" ?\((?!cơ sở|phân hiệu)[^()]*\)")
+
+
+class Topic(NamedTuple):
+    """What a clause gives to units, and the words in it that may name them."""
+
+    value: str
+    whom: str
+
+
+def _object(text: str) -> str:
+    """Return the names in the object of a verb: at its start, or after «03 tập thể …:»."""
+    text = text.strip()
+    is_many = re.match(r"(?i)(?:\d+|các|những) ", text)
+    is_direct = is_name(text) or (is_many and shared_kind(text) and ":" not in text)
+    return text if is_direct and "gồm" not in text else _introduced(text)
+
+
+def _introduced(text: str) -> str:
+    """Return what follows the colon or the «gồm» of a clause, if that is not only a count."""
+    rest = [*_FOLLOW.split(text, maxsplit=1), ""][1].strip()
+    if re.match(r"\d+(?:/\d+)?(?:,? (?:chiếm|đạt|tỷ lệ)|$)", rest) or COUNT.match(rest):
+        return _introduced(rest)
+    return rest
+
+
+def _subject(text: str) -> str:
+    """Return the names before a verb, without an opening such as «Theo đó,»."""
+    rest = re.sub(r"^[^,:]*[,:] ", "", text)
+    return next((one.rstrip(" -–,") for one in (text, rest) if is_name(one)), "")
+
+
+_CLUSTER = re.compile(
+    r"(?:(?i:.*\b(?:lập|kiện toàn)) )?((?i:cụm|khối)(?! (?:trưởng|phó)) .+?)"
+    r"(?: (?:thuộc|trên địa bàn|năm (?:học )?20\d\d)[^,:(]*?)?"
+    r"(,? (?:bao gồm|gồm|có \d|với \d|như sau).*|:.*| ?\(.*|$)"
+)
+_LEAD = re.compile(
+    r"(?i)(?P<after>(?:\blàm|\blà|vai trò|nhiệm vụ|đảm nhiệm|[-–(:,])(?: đơn vị)? ?)?"
+    rf"(?P<title>(?:phó )?{LEADING})(?P<before>(?: năm(?: học)? [\d –-]+| của \w+)?(?: ?:| là))?"
+)
+
+
+def cluster_in(clause: str) -> Topic | None:
+    """Return the cluster that a clause forms, or is the heading of."""
+    named = _CLUSTER.fullmatch(clause)
+    if not named or re.search(r" (?:có|chịu|được|do|là|phải|tổ chức|hoạt động) ", f"{named[1]} "):
+        return None
+    is_described = re.fullmatch(r"(?i): ?(?:các|khối|cụm) [^:,]*", named[2])
+    return Topic(named[1][0].upper() + named[1][1:], "" if is_described else _introduced(named[2]))
+
+
+def leaders_in(clause: str, members: Mapping[str, str]) -> Iterator[tuple[set[str], str]]:
+    """Yield for each title that a clause gives the members who get it, and «Trưởng» or «Phó».
+
+    >>> members = {"A": "Thôn A", "B": "Thôn B"}
+    >>> [*leaders_in("Thôn A, Thôn B (khối trưởng), khối phó: Thôn A", members)]
+    [({'B'}, 'Trưởng'), ({'A'}, 'Phó')]
+    """
+    titles = [*_LEAD.finditer(clause)]
+    for n, title in enumerate(titles):
+        lead = "Phó" if "phó" in title["title"].lower() else "Trưởng"
+        if title["before"]:
+            after = clause[title.end() : titles[n + 1].start() if titles[n + 1 :] else None]
+            yield units_mentioned(re.split(r"(?i)thành viên|gồm", after)[0], members), lead
+        elif title["after"]:
+            before = clause[titles[n - 1].end() if n else 0 : title.start()]
+            before = re.split(r":(?=.)|\bdo ", before)[-1]
+            # Of names in a row only the last has the title, but «A và B làm khối phó» are two.
+            cuts = (
+                () if lead == "Phó" and title["after"][0] == "l" else re.finditer(", | và ", before)
+            )
+            ends = [before[cut.end() :] for cut in cuts][::-1]
+            named = (units_mentioned(end, members) for end in (*ends, before))
+            yield next(filter(None, named), set()), lead
+
+
+LEVEL = re.compile(
+    r"(?i)(?:không )?hoàn thành (?:(?:xuất sắc|tốt)(?: nhiệm vụ)?|nhiệm vụ)|\bK?HT(?:XS|T)?NV\b"
+)
+_NOT_THE_RATING = re.compile(r"(?i)\b(?:tự (?:xếp|nhận|đánh)|năm trước|phấn đấu|đảng viên)")
+_RATES = re.compile(r"(?i)^.*\b(?:công nhận|xếp loại(?: chất lượng)?) (?=(?:chi|đảng) bộ)")
+
+
+def rating_in(clause: str) -> Topic | None:
+    """Return the one level that a clause gives; not an organisation's own, or an earlier one."""
+    bare = _BRACKETS.sub("", clause)
+    levels = [*LEVEL.finditer(bare)]
+    if len(levels) != 1 or _NOT_THE_RATING.search(bare):
+        return None
+    before, after = _RATES.sub("", bare[: levels[0].start()]), bare[levels[0].end() :]
+    whom = [*re.split(r" (?:đối với|cho|là) ", after, maxsplit=1), ""][1]
+    is_rater = re.match(r"(?i)đảng (?:ủy|uỷ)|ban thường vụ|(?:chi|đảng) bộ ?$", before)
+    named = _object(whom) or _introduced(after) or ("" if is_rater else _subject(before))
+    return Topic(levels[0][0].capitalize(), named)
+
+
+_AWARD = (
+    r"(?i:cờ thi đua|(?:bằng|giấy) khen|huân chương|danh hiệu|tập thể lao động|chiến s[ĩỹ] thi đua)"
+)
+GRANTS = re.compile(rf"(?i)\b(?:tặng|đề nghị|công nhận)\b.*{_AWARD}")
+_GRANT = re.compile(
+    rf"(?P<before>.*?)(?P<award>{_AWARD}.*?)"
+    r"(?: năm (?:học )?20\d\d[\d –-]*?)?(?:,? (?:kèm theo|và tiền)[^:]*?)?"
+    r"(?:,? (?:cho|đối với)\b(?P<whom>.*)|(?P<rest>(?::|,? gồm| vì | do ).*)|$)"
+)
+_GIVES = re.compile(
+    r"(?i)(?:nay |(?P<by>.*)\b(?:đề nghị|trình) (?P<giver>.*?),? ?"
+    r"|(?P<agrees>.*)\b(?:thống nhất|nhất trí|quyết định) "
+    r"|(?:chủ tịch|ubnd|(?:ủy|uỷ) ban|giám đốc) .*(?=tặng))?(?:xem xét,? )?(?:quyết định |xét )?"
+    r"(?:(?:tặng(?: thưởng| bổ sung)?|công nhận|khen thưởng(?: bằng hình thức)?|đối với|về) ?)?"
+    r"(?:\d+ )?"
+)
+_GETS = re.compile(r"(?i)(.+?)(?: ?[:–-]| được(?: đề nghị)?(?: tặng| công nhận)?| đạt)(?: tặng)? ")
+_OF_OTHERS = re.compile(r"(?i)\b(?:cụm|khối|kiến nghị|ý kiến|đã)\b")
+
+
+def award_in(clause: str) -> Topic | None:
+    """Return the award that a clause grants or proposes, with its giver if that is asked."""
+    listed = re.sub(r"(?<=tập thể) \(([^()]*)\)", _as_list, clause)
+    grant = _GRANT.fullmatch(_BRACKETS.sub("", listed))
+    if not grant or DENIED.search(grant["before"] + grant["award"]):
+        return None
+    award = re.sub(r"(?i)^danh hiệu ", "", grant["award"])
+    if (gets := _GETS.fullmatch(grant["before"])) and (whom := _subject(gets[1])):
+        return Topic(award, whom)
+    if not (gives := _GIVES.fullmatch(grant["before"])):
+        return None
+    is_title = award != grant["award"] or "lao động" in award.lower()
+    whose = (
+        f" của {gives['giver']}" if gives["giver"] and not (is_title or " của " in award) else ""
+    )
+    return Topic(award + whose, _object(grant["whom"] or "") or _introduced(grant["rest"] or ""))
+
+
+def _as_list(brackets: re.Match[str]) -> str:
+    """Return names in brackets, as in «02 tập thể (Thôn A, Thôn B)», as names after a colon."""
+    return f": {brackets[1]}" if is_name(brackets[1]) else ""
+
+
+def conclusion_in(clause: str) -> Topic | None:
+    """Return the award that the council proposes; its papers also tell what others wished for."""
+    grant = _GRANT.fullmatch(clause)
+    return None if grant and _OF_OTHERS.search(grant["before"]) else award_in(clause)
+
+
+BLAME = r"(?i:(?:phê bình|nhắc nhở)(?:(?:,| và) (?:phê bình|nhắc nhở))?)"
+_NOT_NOW = r"\b(?:nếu|trường hợp|mặc dù|(?:đã|sẽ|từng)(?: \w+,?){0,6} (?:phê bình|nhắc nhở))\b"
+BLAMES = re.compile(rf"(?i)^(?!.*{_NOT_NOW}).*{BLAME}")
+_BLAMING = re.compile(
+    r"(?i)(?:đối với (?P<about>.+?)[:,] (?:.*(?:,| nên) )?|(?P<before>.*)[,:] )?"
+    r"(?:(?:chủ tịch|ubnd|(?:ủy|uỷ) ban|giám đốc|ban|sở|phòng|thường trực|đảng (?:ủy|uỷ))\b"
+    r"(?:(?! (?:có|không|chưa|đề nghị|yêu cầu|giao|đôn đốc)\b)[^,])*? )?"
+    rf"(?:(?:nay|đồng thời|nghiêm khắc|nghiêm túc) )*(?P<kind>{BLAME})"
+    r"(?: nghiêm khắc| chung| lần (?:thứ )?\w+)?(?: đối với)?(?P<whom>.*)"
+)
+_IS_BLAMED = re.compile(rf"(.+?)(?<! không) bị (?:nghiêm khắc )?({BLAME}).*")
+_YOU = re.compile(r"(?i) (?:nhà trường|(?:quý )?(?:đơn vị|cơ quan)(?! (?:sau|có tên|nào)))\b")
+
+
+def reprimand_in(clause: str) -> Topic | None:
+    """Return the reprimand that a clause gives; not one that it recalls, or threatens."""
+    blamed, blames = _IS_BLAMED.fullmatch(clause), _BLAMING.fullmatch(clause)
+    if blamed and BLAMES.match(clause[: blamed.end(2)]) and (is_name(clause) or ":" in clause):
+        return Topic(blamed[2].capitalize(), _subject(blamed[1]) or _introduced(clause))
+    if not blames or not BLAMES.match(clause[: blames.end("kind")]):
+        return None
+    item = blames["before"] if ":" in clause and is_name(blames["before"] or "") else ""
+    whom = blames["about"] or _object(blames["whom"]) or item
+    return Topic(blames["kind"].capitalize(), whom or ADDRESSEE * bool(_YOU.match(blames["whom"])))
