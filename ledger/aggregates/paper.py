@@ -193,6 +193,12 @@ def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
     return same_title or mine.number == its.number
 
 
+def paper_marks(document: DocumentRef) -> set[object]:
+    """Return keys for an index: references that `same_paper` accepts have one in common."""
+    key = document.key()
+    return {document.printed.casefold(), number_of(document), key and key[1:]} - {"", None}
+
+
 def distinct_papers(documents: Iterable[DocumentRef]) -> list[DocumentRef]:
     """Return each document once, as it was first written."""
     first: list[DocumentRef] = []

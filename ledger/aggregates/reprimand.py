@@ -16,7 +16,7 @@ Stream: `reprimand/<season>/<batch>`, the batch named as `2024-11`, or `2024-11-
 """
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, Any, Literal, Self
@@ -76,7 +76,7 @@ class ReprimandDocument(Value):
     """A document of criticism or reminder in a batch, with every unit that it names.
 
     `code` is unique in the batch. A document that is not the district's is kept, but changes no
-    points.
+    points. One that criticises some units and reminds others stands once for each kind.
     """
 
     code: PaperCode
@@ -299,7 +299,7 @@ class ReprimandBatch(
             with faults.at("documents", n):
                 _check(paper, sent_on, direct=direct)
         faults.once(
-            (d.document.key() for d in documents),
+            _repeatable(documents),
             "một văn bản được ghi hai lần trong đợt (trùng cơ quan, số, ký hiệu, năm)",
             field="documents",
         )
@@ -436,6 +436,16 @@ def places_of(
         for code, paper in batch.documents.items()
         if same_numbered(document, paper.document)
     )
+
+
+def _repeatable(documents: Iterable[ReprimandDocument]) -> Iterator[object]:
+    """Yield what no two documents of a batch may share: one stands again only for other units."""
+    first: dict[Key, ReprimandDocument] = {}
+    for paper in documents:
+        key = paper.document.key()
+        earlier = first.setdefault(key, paper) if key else paper
+        is_other_part = earlier.kind != paper.kind and {*earlier.units}.isdisjoint(paper.units)
+        yield key and (key, is_other_part)
 
 
 def _check(paper: ReprimandDocument, sent_on: date, *, direct: bool) -> None:

@@ -321,6 +321,17 @@ def written_day_first(cell: Cell) -> bool:
     return isinstance(cell, str) and _YEAR_LAST.fullmatch(cell) is not None
 
 
+def swapped(cell: Cell) -> date | None:
+    """Return a date cell with day and month the other way round, if that is another day.
+
+    >>> swapped(date(2024, 5, 11)), swapped(date(2024, 5, 21)), swapped("11/05/2024")
+    (datetime.date(2024, 11, 5), None, None)
+    """
+    if type(cell) is date and cell.month != cell.day <= _MONTHS:
+        return date(cell.year, cell.day, cell.month)
+    return None
+
+
 def _month(found: re.Match[str]) -> int:
     english = found["english"]
     return _ENGLISH_MONTHS.index(english.lower()) // 3 + 1 if english else int(found["month"])

@@ -11,6 +11,7 @@ import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from datetime import date
 from functools import cached_property
 from inspect import unwrap
 from itertools import pairwise
@@ -19,6 +20,7 @@ from unicodedata import normalize
 
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import (
+    choose,
     column_of,
     confirmed_unit,
     remark,
@@ -36,6 +38,7 @@ from ledger.tables.cells import (
     a_text,
     points,
     scored,
+    swapped,
     words,
     written_day_first,
 )
@@ -78,6 +81,7 @@ from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile
 from ledger.tables.shorthand import is_ditto, is_none
 
 _DECIMALS = 2
+_SWAPPED = "dao"
 _NO_HEADER = Header(0, 0, {}, ())
 _DAY = re.compile(r"[0-9]+[-/.][0-9]+[-/.][0-9]+")
 _NONE: frozenset[str] = frozenset()
@@ -316,6 +320,9 @@ class TableReading:
         """False if rows were not read because a question is open."""
         self._asked: Counter[str] = Counter()
         self._values: dict[tuple[Reader, str, type, Cell], Any] = {}
+        self._has_text_days: dict[tuple[str, str], bool] = {}
+        self._has_true_days: set[tuple[str, str]] = set()
+        self._swaps: dict[tuple[str, str, Cell | None], str | None] = {}
         self._added: set[FileFault] = set()
         self._left_out: dict[tuple[str, str], dict[int, SheetRow]] = {}
         self._coded = {c.name for c in layout.columns if unwrap(c.reader) in {a_code, a_criterion}}
@@ -493,7 +500,11 @@ class TableReading:
         """Return a row of cells by column; their errors are added."""
         values: dict[str, Any] = {}
         broken: list[str] = []
-        for column, cell in given:
+        for column, written in given:
+            cell = self._as_typed(part, line, column, written) if swapped(written) else written
+            if cell is None:
+                broken.append(column.name)
+                continue
             key = (column.reader, column.name, type(cell), cell)
             try:
                 if key not in self._values:
@@ -513,6 +524,34 @@ class TableReading:
             for name, value in values.items():
                 grid.records(line, part.places.get(name), None if isinstance(value, str) else value)
         return FileRow(line, values, frozenset(broken) if broken else _NONE, part)
+
+    def _as_typed(self, part: TablePart, line: int, column: Column, cell: Cell) -> Cell | None:
+        """Return a date cell as it was meant; None while that is an open question.
+
+        A spreadsheet that expects the month first turns 05/11 into 11 May, and leaves 21/11 as
+        text. So among days written as text, a date cell is asked about: once for its column, or
+        by itself if the column has date cells that cannot have been swapped.
+        """
+        if column.reader is not a_day:
+            return cell
+        if (place := (part.sheet, column.name)) not in self._has_text_days:
+            rows = (row for s in self.sheets.sheets if s.name == part.sheet for row in s.rows)
+            cells = [cell_at(row, part.places.get(column.name)) for row in rows]
+            self._has_text_days[place] = any(map(written_day_first, cells))
+            if any(
+                type(one) is date and one.day != one.month and not swapped(one) for one in cells
+            ):
+                self._has_true_days.add(place)
+        if not self._has_text_days[place]:
+            return cell
+        if (key := (*place, cell if place in self._has_true_days else None)) not in self._swaps:
+            shown, other = words(cell), words(swapped(cell) or "")
+            says = "là ô ngày giữa các ngày gõ dạng chữ; bảng tính có thể đã đảo ngày với tháng"
+            at = fault_at(self.file, part, line, column.name, says, shown)
+            alike = "" if key[-1] else "; các ô như vậy trong cột cũng thế"
+            options = {_SWAPPED: f"{other}, bị đảo{alike}", "dung": f"{shown}, không bị đảo{alike}"}
+            self._swaps[key] = choose(self, at, f"Ô ghi {shown} là ngày nào?", options)
+        return {_SWAPPED: swapped(cell), None: None}.get(self._swaps[key], cell)
 
     def _value(self, column: Column, cell: Cell) -> object:
         given = cell.strip() if isinstance(cell, str) else cell

@@ -143,6 +143,17 @@ def test_the_same_paper_twice_in_one_batch_is_refused_however_it_is_spelt(again)
     batch().when(forward(paper(), paper("VB2", again))).refused(under="C.3-2", saying="hai lần")
 
 
+def test_a_paper_stands_again_in_its_batch_only_with_the_other_kind_for_other_units():
+    reminder = paper("VB2", units=("WB",), kind="NHAC_NHO")
+    batch().when(forward(paper(), reminder)).then(forwarded(paper(), reminder))
+    for again in (
+        [paper("VB2", units=("WB",))],
+        [paper("VB2", units=("WB", "WA"), kind="NHAC_NHO")],
+        [reminder, paper("VB3", units=("WC",), kind="NHAC_NHO")],
+    ):
+        batch().when(forward(paper(), *again)).refused(under="C.3-2", saying="hai lần")
+
+
 @pytest.mark.parametrize(
     "other",
     [

@@ -2,6 +2,7 @@
 (C.4)."""
 
 from datetime import date
+from itertools import combinations
 from typing import Any
 
 from tests.season.oracle_cluster import covered, fact
@@ -24,9 +25,10 @@ def forward(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[F
             no(422, "C.3-2")
     if len({p["code"] for p in papers}) < len(papers):
         no(422, "C.3-2")
-    keys = [key for p in papers if (key := key_of(p["document"]))]
-    if len(set(keys)) < len(keys):
-        no(422, "C.3-2")
+    for one, other in combinations(papers, 2):
+        is_split = one["kind"] != other["kind"] and not {*one["units"]} & {*other["units"]}
+        if (key := key_of(one["document"])) and key == key_of(other["document"]) and not is_split:
+            no(422, "C.3-2")
     told = [
         {
             "code": p["code"], "units": p["units"], "date": p["document"].get("date"),

@@ -1,5 +1,6 @@
 """Acts on the office's monthly batches of reprimands and reminders (phê bình, nhắc nhở; C.3-2)."""
 
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from datetime import date
 from functools import partial
@@ -11,7 +12,7 @@ from ledger.acts.lookups import registered_units, rules
 from ledger.acts.needed import NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.rights import FOR_OFFICE, OFFICE
-from ledger.aggregates.paper import same_paper
+from ledger.aggregates.paper import paper_marks, same_paper
 from ledger.aggregates.reprimand import (
     Month,
     NoPapers,
@@ -101,13 +102,18 @@ def forward(  # noqa: PLR0913 — each is a field of the body
 def _entered_twice(desk: Desk, documents: PapersForwarded) -> Iterator[str]:
     """Yield a notice for each document that this batch or another has already."""
     batches = desk.ledger.states(ReprimandBatch).values() if documents else ()
-    known = [(one, batch_named(b.code(2))) for b in batches for one in b.documents.values()]
-    for new in documents:
-        for one, batch in known:
+    stored = [(one, batch_named(b.code(2))) for b in batches for one in b.documents.values()]
+    papers = [*stored, *((new, "này") for new in documents)]
+    places = defaultdict[object, list[int]](list)
+    for n, (new, _) in enumerate(papers):
+        marks = paper_marks(new.document)
+        earlier = {at for mark in marks for at in places[mark]} if n >= len(stored) else ()
+        for one, batch in (papers[at] for at in sorted(earlier)):
             if {*one.units} & {*new.units} and same_paper(one.document, new.document):
                 yield f"{new.document.printed} đã có trong đợt {batch}, chỉ trừ điểm một lần"
                 break
-        known.append((new, "này"))
+        for mark in marks:
+            places[mark].append(n)
 
 
 def _monthly(

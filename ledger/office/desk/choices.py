@@ -710,7 +710,8 @@ class Choices(KnownPlace):
         offer = self._action.offer if act == "new" else offer_of(act)
         own = (offer.numbered, offer.creates[0]) if offer.numbered else ("MOI", "")
         begins, kind = _NUMBERED_PARTS.get(act, own)
-        taken = {*self._taken(kind)}
+        if not (taken := {*self._taken(kind)}):  # each row of a long list asks
+            return f"{begins}-{nth + 1:02d}"
         free = (c for n in count(1) if (c := f"{begins}-{n:02d}") not in taken)
         return next(islice(free, nth, None))
 

@@ -20,16 +20,20 @@ _SPAN = re.compile(r"(?i)\b(?:từ|đến)(?: hết)? tháng|\btháng \d\d? ?(?:
 
 
 def as_forwarded(
-    form: FilledForm, table: TableReading, rows: Sequence[RowReading], choices: Choices
+    form: FilledForm,
+    table: TableReading,
+    rows: Sequence[RowReading],
+    days: Sequence[date],
+    choices: Choices,
 ) -> None:
     """Fill in the month of a list's papers, mark what it does not state, and read their issuers.
 
-    `rows` are the first rows of the papers, in the order of the form.
+    `rows` are the first rows of the papers, in the order of the form; `days` are their days.
     """
     form.typed = [field for field in form.typed if field[0] != "assumed"]
     if not rows:
         return
-    heads, days = heads_of(table), [day for row in rows if (day := row.value("date"))]
+    heads = heads_of(table)
     sent = day_sent(heads)
     if month := titled(heads, sent or max(days, default=None)):
         _into(form, month, "theo tiêu đề")
@@ -42,11 +46,13 @@ def as_forwarded(
         form.read.append("tệp không ghi là đợt tháng nào, nên tháng chỉ là tạm lấy")
     if not sent:
         form.read.append("tệp không ghi ngày gửi; nếu bỏ trống, sổ không tính đúng hạn hay muộn")
+    foreign = dict[str, str]()
     for n, row in enumerate(rows):
         if is_of_another(row, choices):
-            form.typed = with_values(form.typed, {f"documents.{n}.issued_by_district": "0"})
+            foreign[f"documents.{n}.issued_by_district"] = "0"
             whose = f"{row.said('printed')} là văn bản của {row.said('issuer') or 'nơi khác'}"
             form.read.append(f"{whose}: vẫn ghi, nhưng không dùng để chấm điểm")
+    form.typed = with_values(form.typed, foreign)
 
 
 def titled(heads: Sequence[TableHead], last: date | None) -> str | None:

@@ -44,13 +44,13 @@ ANSWERS = {
     PART: "Tệp chỉ là một phần của văn bản: không bỏ gì",
     KEEP: "Sổ đúng: giữ như sổ, chỉ ghi dòng mới",
 }
-PAPER, DAY_LABEL, ISSUER = "văn bản", "ngày", "nơi ban hành"
-"""The labels of a row's document, day and issuer."""
+PAPER, NUMBER, DAY_LABEL, ISSUER = "văn bản", "số", "ngày", "nơi ban hành"
+"""The labels of a row's document, number, day and issuer."""
 HEAD = ""
 """Begins the key of the row that stands for an entry's heading."""
 UNSTATED = "không ghi"
 _TO_DROP = "; ghi nhầm thì bỏ bằng «Sửa sai» ở trang của việc đó"
-_THERE, _ABSENT, _NUMBER, _NAMED = "có", "không có", "số", 10
+_THERE, _ABSENT, _NAMED = "có", "không có", 10
 
 
 class PlannedAct(NamedTuple):
@@ -76,6 +76,8 @@ class FilePlan:
         self.gone, self.replaced = set[Key](), set[Key]()
         self._is_doubtful = False
         """Whether a reason alone does not say what is meant."""
+        self._may_revive = False
+        """Whether its void rows may have been taken back only to be sent again."""
         self.options: list[str] = []
         self.labels = {**ANSWERS}
         """What each answer is called for this kind of file."""
@@ -100,15 +102,20 @@ class FilePlan:
         may_be_part: bool = False,
         may_be_new: bool | None = None,
         barred: Callable[[Collection[Key]], str] = lambda _: "",
+        was_corrected: bool = False,
+        has_grown: bool = False,
     ) -> None:
         """Sort a file's rows by those that stand, and by the `former` ones, which are void.
 
         The entered rows that it lacks are gone if they `may_go`; `omitted` ones are only named.
         `barred` says what to do instead, if some rows cannot be corrected from a file. Unless
         `may_be_new` tells, a file that differs may be another paper if its number leaves a doubt.
+
+        A file of which nothing stands is new, unless its entry `was_corrected` into other rows.
+        If it `has_grown` since, its author says whether the void rows come back.
         """
         versions, found = defaultdict[Key, list[Row]](list), dict[Key, list[FileDifference]]()
-        for key, row in former if entered else ():  # a file of which nothing stands is new
+        for key, row in former if entered or was_corrected or has_grown else ():
             versions[key].append(row)
         for key, row in rows.items():
             found[key] = [*_differences(name(key), entered.get(key), row)]
@@ -119,6 +126,7 @@ class FilePlan:
             else:
                 (self.changed if key in entered else self.added).add(key)
         self.gone = {*may_go} - rows.keys()
+        self._may_revive = bool(self.replaced) and not (entered or was_corrected)
         papers = (k for k in rows.keys() & entered if k[0] == HEAD or k in self.changed)
         is_one = any(_is_surely(entered[k].get(PAPER), rows[k].get(PAPER)) for k in papers)
         offered = {
@@ -134,7 +142,7 @@ class FilePlan:
             offered |= {CORRECT: False, AGAIN: False, PART: False, KEEP: True}
             self.notes.append(instead)
         self.options = [answer for answer, is_offered in offered.items() if is_offered]
-        renumbered = {k for k in self.changed if any(d.what.endswith(_NUMBER) for d in found[k])}
+        renumbered = {k for k in self.changed if any(d.what.endswith(NUMBER) for d in found[k])}
         self._is_doubtful = any(self._doubts(rows, entered, renumbered))
         self._take_answer(entered)
         if self.answer == NEW:
@@ -195,7 +203,7 @@ class FilePlan:
         if self.answer:
             return self.questions[1:] if self._needs_reason and not self.reason else []
         is_open = self.changed or (self.gone and self.added) or (self.reason and self._is_doubtful)
-        return self.questions[:1] if is_open else []
+        return self.questions[:1] if is_open or self._may_revive else []
 
     @property
     def questions(self) -> list[FormField]:
@@ -259,10 +267,15 @@ def _is_surely(one: object, other: object) -> bool:
 def _paper_in(stated: Mapping[str, str]) -> DocumentRef | None:
     """Return the paper that some fields name, unless the form will refuse it."""
     own = {"document.printed": line} if (line := stated.get(f"{DEFAULT}van-ban")) else {}
-    filled = Filled(with_details_read([*{**stated, **own}.items()]))
-    for field in ("source.", "document."):
-        with suppress(ValidationError):
-            return DocumentRef.model_validate(body_of(DocumentRef, filled, field))
+    typed = [*{**stated, **own}.items()]
+    return as_stored(typed, "source.") or as_stored(typed)
+
+
+def as_stored(typed: Typed, begins: str = "document.") -> DocumentRef | None:
+    """Return the document that a form stores for some fields; None if it refuses them."""
+    with suppress(ValidationError):
+        filled = Filled(with_details_read(typed))
+        return DocumentRef.model_validate(body_of(DocumentRef, filled, begins))
     return None
 
 
@@ -283,7 +296,7 @@ def _parts(label: str, was: object, now: object) -> Iterator[tuple[str, object, 
         return
     if number_of(now) not in {"", number_of(was)}:
         old, new = (f"{p.number}/{p.symbol}" if p.number else p.printed for p in (was, now))
-        yield _NUMBER, old, new
+        yield NUMBER, old, new
     if day := day_of(now):
         yield DAY_LABEL, day_of(was) or UNSTATED, day
     if now.issuer and not same_paper(

@@ -1,6 +1,7 @@
 """Tell at the preview that a file has more rows than its act takes at once."""
 
 from ledger.acts.act import Action
+from ledger.kernel.json_input import LIST_ENTRIES
 from ledger.office.desk.form_fields import Filled
 from ledger.office.filling.filled_form import FilledForm
 from ledger.tables import FileFault
@@ -11,9 +12,14 @@ def check_row_limits(table: TableReading, form: FilledForm, action: Action) -> N
     """Add an error for each list that is too long, and keep the file out of the form."""
     filled = Filled(form.typed)
     for name, field in action.body.model_fields.items():
-        rows = len(filled.rows(name))
-        for limit in field.metadata:
-            if rows > (most := getattr(limit, "max_length", None) or rows):
-                says = f"có {rows} dòng cần ghi, mỗi lần chỉ ghi được {most}; hãy chia nhỏ tệp"
-                table.add(FileFault(table.file, 0, "", says))
-                form.is_empty = True
+        limits = (getattr(limit, "max_length", None) for limit in field.metadata)
+        most = min(filter(None, limits), default=LIST_ENTRIES)
+        form.is_empty |= refuse_if_too_long(table, len(filled.rows(name)), most)
+
+
+def refuse_if_too_long(table: TableReading, rows: int, most: int = LIST_ENTRIES) -> bool:
+    """Tell whether a file has too many rows to record; if so, add the error."""
+    if rows > most:
+        says = f"có {rows} dòng cần ghi, mỗi lần chỉ ghi được {most}; hãy chia nhỏ tệp"
+        table.add(FileFault(table.file, 0, "", says))
+    return rows > most

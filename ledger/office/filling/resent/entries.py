@@ -195,6 +195,8 @@ def mended(old: DocumentRef, new: DocumentRef) -> DocumentRef:
     stated = {name: value for name, value in new if value is not None}
     if number_of(old) and not number_of(new):  # a table's title is not the name of its paper
         del stated["printed"]
+    elif number_of(new) != number_of(old):  # also if the new one stands only in its title
+        stated |= {"number": new.number, "symbol": new.symbol}
     return old.model_copy(update=stated | {"date": day_of(new) or old.date})
 
 

@@ -1,9 +1,11 @@
 """A list of reprimands that is sent again. A row is one document, in whichever batch it stands."""
 
-from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+import re
+from collections import defaultdict, deque
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from functools import partial
+from itertools import count, product
 from typing import NamedTuple
 
 from ledger.acts.correcting.requests import Known
@@ -14,13 +16,15 @@ from ledger.aggregates.reprimand import (
     ReprimandDocument,
     batch_named,
 )
+from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, voided
-from ledger.kernel.values import DocumentRef
+from ledger.kernel.values import PRINTED_SUBJECT, DocumentRef
 from ledger.office.filling.plan import (
     ANSWER,
     HEAD,
     ISSUER,
+    NUMBER,
     PAPER,
     PART,
     UNSTATED,
@@ -35,10 +39,12 @@ from ledger.tables.headings import plain
 
 _ACT, _SENT, _MONTH, _LIST = "reprimand.forward", "ngày gửi", "đợt", "số của công văn gửi"
 _KINDS = names_of(ReprimandDocument.model_fields["kind"].annotation)
+_FIGURE = re.compile(r"(?i)^(?:(?!ngày)\D)*0*(\d+)")
+"""The first figure of a title, unless that is a day."""
 
 
 class ListedReprimand(NamedTuple):
-    """A document as a list has it; `kind` is None if the list does not say."""
+    """A document as a list has it for the units of one kind, which is None if it does not say."""
 
     document: DocumentRef
     kind: str | None
@@ -52,12 +58,16 @@ class _Copy(NamedTuple):
     paper: ReprimandDocument
 
 
+_Parts = Sequence[ListedReprimand] | Sequence[ReprimandDocument]
+"""One document, with a part for each kind that it gives."""
+
+
 def compare(
     plan: FilePlan,
-    listed: Mapping[str, ListedReprimand],
+    listed: Mapping[str, Sequence[ListedReprimand]],
     names: Mapping[str, str],
     month: str | None,
-) -> dict[str, tuple[str, ...]]:
+) -> dict[str, Collection[str]]:
     """Plan a file's documents, by title; return the units of those for the act's own form.
 
     `month` is the one that its title names. With further documents and another month, it is
@@ -73,14 +83,11 @@ def compare(
             (void if r.position in gone else standing).extend(
                 _Copy(r, d) for d in r.facts.documents
             )
-    copies = _matched(listed, standing)
-    units = {title: _units(of) for title, of in copies.items()}
-    more = {t: tuple(u for u in listed[t].units if u not in units[t]) for t in copies}
+    copies, voids = _matched(listed, standing), _matched(listed, void)
+    entered = {title: [copy.paper for copy in of] for title, of in copies.items()}
+    more = {t: [u for u in _kinds(listed[t]) if u not in _kinds(entered[t])] for t in copies}
     is_part = plan.stated.get(ANSWER) == PART  # the list names only some of a document's units
-
-    def row(one: ListedReprimand | ReprimandDocument, units: Iterable[str]) -> dict[str, object]:
-        named = "; ".join(sorted(names.get(unit, unit) for unit in units))
-        return {PAPER: one.document, "loại": _KINDS.get(one.kind or ""), "đơn vị": named or None}
+    wanted = {t: _completed(listed[t], of, is_part=is_part) for t, of in entered.items()}
 
     batches = {copy.batch.position: copy.batch for of in copies.values() for copy in of}
     matched = {(copy.batch.position, copy.paper.code) for of in copies.values() for copy in of}
@@ -93,52 +100,141 @@ def compare(
     heads = {(HEAD, str(at)): r for at, r in batches.items() if is_again and not omitted}
     stated: Row = {_SENT: plan.day, _MONTH: month and batch_named(month), _LIST: number or None}
     foreign = {  # an issuer that the ledger lacks matters only if it is another body
-        title: {ISSUER: listed[title].document.issuer}
-        for title, (first, *_) in copies.items()
-        if first.paper.issued_by_district and not first.paper.document.issuer
-        if listed[title].document.issuer and listed[title].is_of_another()
+        title: {ISSUER: listed[title][0].document.issuer}
+        for title, (first, *_) in entered.items()
+        if first.issued_by_district and not first.document.issuer
+        if listed[title][0].document.issuer and listed[title][0].is_of_another()
     }
-    former = [(t, c) for t, of in _matched(listed, void).items() for c in of]
+    former = [(t, version) for t, of in voids.items() for version in _by_batch(of).values()]
+    void_batches = {of[0].batch.position: of[0].batch for _, of in former}.values()
     plan.compare(
         dict.fromkeys(heads, stated)
         | {
-            (t,): row(one, () if is_part and t in copies else one.units) | foreign.get(t, {})
-            for t, one in listed.items()
+            (t,): _row(wanted.get(t, of), names, is_listed=True) | foreign.get(t, {})
+            for t, of in listed.items()
         },
         {key: _heading(r) for key, r in heads.items()}
-        | {
-            (title,): row(of[0].paper, units[title]) | {ISSUER: UNSTATED}
-            for title, of in copies.items()
-        },
+        | {(title,): _row(of, names) for title, of in entered.items()},
         [
-            *(((title,), row(c.paper, c.paper.units) | {ISSUER: UNSTATED}) for title, c in former),
-            *((key, _heading(c.batch)) for key in heads for _, c in former),
+            *(((title,), _row([c.paper for c in of], names)) for title, of in former),
+            *((key, _heading(r)) for key in heads for r in void_batches),
         ],
         lambda key: f"Văn bản {key[0]}" if key[0] != HEAD else "Danh sách",
         omitted=omitted,
-        may_be_part=any({*listed[title].units} != {*units[title]} for title in copies),
+        may_be_part=any(_kinds(listed[t]).keys() != _kinds(entered[t]).keys() for t in copies),
+        was_corrected=not {r.stream for r in void_batches}.isdisjoint(
+            copy.batch.stream for copy in standing
+        ),
+        has_grown=len(voids) < len(listed),
     )
-    changed = {title: of for title, of in copies.items() if (title,) in plan.changed}
-    by_batch = defaultdict[int, dict[str, ListedReprimand]](dict)
-    for title, of in changed.items() if plan.corrects else ():
-        for copy in of:  # the first copy gets the units that none has
-            own = copy.paper.units
-            if not is_part:
-                own = (
-                    *(u for u in own if u in listed[title].units),
-                    *more[title] * (copy is of[0]),
-                )
-            by_batch[copy.batch.position][copy.paper.code] = listed[title]._replace(units=own)
+    by_batch = defaultdict[int, list[_Mended]](list)
+    for title in (t for t in copies if plan.corrects and (t,) in plan.changed):
+        for n, (position, of) in enumerate(_by_batch(copies[title]).items()):
+            units = [*_kinds([c.paper for c in of]), *(() if n else more[title])]
+            by_batch[position] += _shared_out(plan, of, wanted[title], units)
     for position, batch in sorted(batches.items()) if plan.corrects else ():
         is_changed = (HEAD, str(position)) in plan.changed
         if is_changed or by_batch[position]:
             head = (plan.paper, plan.day, month) if is_changed else (None, None, None)
             patch = partial(_patch, by_batch[position], *head)
             plan.acts.append(correction(plan, PaperEntry([batch]), _ACT, patch, whole=False))
-    taken = {
-        t: one.units for t, one in listed.items() if plan.takes((t,)) and (t,) not in plan.same
+    taken: dict[str, Collection[str]] = {
+        t: _kinds(of) for t, of in listed.items() if plan.takes((t,)) and (t,) not in plan.same
     }
     return taken | {title: units for title, units in more.items() if units and is_part}
+
+
+def _kinds(parts: _Parts) -> dict[str, str | None]:
+    """Return a document's kind for each unit; of two copies, the earlier counts."""
+    kinds = dict[str, str | None]()
+    for part in parts:
+        kinds |= {unit: part.kind for unit in part.units if unit not in kinds}
+    return kinds
+
+
+def _completed(
+    listed: Sequence[ListedReprimand], entered: Sequence[ReprimandDocument], *, is_part: bool
+) -> list[ListedReprimand]:
+    """Return a listed document as a correction would store it.
+
+    A kind that the list does not say stays. If the list `is_part`, so do the document's units.
+    """
+    old, new, units = _kinds(entered), _kinds(listed), defaultdict[str | None, list[str]](list)
+    for unit in old if is_part else new:
+        units[new.get(unit) or old.get(unit, entered[0].kind)].append(unit)
+    parts = {part.kind: part for part in listed}
+    unsaid = listed[0].document.model_copy(update={"subject": None})
+    other = parts.get(None) or listed[0]._replace(document=unsaid)
+    return [parts.get(kind, other)._replace(kind=kind, units=(*of,)) for kind, of in units.items()]
+
+
+def _row(parts: _Parts, names: Mapping[str, str], *, is_listed: bool = False) -> dict[str, object]:
+    """Return the values of a document that are compared."""
+
+    def named(units: Iterable[str]) -> str:
+        return "; ".join(sorted(names.get(unit, unit) for unit in units))
+
+    kinds, first = _kinds(parts), {part.kind or "": part.document for part in reversed(parts)}
+    says = _KINDS.get(parts[0].kind or "")
+    if len({*kinds.values()}) > 1:
+        says = ", ".join(
+            f"{called} {named(unit for unit in kinds if kinds[unit] == kind)}"
+            for kind, called in _KINDS.items()
+        )
+    subjects = [first[kind].subject or "" for kind in sorted(first, reverse=True)]
+    subject = "; ".join(dict.fromkeys(subjects)) if all(subjects) else None
+    paper = parts[0].document.model_copy(update={"subject": subject})
+    row: dict[str, object] = {PAPER: paper, "loại": says, "đơn vị": named(kinds)}
+    if not is_listed:
+        return row | {NUMBER: _figure(paper), ISSUER: UNSTATED}
+    return row if number_of(paper) else row | {NUMBER: _figure(paper)}
+
+
+def _figure(document: DocumentRef) -> str | None:
+    """Return a document's number without its symbol, which a list may leave out."""
+    found = _FIGURE.search(document.number or PRINTED_SUBJECT.sub("", document.printed))
+    return found[1] if found else None
+
+
+def _by_batch(copies: Iterable[_Copy]) -> dict[int, list[_Copy]]:
+    found = defaultdict[int, list[_Copy]](list)
+    for copy in copies:
+        found[copy.batch.position].append(copy)
+    return found
+
+
+class _Mended(NamedTuple):
+    """A part as it is to be, and the code of the row that it takes over or `is_split` from."""
+
+    code: str
+    part: ListedReprimand
+    is_split: bool = False
+
+
+def _shared_out(
+    plan: FilePlan, copies: Sequence[_Copy], wanted: Sequence[ListedReprimand], units: Sequence[str]
+) -> Iterator[_Mended]:
+    """Give the parts of a document to its rows in one batch; a row that gets none has no units.
+
+    Deductions name a row by its code, so that stays with the units that were charged.
+    """
+    parts = [p._replace(units=own) for p in wanted if (own := (*filter(p.units.count, units),))]
+
+    def fit(pair: tuple[_Copy, ListedReprimand]) -> tuple[bool, ...]:
+        (batch, paper), part = pair
+        shared = {*paper.units} & {*part.units}
+        cards = (plan.ledger.state(Scorecard, plan.place["season"], unit) for unit in shared)
+        is_charged = any((batch.stream, paper.code) in card.reprimands for card in cards)
+        return is_charged, bool(shared), paper.kind == part.kind
+
+    free = [*copies]
+    while free and parts:
+        pairs = [*product(free, parts)]
+        copy, part = max(pairs, key=fit) if pairs[1:] else pairs[0]
+        yield _Mended(copy.paper.code, part)
+        free, parts = [c for c in free if c is not copy], [p for p in parts if p is not part]
+    yield from (_Mended(copy.paper.code, wanted[0]._replace(units=())) for copy in free)
+    yield from (_Mended(copies[0].paper.code, part, is_split=True) for part in parts)
 
 
 def _heading(batch: AnyRecorded) -> Row:
@@ -161,15 +257,11 @@ def _is_other_list(batch: AnyRecorded, number: str, day: date | None) -> bool:
     return bool(number) and _number(batch) not in {"", number} and day != batch.facts.sent_on
 
 
-def _units(copies: Iterable[_Copy]) -> tuple[str, ...]:
-    return tuple(dict.fromkeys(unit for copy in copies for unit in copy.paper.units))
-
-
 def _matched(
-    listed: Mapping[str, ListedReprimand], copies: Sequence[_Copy]
+    listed: Mapping[str, Sequence[ListedReprimand]], copies: Sequence[_Copy]
 ) -> dict[str, list[_Copy]]:
     """Return each document's copies: those with its number, or one alike but for number or day."""
-    named, alike = defaultdict[str, list[_Copy]](list), defaultdict[object, list[_Copy]](list)
+    named = defaultdict[str, list[_Copy]](list)
     for copy in copies:
         named[_name(copy.paper.document)].append(copy)
     found = {
@@ -178,16 +270,21 @@ def _matched(
             for copy in named[_name(one.document)]
             if is_one_paper(copy.paper.document, one.document) or not number_of(one.document)
         ]
-        for title, one in listed.items()
+        for title, (one, *_) in listed.items()
     }
     taken = {id(copy) for of in found.values() for copy in of}
+    free = defaultdict[object, list[_Copy]](list)  # the parts of one document go together
     for copy in (copy for copy in copies if id(copy) not in taken):
-        for likeness in _likenesses(copy.paper):
-            alike[likeness].append(copy)
+        paper = copy.paper.document
+        free[copy.batch.position, paper.printed, paper.date, paper.issuer].append(copy)
+    alike = defaultdict[object, deque[object]](deque)
+    for key, of in free.items():
+        for likeness in _likenesses([copy.paper for copy in of]):
+            alike[likeness].append(key)
     for title in (title for title, of in found.items() if not of):
-        free = (c for one in _likenesses(listed[title]) for c in alike[one] if id(c) not in taken)
-        found[title] = [*free][:1]
-        taken.update(map(id, found[title]))
+        for keys in (alike[likeness] for likeness in _likenesses(listed[title])):
+            while keys and not found[title]:
+                found[title] = free.pop(keys.popleft(), [])
     return {title: of for title, of in found.items() if of}
 
 
@@ -195,32 +292,43 @@ def _name(document: DocumentRef) -> str:
     return number_of(document) or plain(document.printed)
 
 
-def _likenesses(one: ListedReprimand | ReprimandDocument) -> Iterator[object]:
+def _likenesses(parts: _Parts) -> Iterator[object]:
     """Yield what stays the same if only a document's number, or only its year, is mended."""
-    for rest in (day_of(one.document), _name(one.document)):
-        yield rest, frozenset(one.units), plain(one.document.subject or "")
+    subjects = frozenset(plain(part.document.subject or "") for part in parts)
+    for rest in (day_of(parts[0].document), _name(parts[0].document)):
+        yield rest, frozenset(_kinds(parts)), subjects
 
 
 def _patch(
-    papers: Mapping[str, ListedReprimand],
+    papers: Sequence[_Mended],
     listing: DocumentRef | None,
     sent: date | None,
     month: str | None,
     known: Known,
 ) -> None:
-    """Mend a batch's documents and heading. A day that was taken from the last of them follows."""
-    last = max(row["document"].date for row in known["documents"])
-    for row in known["documents"]:
-        if new := papers.get(row["code"]):
-            if new.document.issuer not in {None, row["document"].issuer}:
-                row["issued_by_district"] = not new.is_of_another()
-            row |= {"document": mended(row["document"], new.document), "units": new.units}
-            row["kind"] = new.kind or row["kind"]
-    known["documents"] = [row for row in known["documents"] if row["units"]]
+    """Mend a batch's documents and heading. A day or month that was taken from them follows."""
+    before = {row["code"]: row for row in known["documents"]}
+    rows, days = dict(before), [row["document"].date for row in before.values()]
+    codes = (code for n in count(1) if (code := f"VB-{n:02d}") not in before)
+    for old, new, is_split in papers:
+        code, was = next(codes) if is_split else old, before[old]["document"]
+        row = rows[code] = before[old] | {"code": code, "kind": new.kind, "units": new.units}
+        if new.document.issuer not in {None, was.issuer}:
+            row["issued_by_district"] = not new.is_of_another()
+        if not number_of(new.document) and _figure(new.document) not in {None, _figure(was)}:
+            bare = {"printed": new.document.printed, "number": None, "symbol": None}
+            was = was.model_copy(update=bare)
+        row["document"] = mended(was, new.document)
+    known["documents"] = [row for row in rows.values() if row["units"]]
+    now = [row["document"].date for row in known["documents"]] or days
     marks = {*(known.get("assumed") or ())} - ({"month"} if month else set())
-    if known["on"] == last and known.get("sent_on") in {None, last} and known["documents"]:
-        known["on"] = max(row["document"].date for row in known["documents"])
-        known["sent_on"] = known.get("sent_on") and known["on"]
+    if known["on"] == max(days) and known.get("sent_on") in {None, max(days)}:
+        known |= {"on": max(now), "sent_on": known.get("sent_on") and max(now)}
+    if "sent_on" in marks:  # a form takes any day that it is given for a stated one
+        known["on"] = None
+    was_in, is_in = ({f"{day:%Y-%m}" for day in of} for of in (days, now))
+    if "month" in marks and was_in == {known["month"]} and len(is_in) == 1:
+        (known["month"],) = is_in
     known |= {"month": month or known["month"], "assumed": (*sorted(marks),)}
     if listing and number_of(listing) and known.get("listing"):
         known["listing"] = mended(known["listing"], listing)
