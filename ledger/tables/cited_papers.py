@@ -5,10 +5,12 @@ An amount that could belong to several documents, or to another matter, is given
 
 import re
 import unicodedata
-from collections.abc import Iterator, Sequence
+from bisect import bisect_left
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
-from functools import lru_cache
+from functools import cache, lru_cache
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -34,7 +36,7 @@ _TOTAL = re.compile(r"\btong(?: cong| so| diem| bi)*:? ?$")
 _EACH = re.compile(rf"(?:\bmoi |/ ?0?1? ?)(?:lan|{_PAPER})\b")
 _BREAK = re.compile(r"[;\n]|\.(?= |$)|,| va ")
 _ONLY_AMOUNT = re.compile(
-    r"\W*(?:(?:nen|bi|da|thi|do do) )*\W*(?:(?:theo quy|(?:o |tai )?(?:tieu chi|muc))\b.*)?"
+    r"\W*+(?:(?:nen|bi|da|thi|do do) )*\W*+(?:(?:theo quy|(?:o |tai )?(?:tieu chi|muc))\b.*)?"
 )
 _SUBJECT = re.compile(r"\b(?:ve viec|v/v)\b")
 _NO_REPRIMAND = re.compile(r"/(?:BC|KH|BB|HD|NQ|TTR)\b")
@@ -43,6 +45,10 @@ _SPARED = re.compile(
     rf"|(?:thu hoi|huy|huy bo) {_PAPER}|(?:tra lai|cong lai|hoan lai|khoi phuc) (?:diem|\d))"
 )
 _DEDUCTED = re.compile(r"(?<!khong )(?<!chua )(?<!mien )(?<!khong bi )(?<!con )\btru:? \d")
+_LOOKED_BACK = 60
+"""How many letters before a figure may say what it is."""
+_Place = tuple[int, int | None]
+"""Where a clause or a sentence begins and ends."""
 
 
 @dataclass
@@ -96,38 +102,45 @@ def read_note(note: str) -> CellNote:
     written = re.sub(r"(?<=[A-ZĐ]{2}) ?[-–] ?(?=[A-ZĐ]{2,}\b)", "-", written)  # «UBND - VP»
     text = "".join(fold_marks(letter)[:1] or " " for letter in written)
     tokens = sorted(_tokens(written, text))
-    masked = text
-    for start, end, _ in tokens:
-        masked = masked[:start] + " " * (end - start) + masked[end:]
+    masked = _blanked(text, (token[:2] for token in tokens), " ")
     breaks = [found.start() for found in _BREAK.finditer(masked)]
     stops = [at for at in breaks if text[at] in ";\n."]
+    clause, sentence = ({t: _around(t, marks) for t in tokens} for marks in (breaks, stops))
+
+    @cache
+    def says(pattern: re.Pattern[str], place: _Place) -> bool:
+        return bool(pattern.search(text[slice(*place)]))
+
     papers = {
-        t: Mention(t.value, written[_around(t, stops)].strip(";.\n "))
+        t: Mention(t.value, written[slice(*sentence[t])].strip(";.\n "))
         for t in tokens
         if isinstance(t.value, str)
     }
+    in_sentence = _grouped(papers, sentence)
     for token, mention in papers.items():
-        clause, sentence = _around(token, breaks), _around(token, stops)
-        is_alone = sum(_around(other, stops) == sentence for other in papers) == 1
-        mention.is_spared = bool(_SPARED.search(text[sentence if is_alone else clause]))
+        is_alone = len(in_sentence[sentence[token]]) == 1
+        mention.is_spared = says(_SPARED, (sentence if is_alone else clause)[token])
     if any(one.may_reprimand for one in papers.values()):
         tokens = [t for t in tokens if t not in papers or papers[t].may_reprimand]
 
-    each = [t for t in tokens if t not in papers and _EACH.search(text[_around(t, breaks)])]
+    each = dict.fromkeys(t for t in tokens if t not in papers and says(_EACH, clause[t]))
     tokens = [t for t in tokens if t not in each]
-    owners = _owners(tokens, masked, breaks)
+    owners, places = _owners(tokens, masked, clause), {t: n for n, t in enumerate(tokens)}
+    owning = {*owners.values()}
     for amount, paper in [*owners.items()]:
-        at = tokens.index(paper) + (1 if amount < paper else -1)
+        at = places[paper] + (1 if amount < paper else -1)
         rival = tokens[at] if 0 <= at < len(tokens) else None
-        is_own = paper < amount and _around(amount, stops) == _around(paper, stops)
-        is_shared = rival in papers and rival not in owners.values() and not papers[rival].is_spared
-        if rival and is_shared and not (is_own and _around(rival, stops) != _around(paper, stops)):
-            del owners[amount]  # «305 và 412 (trừ 7 điểm)»
+        is_own = paper < amount and sentence[amount] == sentence[paper]
+        is_shared = rival in papers and rival not in owning and not papers[rival].is_spared
+        if rival and is_shared and not (is_own and sentence[rival] != sentence[paper]):
+            owning.remove(owners.pop(amount))  # «305 và 412 (trừ 7 điểm)»
         else:
             papers[paper].amount = Decimal(amount.value)
     for amount in each:
-        own = [t for t in papers if _around(t, stops) == _around(amount, stops)]
-        for one in (papers[t] for t in (own if own[1:] or each[1:] else papers) if t in tokens):
+        own = in_sentence.pop(sentence[amount], [])  # a sentence's first amount counts
+        for one in (
+            papers[t] for t in (own if own[1:] or len(each) > 1 else papers) if t in places
+        ):
             one.amount = Decimal(amount.value) if one.amount is None else one.amount
 
     mentions: dict[str, Mention] = {}
@@ -141,51 +154,71 @@ def read_note(note: str) -> CellNote:
 
 def _tokens(written: str, text: str) -> Iterator[_Token]:
     """Yield the numbers of documents, and the amounts; days, totals and other figures are none."""
-    rest, last = text, -1
-    for found in _NUMBER.finditer(written):
+    numbers, last = [*_NUMBER.finditer(written)], -1
+    for found in numbers:
         start, end = found.span()
-        rest = rest[:start] + "_" * (end - start) + rest[end:]
         if last < 0 or not _SUBJECT.search(_BREAK.split(text[last:start])[-1]):
             yield _Token(start, end, f"{found[1]}/{found[2].upper()}")
         last = end
+    rest = _blanked(text, (found.span() for found in numbers), "_")
     rest, last = _DAY.sub(lambda day: "_" * len(day[0]), rest), -1
     for found in _FIGURE.finditer(rest):
-        before, figure = rest[: found.start()], found["figure"]
+        start, figure = found.start(), found["figure"]
+        before = rest, max(start - _LOOKED_BACK, 0), start
         if found["verb"] or found["minus"] or found["unit"]:
-            if not (_TOTAL.search(before) or (_NO_AMOUNT.search(before) and not found["verb"])):
+            if not (_TOTAL.search(*before) or (_NO_AMOUNT.search(*before) and not found["verb"])):
                 yield _Token(*found.span(), Decimal(figure.replace(",", ".")))
         elif figure.isdecimal() and (
-            _BEFORE_NUMBER.search(before) or (last > 0 and before[last:] in {", ", " va "})
+            _BEFORE_NUMBER.search(*before) or (last > 0 and rest[last:start] in {", ", " va "})
         ):
             yield _Token(*found.span(), figure.lstrip("0"))
             last = found.end()
 
 
-def _around(token: _Token, breaks: Sequence[int]) -> slice:
+def _blanked(text: str, spans: Iterable[tuple[int, int]], blank: str) -> str:
+    letters = [*text]
+    for start, end in spans:
+        letters[start:end] = blank * (end - start)
+    return "".join(letters)
+
+
+def _around(token: _Token, breaks: Sequence[int]) -> _Place:
     """Return the place of the clause or sentence that has a token."""
-    start = max((at + 1 for at in breaks if at < token.start), default=0)
-    return slice(start, min((at for at in breaks if at >= token.end), default=None))
+    before, after = bisect_left(breaks, token.start), bisect_left(breaks, token.end)
+    return breaks[before - 1] + 1 if before else 0, breaks[after] if after < len(breaks) else None
 
 
-def _owners(tokens: Sequence[_Token], masked: str, breaks: Sequence[int]) -> dict[_Token, _Token]:
+def _grouped(
+    tokens: Iterable[_Token], place: Mapping[_Token, _Place]
+) -> dict[_Place, list[_Token]]:
+    groups = defaultdict[_Place, list[_Token]](list)
+    for token in tokens:
+        groups[place[token]].append(token)
+    return groups
+
+
+def _owners(
+    tokens: Sequence[_Token], masked: str, clause: Mapping[_Token, _Place]
+) -> dict[_Token, _Token]:
     """Return the document of each amount: its neighbour in the clause, or else beside it.
 
     `masked` is the text with blanks for all tokens.
     """
     pairs: list[tuple[bool, bool, _Token, _Token]] = []
+    in_clause = _grouped(tokens, clause)
     for left, right in pairwise(tokens):
         if isinstance(left.value, str) == isinstance(right.value, str):
             continue
         paper, amount = (left, right) if isinstance(left.value, str) else (right, left)
-        clause = _around(amount, breaks)
-        own = [isinstance(t.value, str) for t in tokens if _around(t, breaks) == clause]
-        is_apart = clause != _around(paper, breaks)
+        own, is_apart = in_clause[clause[amount]], clause[amount] != clause[paper]
         is_subject = _SUBJECT.search(gap := masked[paper.end : amount.start]) and ";" not in gap
-        if not is_apart or is_subject or _ONLY_AMOUNT.fullmatch(masked[clause]):
-            leads = own[-1] and not own[0]  # the clause has its amounts before their documents
+        if not is_apart or is_subject or _ONLY_AMOUNT.fullmatch(masked[slice(*clause[amount])]):
+            # The clause has its amounts before their documents.
+            leads = isinstance(own[-1].value, str) and not isinstance(own[0].value, str)
             pairs.append((is_apart, (amount is left) != leads, amount, paper))
-    owners: dict[_Token, _Token] = {}
+    owners, owning = dict[_Token, _Token](), set[_Token]()
     for *_, amount, paper in sorted(pairs):
-        if amount not in owners and paper not in owners.values():
+        if amount not in owners and paper not in owning:
             owners[amount] = paper
+            owning.add(paper)
     return owners

@@ -259,7 +259,7 @@ def test_a_row_whose_words_contradict_its_kind_is_asked_about(stand, cells):
 
 
 def test_praise_is_seen_beside_a_name_and_holds_for_a_row_that_continues_it(stand):
-    assert "được biểu dương»" in asked(stand, row(unit=f"{MAI} (được biểu dương)")).label
+    assert "(được biểu dương)»" in asked(stand, row(unit=f"{MAI} (được biểu dương)")).label
     rows = row(subject="Biểu dương đơn vị nộp sớm"), row("", "", MAI, "", "")
     with pytest.raises(Invalid):
         (file := listing(rows)).record(stand.ledger, CLERK)

@@ -1,10 +1,12 @@
 """A note's papers and amounts are read as offices write them, and no amount is guessed."""
 
+from collections import Counter
 from decimal import Decimal
 from unicodedata import normalize
 
 import pytest
 
+from bench.calls import counting
 from ledger.kernel.values import numbers_cited
 from ledger.tables.cited_papers import read_note
 
@@ -135,3 +137,16 @@ def test_words_that_spare_a_paper_yield_to_a_deduction_that_the_cut_bears_out(no
 def test_a_symbol_may_have_spaces_around_its_hyphen():
     (mention,) = read_note("CV 390/UBND - VP (trừ 2 điểm)").mentions
     assert (mention.number, mention.amount) == ("390/UBND-VP", 2)
+
+
+@pytest.mark.parametrize(
+    "part", ["CV {}/VP trừ 2 điểm; ", "{}/VP -2đ ", "{}/VP và ", "{}/VP, mỗi văn bản trừ 2 điểm. "]
+)
+def test_ten_times_the_note_takes_at_most_twelve_times_the_calls(part):
+    def calls(papers):
+        with counting(counts := Counter()):
+            note = read_note.__wrapped__("".join(map(part.format, range(1, papers + 1))))
+        assert len(note.mentions) == papers
+        return counts["calls"]
+
+    assert calls(200) <= 12 * calls(20)

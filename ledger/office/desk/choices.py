@@ -5,6 +5,7 @@ Lists hold only what the role may touch, as far as that follows from the role; t
 decides the rest.
 """
 
+from collections import Counter
 from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from datetime import date
 from functools import cached_property
@@ -31,7 +32,7 @@ from ledger.aggregates.matter import Matters
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.party_organisation import PartyOrganisation
-from ledger.aggregates.reprimand import ReprimandBatch, batch_named
+from ledger.aggregates.reprimand import ReprimandBatch, ReprimandKind, batch_named
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard.stages import WITH_RESULT
 from ledger.aggregates.season import Season
@@ -749,6 +750,9 @@ class Choices(KnownPlace):
         for batch in self._ledger.states(ReprimandBatch, self.season).values():
             if self._place.get("batch") in {None, batch.code(2)}:
                 papers = {code: one.document.printed for code, one in batch.documents.items()}
+                titles = Counter(papers.values())  # a letter with two kinds stands twice
+                for code in (code for code in papers if titles[papers[code]] > 1):
+                    papers[code] += f" ({names_of(ReprimandKind)[batch.documents[code].kind]})"
                 found.append(ChoiceGroup(_BATCH.format(batch_named(batch.code(2))), papers))
         return found
 

@@ -66,6 +66,7 @@ _DENIED = r"\b(?:khong|chua|mien)(?: bi| den muc| phai)? "
 _LEADS = r"^\W*(?:(?:v/v|ve viec|nghiem khac|bi|chi)\W+)*"
 """What may stand before the words with which a cell says what its row is."""
 _ANSWERS = {"PHE_BINH": "bị phê bình", "NHAC_NHO": "bị nhắc nhở", NO: "không ghi dòng này"}
+_Row = tuple[str, RowReading, list[tuple[str, str | None]]]
 
 
 class _Part(NamedTuple):
@@ -194,7 +195,37 @@ def _days(papers: Iterable[_Paper]) -> list[date]:
 
 def _papers(table: TableReading, names: Mapping[str, str], bodies: Sequence[str] = ()) -> _Papers:
     """Return the documents of a file; any other row is an error, or is named as passed over."""
-    papers, read = _Papers(), list[tuple[str, RowReading, list[tuple[str, str | None]]]]()
+    papers = _Papers()
+    read = _rows(table, papers, names, bodies)
+    stated = {(title, kind) for title, row, _ in read for kind in kinds_named(row.text("kind"))}
+    for title, row, units in read:
+        paper = papers.get(title) or _Paper(row, None)
+        kind, doubt = _kind(row, paper.kind), "" if row.said("kind") else paper.doubt
+        doubt = _against(row, kind, [k for k in _KINDS if (title, k) not in stated]) or doubt
+        paper.kind, paper.doubt = kind, doubt
+        if doubt:
+            asks = f"Văn bản {title} ghi «{shown(doubt)}». {row.text('units')} thế nào?"
+            at = row.at("", f"không rõ có bị phê bình, nhắc nhở không: «{shown(doubt)}»")
+            if (kind := choose(table, at, asks, _ANSWERS)) == NO:
+                table.leave_out(row, "không phải là phê bình, nhắc nhở")
+                continue
+            if kind is None:
+                paper.is_stopped = True
+                continue
+        found = [*_codes(row, units, names)]
+        codes = dict.fromkeys(filter(None, found))
+        row.records("units", "; ".join(names[code] for code in codes) or None)
+        row.records("printed", title)
+        paper.add(row, title, kind, codes)
+        paper.is_stopped |= None in found
+    return papers
+
+
+def _rows(
+    table: TableReading, papers: _Papers, names: Mapping[str, str], bodies: Sequence[str]
+) -> list[_Row]:
+    """Return the rows that belong to a document, each with its title and its units."""
+    read = list[_Row]()
     for part in table.parts:
         printed = ""
         for row in table.walk(part):
@@ -225,28 +256,7 @@ def _papers(table: TableReading, names: Mapping[str, str], bodies: Sequence[str]
                 table.fault(row, other[0], f"khác với dòng {paper.row.number} của cùng văn bản")
                 paper.is_stopped = True
             read.append((printed, row, units))
-    stated = {(title, kind) for title, row, _ in read for kind in kinds_named(row.text("kind"))}
-    for title, row, units in read:
-        paper = papers.get(title) or _Paper(row, None)
-        kind, doubt = _kind(row, paper.kind), "" if row.said("kind") else paper.doubt
-        doubt = _against(row, kind, [k for k in _KINDS if (title, k) not in stated]) or doubt
-        paper.kind, paper.doubt = kind, doubt
-        if doubt:
-            asks = f"Văn bản {title} ghi «{shown(doubt)}». {row.text('units')} thế nào?"
-            at = row.at("", f"không rõ có bị phê bình, nhắc nhở không: «{shown(doubt)}»")
-            if (kind := choose(table, at, asks, _ANSWERS)) == NO:
-                table.leave_out(row, "không phải là phê bình, nhắc nhở")
-                continue
-            if kind is None:
-                paper.is_stopped = True
-                continue
-        found = [*_codes(row, units, names)]
-        codes = dict.fromkeys(filter(None, found))
-        row.records("units", "; ".join(names[code] for code in codes) or None)
-        row.records("printed", title)
-        paper.add(row, title, kind, codes)
-        paper.is_stopped |= None in found
-    return papers
+    return read
 
 
 def _kind(row: RowReading, above: str | None) -> str | None:
