@@ -44,8 +44,8 @@ _BETWEEN = re.compile(
 )
 _ASIDE = re.compile(r" ?\((?!(?i:cơ sở|phân hiệu|điểm trường|khu) )[^()]*\)")
 _TAIL = re.compile(
-    r" (?:do|vì|đã|chưa|không|chậm|về|trong|có(?! công\b)|để|còn|thiếu|nộp|gửi|vắng|được|bị|đạt|là|giữ"
-    r"|(?<!iệc )làm|nêu|trên|sau"
+    r" (?:do|vì|đã|chưa|không|chậm|về|trong|có(?! công\b)|để|còn|thiếu|nộp|gửi|vắng"
+    r"|được|bị|đạt|là|giữ|(?<!iệc )làm|nêu|trên|sau"
     r"|tại|thuộc|theo|với|kèm|vi phạm|thực hiện|xếp loại|năm (?:học )?20\d\d|rút kinh|cần)\b"
     rf"|:| [-–] (?=\d|(?i:{LEADING}|phó|thành viên|đơn vị|có |đã |chậm |không |chưa ))"
     rf"| (?i:(?:phó )?{LEADING}|thành viên$)"

@@ -158,7 +158,8 @@ class _UnitList(FileFlow):
         verdicts = signatures_of(
             self.ledger, [self.signed.sha256 if self.signed else None]
         ).values()
-        doubts, ways = [*filter(is_doubt, self.changes.remarks)], invitation_ways(request, self.ledger)
+        doubts = [*filter(is_doubt, self.changes.remarks)]
+        ways = invitation_ways(request, self.ledger)
         return {"verdicts": verdicts, "ways": ways, "doubts": doubts}
 
     def follow(self, request: Request, sent: Sent) -> Response:

@@ -8,15 +8,21 @@ from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import with_values
 from ledger.office.filling.authorship import is_of_another
 from ledger.office.filling.filled_form import FilledForm
-from ledger.office.filling.stated_days import day_sent, heads_of
+from ledger.office.filling.stated_days import day_sent
 from ledger.rulebook.deadlines import in_batch_of, reprimand_window
 from ledger.rulebook.regulation import Regulation
-from ledger.tables.paper_head import TableHead
+from ledger.tables.paper_head import TableHead, paper_head
+from ledger.tables.sheets import Sheets
 from ledger.tables.table import RowReading, TableReading
 
 _NO_TITLE = re.compile(r"(?i)\b(?:kèm theo|căn cứ)\b.*|\bngày \d+ tháng \d+")
 _MONTH = re.compile(r"(?i)(?<!\d )\btháng 0?(1[0-2]|[1-9])\b(?:(?: ?[/.-] ?|,? năm )(20\d\d))?")
 _SPAN = re.compile(r"(?i)\b(?:từ|đến)(?: hết)? tháng|\btháng \d\d? ?(?:[,–+-]|và) ?\d\d?\b")
+
+
+def list_heads(sheets: Sheets) -> list[TableHead]:
+    """Return the heads of a file's lists. A reprimand itself says nothing of its forwarding."""
+    return [paper_head(sheet) for sheet in sheets.visible if not sheet.marks.is_prose]
 
 
 def as_forwarded(
@@ -33,7 +39,7 @@ def as_forwarded(
     form.typed = [field for field in form.typed if field[0] != "assumed"]
     if not rows:
         return
-    heads = heads_of(table)
+    heads = list_heads(table.sheets)
     sent = day_sent(heads)
     if month := titled(heads, sent or max(days, default=None)):
         _into(form, month, "theo tiêu đề")

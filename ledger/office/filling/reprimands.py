@@ -15,11 +15,10 @@ from ledger.office.desk.form_fields import GIVEN
 from ledger.office.desk.forms import Typed
 from ledger.office.filling.authorship import is_of_another
 from ledger.office.filling.filled_form import KINDS, STOPPED, FileKind, FilledForm
-from ledger.office.filling.forwarding import as_forwarded, titled
+from ledger.office.filling.forwarding import as_forwarded, list_heads, titled
 from ledger.office.filling.plan import FilePlan, as_stored
 from ledger.office.filling.resent import reprimands as resent
 from ledger.office.filling.row_limits import refuse_if_too_long
-from ledger.office.filling.stated_days import heads_of
 from ledger.tables import Column
 from ledger.tables.candidates import NO, choose, column_of
 from ledger.tables.cells import a_day, a_text, words
@@ -161,7 +160,9 @@ def fill(
     if plan:
         listed = {title: of for title, paper in papers.items() if (of := paper.listed(choices))}
         last = max(_days(papers.values()), default=None)
-        taken = resent.compare(plan, listed, names, titled(heads_of(table), plan.day or last))
+        taken = resent.compare(
+            plan, listed, names, titled(list_heads(table.sheets), plan.day or last)
+        )
         again = [title for title in listed if (title,) in plan.same and title not in taken]
         papers = {t: paper for t, paper in papers.items() if t in taken or t not in listed}
     filled = [(name, value) for name, value in typed if not name.startswith("documents.")]
@@ -173,7 +174,10 @@ def fill(
                 filled += _fields(f"documents.{len(rows)}.", code, part.fields, kind, units)
                 rows.append(paper.row)
     form.typed = filled
-    form.cite_as_listing(table)
+    if letter := next((p.sheet.name for p in table.parts if p.sheet.marks.is_prose), ""):
+        form.papers |= {f"documents.{n}.document": letter for n in range(len(papers))}
+    else:
+        form.cite_as_listing(table)
     form.read += [f"{len(papers)} văn bản"] if papers or not (plan and plan.differences) else []
     as_forwarded(form, table, rows, _days(papers.values()), choices)
     if again:

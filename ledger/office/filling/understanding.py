@@ -33,6 +33,7 @@ from ledger.office.filling import (
     reviews,
 )
 from ledger.office.filling.authorship import AUTHOR, party_kind
+from ledger.office.filling.forwarding import list_heads
 from ledger.office.filling.inbox import GLANCE, as_one_file
 from ledger.office.filling.plan import FilePlan
 from ledger.office.filling.recognising import FileGlance
@@ -105,7 +106,7 @@ class UnderstoodTable:
     @property
     def _draft_word(self) -> str:
         """Return «dự thảo» or «dự kiến» if a title or a column heading has it."""
-        parts = self.table.parts if self.heads else ()
+        parts = () if self.files[1:] else self.table.parts
         heads = [*self.heads, *(paper_head(part.sheet, part.header) for part in parts)]
         headings = (part.header.heading(at) for part in parts for at in part.places.values())
         return draft_word([*(line for head in heads for line in head.lines), *headings])
@@ -140,6 +141,7 @@ class UnderstoodTable:
         self.kind, self.action = KINDS[file.act], ACTIONS[file.act]
         sheets = overruled(self.sheets, answers)
         self.heads = [paper_head(sheet) for sheet in sheets.visible if not self.files[1:]]
+        self.heads = list_heads(sheets) if file.act == reprimands.ACT else self.heads
         self.before = self.begun()
         self.choices = Choices(ledger, file.by, self.action, file.place)
         season = ledger.state(Season, self.choices.season)
