@@ -53,7 +53,7 @@ def choose(
     when the words of the question change.
     """
     choices = tuple(candidates.items())
-    key = key or _key(asks, candidates)
+    key = key or question_key(asks, candidates)
     answer = dict(reading.answers.chosen).get(key, "")
     option = " hoặc ".join(f"--choose {key}={value} ({says})" for value, says in choices)
     accepts = f"{at.accepts or 'ghi rõ trong tệp'}, hoặc chọn {option}"
@@ -71,7 +71,8 @@ def choose(
     return None
 
 
-def _key(asks: str, candidates: Mapping[str, str]) -> str:
+def question_key(asks: str, candidates: Mapping[str, str]) -> str:
+    """Return the key under which a question is answered."""
     return CHOICE + sha256(repr((asks, tuple(candidates.items()))).encode()).hexdigest()[:6]
 
 
@@ -100,7 +101,7 @@ def unit_answered(answers: Answers, name: str, units: Mapping[str, str]) -> str 
     if not answers.preview and (code := unit_named(name, units)):
         return code
     asks, candidates = which_unit(name, units)
-    chosen = dict(answers.chosen).get(_key(asks, candidates))
+    chosen = dict(answers.chosen).get(question_key(asks, candidates))
     return chosen if chosen in candidates and chosen != NO else None
 
 

@@ -27,8 +27,13 @@ _NUMBERED = 4
 """The fewest cells by which a row of column numbers can be told from a row of data."""
 _FIGURE = re.compile(r"[-+−–]?\s*[0-9][0-9.,\s]*(?:/[0-9.,\s]+)?(?:điểm|đ|%)?", re.IGNORECASE)
 _TOTAL = re.compile(
-    r"(?!cong diem$)(?:tong|cong|total)(?: (?:cong|so|diem|chung|toan|bo|bang|tu|cham|danh|gia|don"
-    r"|vi|dat|duoc|chuan|toi|da|cua|cac|tieu|chi|thi|dua|muc|phan|[ivx]+|[a-e]|[0-9]+))*"
+    r"(?!cong diem$)(?:tong|cong|(?:grand |sub ?)?total)(?: (?:cong|so|diem|chung|toan|bo|bang"
+    r"|tu|cham|danh|gia|don|vi|dat|duoc|chuan|toi|da|cua|cac|tieu|chi|thi|dua|muc|phan|scores?"
+    r"|points?|[ivx]+|[a-e]|[0-9]+))*"
+)
+_RANK = re.compile(
+    r"(?:xep (?:thu|hang)(?: tu| hang)?|thu (?:hang|tu)|hang|vi (?:thu|tri)|rank(?:ing)?)"
+    r"(?: (?:trong|cua|toan|cum|khoi|thi dua|chung))*"
 )
 _OF_A_YEAR = re.compile(r"(?: nam(?: hoc)?)? 20\d\d(?: 20\d\d)?$")
 YEARLY = ("points", "max", "level", "award")
@@ -159,6 +164,15 @@ def is_total(cell: Cell) -> bool:
     """
     text = plain(cell)
     return _TOTAL.fullmatch(text) is not None and not text.endswith("diem cong")
+
+
+def is_rank(cell: Cell) -> bool:
+    """Tell whether a cell says «rank» and nothing else.
+
+    >>> is_rank("Xếp thứ"), is_rank("Thứ hạng trong khối"), is_rank("Xếp hạng cải cách hành chính")
+    (True, True, False)
+    """
+    return _RANK.fullmatch(plain(cell)) is not None
 
 
 def outside_named(cell: Cell) -> str:

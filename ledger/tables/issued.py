@@ -1,6 +1,6 @@
 """What the ledger has issued, with which a file of scores is compared."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
@@ -23,3 +23,13 @@ class Issued(NamedTuple):
     summing: Callable[[str], Summing | None] = lambda _: None
     layer: str = OWN
     """Which points are wanted."""
+
+
+def code_meant(written: str, codes: Collection[str]) -> str:
+    """Return the only issued code that differs just in case, or else the code as written.
+
+    >>> code_meant("ii", ["I", "II"]), code_meant("ii", ["II", "ii"]), code_meant("iv", ["II"])
+    ('II', 'ii', 'iv')
+    """
+    alike = [] if written in codes else [c for c in codes if c.casefold() == written.casefold()]
+    return alike[0] if len(alike) == 1 else written

@@ -13,7 +13,7 @@ Our own form has a hidden sheet named `thidua`. Column A has a name and column B
 """
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import NamedTuple
@@ -29,12 +29,13 @@ from ledger.tables.headings import (
     Header,
     is_figure,
     is_foot,
+    is_rank,
     is_total,
     number_and_words,
     numbered,
     plain,
 )
-from ledger.tables.issued import Issued
+from ledger.tables.issued import Issued, code_meant
 from ledger.tables.left_out import around_left_out, row_words, rows_left_out
 from ledger.tables.names import unit_in_head, unit_named
 from ledger.tables.paper_head import paper_head
@@ -101,6 +102,8 @@ class PrintedForm:
     unit: str = ""
     is_column: bool = False
     """Its column of points is settled, as a unit's in a summary is."""
+    note_in: Callable[[SheetRow], str] | None = None
+    """Gives its note in a row, where that has no column of the form's own."""
     criteria: Mapping[str, Criterion] = field(default_factory=dict)
     group: str = ""
     lines: dict[str, ScoreLine] = field(default_factory=dict)
@@ -233,7 +236,11 @@ class PrintedForm:
                 if sure or total_in_words(row) or any(map(is_figure, (row.cells or ())[1:])):
                     self.sums.append((row, "", sure))
                     return
-            self.others.append(row)
+            if is_rank(label):
+                why = "sổ tự xếp thứ theo điểm"
+                self.reading.remarks += rows_left_out(self.sheet, [row], why)
+            else:
+                self.others.append(row)
         elif criterion.type is None:
             self.group = criterion.code
             self.sums.append((row, criterion.code, True))
@@ -273,7 +280,7 @@ class PrintedForm:
     def _criterion(self, row: SheetRow, number: str, name: str) -> Criterion | None:
         """Return the issued criterion of a line: by its words, or by its number and maximum."""
         if not name:
-            return self.criteria.get(number)
+            return self.criteria.get(code_meant(number, self.criteria))
         top = self.group.partition(".")[0]
         codes = (number, f"{self.group}.{number}", f"{top}.{number}")
         by_number = [self.criteria[code] for code in codes if code in self.criteria]
@@ -361,6 +368,8 @@ class PrintedForm:
             self.reading.remarks.append(on_line(self.sheet.name, row.number, says))
         given = {c: self._cell(row, c) for c in ("evidence", "note", "measured")}
         given["points"] = self._cell(row, column)
+        if self.note_in:
+            given["note"] = self.note_in(row)
         if criterion.rule is not None and given["points"] == UNCOMPUTED:
             given["points"] = ""  # the ledger computes these points
         if isinstance(given["evidence"], str):

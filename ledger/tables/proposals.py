@@ -366,7 +366,7 @@ class _List:
             return self._chosen_level(row, award)
         name, is_headed = self.awards[level], _telling(award) <= _telling(self.award_above)
         written = [award, self.award_above] if is_headed else [award]
-        if not (more := [text for text in written if _says_more(text, name)]):
+        if not (more := [text for text in written if says_more(text, name)]):
             return level
         at = row.at("award", f"chỉ giống một phần với «{name}»")
         candidates = {level: "đúng", NO: "không, là khen thưởng khác; không ghi"}
@@ -441,10 +441,10 @@ def award_named(award: str, above: str = "", awards: Mapping[str, str] = AWARDS)
     return likely[0] if len(likely) == 1 else None
 
 
-def _says_more(written: str, name: str) -> bool:
+def says_more(written: str, name: str) -> bool:
     """Tell whether words may name another body's award. A committee's own place is no such word.
 
-    >>> [_says_more(f"Giấy khen của {by}", "Giấy khen") for by in ("Quận ủy", "UBND quận Mẫu")]
+    >>> [says_more(f"Giấy khen của {by}", "Giấy khen") for by in ("Quận ủy", "UBND quận Mẫu")]
     [True, False]
     """
     text, own = (plain(one.replace("(", " ")) for one in (written, name))

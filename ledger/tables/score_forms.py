@@ -36,6 +36,7 @@ from ledger.tables.meant_rows import meant_rows
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.names import unit_named
 from ledger.tables.printed_forms import MARKS, PrintedForm, form_marks
+from ledger.tables.row_reasons import RowReasons
 from ledger.tables.score_lines import read_lines
 from ledger.tables.score_rows import UnitRows, read_unit_rows, unit_rows
 from ledger.tables.self_scores import FORM, SELF_SCORES
@@ -205,16 +206,23 @@ def _summaries(
         sheet = meant_rows(reading, whole, header, issued.years) if reading.whole else None
         if sheet is None:
             continue
-        columns = scored_columns(reading, sheet, found, issued.units, issued.layer)
+        reasons = RowReasons(found, issued.units)
+        noted = reasons.columns if issued.layer == REVIEWED else {}
+        others = {at: unit for at, unit in found.units.items() if at not in noted}
+        columns = scored_columns(
+            reading, sheet, found._replace(units=others), issued.units, issued.layer
+        )
         for unit, at in columns.items():
             own = header.with_place("points", at)
             headings = [
                 h if n in own.places.values() else IGNORED for n, h in enumerate(own.headings)
             ]
             own = own._replace(headings=headings)
-            PrintedForm(reading, sheet, own, issued, unit=unit, is_column=True).read()
+            note = partial(reasons.of, unit) if noted else None
+            PrintedForm(reading, sheet, own, issued, unit=unit, is_column=True, note_in=note).read()
         show_header(sheet, header)
         sheet.grid.meanings |= {at: issued.units[unit] for unit, at in columns.items()}
+        sheet.grid.meanings |= dict.fromkeys(noted, FORM["note"][0])
     return _finished(reading, sheets, {sheet.name for sheet, _ in wide}, issued.layer)
 
 

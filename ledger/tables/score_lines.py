@@ -17,6 +17,7 @@ from ledger.tables.cells import NearName, words
 from ledger.tables.damage import no_value
 from ledger.tables.file_table import TablePart, fault_at
 from ledger.tables.headings import Header, is_figure, is_total, plain
+from ledger.tables.issued import code_meant
 from ledger.tables.left_out import rows_left_out
 from ledger.tables.printed_sums import figure
 from ledger.tables.score_columns import (
@@ -33,7 +34,7 @@ from ledger.tables.sheets import Cell, Sheet, SheetRow
 from ledger.tables.table import TableReading, cell_at
 from ledger.tables.unit_columns import OWN
 
-_BEGINS_A_TOTAL = re.compile(r"(?:tong|cong)\b")
+_BEGINS_A_TOTAL = re.compile(r"(?:tong|cong|(?:grand |sub ?)?total)\b")
 _NONE = Decimal(0)
 _BESIDE = {plain(heading): name for name in FORM for heading in FORM[name] if name != "points"}
 """Columns of printed forms that may also stand beside the lines."""
@@ -118,7 +119,7 @@ def _sorted(
     body, ruled = sheet.rows[header.last + 1 :], sheet.grid.ruled_rows
     for row in (row for row in body if ruled.get(row.number, "line") == "line"):
         unit = unit_of(cell_at(row, header.places["unit"]))
-        code = words(cell_at(row, header.places["code"])).rstrip(".")
+        code = code_meant(words(cell_at(row, header.places["code"])).rstrip("."), table_of(unit))
         criterion = table_of(unit).get(code)
         if criterion is not None and criterion.type is not None:
             lines.append(ScoreLine(row, criterion))

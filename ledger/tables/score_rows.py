@@ -25,6 +25,7 @@ from ledger.tables.left_out import around_left_out
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.names import unit_named
 from ledger.tables.printed_sums import figure
+from ledger.tables.row_reasons import heads_reasons
 from ledger.tables.score_columns import OUTSIDE, ScoreLine, ScoreSheet, SumRow, below, has_points
 from ledger.tables.self_scores import FORM, MAXIMUM, SELF_SCORES
 from ledger.tables.sheets import Sheet, SheetRow, width_of
@@ -119,7 +120,7 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
     if not header.places or not (sheet := meant_rows(reading, whole, header, issued.years)):
         return
     places = _places(reading, sheet, found._replace(header=header), issued.layer)
-    noted = (at for at, (_, says) in found.columns.items() if plain(says) in {"ghi chu", "ly do"})
+    noted = (at for at, (_, says) in found.columns.items() if heads_reasons(says))
     note = dict(zip(["note"], noted, strict=False)) if issued.layer == REVIEWED else {}
     header = header._replace(
         places={**header.places, **places, **note}, called={**header.called, "note": "Ghi chú"}

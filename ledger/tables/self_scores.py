@@ -20,7 +20,9 @@ EVIDENCE = (
     "Căn cứ chấm điểm", "Căn cứ",
 )  # fmt: skip
 CAP = ("Nhóm tính tối đa", "Tính tối đa", "Mức trần")
-NOTE = ("Ghi chú", "Giải trình", "Lý do", "Thuyết minh")
+NOTE = (
+    "Ghi chú", "Giải trình", "Lý do", "Thuyết minh", "Lý do điều chỉnh", "Lý do trừ điểm",
+)  # fmt: skip
 ACHIEVED = ("Kết quả đạt được", "Mức đạt được", "Kết quả thực hiện", "Kết quả")
 
 FORM: Mapping[str, Sequence[str]] = {

@@ -41,7 +41,7 @@ _OF_OTHERS = re.compile(r"phuc tra|thong nhat|hoi dong|cap tren|tham muu|^diem d
 _NO_SCORE = re.compile(r"chenh lech|t[iy] le$|ghi chu|xep (?:thu|hang)|(?:thu )?hang$|s?tt$|ly do")
 _ANY_POINTS = re.compile(r"(?:(?:so|diem|dat|duoc|cham|cua|cac|ten|don vi) ?)*")
 _NO_UNIT = re.compile(
-    r"(?:diem )?(?:tong(?! cong ty| cuc| doi)|cong$|trung binh|binh quan|ghi chu)"
+    r"(?:diem )?(?:tong(?! cong ty| cuc| doi)|cong$|trung binh|binh quan|ghi chu|total\b)"
 )
 _SCORED = re.compile(r"(?i)được (?:chấm|đánh giá|kiểm tra|thẩm định)[^:]{0,20}: ?(\w.*)")
 _EACH = "tung-cot"

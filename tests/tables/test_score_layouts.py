@@ -7,8 +7,10 @@ import pytest
 
 from ledger.office.filling.cards import COLUMNS, read_cards
 from ledger.office.filling.recognising import glance_at
+from ledger.office.season_files.numbering import Numbering
 from ledger.tables import Answers, Sheet, SheetRow, Sheets
 from ledger.tables.answers import Preview
+from ledger.tables.headings import RowNumber
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import is_doubt
 from ledger.tables.table import read_sheets
@@ -169,3 +171,60 @@ def test_units_below_a_header_with_moved_columns_are_not_read():
     )
     assert totals(table, OWN) == [{"A": 80}]
     assert [fault.line for fault in table.faults] == [3]
+
+
+@pytest.mark.parametrize("label", ["Xếp thứ;;1;;2", "Total;80;78;60;58", "Grand total;80;78;60;58"])
+def test_a_row_of_ranks_or_totals_is_no_criterion(label):
+    table = opened(LAYOUTS["across"].format("Tự chấm", "Khối chấm") + f"|;{label}")
+    assert totals(table, REVIEWED, REPEATED) == [SECOND, FIRST]
+    assert not table.faults
+
+
+def test_a_column_of_totals_is_no_unit():
+    table = opened("TT;Nội dung;Hoa Sen;Kim Đồng;Total|I.1;Dạy;50;40;90|I.2;Học;30;20;50")
+    assert totals(table, OWN) == [FIRST]
+    assert not table.faults
+
+
+@pytest.mark.parametrize(
+    ("cell", "notes"),
+    [
+        ("Hoa Sen: nộp muộn. Thiếu ảnh\nKim Đồng: sai mẫu", ["nộp muộn. Thiếu ảnh", "sai mẫu"]),
+        ("Hoa Sen, Kim Đồng: nộp muộn", ["nộp muộn", "nộp muộn"]),
+        ("Hoa Sen: chép bài của Kim Đồng. Trường Mẫu Lạ: muộn", ["chép bài của Kim Đồng", ""]),
+        ("Trường Kim Đồng nộp muộn", ["", "Trường Kim Đồng nộp muộn"]),
+        ("Nộp muộn", ["Nộp muộn", ""]),
+    ],
+)
+def test_a_reason_in_a_review_with_units_across_goes_to_the_unit_that_it_names(cell, notes):
+    table = opened(
+        "TT;Nội dung;Trường Hoa Sen;;Trường Kim Đồng;;Lý do điều chỉnh"
+        f"|;;Tự chấm;Khối chấm;Tự chấm;Khối chấm|I.1;Dạy;50;49;40;40;{cell}|I.2;Học;30;30;20;20"
+    )
+    cards = read_cards(table, season_of(UNITS, ITEMS), "", REVIEWED)
+    assert [card.lines["I.1"].note for card in cards.values()] == notes
+    assert not [says for says in table.remarks if "Lý do" in says]
+
+
+def test_a_unit_may_have_its_own_column_of_reasons():
+    table = opened(
+        "TT;Nội dung;Trường Hoa Sen;;Trường Kim Đồng|;;Khối chấm;Lý do;Khối chấm;Lý do"
+        "|I.1;Dạy;49;Muộn;39;Sai mẫu|I.2;Học;29;;19"
+    )
+    cards = read_cards(table, season_of(UNITS, ITEMS), "", REVIEWED)
+    assert [card.lines["I.1"].note for card in cards.values()] == ["Muộn", "Sai mẫu"]
+
+
+def test_lines_may_have_codes_in_small_letters_and_a_total_in_english():
+    table = opened("Đơn vị;Mã tiêu chí;Điểm|A;i.1;50|A;i.2;30|A;Total;80")
+    assert totals(table, OWN) == [{"A": 80}]
+    assert not table.faults
+
+
+def test_a_small_ii_is_a_part_unless_a_small_i_has_begun_a_level():
+    def codes(*numbers):
+        numbering = Numbering()
+        return [numbering.code(RowNumber(number), RowNumber()) for number in numbers]
+
+    assert codes("I", "1", "ii", "1") == ["I", "I.1", "II", "II.1"]
+    assert codes("I", "i", "ii") == ["I", "I.i", "I.ii"]

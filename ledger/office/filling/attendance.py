@@ -1,7 +1,8 @@
 """Who came to a cluster's meeting (thành phần dự họp) and who chaired it, by its minutes."""
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from typing import NamedTuple
 
 from ledger.aggregates.meeting.terms import NO_ATTENDANCE
@@ -9,17 +10,19 @@ from ledger.kernel.values import printed_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import FormField
 from ledger.office.filling.filled_form import DEFAULT, FilledForm
+from ledger.office.filling.nominees import Nominee, nominees_in, paragraphs_of
 from ledger.office.filling.stated_days import heads_of
 from ledger.rulebook.quorum import share_missed
 from ledger.rulebook.steps import has_meeting
-from ledger.tables.candidates import NO, YES
+from ledger.tables.candidates import NO, YES, choose
+from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
-from ledger.tables.names import units_mentioned
+from ledger.tables.names import near_names, units_mentioned
 from ledger.tables.table import TableReading
 
 MeetingRows = dict[str, dict[str, str]]
 """What a meeting puts into each unit's row of the table."""
-_UNSTATED = "khong-ghi"
+_UNSTATED, _UNCLEAR = "khong-ghi", "chua-ro"
 _FEW = 3
 """So many answers for each unit, besides «không ghi», are all shown; more go into a list."""
 _AGREED = re.compile(r"(?<!chua )(?<!khong )\bthong nhat (?:\w+ ){0,5}diem\b|\bdiem thong nhat\b")
@@ -31,13 +34,15 @@ _LABEL = re.compile(
     r"(?:(?: gồm(?: có)?)? ?:| gồm\b| của\b|(?= \d| đủ| đầy đủ))"
 )
 _CHAIRED_BY = re.compile(r"(?i)\bdo ([^.;\n]{1,200}?) chủ trì")
-_NEXT_ITEM = re.compile(r"[.;]?\n[-+•–] ?")
+_NEXT_ITEM = re.compile(r"(?i)[.;]?\n[-+•–] ?(?!.*(?:\d điểm|suy tôn|đề nghị|nhất trí))")
+"""A further item of a list, but not one of the meeting's business."""
 _END = re.compile(r"\.(?:\s|$)|\n")
 _COUNT = re.compile(
     r"(?i)^\W*(?:(?:có|đầy|đủ) )*(\d{1,3})"
     r"(?: ?(?:/|trên) ?\d{1,3}|(?= đơn vị| thành viên|\W*$| ?\())"
     r"(?![\d/]| (?:đại biểu|đồng chí|đ/c|người))"
 )
+_OF_ALL = re.compile(r"(?i)\b(?:có mặt|tham dự|dự họp)\W+\d{1,3} ?/ ?(\d{1,3}) đơn vị")
 _EVERYBODY = re.compile(r"(?i)^\W*(?:đầy )?đủ\b|\b(?:tất cả|toàn thể|toàn bộ)\b")
 _NOBODY = re.compile(r"(?i)\W*(?:không(?: có| ai)?(?: đơn vị nào)?|0+)\W*")
 _UNNAMED = re.compile(r"(?i)\bcác (?:cơ quan|đơn vị|thành viên)|\b(?:trong|thuộc) (?:cụm|khối)")
@@ -46,7 +51,7 @@ _NONE_AWAY = re.compile(
     r"(?i)\b(?:không (?:có )?(?:ai |đơn vị nào |thành viên nào )?|(?:trừ|điểm) (?:do|vì) )vắng\b"
 )
 _BUT = re.compile(r"(?i)\b(?:trừ|thiếu)\b")
-_OTHER = re.compile(r"(?i)điểm|suy tôn|đề nghị|chủ trì|nội dung")
+_OTHER = re.compile(r"(?i)điểm|suy tôn|đề nghị|nhất trí|chủ trì|nội dung")
 """Tells a sentence that names a unit from a further line of a list."""
 _AND = re.compile(r"[,;]| và ")
 
@@ -142,13 +147,61 @@ def states_agreement(table: TableReading, choices: Choices) -> bool:
     return is_quorate and not is_earlier and any(map(_AGREED.search, said))
 
 
+def _nominated(
+    table: TableReading, form: FilledForm, names: Mapping[str, str], awards: Mapping[str, str]
+) -> tuple[dict[str, list[Nominee]], dict[str, list[str]]]:
+    """Return what the prose says of each member, and the awards of names that a person explained."""
+    preview = table.answers.preview
+    paragraphs = paragraphs_of(preview.sheets.values() if preview else table.sheets.sheets)
+    told, explained = dict[str, list[Nominee]](), dict[str, list[str]]()
+    for listed in nominees_in(paragraphs, names, awards):
+        read = [*dict.fromkeys(one.name for one in listed.nominees)]
+        if listed.count not in {None, len(read)}:
+            says = f"biên bản ghi {listed.count} đơn vị được suy tôn «{listed.award}»"
+            form.doubts.append(f"{says}, sổ đọc được {len(read)}")
+        for one in listed.nominees:
+            if one.unit:
+                told.setdefault(one.unit, []).append(one)
+                continue
+            at = FileFault(table.file, 0, "", f"biên bản ghi «{one.says}»")
+            near = {u: n for u, n in near_names(one.name, names)} | {**names}
+            asks = f"«{one.name}» được suy tôn là đơn vị nào?"
+            unit = choose(table, at, asks, near | {NO: "không phải đơn vị nào ở đây"})
+            if unit == NO:
+                form.read.append(f"không ghi suy tôn «{one.name}»")
+            elif unit and one.level:
+                explained.setdefault(unit, []).append(one.level)
+            elif unit:
+                form.doubts.append(f"chưa rõ {names[unit]} được suy tôn gì; hãy chọn ở dưới")
+    return told, explained
+
+
+def _ask_about_unit(
+    ask: Callable[..., str],
+    options: Mapping[str, str],
+    awards: Mapping[str, str],
+    told: Sequence[Nominee],
+    *,
+    is_absent: bool,
+) -> str:
+    """Ask whether a unit came, and for what it is nominated; the prose presets the answer."""
+    levels = [code for code in awards if any(one.level == code for one in told)]
+    first, more = "".join(f"+{code}" for code in levels) or NO * is_absent, {}
+    if told and not levels:
+        first, more = _UNCLEAR, {_UNCLEAR: "Chưa rõ được suy tôn gì; hãy chọn"}
+    elif levels[1:]:
+        more = {first: f"Được suy tôn: {' và '.join(map(awards.__getitem__, levels))}"}
+    hint = " ".join(dict.fromkeys(f"Biên bản ghi «{one.says}»." for one in told))
+    return ask({**more, **options}, first=first, hint=hint)
+
+
 def meeting_rows(
     table: TableReading, choices: Choices, form: FilledForm, attended: str, *, is_minutes: bool
 ) -> MeetingRows | None:
     """Ask who came, who chaired and who is nominated; return the fields of each unit's row.
 
     `attended` is the field that says that a unit came; empty if the paper records no meeting.
-    None: the minutes count or name absent units that nobody has identified yet.
+    None: the minutes speak of absent units or of awards that nobody has identified yet.
     """
     rules, names, first = choices.rules, members_at(table, choices), len(form.defaults)
     confers = has_meeting(rules, "YEAREND")
@@ -156,15 +209,19 @@ def meeting_rows(
     awards = choices.names("requestable-award") if confers or rules.scoring.agreed else {}
     if not (meets or awards):
         return {}
-    roll = roll_in([line for head in heads_of(table) for line in head.lines], names)
+    lines = [line for head in heads_of(table) for line in head.lines]
+    roll = roll_in(lines, names)
+    may_nominate = is_minutes and awards and (attended == "at_conference" or not confers)
+    told, explained = _nominated(table, form, names, awards) if may_nominate else ({}, {})
     is_read = roll.came == len(names) - len(roll.absent) and not roll.is_unclear
     options = {YES: "Dự họp", NO: "Vắng"} if meets else {YES: "Chưa ghi suy tôn"}
     options |= {f"+{code}": f"Được suy tôn: {name}" for code, name in awards.items()}
     kind, gone = "select" if len(options) > _FEW else "radio", roll.absent if meets else ()
     options = ({_UNSTATED: "Biên bản không ghi"} if meets and not is_read else {}) | options
     answers = {
-        unit: form.ask(table, f"hop-{unit}", name, options, kind, first=NO if unit in gone else "")
+        unit: _ask_about_unit(ask, options, awards, told.get(unit, ()), is_absent=unit in gone)
         for unit, name in names.items()
+        for ask in [partial(form.ask, table, f"hop-{unit}", name, kind=kind)]
     }
     asked, chair = form.defaults[first:], None
     _accept_former(table, form, {u: n for u, n in choices.names_of_units.items() if u not in names})
@@ -174,24 +231,32 @@ def meeting_rows(
             table, "chu-tri", "Đơn vị chủ trì", chairs, "select", first=roll.chair or ""
         )
     absent = {u for u, says in answers.items() if says == NO or (u in gone and says[0] == "+")}
-    is_answered = _UNSTATED not in answers.values()
+    # A nomination that was only read does not say that its unit came.
+    is_answered = _UNSTATED not in answers.values() and (is_read or told.keys() != names.keys())
     is_other = roll.came not in {None, len(names) - len(absent)}
     is_open = attended and not is_answered and (is_other or (roll.is_unclear and not absent))
     is_assumed = not (is_answered or absent or roll.came)
 
-    label = "Theo phần lời của biên bản, hãy chọn ai được suy tôn" + (", ai vắng" if meets else "")
+    label = f"Theo phần lời của biên bản, hãy {'xem lại' if told else 'chọn'} ai được suy tôn"
+    label += ", ai vắng" if meets else ""
     is_shown = is_minutes or any(says not in {YES, _UNSTATED} for says in answers.values())
     parts = tuple(form.defaults[first:])
     form.defaults[first:] = [
         FormField("minutes", "fold" if is_shown else "preset", label, parts=parts)
     ]
     counted = f"biên bản ghi {roll.came} trên {len(names)} đơn vị có mặt"
+    if unclear := [field for field in asked if field.value == _UNCLEAR]:
+        form.unanswered += unclear
+        form.leave("cuộc họp", f"chưa rõ {', '.join(f.label for f in unclear)} được suy tôn gì")
+        return None
     if is_open:
         form.unanswered += [field for field in asked if field.value == _UNSTATED]
         form.leave("cuộc họp", f"{counted if is_other else 'chưa rõ ai dự'}; hãy chọn đơn vị vắng")
         return None
     if attended and is_other:
         form.doubts.append(f"{counted}, khác với lựa chọn")
+    if attended and (of_all := _OF_ALL.search(" ".join(lines))) and int(of_all[1]) != len(names):
+        form.doubts.append(f"biên bản ghi có {int(of_all[1])} đơn vị, sổ có {len(names)}")
     if attended and is_assumed:
         form.read.append(f"{NO_ATTENDANCE}: vẫn ghi cuộc họp, không coi là đã đủ số dự họp")
 
@@ -201,6 +266,9 @@ def meeting_rows(
             rows[unit] |= {attended: "1"} | ({"attendance_assumed": "1"} if is_assumed else {})
         if unit == chair:
             rows[unit]["chaired"] = "1"
-        if says[0] == "+" and not choices.is_nominated(unit, says[1:]):
-            rows[unit]["nominated"] = says[1:]
+        if levels := [*dict.fromkeys((*says.split("+")[1:], *explained.get(unit, ())))]:
+            rows[unit]["nominated"] = "\n".join(levels)
+            form.read.append(f"suy tôn {names[unit]}: {', '.join(map(awards.__getitem__, levels))}")
+        elif unit in told:
+            form.read.append(f"không ghi suy tôn {names[unit]}, dù biên bản có nêu")
     return {unit: row for unit, row in rows.items() if row}

@@ -18,7 +18,7 @@ from ledger.tables import Column, FileRow, FileTable
 from ledger.tables.cells import a_text
 from ledger.tables.damage import damage
 from ledger.tables.faults import FileFault
-from ledger.tables.issued import Issued
+from ledger.tables.issued import Issued, code_meant
 from ledger.tables.meant_points import meant
 from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import is_doubt
@@ -117,7 +117,7 @@ def read_cards(
             if head := heads.get(row.part.sheet):
                 cards[of].paper, cards[of].day = head.sent_as
         card = cards[of]
-        code = row["code"]
+        code = row["code"] and code_meant(row["code"], card.leaves)
         if code and (other := first.setdefault((of, code), row)) is not row:
             sheet = f"trang «{other.part.sheet}», " if other.part.sheet != row.part.sheet else ""
             says = f"đơn vị đã chấm tiêu chí này ở {sheet}dòng {other.line}"

@@ -3,6 +3,7 @@
 A review and a verification ask the same: on which line a paper was deducted, and by how much.
 """
 
+import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -22,9 +23,11 @@ from ledger.rulebook.tariffs import TARIFF_LINE, for_reprimand
 from ledger.tables.candidates import NO
 from ledger.tables.cells import BadCell, points
 from ledger.tables.cited_papers import Mention, read_note
+from ledger.tables.headings import plain
 from ledger.tables.table import TableReading
 
 _NOT_FOR_IT, _YES = "Bảng không trừ theo văn bản này", "so"
+_DENIED = re.compile(r"\b(?:khong|chua) (?:bi|co|tru|tinh)\b")
 
 
 class PaperShare(NamedTuple):
@@ -206,6 +209,8 @@ class Deductions:
             if cell.cut > 0 or (is_own and (bears or (is_penalty and cell.is_at_floor))):
                 is_exact, is_enough = cell.cut in {amount, total or None}, cell.cut >= (amount or 1)
                 fits[cell.code] = is_named, is_exact, is_penalty and bears, is_enough, cell.cut
+        if not citing and (meant := self._by_kind(paper, cells)):
+            fits[meant] = (True,)
         options = {cell.code: cell.says for cell in cells if cell.cut > 0 or cell.code in fits}
         printed, code = paper.document.printed, NO
         if options:
@@ -220,6 +225,17 @@ class Deductions:
             says = f"{self._name} bị trừ theo «{printed}» ở nhiều tiêu chí"
             self._form.doubts.append(f"{says}; sổ chỉ tính cho văn bản đó phần ở {code}")
         return code
+
+    def _by_kind(self, paper: ReprimandView, cells: Sequence[NotedCell]) -> str:
+        """Return the only cut that says «bị nhắc nhở» without a number, if only this paper fits."""
+        alike = [p for p in self._papers if p.kind == paper.kind and not p.duplicate_of]
+        cuts = [
+            cell.code
+            for cell in cells
+            if cell.cut > 0 and not read_note(cell.note).mentions
+            if kinds_named(cell.note) == [paper.kind] and not _DENIED.search(plain(cell.note))
+        ]
+        return cuts[0] if len(cuts) == len(alike) == 1 else ""
 
     def _returned(self, cell: NotedCell) -> Decimal:
         """Return the points that a note says applied papers get back."""

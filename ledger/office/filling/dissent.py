@@ -8,9 +8,10 @@ from decimal import Decimal
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.filled_form import FilledForm
+from ledger.office.filling.totals import criteria_named
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.total_line import before_name
-from ledger.tables.candidates import NO, choose
+from ledger.tables.candidates import NO, choose, question_key
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
 from ledger.tables.names import units_mentioned
@@ -22,6 +23,7 @@ _DISSENT = re.compile(
     r"|tan thanh|chap nhan)|bao luu|kien nghi|khieu nai|phan doi|thac mac|y kien khac|phuc khao"
     r"|(?:xem|xem xet|cham|ra soat) lai|de nghi giu)\b"
 )
+_OBJECTS = re.compile(r"\b(?:(?:khong|chua) (?:nhat tri|dong y|thong nhat)|bao luu)\b")
 _NOBODY = re.compile(r"\bkhong (?:co|con|ai|don vi nao)\b")
 _OTHER = "viec khac"
 """The answer for a matter other than the unit's own points. No criterion's code has a space."""
@@ -60,7 +62,9 @@ class Dissent:
     def words_of(self, unit: str, notes: Iterable[str]) -> str:
         """Return the paper's words on a unit's dissent: in its prose, or in the unit's notes."""
         noted = (says for note in notes for says in dissenting(note))
-        return " ".join(dict.fromkeys((*self._said[unit], *noted)))
+        said = [*dict.fromkeys((*self._said[unit], *noted))]
+        whole = (one for one in said if sum(one in other for other in said) == 1)
+        return " ".join(one.lstrip("-+•– ") for one in whole)
 
     def criteria(
         self,
@@ -69,7 +73,10 @@ class Dissent:
         leaves: Mapping[str, Leaf],
         figures: Mapping[str, Decimal | None],
     ) -> list[str]:
-        """Ask on which criteria a unit does not agree; those that were cut are offered first."""
+        """Ask on which criteria a unit does not agree; those that were cut are offered first.
+
+        The one cut against which the paper plainly sets the unit stands until it is changed.
+        """
         name, own = self._choices.names_of_units[unit], self._choices.card_of(unit).own
         leaves = {
             code: self._choices.leaves_of(unit).get(code, one) for code, one in leaves.items()
@@ -87,7 +94,15 @@ class Dissent:
             options[code] = called.rstrip(". ") + cuts.get(code, "")
         options |= {_OTHER: "Việc khác: ghi riêng sau", NO: "Đơn vị này không có ý kiến khác"}
         at = FileFault(self._table.file, 0, "", f"văn bản ghi «{says}»")
-        answer = choose(self._table, at, f"{name} chưa nhất trí với điểm nào?", options)
+        asks, named = f"{name} chưa nhất trí với điểm nào?", criteria_named(says) & leaves.keys()
+        is_plain = len(named) == 1 and named <= cuts.keys() and _OBJECTS.search(plain(says))
+        is_plain = is_plain and units_mentioned(says, self._choices.names_of_units) <= {unit}
+        answer: str | None
+        if is_plain and question_key(asks, options) not in dict(self._table.answers.chosen):
+            key, hint = f"y-kien-{unit}", f"Chọn sẵn vì {at.says}"
+            answer = self._form.ask(self._table, key, asks, options, first=min(named), hint=hint)
+        else:
+            answer = choose(self._table, at, asks, options)
         if answer == _OTHER:
             self._form.doubts.append(f"chưa ghi ý kiến của {name}: «{says}»")
             self._form.links["Nêu ý kiến khác nhau"] = "dispute.raise"

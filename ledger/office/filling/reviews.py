@@ -169,6 +169,9 @@ class _Review:
         self.ask = partial(self.form.ask, table)
         self.replaced: tuple[str, ...] = ()
         self._appends = False
+        self._is_nominated = choices.is_nominated
+        self._planned: Collection[Key] = ()
+        """The nominations that the plan deals with, as unit and award."""
         rows, value = (f"lines.{n}." for n in self.draft.rows("lines")), self.draft.value
         drafted = {(value(f"{row}unit"), value(f"{row}criterion")): row for row in rows}
         self._line = LineNames(drafted, [*choices.leaves])
@@ -241,6 +244,7 @@ class _Review:
         kind = _MINUTES.get(paper, "")
         units = again.compare(rows, kind, is_whole=is_whole, listed={*cards, *totals})
         again.correct(MendedTable(read, repeated, partial(self._before, plan)))
+        self._planned = again.planned_nominations
         plan.goes_on = bool(kind) and any(choices.card_of(unit).stage in TAKES for unit in units)
         differing = {key[0] for key in rows.keys() - plan.same}
         return {
@@ -469,7 +473,12 @@ class _Review:
         """Return all fields with meeting and paper; none if only an entered meeting is left."""
         self.form.defaults.sort(key=lambda one: one.name == "minutes")  # it is asked last
         for unit, values in (meeting or {}).items():
-            self._put(unit, **values)
+            levels = (
+                n for n in values.get("nominated", "").split() if (unit, n) not in self._planned
+            )
+            new = "\n".join(level for level in levels if not self._is_nominated(unit, level))
+            if row := {part: says for part, says in (values | {"nominated": new}).items() if says}:
+                self._put(unit, **row)
         if meeting is None or (is_entered and all(map(_ATTENDED.match, self.fields))):
             return {}
         self.fields |= {"late": "0"} if self.fields and self._appends else {}

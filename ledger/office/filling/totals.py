@@ -13,7 +13,7 @@ from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.candidates import NO, choose
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
-from ledger.tables.names import unit_named
+from ledger.tables.names import unit_named, units_mentioned
 from ledger.tables.summary.rows import ClusterSummary, summary_on_page
 from ledger.tables.table import TableReading
 
@@ -22,6 +22,8 @@ _CRITERIA = re.compile(
     rf"(?i)\b(?:tiêu chí|mục|tc)(?: số)? ?({_CODE}(?:(?:, | và ){_CODE})*)|\b([a-z]+(?:\.\w+)+)"
 )
 _UNSENT = re.compile("(?:khong|chua) (?:gui|nop|tu cham|cham|co)")
+_CHANGES = re.compile(r"\b(?:dieu chinh|cong|tru|nang|tang|giam|ha)\b.* diem\b")
+_UNDECIDED = re.compile(r"\b(?:khong|chua) (?:nhat tri|thong nhat|dong y|chap nhan)|giu nguyen")
 _POINTS = re.compile(r"(?i)(?<![\w.,])(\d{1,6}(?:[.,]\d\d?)?) ?(?:điểm|đ)\b")
 
 
@@ -103,10 +105,11 @@ class TotalsTable:
     def changed_line(self, unit: str, now: Decimal, total: Decimal) -> dict[str, ReadLine]:
         """Ask which criterion takes a card from `now` to `total`; empty until one is chosen.
 
-        A criterion that the table's reason names stands as the answer until it is changed.
+        A criterion that the table's reason, or else its prose, names stands as the answer until it is changed.
         """
         card, name = self.choices.card_of(unit), self.choices.names_of_units[unit]
-        figures, note = card.figures(Layer.COUNCIL), self.reasons.get(unit, "")
+        figures = card.figures(Layer.COUNCIL)
+        note = self.reasons.get(unit) or self._told_change(unit, card.leaves)
         fitting = {
             code: points
             for code, leaf in card.leaves.items()
@@ -123,13 +126,29 @@ class TotalsTable:
         options[NO] = "Nhiều tiêu chí, hoặc chưa rõ: ghi đơn vị này sau"
         differs = f"{name}: sổ ghi {viet(now)} điểm, bảng ghi {viet(total)}"
         asks = f"{differs}. Đổi ở tiêu chí nào?"
-        code: str | None = criterion_named(note, card.leaves, {abs(total - now), now, total})
+        moves = (n for c in criteria_named(note) & fitting.keys() for n in (figures[c], fitting[c]))
+        code: str | None = criterion_named(
+            note, card.leaves, {abs(total - now), now, total, *moves}
+        )
         if code in fitting:
-            hint, key = "Chọn sẵn theo lý do trong bảng.", f"tieu-chi-{unit}"
+            hint, key = f"Chọn sẵn vì văn bản ghi «{note}»", f"tieu-chi-{unit}"
             code = self._form.ask(self._table, key, asks, options, "select", first=code, hint=hint)
         else:
             code = choose(self._table, FileFault(self._table.file, 0, "", differs), asks, options)
+        if unit not in self.reasons and code not in criteria_named(note):
+            note = ""  # the prose is about another line
         return {code: line_of(fitting[code], note)} if code in fitting else {}
+
+    def _told_change(self, unit: str, codes: Collection[str]) -> str:
+        """Return the only paragraph in which a meeting changes a criterion of just this unit."""
+        told = {
+            text.lstrip("-+•– ")
+            for text in self._form.prose
+            if _CHANGES.search(plain(text)) and not _UNDECIDED.search(plain(text))
+            if criteria_named(text).intersection(codes)
+            if units_mentioned(text, self.choices.names_of_units) == {unit}
+        }
+        return told.pop() if len(told) == 1 else ""
 
     def of_lines(self, unit: str, read: ReadCard) -> Decimal | None:
         """Return what a table's lines give a card that has only a total; None if one is lacking."""

@@ -43,6 +43,9 @@ class Numbering:
     def code(self, written: RowNumber, after: RowNumber) -> str:
         """Return the code of a numbered row; `after` is the next number in the table."""
         first, _, rest = self._parted(written.number).partition(".")
+        styles = {level.style for level in self._open}
+        if first in {"ii", "iii", "iv"} and "I" in styles and "i" not in styles:
+            first = first.upper()  # no «i» has begun a level, so it goes on from «I»
         style = self._style(first, after.number)
         depth = self._depth(style, first, written.mark, dotted=bool(rest))
         same = self._open[depth] if depth < len(self._open) else _Level("", "")

@@ -9,6 +9,7 @@ from functools import partial
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.errors import ABOVE_THE_LOCK
 from ledger.acts.correcting.requests import Known, acts_that_record
+from ledger.aggregates.award import Award, AwardNominated
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.paper import same_paper
 from ledger.aggregates.scorecard import (
@@ -48,6 +49,8 @@ _MOVES = (CriterionAdjusted, CriterionScored, ReprimandApplied)
 _STEPS = (*_MOVES, SelfScoreSubmitted, ReviewOpened, ReviewCompleted, ScoresAgreed, MeetingHeld)
 _POINTS, _REASON, _OWN = "", "lý do", "điểm tự chấm"
 _ABSENT, _CHAIR = "vắng", "chủ trì"
+_NOMINATED = "suy tôn"
+"""Begins the key of a nomination, which goes on with unit and award. No unit's code has a space."""
 _AT, _ASSUMED = frozenset({"at_preparatory", "at_conference"}), "attendance_assumed"
 _UNFINISHED = frozenset({CardStage.SUBMITTED, CardStage.REVIEW})
 
@@ -60,20 +63,28 @@ class ResentReview:
         self._came = {u for u, row in meeting.items() if row.keys() & _AT and _ASSUMED not in row}
         self._chair = next((unit for unit, row in meeting.items() if "chaired" in row), None)
         self._plan, self._names, season = plan, choices.names_of_units, choices.season
-        self._card_of = choices.card_of
+        self._card_of, self._award_name = choices.card_of, choices.rules.award_name
+        self._nominees: dict[Key, Row] = {
+            (_NOMINATED, unit, level): {}
+            for unit, row in meeting.items()
+            for level in row.get("nominated", "").split()
+        }
         journal, cluster = plan.ledger.journal, plan.place["cluster"]
         self._streams = {unit: Scorecard.stream_id(season, unit) for unit in self._names}
         self._histories = journal.histories([*self._streams.values()], whole=True)
         meetings = journal.below(Meeting.stream_prefix(season)).values()
         ours = (h for h in meetings if any(vars(r.facts).get("cluster") == cluster for r in h))
+        awards = journal.histories([Award.stream_id(season, u) for u in self._names], whole=True)
+        histories = *self._histories.values(), *ours, *awards.values()
         self._entries = [
             entry
-            for entry in entries_in((*self._histories.values(), *ours), (*_STEPS, LineRecomputed))
+            for entry in entries_in(histories, (*_STEPS, LineRecomputed, AwardNominated))
             for steps in [[r for r in entry.events or entry.void if isinstance(r.facts, _STEPS)]]
             if steps and ACTIONS[ACT] in acts_that_record(steps)
         ]
         self.own: list[PaperEntry] = []
         self._of_unit: dict[str, PaperEntry] = {}
+        self._of_nomination: dict[Key, PaperEntry] = {}
 
     def compare(
         self, rows: Mapping[Key, Row], kind: str, *, is_whole: bool, listed: Collection[str]
@@ -106,9 +117,15 @@ class ResentReview:
         known = {key: row for key, row in rows.items() if key[0] in self._of_unit}
         added: dict[Key, Row] = {(unit,): {} for unit in sorted({*listed} - {*self._of_unit})}
         sharing = {entry for entry in own if is_whole and shares(entry.events)}
+        nominated = {key: entry for entry in own for key in _nominations(entry.events)}
+        voided = [key for entry in own for key in _nominations(entry.void)]
+        # Only a paper that has nominated before can differ in that.
+        nominees = self._nominees if nominated or voided else {}
+        self._of_nomination = nominated
+        former += ((key, {}) for key in voided)
         plan.compare(
-            stated | known | added,
-            standing_ | entered,
+            stated | known | added | nominees,
+            standing_ | entered | {key: {} for key in nominated},
             [*former, *(row for entry in own for row in self._former(entry))],
             self._name,
             omitted=[
@@ -117,13 +134,23 @@ class ResentReview:
                 if (key[0], TOTAL_LINE) not in rows and (key[0] in listed or not is_whole)
             ],
             may_go=[
-                (u,) for u, entry in self._of_unit.items() if entry in sharing and u not in listed
+                *((u,) for u, e in self._of_unit.items() if e in sharing and u not in listed),
+                *(nominated if nominees else ()),
             ],
             barred=self._barred,
         )
         if plan.answer == NEW:
-            self.own, self._of_unit = [], {}
+            self.own, self._of_unit, self._of_nomination = [], {}, {}
         return {*self._of_unit}
+
+    @property
+    def planned_nominations(self) -> set[Key]:
+        """Return unit and award of the nominees that stay out of the act's own form."""
+        plan = self._plan
+        waiting = plan.added if plan.gone & self._of_nomination.keys() else set()
+        is_held = plan.corrects or plan.unanswered
+        kept = plan.replaced | (waiting if is_held else set()) if self.own else set()
+        return {key[1:] for key in kept if key[0] == _NOMINATED}
 
     def _barred(self, keys: Collection[Key]) -> str:
         """Return the way on for figures that a head has recorded and locked; else nothing."""
@@ -148,6 +175,20 @@ class ResentReview:
             if keys:
                 patch = partial(with_lines, plan, entry, table, sorted(keys))
                 plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
+            if any(self._of_nomination.get(key) is entry for key in plan.dropped):
+                patch = self._with_nominees
+                plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
+
+    def _with_nominees(self, known: Known) -> None:
+        """Take the dropped nominations out of a request, and put the added ones in."""
+        plan, rows = self._plan, {row["unit"]: row for row in known["table"]}
+        for _, unit, level in sorted(plan.added & self._nominees.keys()):
+            row = rows.setdefault(unit, {"unit": unit})
+            row["nominated"] = [*row.get("nominated", ()), level]
+        for unit, row in rows.items():
+            levels = row.get("nominated", ())
+            row["nominated"] = [n for n in levels if (_NOMINATED, unit, n) not in plan.dropped]
+        known["table"] = [row for row in rows.values() if any(row[n] for n in row if n != "unit")]
 
     @property
     def _roll(self) -> Row:
@@ -179,6 +220,8 @@ class ResentReview:
     def _name(self, key: Key) -> str:
         if key[0] == HEAD:
             return "Văn bản"
+        if key[0] == _NOMINATED:
+            return f"{self._names[key[1]]}, suy tôn {self._award_name(key[2])}"
         line = (f", {'tổng điểm' if code == TOTAL_LINE else code}" for code in key[1:])
         return self._names[key[0]] + "".join(line)
 
@@ -220,6 +263,11 @@ class ResentReview:
             yield from (
                 (key, {_POINTS: before}) for key, _ in self._moves([r]) if before is not None
             )
+
+
+def _nominations(events: Sequence[AnyRecorded]) -> Iterator[Key]:
+    for r in (r for r in events if isinstance(r.facts, AwardNominated)):
+        yield _NOMINATED, Award.part(r.stream, "unit"), r.facts.level
 
 
 def row_of(line: ReadLine, own: ReadLine | None = None) -> Row:

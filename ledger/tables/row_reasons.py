@@ -1,0 +1,83 @@
+"""Read the reasons (lý do điều chỉnh) in a review with units across.
+
+A unit may have a column of its own for them. Mostly one column serves all, and a cell names the
+units: «MN Hoa Sen: nộp muộn; TH Kim Đồng: bị phê bình».
+"""
+
+import re
+from collections import defaultdict
+from collections.abc import Mapping
+
+from ledger.tables.cells import words
+from ledger.tables.grids import IGNORED
+from ledger.tables.headings import is_figure, plain
+from ledger.tables.names import is_collective, unit_named, units_mentioned
+from ledger.tables.sheets import SheetRow
+from ledger.tables.table import cell_at
+from ledger.tables.unit_columns import UnitColumns
+
+_HEADING = re.compile(r"(?:ly do|li do|ghi chu|giai trinh|thuyet minh|nhan xet)\b")
+_PART = re.compile(r"(?<=[;.])\s+|\n")
+_LABELLED = re.compile(r"([^:\d][^:]{0,200}):\s*(.*)", re.DOTALL)
+_INITIALS = re.compile(r"[A-ZĐ]{2,} ")
+_NOBODY = ""
+_LONGEST_NAME = 10
+
+
+def heads_reasons(heading: str) -> bool:
+    """Tell whether a heading is that of reasons, as «Lý do điều chỉnh» is."""
+    return _HEADING.match(plain(heading)) is not None
+
+
+def reasons_by_unit(cell: str, units: Mapping[str, str]) -> dict[str, str]:
+    """Return each unit's part of a cell; words before any name, or a stranger's, are under "".
+
+    >>> units = {"A": "Thôn Đông", "B": "Thôn Đoài"}
+    >>> reasons_by_unit("Thôn Đông: nộp muộn; thiếu ảnh. Thôn Đoài bị phê bình", units)
+    {'A': 'nộp muộn; thiếu ảnh', 'B': 'Thôn Đoài bị phê bình'}
+    """
+    said, owners, is_labelled = defaultdict[str, list[str]](list), {_NOBODY}, False
+    for part in filter(None, (part.strip("-+•– ") for part in _PART.split(cell))):
+        label, says = match.groups() if (match := _LABELLED.fullmatch(part)) else ("", part)
+        if named := units_mentioned(label, units):
+            owners, is_labelled = named, True
+        elif is_labelled and (is_collective(label) or _INITIALS.match(label)):
+            owners, says = {_NOBODY}, part
+        else:  # under a label, another unit is only spoken of, unless it begins the sentence
+            start = part.split()[:_LONGEST_NAME]
+            heads = (unit_named(" ".join(start[:n]), units) for n in range(len(start), 1, -1))
+            named = {*filter(None, heads)} if is_labelled else units_mentioned(part, units)
+            owners, says = named or owners, part
+        for unit in owners:
+            said[unit].append(says)
+    return {unit: " ".join(parts).strip(";. ") for unit, parts in said.items()}
+
+
+class RowReasons:
+    """The columns of reasons in a review, and what they say of each unit."""
+
+    def __init__(self, found: UnitColumns, units: Mapping[str, str]) -> None:
+        """Find the columns by their headings."""
+        self._found, self._units = found, units
+        self.columns = {
+            at: unit
+            for at, unit in found.units.items()
+            for parts in [found.header.heading(at).split(": ")]
+            if IGNORED not in parts and any(map(heads_reasons, parts))
+        }
+        """Each with the unit whose own it is, if any."""
+
+    def of(self, unit: str, row: SheetRow) -> str:
+        """Return a unit's reason in a row. One that names nobody is of those whose points moved."""
+        said = []
+        for at in (at for at, owner in self.columns.items() if owner in {None, unit}):
+            cell = words(cell_at(row, at))
+            parts = {unit: cell} if self.columns[at] else reasons_by_unit(cell, self._units)
+            is_for_all = parts.keys() == {_NOBODY} and not self._is_unmoved(unit, row)
+            said.append(cell if is_for_all else parts.get(unit, ""))
+        return "; ".join(filter(None, said))
+
+    def _is_unmoved(self, unit: str, row: SheetRow) -> bool:
+        own = (cell_at(row, at) for at, owner in self._found.units.items() if owner == unit)
+        figures = [words(cell) for cell in own if is_figure(cell)]
+        return len(figures) > 1 and len({*figures}) == 1
