@@ -128,7 +128,7 @@ def test_a_review_and_its_minutes_are_recorded_without_an_answer(reviewed, stand
     issued.finish(reviewed.preview(reviewed.file(MINUTES)))
     ((_, held),), ((_, raised),) = valid(stand, MeetingHeld), valid(stand, DisagreementRaised)
     assert ({*held.present}, held.chair, held.assumed) == ({"DAO", "MAI", "SEN"}, "DAO", None)
-    assert (raised.unit, raised.criterion) == ("SEN", "I.1")
+    assert (raised.criterion, raised.reason[:14]) == ("I.1", "Phường Mẫu Sen")
     assert {(unit, e.after, e.reason[:19]) for unit, e in valid(stand, CriterionAdjusted)} == {
         ("SEN", 480, "Thiếu xác nhận"), ("MAI", 422, "Hội nghị nhất trí đ"),
     }  # fmt: skip
@@ -139,7 +139,7 @@ def test_what_minutes_leave_unclear_is_asked_and_their_counts_are_checked(review
     def asks(old, new):
         return reviewed.asks(reviewed.file(MINUTES.replace(old, new)))
 
-    assert [*asks("Cờ thi đua của UBND Thành phố", "Cờ thi đua của Chính phủ")] == [
+    assert [*asks("Cờ thi đua của UBND Thành phố", "Cờ thi đua của Bộ Mẫu")] == [
         "chon-san-hop-SEN"
     ]
     assert "sổ đọc được 2" in asks("Thành phố: phường Mẫu Đào", "Thành phố (03): Mẫu Đào")["anyway"]

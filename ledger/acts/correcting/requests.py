@@ -222,7 +222,7 @@ def _of_table(events: Sequence[AnyRecorded]) -> Known:
             if isinstance(e, ReprimandApplied) and (e.included or (e.from_table and not e.amount)):
                 # A row follows from the one before it, so that one amount can be corrected alone.
                 said |= {"points": None, "seen": None}
-            rows[unit][step] += (said.get("level", said),)
+            rows[unit][step] += (said["level"] if step == "nominated" else said,)
         elif step != "opened" or unit not in entered:
             rows[unit] |= {step: True, "unsettled": said.get("unsettled")}
     cited = (getattr(r.facts, "documents", ()) for r in events)

@@ -22,6 +22,8 @@ from ledger.tables.table import TableReading
 
 MeetingRows = dict[str, dict[str, str]]
 """What a meeting puts into each unit's row of the table."""
+IN_PROSE = "in_prose"
+"""No field: marks a row whose nomination the minutes' own words state."""
 _UNSTATED, _UNCLEAR = "khong-ghi", "chua-ro"
 _FEW = 3
 """So many answers for each unit, besides «không ghi», are all shown; more go into a list."""
@@ -147,10 +149,16 @@ def states_agreement(table: TableReading, choices: Choices) -> bool:
     return is_quorate and not is_earlier and any(map(_AGREED.search, said))
 
 
+def _miscounted(lines: Sequence[str], members: int) -> list[str]:
+    """Return a doubt if minutes count another number of members, as in «có mặt 06/08 đơn vị»."""
+    counts = {*map(int, _OF_ALL.findall(" ".join(lines)))} - {members}
+    return [f"biên bản ghi có {count} đơn vị, sổ có {members}" for count in sorted(counts)]
+
+
 def _nominated(
     table: TableReading, form: FilledForm, names: Mapping[str, str], awards: Mapping[str, str]
 ) -> tuple[dict[str, list[Nominee]], dict[str, list[str]]]:
-    """Return what the prose says of each member, and the awards of names that a person explained."""
+    """Return what the prose says of each member, and the awards of names that were asked."""
     preview = table.answers.preview
     paragraphs = paragraphs_of(preview.sheets.values() if preview else table.sheets.sheets)
     told, explained = dict[str, list[Nominee]](), dict[str, list[str]]()
@@ -164,7 +172,7 @@ def _nominated(
                 told.setdefault(one.unit, []).append(one)
                 continue
             at = FileFault(table.file, 0, "", f"biên bản ghi «{one.says}»")
-            near = {u: n for u, n in near_names(one.name, names)} | {**names}
+            near = dict(near_names(one.name, names)) | {**names}
             asks = f"«{one.name}» được suy tôn là đơn vị nào?"
             unit = choose(table, at, asks, near | {NO: "không phải đơn vị nào ở đây"})
             if unit == NO:
@@ -193,6 +201,17 @@ def _ask_about_unit(
         more = {first: f"Được suy tôn: {' và '.join(map(awards.__getitem__, levels))}"}
     hint = " ".join(dict.fromkeys(f"Biên bản ghi «{one.says}»." for one in told))
     return ask({**more, **options}, first=first, hint=hint)
+
+
+def _nomination(
+    form: FilledForm, name: str, levels: Mapping[str, str], *, is_told: bool
+) -> dict[str, str]:
+    """Say for what a unit is nominated, and return that part of its row."""
+    if levels or is_told:
+        called = ", ".join(levels.values()) or "không ghi, dù biên bản có nêu"
+        form.read.append(f"suy tôn {name}: {called}")
+    row = {"nominated": "\n".join(levels), IN_PROSE: "1" * is_told}
+    return {part: value for part, value in row.items() if value}
 
 
 def meeting_rows(
@@ -255,8 +274,7 @@ def meeting_rows(
         return None
     if attended and is_other:
         form.doubts.append(f"{counted}, khác với lựa chọn")
-    if attended and (of_all := _OF_ALL.search(" ".join(lines))) and int(of_all[1]) != len(names):
-        form.doubts.append(f"biên bản ghi có {int(of_all[1])} đơn vị, sổ có {len(names)}")
+    form.doubts += _miscounted(lines, len(names)) if attended else ()
     if attended and is_assumed:
         form.read.append(f"{NO_ATTENDANCE}: vẫn ghi cuộc họp, không coi là đã đủ số dự họp")
 
@@ -266,9 +284,6 @@ def meeting_rows(
             rows[unit] |= {attended: "1"} | ({"attendance_assumed": "1"} if is_assumed else {})
         if unit == chair:
             rows[unit]["chaired"] = "1"
-        if levels := [*dict.fromkeys((*says.split("+")[1:], *explained.get(unit, ())))]:
-            rows[unit]["nominated"] = "\n".join(levels)
-            form.read.append(f"suy tôn {names[unit]}: {', '.join(map(awards.__getitem__, levels))}")
-        elif unit in told:
-            form.read.append(f"không ghi suy tôn {names[unit]}, dù biên bản có nêu")
+        levels = {code: awards[code] for code in (*says.split("+")[1:], *explained.get(unit, ()))}
+        rows[unit] |= _nomination(form, names[unit], levels, is_told=unit in told)
     return {unit: row for unit, row in rows.items() if row}

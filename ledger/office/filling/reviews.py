@@ -22,7 +22,13 @@ from ledger.office.desk.filled import body_of
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.line_names import LineNames
-from ledger.office.filling.attendance import MeetingRows, meeting_rows, members_at, states_agreement
+from ledger.office.filling.attendance import (
+    IN_PROSE,
+    MeetingRows,
+    meeting_rows,
+    members_at,
+    states_agreement,
+)
 from ledger.office.filling.cards import (
     COLUMNS,
     ReadCard,
@@ -477,7 +483,11 @@ class _Review:
                 n for n in values.get("nominated", "").split() if (unit, n) not in self._planned
             )
             new = "\n".join(level for level in levels if not self._is_nominated(unit, level))
-            if row := {part: says for part, says in (values | {"nominated": new}).items() if says}:
+            if row := {
+                part: says
+                for part, says in (values | {"nominated": new, IN_PROSE: ""}).items()
+                if says
+            }:
                 self._put(unit, **row)
         if meeting is None or (is_entered and all(map(_ATTENDED.match, self.fields))):
             return {}

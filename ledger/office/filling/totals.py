@@ -105,7 +105,7 @@ class TotalsTable:
     def changed_line(self, unit: str, now: Decimal, total: Decimal) -> dict[str, ReadLine]:
         """Ask which criterion takes a card from `now` to `total`; empty until one is chosen.
 
-        A criterion that the table's reason, or else its prose, names stands as the answer until it is changed.
+        One that the table's reason or the prose names stands as the answer until it is changed.
         """
         card, name = self.choices.card_of(unit), self.choices.names_of_units[unit]
         figures = card.figures(Layer.COUNCIL)

@@ -29,7 +29,7 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.stages import TAKES
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.office.desk.choices import Choices
-from ledger.office.filling.attendance import MeetingRows
+from ledger.office.filling.attendance import IN_PROSE, MeetingRows
 from ledger.office.filling.cards import ReadLine
 from ledger.office.filling.plan import HEAD, NEW, UNSTATED, FilePlan, Key, Row
 from ledger.office.filling.resent.entries import (
@@ -64,6 +64,7 @@ class ResentReview:
         self._chair = next((unit for unit, row in meeting.items() if "chaired" in row), None)
         self._plan, self._names, season = plan, choices.names_of_units, choices.season
         self._card_of, self._award_name = choices.card_of, choices.rules.award_name
+        self._names_nominees = any(IN_PROSE in row for row in meeting.values())
         self._nominees: dict[Key, Row] = {
             (_NOMINATED, unit, level): {}
             for unit, row in meeting.items()
@@ -135,7 +136,7 @@ class ResentReview:
             ],
             may_go=[
                 *((u,) for u, e in self._of_unit.items() if e in sharing and u not in listed),
-                *(nominated if nominees else ()),
+                *(nominated if self._names_nominees else ()),
             ],
             barred=self._barred,
         )
@@ -184,10 +185,10 @@ class ResentReview:
         plan, rows = self._plan, {row["unit"]: row for row in known["table"]}
         for _, unit, level in sorted(plan.added & self._nominees.keys()):
             row = rows.setdefault(unit, {"unit": unit})
-            row["nominated"] = [*row.get("nominated", ()), level]
+            row["nominated"] = (*row.get("nominated", ()), level)
         for unit, row in rows.items():
-            levels = row.get("nominated", ())
-            row["nominated"] = [n for n in levels if (_NOMINATED, unit, n) not in plan.dropped]
+            levels = row.get("nominated") or ()
+            row["nominated"] = tuple(n for n in levels if (_NOMINATED, unit, n) not in plan.dropped)
         known["table"] = [row for row in rows.values() if any(row[n] for n in row if n != "unit")]
 
     @property
