@@ -143,6 +143,11 @@ class FileFlow(ABC):
     def follow(self, request: Request, sent: Sent) -> Response:
         """Take the file as it was shown. Conflict: the ledger has changed meanwhile."""
 
+    @property
+    def plan_noted(self) -> Mapping[str, str]:
+        """Return what `follow` stores with the file's answers, to be checked when recording."""
+        return {}
+
     def drop(self) -> None:
         """Remove the files, which their author does not want any more."""
         for one in self.files:
@@ -171,6 +176,7 @@ class FileFlow(ABC):
     ) -> Response:
         """Return the preview; `refused` is by field, and `seen` the mark of an outdated one."""
         window, known = request.query_params.get("rows", ""), {*(seen or "").split()}
+        unmoved: list[str] | None = [] if "outdated" in request.query_params else None
         preview = ShownPreview(self.preview, self.faults, self.file.answers, window, self.remarks)
         return render(
             request, self.template, Page(f"Đọc tệp {self.file.name}"),
@@ -178,7 +184,7 @@ class FileFlow(ABC):
             file=self.file, refused=refused, dropped=GLANCE in self.file.answers,
             preview=preview,
             asked=[replace(one, faults=tuple(refused.get(one.name, ()))) for one in self.asked()],
-            moved=None if seen is None else [s for s in self.lines if _digest(s) not in known],
+            moved=unmoved if seen is None else [s for s in self.lines if _digest(s) not in known],
             edited="edited" in request.query_params, **self.drawn(request),
         )  # fmt: skip
 
@@ -215,6 +221,7 @@ class FileFlow(ABC):
         seen = sent.own.get("_mark", "" if records else mark)
         try:
             if seen == (self.mark if records else mark):
+                self.file = replace(self.file, answers={**self.file.answers, **self.plan_noted})
                 return self.follow(request, sent)
         except Conflict:
             self._read(self.file)

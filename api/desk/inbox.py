@@ -21,10 +21,10 @@ from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
 from ledger.office.desk.represented import represented
-from ledger.office.filling import proposals
-from ledger.office.filling.council_minutes import is_minutes, vote_on_ruling
-from ledger.office.filling.inbox import GLANCE, DroppedFile, drop_files, waiting_files
-from ledger.office.filling.letter_fields import suggested_fields
+from ledger.office.filling import proposals, ratings, reviews
+from ledger.office.filling.council_minutes import is_minutes, ruling_on, vote_on_ruling
+from ledger.office.filling.inbox import GLANCE, DroppedFile, drop_files, paragraphs, waiting_files
+from ledger.office.filling.letter_fields import quoted, suggested_fields
 from ledger.office.filling.letters import disagreement_begun
 from ledger.office.filling.recognising import (
     DISAGREEMENT,
@@ -41,6 +41,13 @@ from ledger.questions.organising.directory import council_of, names_now
 router = page_router("/desk/{hat}")
 
 _LIST, _GONE = "/#inbox", "tệp này không còn chờ ghi: đã ghi vào sổ, đã bỏ, hoặc gửi đã lâu"
+
+USUAL = {act: says for act, (says, _) in LETTERS.items()} | {
+    reviews.ACT: "biên bản, điểm rà soát của cụm, khối",
+    ratings.OF_UNITS: "thông báo xếp loại tổ chức đảng",
+    "dispute.decide": "kết luận của Hội đồng về kiến nghị",
+}
+"""The kinds of papers that offices usually get, by the act that records each."""
 
 
 @router.post("/inbox")
@@ -63,26 +70,9 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     if form := _form_asked(ledger, hat, file, request.query_params):
         return RedirectResponse(form, 303)
     names = names_now(ledger)
-    by_hand = {a: hand_form(hat, a, file.place, file.glance.head, names, id) for a in LETTERS}
-    by_hand[REGULATION] = hat.link("/regulations")
-    if file.glance.by_hand and "choose" not in request.query_params:
-        act, head = file.glance.by_hand, file.glance.head
-        if act == REGULATION:
-            return RedirectResponse(by_hand[act], 303)
-        choices = Choices(ledger, hat.actor, ACTIONS[act], file.place)
-        issuer = from_heads([head], act, choices, names).get("on_behalf_of", "")
-        filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
-        is_councils = act in {proposals.BALLOT, proposals.ACT} and is_minutes(head)
-        kept = office_file(ledger, id, hat.actor) if is_councils else None
-        if kept and as_paper(kept):  # an act in the council's name needs its paper's file
-            filled["on_behalf_of"] = council_of(ledger, choices.season)
-        filled |= suggested_fields(act, head.lines, choices)
-        if act == DISAGREEMENT and (begun := disagreement_begun(ledger, file.place)):
-            unit = file.place["unit"]
-            theirs = represented(ledger, hat.actor, POSITION, {**file.place, "dispute": begun})
-            author = unit if unit in theirs else f"{unit}:MEMBER"  # a head has two roles here
-            act, filled = POSITION, {**file.place, "dispute": begun, "on_behalf_of": author}
-        return RedirectResponse(hand_form(hat, act, filled, head, names, id), 303)
+    act = request.query_params.get("as") or file.glance.by_hand
+    if act in USUAL and "choose" not in request.query_params:
+        return RedirectResponse(_by_hand(ledger, hat, file, act), 303)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)
     }
@@ -96,11 +86,37 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     if not (again or place.asked or place.lacking):
         take_file_as(ledger, id, act, place.codes)
         return RedirectResponse(upload_address(hat, act, f"/{id}"), 303)
+    kept = office_file(ledger, id, hat.actor)
     return render(
         request, "desk/taken_for.html", Page(f"Tệp {file.name}"), hat=hat, names=names,
-        file=file, place=place, kinds=kinds, by_hand=by_hand, letters=LETTERS,
+        file=file, place=place, kinds=kinds, usual=USUAL,
+        text=paragraphs(kept) if kept and not file.glance.kind else (),
         others=_acts_with_paper(hat),
     )  # fmt: skip
+
+
+def _by_hand(ledger: Ledger, hat: Hat, file: DroppedFile, act: str) -> str:
+    """Return the form of an act with a paper attached, and with what its words suggest."""
+    if act == REGULATION:
+        return hat.link("/regulations")
+    head, names = file.glance.head, names_now(ledger)
+    choices = Choices(ledger, hat.actor, ACTIONS[act], file.place)
+    issuer = from_heads([head], act, choices, names).get("on_behalf_of", "")
+    filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
+    is_councils = act in {proposals.BALLOT, proposals.ACT} and is_minutes(head)
+    kept = office_file(ledger, file.id, hat.actor)
+    if (
+        kept and is_councils and as_paper(kept)
+    ):  # an act in the council's name needs its paper's file
+        filled["on_behalf_of"] = council_of(ledger, choices.season)
+    lines = paragraphs(kept) if kept else head.lines
+    if act == DISAGREEMENT and (begun := disagreement_begun(ledger, file.place)):
+        unit = file.place["unit"]
+        theirs = represented(ledger, hat.actor, POSITION, {**file.place, "dispute": begun})
+        author = unit if unit in theirs else f"{unit}:MEMBER"  # a head has two roles here
+        act, filled = POSITION, {**file.place, "dispute": begun, "on_behalf_of": author}
+    filled |= suggested_fields(act, lines, choices)
+    return hand_form(hat, act, filled, head, names, file.id)
 
 
 def _acts_with_paper(hat: Hat) -> dict[str, str]:
@@ -130,7 +146,9 @@ def _ruling(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
         return _LIST
     place = {"season": file.place["season"], "dispute": dispute}
     if is_open(ledger, "dispute.decide", place):
-        place |= vote_on_ruling(file.glance.head, author)
+        kept = office_file(ledger, file.id, hat.actor)
+        lines = paragraphs(kept) if kept else ()
+        place |= vote_on_ruling(lines, author) | {"reasons": quoted(ruling_on(lines, author))}
         return hand_form(hat, "dispute.decide", place, file.glance.head, names_now(ledger), file.id)
     return hat.offer(ledger, "dispute.escalate", **place) or _LIST
 

@@ -17,13 +17,14 @@ from pydantic import BaseModel
 from ledger.acts.judging import NotRehearsed, Rehearsing, mark
 from ledger.acts.submitting import put
 from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
+from ledger.journal.recorder import AppendTransaction
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Conflict
 from ledger.ledger import Ledger
 
-__all__ = ["NotRehearsed", "Rehearsal", "record_as_seen", "rehearse"]
+__all__ = ["NotRehearsed", "Planned", "Rehearsal", "record_as_seen", "rehearse"]
 
 
 class Rehearsal(NamedTuple):
@@ -35,6 +36,13 @@ class Rehearsal(NamedTuple):
     """What identifies the events, for `record_as_seen`."""
 
 
+class Planned(NamedTuple):
+    """The position at which an act was planned, and prefixes of the streams that the plan read."""
+
+    position: int
+    streams: Sequence[str]
+
+
 class RecordingAsSeen(Journal):
     """A journal that records an act only if its events are those that its author saw."""
 
@@ -44,10 +52,17 @@ class RecordingAsSeen(Journal):
         marks: Sequence[str],
         beside: Sequence[Write],
         along: Sequence[Act[Any]] = (),
+        planned: Planned | None = None,
     ) -> None:
         """Take the journal, and the rows and further decisions for the same transaction."""
         self.__dict__.update(journal.__dict__)
         self._marks, self._beside, self._along = marks, beside, along
+        self._planned = planned
+
+    def expect_under_lock(self, transaction: AppendTransaction) -> None:
+        """Raise Conflict if a stream that the plan read has grown, or a new one has begun."""
+        if self._planned and transaction.follows_events_in(*self._planned):
+            raise _moved()
 
     def record(
         self,
@@ -104,13 +119,14 @@ def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded wi
     marks: Sequence[str],
     beside: Sequence[Write] = (),
     along: Sequence[Act[Any]] = (),
+    planned: Planned | None = None,
 ) -> Receipt:
     """Record an act and rows `beside` it in one transaction, if its events are those of `marks`.
 
     `along` are decisions on other streams, whose events follow those of the act.
-    Conflict: it would record other events now; nothing was recorded.
+    Conflict: it would record other events now, or its plan is outdated; nothing was recorded.
     """
-    journal = RecordingAsSeen(ledger.journal, marks, beside, along)
+    journal = RecordingAsSeen(ledger.journal, marks, beside, along, planned)
     return put(_with(ledger, journal), name, path, body, by=by, command=command)
 
 

@@ -19,6 +19,9 @@ from ledger.kernel.terms import CouncilCode, Document
 from ledger.kernel.values import Code, DocumentRef, Text, Value
 from ledger.rulebook.regulation import SHIPPED, NamedBody, Regulation
 
+NO_PAPER = DocumentRef(printed="mẫu của sổ cái (cơ quan chưa có văn bản)")
+"""Stands for the document of a template that an office uses without having issued any."""
+
 
 class OwnNames(Value):
     """What an office calls its bodies, in place of the names in a file that it takes over."""
@@ -78,6 +81,11 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
     taken_from: Annotated[Text | None, Called("Tiếp nhận từ")] = None
     own_names: Annotated[OwnNames | None, Called("Tên các cơ quan của mình")] = None
 
+    @property
+    def stand_ins(self) -> frozenset[str]:
+        """Return the document, if there is none."""
+        return frozenset({"document"} if self.document == NO_PAPER else ())
+
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         old = f"quy định {self.replaces}" if self.replaces in SHIPPED else "bản đã ban hành trước"
@@ -85,7 +93,8 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
         if self.taken_from:
             whose = f"«{self.title}» từ {self.taken_from}"
             return f"Tiếp nhận nguyên văn {whose}{instead}, theo {self.document.printed}"
-        return f"Ban hành «{self.title}»{instead}, theo {self.document.printed}"
+        done = "Tạm dùng" if self.stand_ins else "Ban hành"
+        return f"{done} «{self.title}»{instead}, theo {self.document.printed}"
 
 
 @dataclass(frozen=True, kw_only=True)

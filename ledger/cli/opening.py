@@ -51,18 +51,21 @@ def opened() -> Iterator[Ledger]:
 
 
 @contextmanager
-def recording(*, as_owner: bool = False, recovers: bool = False) -> Iterator[Ledger]:
+def recording(
+    *, as_owner: bool = False, recovers: bool = False, advice: str = UNKNOWN
+) -> Iterator[Ledger]:
     """Yield the configured ledger for recording, over the service's address or the owner's.
 
     `recovers`: a key that the ledger does not know may be announced. LedgerBehind: the ledger lacks
-    signed or witnessed events; this is checked first.
+    signed or witnessed events; this is checked first. `advice` is added to a failure of the
+    disk or the database.
     """
     with configured(Settings(), write=True, as_owner=as_owner, recovers=recovers) as ledger:
         try:
             with _citing(ledger):
                 yield ledger
         except (OSError, *DATABASE_AWAY) as error:
-            error.add_note(UNKNOWN)
+            error.add_note(advice)
             raise
 
 

@@ -31,6 +31,9 @@ from ledger.tables.limits import READ_BYTES
 _FIGURE = re.compile(r"[\d.,]+")
 _OF_UNIT = re.compile(r"-[A-Z\d].*")
 """The end of a question's name, from the code of its unit on."""
+_RUN_AGAIN = (
+    "Có thể đã ghi một số tệp. Hãy chạy lại đúng lệnh này: điều đã ghi không bị ghi hai lần"
+)
 
 
 def register(app: typer.Typer) -> None:
@@ -80,7 +83,7 @@ def record_command(
         key=lambda p: p[1].glance.turn if isinstance(p[1], WholeFile) and p[1].glance.kind else TURN
     )
     brief = is_brief(whole=whole or dry)
-    with opened() if dry else recording() as ledger:
+    with opened() if dry else recording(advice=_RUN_AGAIN) as ledger:
         by, is_behind = actor(who, ledger), False
         for path, file in files:
             if not isinstance(file, WholeFile):

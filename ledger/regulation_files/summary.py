@@ -133,7 +133,7 @@ def _percent(number: Decimal | int | str) -> str:
 
 
 def _paper(rules: Regulation) -> _Lines:
-    if paper := rules.paper:
+    if (paper := rules.paper) and not paper.unwritten:
         if paper.example:
             yield rules.status, None
         number = f"số {with_symbol(paper.number or '…', paper.symbol)}"

@@ -44,6 +44,13 @@ class SourcePaper(Value):
     not_found: tuple[str, ...] = ()
     example: bool = False
     """Whether the regulation is invented, which every page and paper under it says."""
+    unwritten: bool = False
+    """Whether it is a template that the office uses without having issued any paper."""
+
+    @property
+    def is_real(self) -> bool:
+        """Tell whether such a paper exists."""
+        return not (self.example or self.unwritten)
 
     @property
     def number_and_day(self) -> str:

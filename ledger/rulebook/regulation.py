@@ -644,6 +644,8 @@ class Regulation(Value):
         """Return whether the regulation is an official text or a construction, in words."""
         if self.paper and self.paper.example:
             return "ví dụ, không phải văn bản thật"
+        if self.paper and self.paper.unwritten:
+            return "tạm dùng theo mẫu, cơ quan chưa có văn bản"
         return self.construction.says if self.construction else "theo văn bản"
 
     def clause(self, clause: str) -> ClauseText:

@@ -80,7 +80,7 @@ def prepare(clerk: Clerk) -> None:
     clerk.click("Mở năm thi đua")
     clerk.record()
     clerk.pick(sorted(FILES.glob("*x")))
-    assert "Chưa rõ là bảng gì" not in clerk.click("Nhận tệp")
+    assert "Sổ không đọc được" not in clerk.click("Nhận tệp")
     assert "ban hành quy chế, điền tay: 01-QD" in clerk.sees
     clerk.click("Đã ghi xong, bỏ tệp")
 

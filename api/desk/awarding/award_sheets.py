@@ -16,7 +16,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.desk.forms.beside_tables import LETTER, with_letter
+from api.desk.forms.beside_tables import LETTER, has_letter, letter_in, with_letter
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
@@ -160,6 +160,13 @@ def page(
             form,
             with_letter(ledger, hat, form.typed, request.query_params),
         )
+    for letter in letter_in(ledger, hat, request.query_params):
+        if not has_letter(ledger, form, letter):
+            return render(
+                request, "desk/other_draft.html", Page("Còn một bản nháp khác"), hat=hat,
+                names=names_in_season(ledger, place["season"], None, None), form=form,
+                letter=letter, cited=dict(form.typed).get("document.printed"),
+            )  # fmt: skip
     return draw(step, request, ledger, hat, form, as_stored(ledger, form))
 
 

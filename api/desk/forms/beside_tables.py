@@ -74,6 +74,19 @@ def letter_in(ledger: Ledger, hat: Hat, given: Mapping[str, str]) -> list[SentFi
     return [paper] if file and (paper := as_paper(file, field)) else []
 
 
+def is_of_letter(ledger: Ledger, hat: Hat, sent: Sent) -> bool:
+    """Tell whether a slip began from a waiting file. It then stays out of any shared draft."""
+    if not (id_ := sent.own.get("_form")):
+        return LETTER in sent.own
+    begun = forms.form(ledger, id_, hat.actor.person)
+    return bool(begun and begun.owner is None and begun.recorded is None)
+
+
+def has_letter(ledger: Ledger, form: Form, letter: SentFile) -> bool:
+    """Tell whether a form holds a file."""
+    return any(kept.sha256 == letter.sha256 for kept in uploads.listed(ledger, form))
+
+
 def with_letter(ledger: Ledger, hat: Hat, typed: forms.Typed, given: Mapping[str, str]) -> Filled:
     """Return a new form's fields with the waiting file that its address names."""
     files = letter_in(ledger, hat, given)

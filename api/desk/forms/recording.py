@@ -17,7 +17,7 @@ from api.desk.awarding.unproposed import with_reasons_moved
 from api.desk.disagreements.ending_form import with_motion
 from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act, owed_after
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
-from api.desk.forms.beside_tables import keep_letters, letter_in
+from api.desk.forms.beside_tables import is_of_letter, keep_letters, letter_in
 from api.desk.forms.charges import doubtful_lines, reprimands_moved
 from api.desk.forms.cited_again import with_details
 from api.desk.forms.drafting import to_draft
@@ -25,6 +25,7 @@ from api.desk.forms.forewarning import WHY, fault_of, reasons_given
 from api.desk.forms.made_codes import renumbered
 from api.desk.forms.on_page import ON_PAGE, page_of
 from api.desk.forms.places import concerned
+from api.desk.forms.replanning import outdated_preview, planned_files
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.forms.sheets import OPEN, SHEETS, new_form
 from api.desk.forms.signed_files import files_checked
@@ -70,6 +71,8 @@ from ledger.office.desk.paper_lines import details_read, lines_read
 from ledger.office.desk.papers import departures, outdated_among
 from ledger.office.desk.rows import DROP, list_of, with_rows
 from ledger.office.desk.wrong_entry import KEEP_SIZE, is_correction, left_as_typed
+from ledger.office.filling.inbox import other_units_named
+from ledger.office.filling.overlaps import planned_at
 from ledger.office.filling.resent.ratings import STEPS
 from ledger.questions.answer import EventView, event_view
 from ledger.questions.awarding.empty_places import places_left
@@ -183,7 +186,8 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
         )
         files = uploads.listed(ledger, begun) if begun else []
         typed = with_details(ledger, hat.actor, typed, {file.field: file for file in files})
-    if not corrects and (owner := shared.owner(ledger, hat.actor, act, place)):
+    is_own = corrects or (not sheet and is_of_letter(ledger, hat, sent))
+    if not is_own and (owner := shared.owner(ledger, hat.actor, act, place)):
         seen_in, _, seen = sent.own.get("_seen", "").rpartition(":")
         parts, do = sent.own.get("_parts", "").split(), sent.own.get("_do", "")
         if parts and do.startswith(DROP):  # a row can be dropped without being open
@@ -272,6 +276,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
             *_after_pause(ledger),
             *departing,
             *signed.notices,
+            *other_units_named(ledger, form, files, own),
             *_flaws(own),
             *(
                 f"Sau khi ghi, với {names.get(p.unit, p.unit)}, {p.document.printed}: {p.standing}"
@@ -326,7 +331,7 @@ def draft(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
 
 
 @router.post("/forms/{id}")
-def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
+def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002, PLR0911
     """Record what the check page showed; sent twice, it leads to the same receipt.
 
     If anything changed since, nothing is recorded, and the check page says what.
@@ -340,7 +345,11 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
     if form.marks is None or sent.own.get("_version") != str(form.version):
         return _back(ledger, hat, form, why, "?changed")
     files = uploads.listed(ledger, form)
-    seen = tried(ledger, form, files).rehearsal if form.act in _FOUNDING or form.rulings else None
+    since, tables = ledger.journal.head()[0], planned_files(ledger, form)
+    if preview := outdated_preview(ledger, hat, tables, since):
+        return RedirectResponse(preview, 303)
+    is_needed = form.act in _FOUNDING or form.rulings or tables
+    seen = tried(ledger, form, files).rehearsal if is_needed else None
     noted = noting_rulings(form.by, form.rulings) if seen and seen.events else []
     unsure = not sent.own.get("_sure") and _to_confirm(ledger, form, seen.events if seen else ())
     unsure = unsure or (not sent.own.get("_days") and sent.own.get("_days_asked"))
@@ -358,6 +367,7 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
             marks=form.marks,
             beside=forms.recording(form),
             along=[*(reasons_given(ledger, form, files, why) if why else ()), *noted],
+            planned=planned_at(since, seen.events) if tables and seen else None,
         )
     except LedgerError:
         return _back(ledger, hat, form, why, "?changed")

@@ -13,7 +13,7 @@ from starlette.responses import RedirectResponse, Response
 from api.asking import Asked, page_router
 from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
 from api.desk.correcting.correcting_slip import correcting_slip
-from api.desk.forms.beside_tables import LETTER, ballot_form, with_letter
+from api.desk.forms.beside_tables import LETTER, ballot_form, has_letter, letter_in, with_letter
 from api.desk.forms.charges import charged, with_tariff
 from api.desk.forms.made_codes import as_proposed, with_code_folded, with_row_codes_folded
 from api.desk.forms.places import about_one, chosen, concerned, entered_at
@@ -93,8 +93,7 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     where = {name: place.codes[name] for name in action.parameters}
     if page := _other_page(ledger, hat, act, where, asked):
         return RedirectResponse(page, 303)
-    owner = shared.owner(ledger, hat.actor, act, where)
-    if owner and (begun := shared.waiting(ledger, owner, act, where)):
+    if begun := _begun(ledger, hat, act, where, asked):
         form = begun._replace(by=hat.actor)
         return slip(request, ledger, hat, form, Filled(form.typed, files=listed(ledger, form)))
     choices = Choices(ledger, hat.actor, action, place.codes)
@@ -116,6 +115,19 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     cut, at = ledger.cut(None)
     form = Form("", hat.actor, act, where, typed, 0, at.recorded_at, None, cut.position)
     return slip(request, ledger, hat, form, with_letter(ledger, hat, typed, asked))
+
+
+def _begun(
+    ledger: Ledger, hat: Hat, act: str, where: Mapping[str, str], asked: Mapping[str, str]
+) -> Form | None:
+    """Return the draft that is shared at a place; for a waiting file, only one that holds it."""
+    if not (owner := shared.owner(ledger, hat.actor, act, where)):
+        return None
+    if LETTER not in asked:
+        return shared.waiting(ledger, owner, act, where)
+    drafts = [form for form in shared.begun(ledger, hat.actor) if form.act == act]
+    letters = letter_in(ledger, hat, asked)
+    return next((f for f in drafts for one in letters if has_letter(ledger, f, one)), None)
 
 
 def _other_page(

@@ -128,6 +128,8 @@ def start(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Respons
         draft = short_way.blank_draft(ledger, known)
     elif own.get("_ready") in examples():
         draft = short_way.ready_draft(ledger, own["_ready"], known)
+    elif own.get("_unwritten") in examples():
+        draft, step = short_way.unwritten_draft(ledger, own["_unwritten"], known), _REVIEW
     elif source := own.get("_from") or own.get("_correct"):
         draft = _copied(ledger, source, known, corrects="_correct" in own)
     elif not sent.files:
@@ -223,6 +225,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     filled.typed = {n: [says] for n, says in _signed_paper(draft).items()} | filled.typed
     choices = Choices(ledger, hat.actor, action, {})
     unasked = {_TEXT} if len(choices.names("council")) > 1 else {_TEXT, "council"}
+    is_unwritten = bool(written.tables.get("paper", {}).get("unwritten"))
+    unasked |= {"document"} if is_unwritten else set()
     asked = action.body.model_fields.keys() - unasked - ONLY_TAKEN
     fields = drawn(action.body, filled, choices=choices, only=asked)
     wrong = [
@@ -241,6 +245,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         to_mend=written.faults,
         wrong=wrong,
         written=written,
+        is_unwritten=is_unwritten,
         is_short=bool(draft.value(short_way.SHORT)),
         offered=short_way.offered(draft),
         sections=summary(rules) if rules and written.is_read else (),

@@ -2,12 +2,14 @@
 
 import json
 from collections.abc import Iterator, Mapping
+from urllib.parse import urlencode
 
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
 from api.desk.file_flow import expect_clerk, upload_address
+from api.desk.forms.beside_tables import LETTER, letter_in
 from api.desk.forms.on_page import page_of
 from api.desk.forms.sent import SentForm
 from api.desk.forms.sheets import begun
@@ -16,6 +18,7 @@ from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
+from ledger.office.desk import forms, uploads
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
@@ -47,13 +50,15 @@ def typing_page(
         faults = typed_cards(choices, cells)[1]
     refused = dict.fromkeys(says for messages in filled.faults.values() for says in messages)
     likely = filled.value(PAPER) or choices.likely_entry.get(PAPER, "")
+    kept = {LETTER: request.query_params.get(LETTER), "table": table and table.id}
+    kept = {name: value for name, value in kept.items() if value}
     return render(
         request, "desk/typed_minutes.html", Page("Rà soát điểm"), status=status,
         hat=hat, names=names_now(ledger), form=form, choices=choices, cards=open_cards(choices),
         cells=cells, faults=faults,
         wrong=[*_located(choices, faults), *(("", says) for says in refused)],
         paper=cells.get(PAPER, request.query_params.get("document.printed") or likely),
-        goes_to=hat.link(PATH.format(**form.place)) + (f"?table={table.id}" if table else ""),
+        goes_to=hat.link(PATH.format(**form.place)) + (f"?{urlencode(kept)}" if kept else ""),
         preview=page_of(ledger, hat, form), shown=shown_now(choices),
         left=None if cells else _left(ledger, hat, form),
     )  # fmt: skip
@@ -81,6 +86,10 @@ def take(
         ledger, by=hat.actor, act=ACT, place=form.place, name="Bảng đã gõ", content=b"",
         answers=said,
     )  # fmt: skip
+    for letter in letter_in(ledger, hat, request.query_params):
+        if typed := office_file(ledger, id_, hat.actor):  # it waits there as the signed copy
+            holder, field = forms.stored(ledger, typed.holder(ACT)), "source.upload"
+            uploads.keep(ledger, holder, field, letter.name, letter.kind, letter.body)
     return RedirectResponse(upload_address(hat, ACT, f"/{id_}"), 303)
 
 

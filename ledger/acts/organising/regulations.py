@@ -7,7 +7,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.needed import Needed, NeededWhen
 from ledger.acts.rights import ADMIN, REGISTRY
 from ledger.aggregates.council import Council
-from ledger.aggregates.issued_regulation import IssuedRegulation, OwnNames
+from ledger.aggregates.issued_regulation import NO_PAPER, IssuedRegulation, OwnNames
 from ledger.journal.journal import Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
@@ -69,6 +69,7 @@ def issue(
 
     Only the seasons of its council can adopt it. If no council is named, it is the one that the
     author's body serves, or that of the regulation which it replaces; otherwise it serves all.
+    A template whose file says `unwritten` needs no document.
 
     With `taken_from` and `digest`, another office's file is taken over: the office's own names
     stand in for those of the file, and it replaces only what was taken over before.
@@ -89,6 +90,8 @@ def issue(
         desk.faults.add(Refused(says, field="text"))
     if (rules := checked.rules) is None:
         raise Refused(wrong[0], field="text")
+    if document is None and rules.paper and rules.paper.unwritten:
+        document = NO_PAPER
     issued = {state.code(1): state for state in desk.ledger.regulations.issued()}
     notices = [*newer_law(rules)]
     if taken_from and rules.replaces and rules.replaces not in SHIPPED:

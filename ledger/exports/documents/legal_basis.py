@@ -27,7 +27,7 @@ def legal_basis(rules: Regulation) -> list[str]:
     ['Căn cứ Hướng dẫn năm 2024 của Ủy ban nhân dân quận Hà Đông;']
     """
     paper = rules.paper
-    if paper is None:
+    if paper is None or paper.unwritten:
         return [f"Căn cứ {rules.known_as} ({rules.status});"]
     if rules.is_shipped:
         return [f"Căn cứ {rules.known_as};"]

@@ -17,7 +17,7 @@ def regulations_named(ledger: Ledger, season: str = "") -> dict[str, str]:
     titles = Counter(rules.title for rules in offered)
     named = {}
     for rules in offered:
-        remark = "" if rules.paper and not rules.paper.example else f"; {rules.status}"
+        remark = "" if rules.paper and rules.paper.is_real else f"; {rules.status}"
         remark += "; đã có bản thay thế" if rules.id in replaced else ""
         title = ledger.regulations.title(rules.id)
         if rules.paper and title == rules.title and titles[title] > 1:

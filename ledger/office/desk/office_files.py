@@ -8,6 +8,7 @@ import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from typing import Any
 
 from ledger.journal.clock import DOUBTED
 from ledger.kernel.actors import Actor, Role
@@ -33,6 +34,10 @@ _KEEP = (
     " answers) values (%s, %s, %s, %s, %s, %s::jsonb, %s, %s, %s::jsonb, %s::jsonb)"
 )
 _FOUND = f"select {_COLUMNS} from desk.office_files where id = %s and person = %s"  # noqa: S608
+_IN_FORM = (
+    f"select {_COLUMNS} from desk.office_files"  # noqa: S608 — constants
+    " where exists (select from unnest(%s::text[]) key where answers ->> key = %s)"
+)
 _EXPLAINED = "update desk.office_files set answers = %s::jsonb, meanings = %s::jsonb where id = %s"
 _WITH_KEY = (
     "select id, name, answers ->> %(key)s, exists (select from desk.forms f"  # noqa: S608 — constants
@@ -112,12 +117,12 @@ def office_file(ledger: Ledger, id: str, by: Actor) -> OfficeFile | None:  # noq
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
         row = connection.execute(_FOUND, (id, by.person)).fetchone()
-    if row is None:
-        return None
+    return file if row and (file := _file_of(row)).by == by else None
+
+
+def _file_of(row: Sequence[Any]) -> OfficeFile:
     id_, person, body, role, act, place, name, content, answers, meanings, sent = row
     sender = Actor(person=person, body=body, role=Role(role))
-    if sender != by:
-        return None
     return OfficeFile(
         id=id_, by=sender, act=act, place=place, name=name, content=bytes(content),
         answers=answers, meanings=meanings, sent=sent,
@@ -167,6 +172,12 @@ def supposed_in(ledger: Ledger, form: str) -> list[str]:
             {"says": SUPPOSED, "key": TAKEN_BY, "form": form},
         )
         return [says for (says,) in rows if says]
+
+
+def files_in(ledger: Ledger, form: str, keys: Sequence[str]) -> list[OfficeFile]:
+    """Return the files, whoever sent them, that name a form under one of some keys."""
+    with ledger.glancing() as connection:
+        return [*map(_file_of, connection.execute(_IN_FORM, ([*keys], form)).fetchall())]
 
 
 def release_files(ledger: Ledger, form: str) -> None:

@@ -1,21 +1,33 @@
 """What the council's minutes (biên bản họp Hội đồng) say in prose: day, attendance and votes."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import date
 
 from ledger.kernel.values import printed_day
 from ledger.tables.headings import plain
+from ledger.tables.names import units_mentioned
 from ledger.tables.paper_head import TableHead
 
-_CONCLUSIONS = "ket luan phien hop", "ket luan cuoc hop", "thong bao ket luan"
-_CAME = re.compile(r"\bco mat (\d{1,3}) (?:tren )?(?:tong so )?(\d{1,3}) (?:thanh|uy) vien")
+_CONCLUSIONS = "ket luan phien hop", "ket luan cuoc hop", "thong bao ket luan", "ket luan cua"
+_COUNT = r"(\d{1,3}) (?:tren )?(?:tong so )?(\d{1,3})"
+_MEMBER = "(?:thanh vien|uy vien|dong chi)"
+_PRESENT = "(?:co mat|du hop|tham du)"
+_CAME = re.compile(
+    rf"\b{_PRESENT} (?:co |gom )?{_COUNT} {_MEMBER}|\b{_COUNT} {_MEMBER} (?:hoi dong )?{_PRESENT}"
+)
+_SITS = re.compile(r"\b(?:hoi dong\b.* hop|(?:phien|cuoc) hop)\b")
+_OPENS_WITH_DAY = re.compile(r"(?:(?:vao|hoi|luc|sang|chieu|gio|phut|\d+|\d+h\d*) )*ngay \d")
 _VOTES = (
-    r"(?i)(?:(?<=[,;:] )|(?<=có )|(?=\d+(?:/| phiếu)))"
-    r"(?<![\d/,.])(\d{1,3})(?:/\d{1,3})? (?:phiếu )?"
+    r"(?i)(?:(?<=[,;:] )|(?<=có )|(?<=\()|(?=\d+(?:/| phiếu)))"
+    r"(?<![\d/,.])(\d{1,3})(?:/\d{1,3})? (?:phiếu |(?:thành|ủy|uỷ) viên (?:có mặt |dự họp )?)?"
+    r"(?:biểu quyết )?"
 )
 """A count of votes; not the number in a name, as in «Thôn 2 không đồng ý»."""
-_FOR, _AGAINST = (re.compile(f"{_VOTES}{no}(?:tán thành|đồng ý)") for no in ("", "không "))
+_FOR, _AGAINST = (re.compile(f"{_VOTES}{no}(?:tán thành|đồng ý|nhất trí)") for no in ("", "không "))
+_OPENING = 60
+"""The letters of a sentence that hold its own day; a later one is that of a cited paper."""
+_ITEM = re.compile(r"(?:\d{1,2}|[IVX]+)[.)] ")
 RULING = re.compile(r"\b(?:kien nghi|khieu nai|y kien khac nhau|khong (?:nhat tri|dong y) voi)\b")
 
 
@@ -27,22 +39,42 @@ def is_minutes(head: TableHead) -> bool:
 
 
 def day_held(head: TableHead) -> date | None:
-    """Return the session's day if the title of its conclusions has it; they are signed later."""
-    titles = (line for line in head.lines if plain(line).startswith(_CONCLUSIONS))
-    return printed_day(next(titles, "")) if is_minutes(head) else None
+    """Return the session's day from the title of its conclusions, or from their first sentence.
+
+    They are signed later.
+    """
+    said = ((line, plain(line)) for line in (head.lines if is_minutes(head) else ()))
+    days = (
+        printed_day(line[:_OPENING] if opens else line)
+        for line, says in said
+        if (opens := _OPENS_WITH_DAY.match(says) and _SITS.search(says))
+        or says.startswith(_CONCLUSIONS)
+    )
+    return next((day for day in days if day and day <= (head.day or day)), None)
 
 
 def attendance_in(lines: Iterable[str]) -> dict[str, str]:
     """Return the fields `present` and `members` of a ballot; none unless the lines give both."""
     came = _CAME.search(plain(" ".join(lines)))
-    return {"present": came[1], "members": came[2]} if came else {}
+    counts = [str(int(count)) for count in came.groups() if count] if came else ()
+    return dict(zip(("present", "members"), counts, strict=False))
 
 
-def vote_on_ruling(head: TableHead, author: str) -> dict[str, str]:
+def ruling_on(lines: Sequence[str], author: str) -> list[str]:
+    """Return the paragraphs on a unit's disagreement, with those that go on with a numbered one."""
+    own, goes_on = list[str](), False
+    for line in lines:
+        is_own = bool(RULING.search(plain(line)) and units_mentioned(line, {"": author}))
+        goes_on = is_own if _ITEM.match(line) else goes_on and not RULING.search(plain(line))
+        own += [line] if is_own or (goes_on and line.endswith((".", ";"))) else []
+        goes_on = goes_on and not line.endswith("./.")
+    return own
+
+
+def vote_on_ruling(lines: Sequence[str], author: str) -> dict[str, str]:
     """Return the fields of the vote on a unit's disagreement, if just one vote can be meant."""
-    own = (line for line in head.lines if f" {plain(author)} " in f" {plain(line)} ")
-    said = " ".join(line for line in own if RULING.search(plain(line)))
-    members = attendance_in(head.lines).get("members")
+    said = " ".join(ruling_on(lines, author))
+    members = attendance_in(lines).get("members")
     votes_for, against = _FOR.findall(said), _AGAINST.findall(said)
     if not members or len(votes_for) != 1 or against[1:]:
         return {}

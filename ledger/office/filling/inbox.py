@@ -11,6 +11,7 @@ from datetime import date
 from functools import cache, partial
 from hashlib import sha256
 from typing import NamedTuple
+from unicodedata import normalize
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.scoring.criteria import without_criteria
@@ -18,6 +19,7 @@ from ledger.acts.scoring.verification import VERIFY
 from ledger.aggregates.award import Award
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import printed_number
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
@@ -48,7 +50,9 @@ from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_now, units_in_season
 from ledger.questions.organising.season_names import season_names
+from ledger.questions.supposing.foreseen import units_concerned
 from ledger.questions.working_year.turns import council_ballots
+from ledger.tables.cells import words
 from ledger.tables.limits import MOST_ROWS_SHOWN
 from ledger.tables.names import unit_named, units_mentioned
 from ledger.tables.opening import open_sheets
@@ -152,6 +156,36 @@ def letters_miscited(ledger: Ledger, form: Form, files: Sequence[Upload]) -> Ite
         both = [printed_number(line) for line in (typed, glances[file.sha256].head.paper)]
         if all(both) and len({one["number"].lstrip("0") for one in both}) > 1:
             yield file.field
+
+
+def paragraphs(file: OfficeFile) -> list[str]:
+    """Return all the text of a file; its glance keeps only the beginning."""
+    sheets = sheets_or_fault(file.name, file.content)
+    rows = () if isinstance(sheets, str) else (r for one in sheets.visible for r in one.rows)
+    texts = (" ".join(" ".join(map(words, row.cells or ())).split()) for row in rows)
+    return [normalize("NFC", text) for text in texts if text]
+
+
+def other_units_named(
+    ledger: Ledger, form: Form, files: Sequence[Upload], events: Sequence[AnyRecorded]
+) -> Iterator[str]:
+    """Yield a notice for each attached file, not read as a table, that names other units.
+
+    A paper of a known kind often names further ones; it is told only if it lacks one of the act's.
+    """
+    dropped = files_with(ledger, form.by, GLANCE) if files and "season" in form.place else ()
+    for id_, name, written, _ in dropped:
+        glance = FileGlance.of(written)
+        is_attached = not glance.kind and any(f.sha256 == glance.digest for f in files)
+        if not (is_attached and (file := office_file(ledger, id_, form.by))):
+            continue
+        units = _Known(ledger, form.place["season"]).units
+        own = {*units_concerned(events), *(e.on_behalf_of or "" for e in events)} & units.keys()
+        named = {unit for text in paragraphs(file) for unit in units_mentioned(text, units)}
+        is_known = glance.by_hand or glance.has_rulings
+        if own and named - own and not (is_known and own <= named):
+            theirs, ours = (", ".join(sorted(units[u] for u in of)) for of in (named - own, own))
+            yield f"Tệp «{name}» nêu {theirs}, mà việc này ghi cho {ours}. Hãy xem lại tệp"
 
 
 def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:

@@ -2,12 +2,13 @@
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from textwrap import shorten
 
 from ledger.acts.scoring.verification import VERIFY
 from ledger.office.desk.choices import Choices
 from ledger.office.filling import reprimands
 from ledger.office.filling.cards import line_of
-from ledger.office.filling.recognising import DISAGREEMENT
+from ledger.office.filling.recognising import DISAGREEMENT, POSITION
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.tariffs import TARIFF_LINE, for_reprimand
 from ledger.tables.headings import plain
@@ -15,13 +16,24 @@ from ledger.tables.names import units_mentioned
 
 _KINDS = {"phe binh": "PHE_BINH", "nhac nho": "NHAC_NHO"}
 _REPRIMAND = re.compile("|".join(_KINDS))
+_NUMBERED = re.compile(
+    r"(?i:\b(?:tiểu mục|mục|tiêu chí|nội dung)(?: số)?) "
+    r"((?:[IVX]+|[A-Z]|\d+)(?:\.(?:\d+|[a-z]))*)(?!\w)"
+)
+_ASKS = re.compile(r"\b(?:de nghi|kien nghi|kinh mong)\b")
+_QUOTED = 700
+"""The most letters of a paper that go into a field; they travel in the form's address."""
 
 
 def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[str, str]:
     """Return the units, criteria and kinds that a paper names, as fields of its act's form."""
     sentences = [one for line in lines for one in re.split(r"(?<=[.;])\s+", line)]
     if act == DISAGREEMENT:
-        return {"kind": "SCORE", "criterion": _criterion(" ".join(lines), choices.leaves)}
+        return {"kind": "SCORE", "criterion": _criterion(" ".join(lines), choices.leaves)} | {
+            "reason": _request(lines)
+        }
+    if act == POSITION:
+        return {"statement": _request(lines)}
     if act == reprimands.ACT:
         blaming = ". ".join(one for one in sentences if _REPRIMAND.search(plain(one)))
         kinds = [kind for words, kind in _KINDS.items() if words in plain(blaming)]
@@ -36,8 +48,27 @@ def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[s
     return fields | ({"all_clusters": "1"} if choices.span_all_clusters(named) else {})
 
 
+def quoted(lines: Sequence[str]) -> str:
+    """Return paragraphs as the text of a field, without their numbers; a cut is marked."""
+    bare = (re.sub(r"^(?:\d{1,2}[.)]|[-+]) ", "", line).replace("./.", ".") for line in lines)
+    return shorten(" ".join(bare), _QUOTED, placeholder=" …")
+
+
+def _request(lines: Sequence[str]) -> str:
+    """Return the body of a letter; of a long one, the paragraphs in which it asks for something."""
+    is_head = re.compile(r"(?:kinh gui|noi nhan|v v|can cu)\b").match
+    body = [one for one in lines if one.endswith(".") and not is_head(plain(one))]
+    asking = [one for one in body if _ASKS.search(plain(one))]
+    return quoted(asking if asking and len(" ".join(body)) > _QUOTED else body)
+
+
 def _criterion(text: str, leaves: Mapping[str, Leaf]) -> str:
-    """Return the only criterion whose whole name is in a text; empty if there is not just one."""
+    """Return the only criterion that a text names by its number, or else by its whole name.
+
+    Empty if there is not just one.
+    """
+    if numbers := {*_NUMBERED.findall(text)}:
+        return numbers.pop() if len(numbers) == 1 and numbers <= leaves.keys() else ""
     named = [code for code, leaf in leaves.items() if f" {plain(leaf.name)} " in f" {plain(text)} "]
     return named[0] if len(named) == 1 else ""
 

@@ -34,6 +34,7 @@ from ledger.office.filling import (
 )
 from ledger.office.filling.authorship import AUTHOR, party_kind
 from ledger.office.filling.inbox import GLANCE, as_one_file
+from ledger.office.filling.overlaps import PLAN, PLANNED_AT, plan_mark
 from ledger.office.filling.plan import FilePlan
 from ledger.office.filling.recognising import FileGlance
 from ledger.office.filling.row_limits import check_row_limits
@@ -173,6 +174,12 @@ class UnderstoodTable:
             differing = [says for says in self.table.remarks if is_doubt(says)]
             self.form.doubts = [*differing, *self.form.doubts]
             self.table.remarks = [r for r in self.table.remarks if r not in differing]
+
+    @property
+    def plan_noted(self) -> dict[str, str]:
+        """Return the answers by which its form's recording tells an outdated plan."""
+        noted = {PLAN: plan_mark(self.plan), PLANNED_AT: str(self.before.opened)}
+        return noted if self.kind.is_planned else {}
 
     def missed_day(self) -> date | None:
         """Return the due day that a hint names; only a page reads all clusters' duties for it."""

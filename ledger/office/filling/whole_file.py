@@ -38,6 +38,7 @@ from ledger.office.filling import reprimands, self_scores
 from ledger.office.filling.assumptions import assumptions
 from ledger.office.filling.filled_form import DEFAULT, FilledForm
 from ledger.office.filling.inbox import DroppedFile, placed_files, sheets_or_fault
+from ledger.office.filling.overlaps import planned_at
 from ledger.office.filling.plan import AGAIN, ANSWER, ANSWERS, CORRECT, REASON, SEVERAL
 from ledger.office.filling.recognising import HOLDS, glance_at
 from ledger.office.filling.table_papers import KEEPS, as_paper
@@ -53,6 +54,7 @@ from ledger.tables.questions import CHOICE, QUESTIONS
 _PLACE = {"season": "Năm thi đua", "cluster": "Cụm, khối"}
 _KINDS = (self_scores.MANY, *ISSUED)
 _KIND, _ANYWAY = "kind", "anyway"
+_TRIES = 4
 
 
 class _Step(NamedTuple):
@@ -95,8 +97,29 @@ class WholeFile(UnderstoodTable):
         """Record the file, with its `signed` copy; None if the ledger has all that it says.
 
         Nothing is stored if it is `dry`. All steps are rehearsed first; if a later one still fails,
-        the earlier ones stay.
+        the earlier ones stay. If somebody else records meanwhile, the file is planned anew.
         """
+        for _ in range(_TRIES - 1):
+            since, receipts = ledger.journal.head()[0], list[Receipt]()
+            try:
+                return self._record(ledger, by, signed, receipts, dry=dry)
+            except LedgerError:
+                if receipts or ledger.journal.head()[0] == since:
+                    raise
+            self.remarks, self.assumed, self.unanswered = [], [], []
+        return self._record(ledger, by, signed, [], dry=dry)
+
+    def _record(
+        self,
+        ledger: Ledger,
+        by: Actor,
+        signed: SentFile | None,
+        receipts: list[Receipt],
+        *,
+        dry: bool,
+    ) -> Receipt | None:
+        """Plan the file and record its steps, adding each to `receipts`."""
+        since = ledger.journal.head()[0]
         act, place = self.glance.kind, self._place(ledger, by)
         digest = sha256(json.dumps([act, place]).encode() + self._content).hexdigest()
         command, events = _entered(ledger, by, digest)
@@ -128,7 +151,8 @@ class WholeFile(UnderstoodTable):
         notices += [] if form.is_empty else assumptions(self, self.asked())
         if dry:
             return _receipt(seen, notices)
-        receipts, noted = list[Receipt](), noting_rulings(by, rulings_said(preview))
+        noted = noting_rulings(by, rulings_said(preview))
+        planned = planned_at(since, (event for one in seen for event in one.events))
         while steps:  # each has its transaction; after a crash, the next run plans what is left
             step, *steps = steps
             marks = (self._rehearsed(step) if receipts else seen[0]).marks
@@ -137,8 +161,11 @@ class WholeFile(UnderstoodTable):
                     step.ledger(ledger), step.act, step.place, step.body, by=by, marks=marks,
                     command=None if events or plan.acts else command,
                     beside=[p.storing for p in step.papers], along=() if receipts else noted,
+                    planned=planned,
                 )
             )  # fmt: skip
+            if receipts[-1].events:
+                planned = planned._replace(position=receipts[-1].position)
             is_correction = vars(step.body).get("corrects") or step.act == "event.declare-error"
             if is_correction and (steps or self.plan.goes_on):
                 steps = self._steps_left(signed, receipts)  # the entries have other positions now

@@ -144,6 +144,9 @@ PAPER = _plain(
     RuleEntry(
         "paper.legal_bases", "Căn cứ pháp lý", "lines", "Để trống thì sổ lấy ở văn bản dán vào.",
     ),
+    RuleEntry(
+        "paper.unwritten", "Cơ quan chưa có văn bản: tạm dùng theo mẫu", "check", seldom=True
+    ),
     RuleEntry("paper.subject", "Trích yếu", "area", "Chỉ ghi nếu khác tên quy định.", seldom=True),
     RuleEntry("paper.year", "Năm ký", "count", "Chỉ ghi nếu không rõ ngày ký.", seldom=True),
     RuleEntry("paper.author", "Cơ quan soạn thảo", seldom=True),

@@ -26,6 +26,7 @@ BLANK = "blank"
 """The field that marks a draft which began with no rules."""
 _ASKED_FIRST = ("paper", "scale", "awards", "grades")
 _EMPTY_ROWS = {AWARDS.name: 2, GRADES.name: 4}
+_DUTIES = ("deadlines", "leads", "windows", "sessions")
 _WHOLE = "Quy chế"
 _WARD, _DEPARTMENTS, _SCHOOLS = "vi-du-phuong-2026", "vi-du-khoi-so-2026", "vi-du-cum-truong-2026"
 _FOR_WHOM = {_WARD: "phường, xã", _DEPARTMENTS: "sở, ngành, tỉnh", _SCHOOLS: "trường học"}
@@ -51,6 +52,26 @@ def ready_draft(ledger: Ledger, example: str, known: Mapping[str, str]) -> Draft
     draft = Draft.of(examples()[example], known, borrowed=True)
     _name_office(draft, ledger, first_council(ledger))
     draft.set(SHORT, "1")
+    return draft
+
+
+def unwritten_draft(ledger: Ledger, example: str, known: Mapping[str, str]) -> Draft:
+    """Return an example's draft for an office that has no regulation: it names no paper.
+
+    Nobody has set its due days and required steps, so nobody may be found to have missed them.
+    """
+    draft = ready_draft(ledger, example, known)
+    draft.set("paper.0.title", f"{_WHOLE} mẫu")
+    draft.set("paper.0.paper.symbol", "không có")
+    draft.set("paper.0.paper.unwritten", "1")
+    for topic in TOPICS.values():
+        if topic.cited:
+            draft.set(f"{topic.name}.clause", f"{_WHOLE} mẫu")
+    for name in _DUTIES:
+        draft.set(f"{name}.on")
+    for row in draft.rows(AWARDS):
+        draft.set(f"{row}.before")
+        draft.set(f"{row}.ballot_percent")
     return draft
 
 

@@ -186,6 +186,8 @@ class WrittenDraft:
         paper = tables.setdefault("paper", {})
         day = paper.get("date") or ("year" not in paper and tables.get("valid_from"))
         paper["year"] = day.year if day else paper.get("year", 2000)
+        if paper.get("number") or paper.get("date"):
+            paper.pop("unwritten", None)  # the office has a paper by now
         paper.setdefault("subject", tables.get("title", "?"))
         issuer = re.sub("uy ban nhan dan|ubnd", "", fold_marks(paper.get("issuer", "")))
         taken = [*draft.known, *draft.values(TAKEN)]

@@ -49,7 +49,7 @@ def made_from(
     shown = " ".join(root[n : n + 4] for n in range(0, ROOT_DIGITS, 4))
     only = f"; chỉ tính các việc đến hết ngày {viet_day(valid_on)}" if valid_on else ""
     day = viet_day(at.astimezone(VIETNAM).date())
-    example = rules and rules.paper and rules.paper.example
+    example = rules and rules.paper and not rules.paper.is_real
     return (f"Xét theo quy định {rules.status}. " if rules and example else "") + (
         f"Lập từ sổ cái thi đua đến hết sự kiện số {position}, ngày {day}{only}. "
         f"Mã kiểm sổ cái: {shown}"
