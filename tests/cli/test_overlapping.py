@@ -76,6 +76,6 @@ def test_on_a_full_disk_the_advice_is_to_run_the_command_again(district, monkeyp
 
     once_before(monkeypatch, LedgerRecorder, "transaction", full)
     file = district.file(LISTED.decode())
-    said = district.run("record", file, *AS, status=1)
+    said = district.run("record", file, *AS, status=2)
     assert "chạy lại đúng lệnh này" in said
     assert "--key" not in said

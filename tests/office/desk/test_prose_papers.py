@@ -133,4 +133,4 @@ def test_unread_minutes_are_attached_to_the_table_that_is_typed_from_them(office
     clerk.open(f"{clerk.page.response.url.path}?as=cluster.adjust")
     if not clerk.named(f"{A}/I.1"):
         clerk.press("Tiếp tục", {"cluster": "C1"})
-    assert "Đã nhận: a.txt" in clerk.press("Xem", {f"{A}/I.1": "301"})
+    assert "Đã nhận: a.txt" in clerk.press("Tiếp tục", {f"{A}/I.1": "301"})
