@@ -77,14 +77,18 @@ class FilledForm:
     leaves_out: bool = False
     """Whether its author has said of some rows that they do not belong in the ledger."""
 
-    def cite_as_listing(self, table: TableReading) -> None:
+    def cite_as_listing(self, table: TableReading, cited: Sequence[str] = ()) -> None:
         """Name a table whose rows cite papers of their own, so that its file can be kept.
 
-        One with a column for persons is not, since a kept file cannot be erased.
+        One with a column for persons is not, since a kept file cannot be erased. A paper in
+        prose is no list, but itself the file of the papers that are `cited`.
         """
         if any(c.personal and c.name in part.places for c in table.columns for part in table.parts):
             return
         for sheet in (part.sheet for part in table.parts[:1]):
+            if sheet.marks.is_prose:
+                self.papers |= dict.fromkeys(cited, sheet.name)
+                return
             printed = paper_head(sheet).paper or f"Bảng kê «{table.file}»"
             self.typed = with_values(self.typed, {"listing.printed": printed})
             self.papers["listing"] = sheet.name

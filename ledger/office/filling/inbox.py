@@ -239,7 +239,8 @@ def _turn(file: DroppedFile) -> tuple[int, date, bool]:
 def _before_awards(ledger: Ledger, season: str, file: DroppedFile) -> DroppedFile:
     """Add the ballots that minutes may hold; make a decision wait for a proposal."""
     act, head = file.glance.by_hand, file.glance.head
-    if act == proposals.ACT and is_minutes(head) and "phiếu" in " ".join(head.lines).lower():
+    proposes = proposals.ACT in {act, file.glance.kind}
+    if proposes and is_minutes(head) and "phiếu" in " ".join(head.lines).lower():
         levels = [str(one.asked["level"]) for one in council_ballots(ledger, season)]
         named = rules_at_hand(ledger, season).award_name
         return file._replace(ballots=[(level, named(level)) for level in levels])

@@ -174,10 +174,7 @@ def fill(
                 filled += _fields(f"documents.{len(rows)}.", code, part.fields, kind, units)
                 rows.append(paper.row)
     form.typed = filled
-    if letter := next((p.sheet.name for p in table.parts if p.sheet.marks.is_prose), ""):
-        form.papers |= {f"documents.{n}.document": letter for n in range(len(papers))}
-    else:
-        form.cite_as_listing(table)
+    form.cite_as_listing(table, [f"documents.{n}.document" for n in range(len(rows))])
     form.read += [f"{len(papers)} văn bản"] if papers or not (plan and plan.differences) else []
     as_forwarded(form, table, rows, _days(papers.values()), choices)
     if again:

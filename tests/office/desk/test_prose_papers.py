@@ -1,136 +1,61 @@
-"""Papers in prose go from the inbox to their own forms, with what their words say filled in."""
+"""Papers in prose go the way of any table: preview, plan and mending."""
 
-from datetime import date
-
-import pytest
-
-from ledger.office.filling.council_minutes import day_held, ruling_on, vote_on_ruling
-from ledger.tables.paper_head import TableHead
-from tests.acts.conftest import HEAD, STANDING
-from tests.pages.clerk import Clerk
-
-A, DESK = "PX01", "/desk/PNV:STANDING_BODY"
-REPRIMAND = "Số: {}/UBND-VP;Mẫu, ngày 15 tháng 9 năm 2024\nV/v phê bình\nPhê bình Phường {}."
-COMPLAINT = (
-    "UBND PHƯỜNG PX01;\nSố: 61/CV-UBND;Mẫu, ngày 27 tháng 11 năm 2024\nV/v kiến nghị điểm thi đua\n"
-    f"{'Phường đã làm xong việc được giao. ' * 20}\nPhường đề nghị giữ 74 điểm tại mục I.3./."
-)
-NOTICE = (
-    "HỘI ĐỒNG TĐKT;\nSố: 5/TB-HĐTĐKT;Mẫu, ngày 14 tháng 12 năm 2024\nTHÔNG BÁO\n"
-    "Kết luận của Hội đồng tại phiên họp cuối năm\n"
-    "Ngày 12/12/2024, Hội đồng họp, có mặt 06/07 thành viên.\n"
-    "1. Chấp nhận một phần kiến nghị của Phường PX01 (05/06 thành viên nhất trí).\n"
-    "2. Giữ nguyên điểm của Phường PX04./."
-)
+from ledger.aggregates.award import Award
+from ledger.office.filling.whole_file import WholeFile
+from ledger.questions.organising.directory import names_now, units_in_season
+from tests.acts.conftest import STANDING
+from tests.office.desk.test_inbox import dropped, waiting
+from tests.tables.papers_in_prose import paper
 
 
-def dropped(browser, **texts):
-    files = [("files", (f"{name}.txt", f"sep=;\n{text}".encode())) for name, text in texts.items()]
-    browser.send(f"{DESK}/inbox", files=files)
-    (clerk := Clerk(browser.client)).open("/")
-    return clerk
-
-
-def test_a_letter_that_was_left_on_its_check_page_stays_out_of_the_next_form(office, at_desk):
-    letters = {"a": REPRIMAND.format(311, A), "b": REPRIMAND.format(345, "PX04")}
-    clerk = dropped(browser := at_desk(STANDING.person), **letters)
-    clerk.click("Văn bản phê bình, nhắc nhở, điền tay: a")
-    clerk.press("Kiểm tra", {"on_behalf_of": "VP", "documents.0.kind": "NHAC_NHO"})
-    for name, said, expected in (
-        ("b", {"on_behalf_of": "VP"}, ("345", ("PX04",), "PHE_BINH")),
-        ("a", {}, ("311", (A,), "NHAC_NHO")),  # its draft was kept
-    ):
-        clerk.open("/")
-        clerk.click(f"Văn bản phê bình, nhắc nhở, điền tay: {name}")
-        assert "Hãy xem lại tệp" not in clerk.press("Kiểm tra", said)
-        clerk.press("Ghi vào sổ")
-        (paper,) = browser.ledger.journal.at(browser.recorded).facts.documents
-        assert (paper.document.number, paper.units, paper.kind) == expected
-        assert browser.ledger.file(paper.document.file)[1].endswith(letters[name].encode())
-
-
-def test_a_sheet_of_awards_says_that_its_draft_is_of_another_file(office, at_desk):
-    office.verified(A)
-    text = "Số: {}/TTr-HĐ;Mẫu, ngày 21 tháng 12 năm 2024\nTỜ TRÌNH\nVề việc đề nghị khen thưởng"
-    clerk = dropped(at_desk(STANDING.person), a=text.format(7), b=text.format(8))
-    clerk.click("Tờ trình khen thưởng, điền tay: a")
-    clerk.press("Lưu nháp")
-    clerk.open("/")
-    assert "bản nháp theo Tờ trình số 7/" in clerk.click("Tờ trình khen thưởng, điền tay: b")
-    clerk.press("Bỏ bản nháp đó")
-    clerk.open("/")
-    assert "Đã nhận: b.txt" in clerk.click("Tờ trình khen thưởng, điền tay: b")
-
-
-def test_an_unread_paper_stands_beside_ten_kinds_and_its_other_units_are_told(office, at_desk):
-    text = "Số: 9/UBND-VP;Mẫu, ngày 15 tháng 9 năm 2024\nPhường PX04 chậm nộp báo cáo."
-    clerk = dropped(at_desk(STANDING.person), a=text)
-    assert "Phường PX04 chậm nộp báo cáo." in clerk.click("Sổ không đọc được văn bản này: a")
-    kinds, address = [link for link in clerk.page.links if "?as=" in link], clerk.page.response.url
-    assert len(kinds) == 10
-    for link in kinds:
-        clerk.open(link)
-        if clerk.named("_opened"):  # else it first asks what the act concerns
-            assert "Đã nhận: a.txt" in clerk.page.main.text, link
-    clerk.open(address.path)
-    clerk.click("Văn bản phê bình")
-    said = {"on_behalf_of": "VP", "documents.0.kind": "NHAC_NHO", "documents.0.units": A}
-    assert "nêu Phường PX04, mà việc này ghi cho Phường PX01" in clerk.press("Kiểm tra", said)
-
-
-def test_a_complaint_and_the_councils_notice_need_only_their_figures(office, at_desk):
-    office.agreed(A)
-    clerk = dropped(browser := at_desk(STANDING.person), a=COMPLAINT, b=NOTICE)
-    clerk.click("Kiến nghị về điểm, điền tay: a")
-    clerk.press("Kiểm tra", {"claimed": "74"})
+def test_a_decision_forms_its_cluster_and_a_wrong_count_is_shown_first(office, at_desk):
+    decision = paper(
+        "1/QĐ-UBND", "QUYẾT ĐỊNH", "Về việc thành lập Khối các trường năm 2024",
+        "Điều 1. Thành lập Khối các trường, gồm 03 đơn vị:", "1. Trường Một;", "2. Trường Hai.",
+        "Điều 2. Phân công Trường Hai làm Khối trưởng.",
+    )  # fmt: skip
+    clerk = dropped(browser := at_desk(STANDING.person), **{"a.docx": decision})
+    shown = clerk.click("Danh sách đơn vị: a.docx")
+    assert "nên xem lại Văn bản ghi «03 đơn vị» (Khối các trường), đọc được 2" in shown
+    assert "Trường Hai Đơn vị mới (trường học). Vào Khối các trường. Làm khối trưởng" in shown
     clerk.press("Ghi vào sổ")
-    raised, since = browser.ledger.journal.at(browser.recorded), browser.recorded
-    assert (raised.facts.matter.criterion, raised.facts.claimed) == ("I.3", 74)
-    assert raised.facts.reason == "Phường đề nghị giữ 74 điểm tại mục I.3."
-    place = {"season": "2024", "dispute": raised.stream.rpartition("/")[2]}
-    office.put("dispute.escalate", HEAD, **place, reason="Không thống nhất", on=date(2024, 12, 1))
-    clerk.open("/")
-    clerk.click("Ghi kết luận về kiến nghị của Phường PX01")
-    clerk.press("Kiểm tra", {"effects.0.points": "73"})
-    clerk.press("Ghi vào sổ", {"_sure": "1"})
-    events = browser.ledger.journal.since(since, limit=20)
-    (ruled,) = (r for r in events if r.topic.startswith("dispute.council-decision"))
-    assert (ruled.on, ruled.facts.document.date) == (date(2024, 12, 12), date(2024, 12, 14))
-    assert (ruled.facts.ballot.members, ruled.facts.ballot.votes_for) == (7, 5)
-    assert ruled.facts.reasons.startswith("Chấp nhận một phần")
-
-
-@pytest.mark.parametrize(
-    ("says", "day"),
-    [
-        ("Chiều ngày 12 tháng 12 năm 2024, Hội đồng đã họp.", 12),
-        ("Vào hồi 14 giờ ngày 12/12/2024 đã diễn ra phiên họp.", 12),
-        ("Ngày 02/12/2024, Phường Mẫu gửi kiến nghị.", None),
-        ("Ngày 20/12/2024, Hội đồng sẽ họp tiếp.", None),
-    ],
-)
-def test_only_the_sentence_on_the_session_gives_its_day(says, day):
-    head = TableHead(["Kết luận của Hội đồng", says], "", (), date(2024, 12, 14), "", "Hội đồng")
-    assert day_held(head) == (day and date(2024, 12, day))
-
-
-def test_each_ruling_has_its_own_vote():
-    lines = [
-        "Có 11/13 ủy viên dự họp.",
-        "1. Về kiến nghị của Trường TH Sen:",
-        "Không chấp nhận; 09 thành viên tán thành, 02 thành viên không tán thành.",
-        "2. Chấp nhận kiến nghị của Thôn 2 (11/11 nhất trí).",
+    names = names_now(browser.ledger)
+    members = {names[c]: units for c, units in units_in_season(browser.ledger, "2024").items()}
+    assert sorted(names[unit] for unit in members["Khối các trường"]) == [
+        "Trường Hai",
+        "Trường Một",
     ]
-    assert ruling_on(lines, "Trường Tiểu học Sen") == lines[1:3]
-    assert [*vote_on_ruling(lines, "Trường Tiểu học Sen").values()] == ["13", "9", "2"]
-    assert [*vote_on_ruling(lines, "Thôn 2").values()] == ["13", "11"]
 
 
-def test_unread_minutes_are_attached_to_the_table_that_is_typed_from_them(office, at_desk):
-    office.reviewing(A)
-    clerk = dropped(at_desk(STANDING.person), a="Số: 9/BB-C1;Mẫu, ngày 15 tháng 12 năm 2024")
-    clerk.click("Sổ không đọc được văn bản này: a")
-    clerk.open(f"{clerk.page.response.url.path}?as=cluster.adjust")
-    if not clerk.named(f"{A}/I.1"):
-        clerk.press("Tiếp tục", {"cluster": "C1"})
-    assert "Đã nhận: a.txt" in clerk.press("Tiếp tục", {f"{A}/I.1": "301"})
+def test_a_letter_treats_its_units_differently_and_states_no_forwarding(office, at_desk):
+    letter = paper(
+        "4/UBND-VP\nV/v chấn chỉnh báo cáo", "1. Phê bình Phường PX01 chậm báo cáo tháng 8.",
+        "2. Nhắc nhở Phường PX02 chưa gửi.", "3. Biểu dương Phường PX03.", day="18 tháng 9 năm 2024",
+    )  # fmt: skip
+    clerk = dropped(browser := at_desk(STANDING.person), **{"a.docx": letter})
+    clerk.click("Văn bản phê bình, nhắc nhở: a.docx")
+    clerk.answer("có")  # the ledger has its issuer under another name
+    clerk.press("Đưa vào phiếu")
+    clerk.press("Ghi vào sổ")
+    facts = browser.ledger.journal.at(browser.recorded).facts
+    assert [(one.kind, one.units) for one in facts.documents] == [
+        ("PHE_BINH", ("PX01",)), ("NHAC_NHO", ("PX02",)),
+    ]  # fmt: skip
+    assert {browser.ledger.file(one.document.file)[1] for one in facts.documents} == {letter}
+    assert (facts.month, {*facts.assumed}) == ("2024-09", {"month", "sent_on"})
+    assert waiting(clerk) == []
+
+
+def test_a_decision_on_awards_is_mended_by_sending_it_again(office):
+    def record(unit, **answers):
+        decision = paper(
+            "3/QĐ-UBND", "QUYẾT ĐỊNH", "Về việc khen thưởng thành tích công tác năm 2024",
+            f"Điều 1. Tặng Giấy khen cho 02 tập thể: Phường PX01 và Phường {unit}.",
+        )  # fmt: skip
+        WholeFile("a.docx", decision, {"on_behalf_of": "UBQ", **answers}).record(ledger, STANDING)
+        awards = ledger.states(Award, "2024").values()
+        return sorted(one.code(2) for one in awards if one.decisions)
+
+    ledger = office.stand.ledger
+    assert record("PX02") == ["PX01", "PX02"]
+    assert record("PX03", paper="correct", correct="Gõ nhầm tên") == ["PX01", "PX03"]
