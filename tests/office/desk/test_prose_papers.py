@@ -4,7 +4,7 @@ from ledger.aggregates.award import Award
 from ledger.office.filling.whole_file import WholeFile
 from ledger.questions.organising.directory import names_now, units_in_season
 from tests.acts.conftest import STANDING
-from tests.office.desk.test_inbox import dropped, waiting
+from tests.office.desk.test_inbox import dropped
 from tests.tables.papers_in_prose import paper
 
 
@@ -43,7 +43,7 @@ def test_a_letter_treats_its_units_differently_and_states_no_forwarding(office, 
     ]  # fmt: skip
     assert {browser.ledger.file(one.document.file)[1] for one in facts.documents} == {letter}
     assert (facts.month, {*facts.assumed}) == ("2024-09", {"month", "sent_on"})
-    assert waiting(clerk) == []
+    assert "a.docx" not in clerk.open("/")
 
 
 def test_a_decision_on_awards_is_mended_by_sending_it_again(office):
