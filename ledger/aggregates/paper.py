@@ -196,7 +196,8 @@ def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
 def paper_marks(document: DocumentRef) -> set[object]:
     """Return keys for an index: references that `same_paper` accepts have one in common."""
     key = document.key()
-    return {document.printed.casefold(), number_of(document), key and key[1:]} - {"", None}
+    marks = document.printed.casefold(), number_of(document), key and key[1:]
+    return {mark for mark in marks if mark}
 
 
 def distinct_papers(documents: Iterable[DocumentRef]) -> list[DocumentRef]:

@@ -259,7 +259,7 @@ def entries(ledger):
     """Return what the four papers have entered and still stands, without files and codes."""
 
     def paper(d):
-        return d and (d.number, d.symbol, d.date, d.issuer, d.subject)
+        return d and (d.number and d.number.lstrip("0"), d.symbol, d.date, d.issuer, d.subject)
 
     said = set()
     histories = ledger.journal.histories([*ledger.journal.below("")], whole=True)
@@ -285,7 +285,7 @@ def entries(ledger):
             case ScoresAgreed():
                 said.add((r.stream, e.total, paper(r.source), *by))
             case PartyRatingRecorded():
-                said.add((r.stream, e.level, e.status, e.rated_by, e.as_of, paper(e.document), *by))
+                said.add((e.covers, e.level, e.status, e.rated_by, e.as_of, paper(e.document), *by))
             case _ if r.topic.startswith("award.decided"):
                 said.add((r.stream, e.level, e.outcome, paper(e.document), *by))
     return said

@@ -3,7 +3,10 @@
 import re
 from collections import Counter
 from contextlib import closing, nullcontext, suppress
+from datetime import date
+from itertools import product
 from types import SimpleNamespace
+from zlib import crc32
 
 import pytest
 
@@ -12,6 +15,7 @@ from ledger.kernel.refusals import Invalid, NotAllowed, Refused
 from ledger.office.desk import shared
 from ledger.office.filling import KINDS, self_scores
 from ledger.office.filling.whole_file import WholeFile
+from ledger.tables import cells
 from tests.cli.issued import AS, dropped, signed_in
 from tests.cli.mended_papers import (
     CLERK,
@@ -34,6 +38,7 @@ from tests.cli.mended_papers import (
     reworded,
     with_cell,
 )
+from tests.cli.spellings import DAYS, SPELLINGS, spelt, written
 from tests.conftest import built, standing
 from tests.opening import open_ledger
 
@@ -93,7 +98,12 @@ def drop(stand):
 
 
 def by_command(request, stand, paper):
-    run, head = request.getfixturevalue("run"), stand.journal.head()
+    answers = [word for pair in paper.answers.items() for word in ("--choose", "=".join(pair))]
+    record, head = request.getfixturevalue("run"), stand.journal.head()
+
+    def run(paper, *words, **more):
+        return record(paper, *answers, *words, **more)
+
     shown = run(paper, "--dry-run", status=None)
     assert stand.journal.head() == head
     before = entries(stand.ledger)
@@ -128,22 +138,41 @@ def test_a_mended_file_leaves_what_the_right_one_would(
 ):
     sent = [wrong if paper is right else paper for paper in PAPERS]
     late = [DECISION] if when == "before-awards" and right is not DECISION else []
+    turn = crc32(request.node.callspec.id.encode())
     for paper in sent[: len(sent) - len(late)]:
         is_refused = paper is wrong and request.node.callspec.id.startswith(REFUSED)
         with pytest.raises((NotAllowed, Refused)) if is_refused else nullcontext():
-            enter(stand.ledger, paper)
+            enter(stand.ledger, spelt(paper, turn))
     before = entries(stand.ledger)
-    shown = way(request, stand, right)
+    shown = way(request, stand, spelt(right, turn // SPELLINGS, may_ask=way is by_command))
     after = entries(stand.ledger)
     if before - after:
         assert "Khác với" in shown
     enter(stand.ledger, *late)
     if right is REPRIMANDS and len(wrong.rows) > len(right.rows):
-        assert "ệp không nêu, sổ vẫn giữ như đã ghi: Văn bản 47/UBND-VP" in shown
+        kept = spelt(wrong, turn).rows[-1]["printed"]
+        assert f"ệp không nêu, sổ vẫn giữ như đã ghi: Văn bản {kept}" in shown
         assert after == before
         return
     assert results(stand.ledger) == right_first[0]
     assert entries(stand.ledger) == right_first[1]
+
+
+def test_a_file_in_any_other_spelling_is_the_same_file(stand):
+    enter(stand.ledger, *PAPERS)
+    for turn, paper in product(range(SPELLINGS), PAPERS):
+        again = spelt(paper, turn)
+        file = WholeFile(again.name, again.content("\r\n"), again.answers)
+        assert file.record(stand.ledger, CLERK) is None, (turn, paper.name)
+        assert not file.differences
+
+
+def test_every_form_of_a_day_that_a_cell_may_have_is_among_the_spellings():
+    days = [written(form, date(2024, 5, 21)) for form, _ in DAYS]
+    forms = [one for one in vars(cells).values() if isinstance(one, re.Pattern)]
+    dated = [form for form in forms if "{1,2}" in form.pattern and form is not cells._OF]
+    assert len(dated) >= 4
+    assert [form for form in dated if not any(map(form.fullmatch, days))] == []
 
 
 def test_every_column_of_a_reader_with_a_plan_has_its_mistake():

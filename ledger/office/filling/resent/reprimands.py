@@ -174,7 +174,7 @@ def _row(parts: _Parts, names: Mapping[str, str], *, is_listed: bool = False) ->
     def named(units: Iterable[str]) -> str:
         return "; ".join(sorted(names.get(unit, unit) for unit in units))
 
-    kinds, first = _kinds(parts), {part.kind or "": part.document for part in reversed(parts)}
+    kinds, first = _kinds(parts), {part.kind or "": part.document for part in parts[::-1]}
     says = _KINDS.get(parts[0].kind or "")
     if len({*kinds.values()}) > 1:
         says = ", ".join(
