@@ -7,6 +7,7 @@ bình) and reminder (nhắc nhở) and forwards them to the standing body (C.3-2
 documents states that there were none, which is not the same as no batch. A late batch is a finding,
 not an error. A document stays in its batch; if its issuer recalls it, another document withdraws
 it. A document belongs to the season of its own date, whichever batch contains it (R-28).
+One that criticises some units and reminds others stands in its batch once for each kind.
 Where no office forwards them, the standing body enters the documents themselves (`direct`).
 
 Before the cluster's lock the Head decides how many points a document costs, after it the council.
@@ -76,7 +77,7 @@ class ReprimandDocument(Value):
     """A document of criticism or reminder in a batch, with every unit that it names.
 
     `code` is unique in the batch. A document that is not the district's is kept, but changes no
-    points. One that criticises some units and reminds others stands once for each kind.
+    points.
     """
 
     code: PaperCode
