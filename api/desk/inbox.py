@@ -105,9 +105,7 @@ def _by_hand(ledger: Ledger, hat: Hat, file: DroppedFile, act: str) -> str:
     filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
     is_councils = act in {proposals.BALLOT, proposals.ACT} and is_minutes(head)
     kept = office_file(ledger, file.id, hat.actor)
-    if (
-        kept and is_councils and as_paper(kept)
-    ):  # an act in the council's name needs its paper's file
+    if kept and is_councils and as_paper(kept):  # an act in its name needs the paper's file
         filled["on_behalf_of"] = council_of(ledger, choices.season)
     lines = paragraphs(kept) if kept else head.lines
     if act == DISAGREEMENT and (begun := disagreement_begun(ledger, file.place)):

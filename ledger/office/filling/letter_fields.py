@@ -29,9 +29,8 @@ def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[s
     """Return the units, criteria and kinds that a paper names, as fields of its act's form."""
     sentences = [one for line in lines for one in re.split(r"(?<=[.;])\s+", line)]
     if act == DISAGREEMENT:
-        return {"kind": "SCORE", "criterion": _criterion(" ".join(lines), choices.leaves)} | {
-            "reason": _request(lines)
-        }
+        criterion = _criterion(" ".join(lines), choices.leaves)
+        return {"kind": "SCORE", "criterion": criterion, "reason": _request(lines)}
     if act == POSITION:
         return {"statement": _request(lines)}
     if act == reprimands.ACT:

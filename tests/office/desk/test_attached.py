@@ -186,7 +186,7 @@ def test_a_file_that_no_reader_knows_is_attached_to_the_chosen_act(office, at_de
 def test_a_scan_is_attached_on_a_sheet_of_awards(office, at_desk):
     office.verified(A)
     clerk = opened(browser := at_desk(STANDING.person), "a.pdf", UNKNOWN["a.pdf"])
-    assert "Đã nhận: a.pdf" in clerk.click("tờ trình khen thưởng")
+    assert "Đã nhận: a.pdf" in clerk.click("Tờ trình khen thưởng")
     typed = {".level": "Giấy khen", "document.printed": "Tờ trình", "on_behalf_of": "Hội đồng"}
     expect_attached(browser, recorded(browser, clerk, typed), UNKNOWN["a.pdf"])
 
