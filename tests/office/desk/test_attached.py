@@ -74,7 +74,7 @@ TABLES = {
 BY_HAND = {
     "dispute.raise": Paper(
         f"{OWN}V/v kiến nghị điểm thi đua",
-        {"kind": "SCORE", "criterion": "I.3", "reason": "Sai"},
+        {"criterion": "I.3", "reason": "Sai"},
         lambda o: o.agreed(A),
     ),
     "regulation.issue": Paper(f"{DECISION}QUYẾT ĐỊNH\nBan hành Quy chế thi đua", {"document.printed": "Quyết định số 31/QĐ-UBND", "document.date": "21/12/2024"}),

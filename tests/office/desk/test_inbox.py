@@ -296,7 +296,7 @@ def test_a_complaint_about_points_is_recorded_as_its_units_disagreement(office, 
     files = {"a.txt": COMPLAINT.encode(), "b": LETTER.encode()}
     clerk = dropped(browser := at_desk(STANDING.person), **files)
     clerk.click("Kiến nghị về điểm, điền tay: a.txt")
-    clerk.press("Kiểm tra", {"kind": "SCORE", "criterion": "I.3", "claimed": "74", "reason": "Sai"})
+    clerk.press("Kiểm tra", {"criterion": "I.3", "claimed": "74", "reason": "Sai"})
     clerk.press("Ghi vào sổ")
     raised = browser.ledger.journal.at(browser.recorded)
     assert (raised.on_behalf_of, raised.on, raised.source.number) == (A, date(2024, 11, 27), "61")
@@ -442,7 +442,7 @@ def test_the_councils_minutes_wait_until_their_disagreements_are_decided(office,
     )
     clerk = dropped(at_desk(STANDING.person), a=COMPLAINT.encode(), **{"b.txt": minutes.encode()})
     clerk.click("Kiến nghị về điểm, điền tay: a")
-    clerk.press("Kiểm tra", {"kind": "SCORE", "criterion": "I.3", "claimed": "74", "reason": "Sai"})
+    clerk.press("Kiểm tra", {"criterion": "I.3", "claimed": "74", "reason": "Sai"})
     clerk.press("Ghi vào sổ")
     assert "còn nói về kiến nghị" in clerk.click("Kết quả bỏ phiếu: b.txt")
     clerk.press("Đưa vào phiếu")
