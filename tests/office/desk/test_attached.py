@@ -74,7 +74,7 @@ TABLES = {
 BY_HAND = {
     "dispute.raise": Paper(
         f"{OWN}V/v kiến nghị điểm thi đua",
-        {"kind": "SCORE", "criterion": "I.3", "reason": "Sai"},
+        {"criterion": "I.3", "reason": "Sai"},
         lambda o: o.agreed(A),
     ),
     "regulation.issue": Paper(f"{DECISION}QUYẾT ĐỊNH\nBan hành Quy chế thi đua", {"document.printed": "Quyết định số 31/QĐ-UBND", "document.date": "21/12/2024"}),
@@ -186,7 +186,7 @@ def test_a_file_that_no_reader_knows_is_attached_to_the_chosen_act(office, at_de
 def test_a_scan_is_attached_on_a_sheet_of_awards(office, at_desk):
     office.verified(A)
     clerk = opened(browser := at_desk(STANDING.person), "a.pdf", UNKNOWN["a.pdf"])
-    assert "Đã nhận: a.pdf" in clerk.click("tờ trình khen thưởng")
+    assert "Đã nhận: a.pdf" in clerk.click("Tờ trình khen thưởng")
     typed = {".level": "Giấy khen", "document.printed": "Tờ trình", "on_behalf_of": "Hội đồng"}
     expect_attached(browser, recorded(browser, clerk, typed), UNKNOWN["a.pdf"])
 
