@@ -195,7 +195,7 @@ def _ask_about_unit(
     """Ask whether a unit came, and for what it is nominated; the prose presets the answer."""
     levels = [code for code in awards if any(one.level == code for one in told)]
     first, more = "".join(f"+{code}" for code in levels) or NO * is_absent, {}
-    if told and not levels:
+    if not levels and any(one.is_for_award for one in told):
         first, more = _UNCLEAR, {_UNCLEAR: "Chưa rõ được suy tôn gì; hãy chọn"}
     elif levels[1:]:
         more = {first: f"Được suy tôn: {' và '.join(map(awards.__getitem__, levels))}"}
@@ -210,7 +210,7 @@ def _nomination(
     if levels or is_told:
         called = ", ".join(levels.values()) or "không ghi, dù biên bản có nêu"
         form.read.append(f"suy tôn {name}: {called}")
-    row = {"nominated": "\n".join(levels), IN_PROSE: "1" * is_told}
+    row = {"nominated": "\n".join(levels), IN_PROSE: "1" * (is_told and bool(levels))}
     return {part: value for part, value in row.items() if value}
 
 

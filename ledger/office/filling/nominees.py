@@ -26,6 +26,8 @@ _NOMINATES = re.compile(
     r"\b.*\b(?:tặng|nhận|khen thưởng|xét)|đề nghị|đề xuất)\b"
 )
 _ANY_AWARD = re.compile(r"(?i)\b(?:suy tôn|đề (?:nghị|xuất)(?: xét)? khen thưởng)\b")
+_HONOURS = re.compile(r"(?i)\bsuy tôn\b")
+_REWARDS = re.compile(rf"(?i)\b(?:khen thưởng|danh hiệu|{_KINDS})\b")
 _ASKED_OF = re.compile(r"(?i).*\b(?:đề nghị|trình) ((?:chủ tịch|ubnd|[ủu]\w+ ban|thủ tướng|bộ) .+?)"
     r",? (?:xem xét,? |xét |quyết định )*tặng(?: thưởng)?[ \d]*")  # fmt: skip
 _OTHER_MATTER = re.compile(
@@ -62,6 +64,11 @@ class Nominee(NamedTuple):
     level: str
     says: str
     """The words that name it."""
+
+    @property
+    def is_for_award(self) -> bool:
+        """Tell whether its words speak of a reward; a bare «suy tôn» may be only an honour."""
+        return not _HONOURS.search(self.says) or bool(_REWARDS.search(self.says))
 
 
 @dataclass

@@ -479,15 +479,11 @@ class _Review:
         """Return all fields with meeting and paper; none if only an entered meeting is left."""
         self.form.defaults.sort(key=lambda one: one.name == "minutes")  # it is asked last
         for unit, values in (meeting or {}).items():
-            levels = (
-                n for n in values.get("nominated", "").split() if (unit, n) not in self._planned
-            )
-            new = "\n".join(level for level in levels if not self._is_nominated(unit, level))
-            if row := {
-                part: says
-                for part, says in (values | {"nominated": new, IN_PROSE: ""}).items()
-                if says
-            }:
+            row = {part: says for part, says in values.items() if part != IN_PROSE}
+            levels = (n for n in row.pop("nominated", "").split() if (unit, n) not in self._planned)
+            if new := [level for level in levels if not self._is_nominated(unit, level)]:
+                row["nominated"] = "\n".join(new)
+            if row:
                 self._put(unit, **row)
         if meeting is None or (is_entered and all(map(_ATTENDED.match, self.fields))):
             return {}
