@@ -139,9 +139,7 @@ def test_what_minutes_leave_unclear_is_asked_and_their_counts_are_checked(review
     def asks(old, new):
         return reviewed.asks(reviewed.file(MINUTES.replace(old, new)))
 
-    assert [*asks("Cờ thi đua của UBND Thành phố", "Cờ thi đua của Bộ Mẫu")] == [
-        "chon-san-hop-SEN"
-    ]
+    assert [*asks("Cờ thi đua của UBND Thành phố", "Cờ thi đua của Bộ Mẫu")] == ["chon-san-hop-SEN"]
     assert "sổ đọc được 2" in asks("Thành phố: phường Mẫu Đào", "Thành phố (03): Mẫu Đào")["anyway"]
     assert "có 5 đơn vị, sổ có 4" in asks("03/04", "03/05")["anyway"]
     ((key, says),) = asks(", phường Mẫu Mai.", ", phường Mẫu Mơ.").items()
