@@ -78,6 +78,8 @@ NOMINATED = {("SEN", "CITY_FLAG"), ("DAO", "CITY_MERIT"), ("MAI", "CITY_MERIT")}
         ("TDP 5 đề nghị tặng Giấy khen cho MN Hoa Cúc.", "C:?"),
         ("Không đề nghị tặng Giấy khen cho TDP 5.", ""),
         ("TDP 5 đề nghị cộng 5 điểm vì có Bằng khen của tỉnh.", ""),
+        ("Giấy khen: TDP 5.|MN Hoa Cúc rút kiến nghị.", "E:GK"),
+        ("Giấy khen:|- TDP 5|MN Hoa Cúc không nhất trí.", "E:GK"),
         ("Năm trước TDP 5 được tặng Cờ thi đua.", ""),
         ("Trong năm, TDP 5 được tặng Bằng khen của tỉnh.", ""),
         ("Đề nghị tặng Giấy khen cho bà Mẫu Thị Hoa, Hiệu trưởng THCS Mẫu An.", ""),
@@ -128,7 +130,7 @@ def test_a_review_and_its_minutes_are_recorded_without_an_answer(reviewed, stand
     issued.finish(reviewed.preview(reviewed.file(MINUTES)))
     ((_, held),), ((_, raised),) = valid(stand, MeetingHeld), valid(stand, DisagreementRaised)
     assert ({*held.present}, held.chair, held.assumed) == ({"DAO", "MAI", "SEN"}, "DAO", None)
-    assert (raised.criterion, raised.reason[:14]) == ("I.1", "Phường Mẫu Sen")
+    assert (raised.figure, raised.reason[:14]) == (480, "Phường Mẫu Sen")
     assert {(unit, e.after, e.reason[:19]) for unit, e in valid(stand, CriterionAdjusted)} == {
         ("SEN", 480, "Thiếu xác nhận"), ("MAI", 422, "Hội nghị nhất trí đ"),
     }  # fmt: skip

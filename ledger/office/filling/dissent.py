@@ -95,7 +95,7 @@ class Dissent:
         options |= {_OTHER: "Việc khác: ghi riêng sau", NO: "Đơn vị này không có ý kiến khác"}
         at = FileFault(self._table.file, 0, "", f"văn bản ghi «{says}»")
         asks, named = f"{name} chưa nhất trí với điểm nào?", criteria_named(says) & leaves.keys()
-        is_plain = len(named) == 1 and named <= cuts.keys() and _OBJECTS.search(plain(says))
+        is_plain = len(named) == 1 and named <= cuts.keys() and bool(_OBJECTS.search(plain(says)))
         is_plain = is_plain and units_mentioned(says, self._choices.names_of_units) <= {unit}
         answer: str | None
         if is_plain and question_key(asks, options) not in dict(self._table.answers.chosen):

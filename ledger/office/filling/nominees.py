@@ -12,7 +12,7 @@ from unicodedata import normalize
 
 from ledger.tables.cells import words
 from ledger.tables.headings import plain
-from ledger.tables.names import is_collective, units_mentioned
+from ledger.tables.names import is_collective, unit_named, units_mentioned
 from ledger.tables.proposals import award_named, says_more
 from ledger.tables.sheets import Sheet
 
@@ -26,6 +26,7 @@ _NOMINATES = re.compile(
     r"\b.*\b(?:tặng|nhận|khen thưởng|xét)|đề nghị|đề xuất)\b"
 )
 _ANY_AWARD = re.compile(r"(?i)\b(?:suy tôn|đề (?:nghị|xuất)(?: xét)? khen thưởng)\b")
+_DISSENTS = re.compile(r"(?i)\b(?:(?:không|chưa) (?:nhất trí|đồng ý)|kiến nghị|bảo lưu)\b")
 _HONOURS = re.compile(r"(?i)\bsuy tôn\b")
 _REWARDS = re.compile(rf"(?i)\b(?:khen thưởng|danh hiệu|{_KINDS})\b")
 _ASKED_OF = re.compile(r"(?i).*\b(?:đề nghị|trình) ((?:chủ tịch|ubnd|[ủu]\w+ ban|thủ tướng|bộ) .+?)"
@@ -128,10 +129,18 @@ class _Reader:
             is_decided = bool(_NOMINATES.search(first))
             for clause in clauses:
                 self._read_awards(_MARK.sub("", clause.strip()), is_decided=is_decided)
-        elif self._open and self._is_list(sentence):
+        elif self._open and self._is_list(sentence) and self._goes_on(self._open, sentence):
             self._add(self._open, sentence, sentence)
         else:
             self._open = None
+
+    def _goes_on(self, listed: NomineeList, sentence: str) -> bool:
+        """Tell whether a sentence adds to a list: any item below a heading, else bare names."""
+        if not any(
+            self._award.search(n.says) or _ANY_AWARD.search(n.says) for n in listed.nominees
+        ):
+            return not _DISSENTS.search(sentence)
+        return all(unit_named(name.strip(), self._units) for name in re.split("[,;]", sentence))
 
     def _is_list(self, sentence: str) -> bool:
         """Tell whether a sentence begins with a name, and is no statement about it."""

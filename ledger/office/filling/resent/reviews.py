@@ -177,7 +177,7 @@ class ResentReview:
                 patch = partial(with_lines, plan, entry, table, sorted(keys))
                 plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
             if any(self._of_nomination.get(key) is entry for key in plan.dropped):
-                patch = self._with_nominees
+                patch = partial(self._with_nominees)
                 plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
 
     def _with_nominees(self, known: Known) -> None:
