@@ -32,7 +32,7 @@ from ledger.questions.supposing.shifts import allotment
 from ledger.questions.working_year.findings.awards import over_quota
 from ledger.regulation_files.summary import summary
 from ledger.rulebook.regulation import from_text, regulation
-from tests.audit.signals.seasons import LAST, PAPER, Played
+from tests.audit.signals.seasons import LAST, PAPER, REVIEW_DAY, Played
 from tests.regulations.ward import WARD
 
 FLAG, MERIT, LOCAL = "CITY_FLAG", "CITY_MERIT", "LOCAL_MERIT"
@@ -72,7 +72,7 @@ class Contest(Played):
             ShortcomingFound(code="HC", kind="PUBLIC_INDIGNATION", document=PAPER),
         )
 
-    def step(self, kind, unit, level, **more):
+    def step(self, kind, unit, level, on=REVIEW_DAY, **more):
         result = self.result()
         member, higher = result.units[unit], result.open_placing.lowered.get(unit)
         verdict = relied(case(member.known), level, member.award, self.rules, higher)
@@ -80,7 +80,7 @@ class Contest(Played):
             level=level, verdict=verdict, contradicts=contradicts(level, verdict, self.rules),
             document=PAPER, wording=Wording.of(self.rules).stored(level, *verdict.awards), **more,
         )  # fmt: skip
-        return self.add(f"award/2024/{unit}", event)
+        return self.add(f"award/2024/{unit}", event, on)
 
     def nominate(self, unit, level):
         return self.step(AwardNominated, unit, level)
@@ -274,7 +274,13 @@ def fall_and_go_on(contest, _, merit):
     contest.propose("C", merit)
 
 
+def fall_and_replace(contest, flag, _):
+    contest.adjust("A", -15)
+    contest.step(AwardNominated, "B", flag, on=LAST)
+
+
 WAYS = {
+    "REPLACED": fall_and_replace,
     "OTHER_AWARD": lambda contest, _, merit: contest.propose("A", merit),
     "UNMET": fall(-300),
     "OUTSIDE": fall_and_go_on,
@@ -290,7 +296,8 @@ def test_a_dropped_nomination_uses_no_place(name, ending):
     contest.quotas(**{flag: 1, merit: 2})
     contest.nominate("A", flag)
     WAYS[ending](contest, flag, merit)
-    contest.nominate("B", flag)
+    if ending != "REPLACED":  # which is by that nomination
+        contest.nominate("B", flag)
     rows = contest.rows()
     if (name, ending) == ("shipped", "OUTSIDE"):  # there, clusters vote whatever the ranks are
         assert not rows["A", flag].dropped
