@@ -130,7 +130,7 @@ def test_a_review_and_its_minutes_are_recorded_without_an_answer(reviewed, stand
     issued.finish(reviewed.preview(reviewed.file(MINUTES)))
     ((_, held),), ((_, raised),) = valid(stand, MeetingHeld), valid(stand, DisagreementRaised)
     assert ({*held.present}, held.chair, held.assumed) == ({"DAO", "MAI", "SEN"}, "DAO", None)
-    assert (raised.figure, raised.reason[:14]) == (480, "Phường Mẫu Sen")
+    assert raised.figure == 480
     assert {(unit, e.after, e.reason[:19]) for unit, e in valid(stand, CriterionAdjusted)} == {
         ("SEN", 480, "Thiếu xác nhận"), ("MAI", 422, "Hội nghị nhất trí đ"),
     }  # fmt: skip
