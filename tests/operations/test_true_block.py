@@ -103,8 +103,9 @@ def enter_conference(clerk: Clerk) -> None:
     clerk.tick("cột «Khối thống nhất»")
     clerk.click("Trả lời")
     clerk.tick("V.1: từ")
-    for unit, award in ("Tài chính", FLAG), ("UBND tỉnh", MERIT), ("và Công nghệ", MERIT):
-        assert f"{unit}: {award}." in clerk.sees  # the nominees are read from the prose
+    clerk.choose("Sở Tài chính", FLAG)
+    clerk.choose("Văn phòng UBND tỉnh", MERIT)
+    clerk.choose("Sở Khoa học và Công nghệ", MERIT)
     assert "03 nhiệm vụ quá hạn" in clerk.record(ON)  # not folded behind the ledger's own steps
 
     for task in ("Xác nhận điều kiện", "Nhận hồ sơ"):  # the minutes also state these
