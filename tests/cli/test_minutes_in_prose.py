@@ -107,7 +107,8 @@ def test_a_count_of_nominees_is_read_but_not_one_of_votes(prose, count):
 
 def valid(stand, kind):
     journal = stand.ledger.journal
-    histories = journal.histories(journal.streams(kind.topic.partition(".")[0])).values()
+    streams = journal.streams(kind.topic.partition(".")[0])
+    histories = journal.histories(streams, whole=True).values()
     found = (r for history in histories for r in standing(history) if type(r.facts) is kind)
     return [(r.stream.rpartition("/")[2], r.facts) for r in found]
 
@@ -130,7 +131,7 @@ def test_a_review_and_its_minutes_are_recorded_without_an_answer(reviewed, stand
     issued.finish(reviewed.preview(reviewed.file(MINUTES)))
     ((_, held),), ((_, raised),) = valid(stand, MeetingHeld), valid(stand, DisagreementRaised)
     assert ({*held.present}, held.chair, held.assumed) == ({"DAO", "MAI", "SEN"}, "DAO", None)
-    assert raised.figure == 480
+    assert (raised.figure, raised.reason[:14]) == (480, "Phường Mẫu Sen")
     assert {(unit, e.after, e.reason[:19]) for unit, e in valid(stand, CriterionAdjusted)} == {
         ("SEN", 480, "Thiếu xác nhận"), ("MAI", 422, "Hội nghị nhất trí đ"),
     }  # fmt: skip
