@@ -107,7 +107,8 @@ def test_a_count_of_nominees_is_read_but_not_one_of_votes(prose, count):
 
 def valid(stand, kind):
     journal = stand.ledger.journal
-    histories = journal.histories(journal.streams(kind.topic.partition(".")[0])).values()
+    streams = journal.streams(kind.topic.partition(".")[0])
+    histories = journal.histories(streams, whole=True).values()
     found = (r for history in histories for r in standing(history) if type(r.facts) is kind)
     return [(r.stream.rpartition("/")[2], r.facts) for r in found]
 
