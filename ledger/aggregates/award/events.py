@@ -59,9 +59,9 @@ class Verdict(Value):
     positions: Annotated[tuple[Position, ...], Called("Sự kiện")] = ()
     regulation: Annotated[Text | None, Called("Quy định")] = None
 
-    def words(self, said: Wording = SHIPPED_WORDING) -> str:
-        """Return the verdict in plain Vietnamese."""
-        award = f", được xét {said.award(self.award)}" if self.award else ""
+    def words(self, said: Wording = SHIPPED_WORDING, may: str = "được xét") -> str:
+        """Return the verdict in plain Vietnamese; `may` stands before the award."""
+        award = f", {may} {said.award(self.award)}" if self.award else ""
         headline = (HEADLINES if said is SHIPPED_WORDING else ANY_HEADLINES)[self.headline]
         if self.headline == "ELIGIBLE" and self.award and said.above(self.requested, self.award):
             headline = f"chưa đủ điều kiện xét {said.award(self.requested)}"
@@ -289,10 +289,10 @@ class AwardReviewFlagged(
         )
 
     def why(self) -> str:
-        """Return what changed, with the verdict then and now."""
+        """Return what changed, with the verdict then and now; a verdict does not give a place."""
         return (
             f"{CAUSES[self.cause]} tại sự kiện số {self.because_of}: khi quyết định "
-            f"{self.before.words(self.said)}; nay {self.after.words(self.said)}"
+            f"{self.before.words(self.said)}; nay {self.after.words(self.said, 'nếu có suất thì xét')}"
         )
 
 

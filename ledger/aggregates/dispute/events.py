@@ -418,7 +418,7 @@ class CouncilDecisionIssued(
         )
         moves = moves or (f"chọn {self.chosen}" if self.chosen else "")
         ballot = f"; biểu quyết {self.ballot.words()}" if self.ballot else ""
-        task = "suy tôn theo quyết định" if self.matter.level else "xem xét lại"
+        task = "thực hiện quyết định" if self.matter.level else "xem xét lại"
         return (
             f"Hội đồng quyết định theo {self.document.printed} đối với {self.matter.words()}: "
             f"{OUTCOMES[self.outcome]}{': ' + moves if moves else ''}{ballot}"

@@ -155,7 +155,7 @@ def _if_upheld(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
     said = tuple(
         sentence(known.within(sheet.matter.led(says))) for says in (ruling.orders if ruling else ())
     )
-    return [Heading("Nếu chấp nhận ý kiến"), Notes(said)] if said else []
+    return [Heading(sheet.ruling_supposes), Notes(said)] if said else []
 
 
 def _earlier(sheet: HearingSheet, known: ClusterNames) -> list[Part]:

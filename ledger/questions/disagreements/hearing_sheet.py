@@ -199,6 +199,12 @@ class HearingSheet(Answer):
     """How far the awards of the units have come on which the matter bears."""
 
     @property
+    def ruling_supposes(self) -> str:
+        """Return in Vietnamese what the `ruling` of an undecided matter supposes."""
+        is_voted = self.ruling and self.ruling.outcome != "ACCEPTED"
+        return "Theo kết quả biểu quyết" if is_voted else "Nếu chấp nhận ý kiến"
+
+    @property
     def is_in_words(self) -> bool:
         """Tell whether only a decision's own words can say what it decides."""
         return self.matter.kind in {"CRITERION", "ELIGIBILITY", "OTHER"} and not self.fact

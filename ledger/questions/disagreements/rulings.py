@@ -41,6 +41,7 @@ class RulingView:
     `changes` has them in words.
     """
 
+    outcome: str | None = None
     does: tuple[str, ...] = ()
     referred_to: str | None = None
     asks: str | None = None
@@ -137,6 +138,7 @@ def _view(
     moved, rules, units = shifts(before.placing({}), after), before.rules, before.result.units
     said = (f"{s.unit}: {'; '.join(_changes(s, units[s.unit].award, rules))}" for s in moved)
     return RulingView(
+        outcome=ruling.outcome,
         does=tuple(says for r in parts if (says := _operative(remedy, r.facts, units_of(r)))),
         referred_to=body,
         asks=remedy.request(ruling) if body else None,
