@@ -290,9 +290,10 @@ class AwardReviewFlagged(
 
     def why(self) -> str:
         """Return what changed, with the verdict then and now; a verdict does not give a place."""
+        now = self.after.words(self.said, "nếu có suất thì xét")
         return (
             f"{CAUSES[self.cause]} tại sự kiện số {self.because_of}: khi quyết định "
-            f"{self.before.words(self.said)}; nay {self.after.words(self.said, 'nếu có suất thì xét')}"
+            f"{self.before.words(self.said)}; nay {now}"
         )
 
 
