@@ -106,15 +106,18 @@ def drawn(
         if not only or name in only
         if within or name not in (choices.needless if choices else _OF_CLERKS)
     )
-    shown = _with_rater_folded([field for field in fields if not field.is_idle])
+    asks_kind = "claimed" in model.model_fields and filled.value("kind") != "SCORE"
+    # That form gives the disputed fact other choices.
+    kept = [f for f in fields if not f.is_idle or (asks_kind and f.name == "disputed")]
+    shown = _with_rater_folded(kept)
     if within:
         return shown
     if choices and choices.file_needed:
         shown = with_file_needed(shown, choices.paper_needed)
     ranked = _with_day_placed(sorted(shown, key=_rank))
-    if "claimed" in model.model_fields and filled.value("kind") == "SCORE":
+    if "claimed" in model.model_fields and not asks_kind:
         return as_objection(shown)
-    if "claimed" in model.model_fields and choices and not only:
+    if asks_kind and choices and not only:
         return by_kind(ranked, choices)
     return with_reprimands(ranked, filled, choices) if choices else ranked
 

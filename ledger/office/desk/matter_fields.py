@@ -61,7 +61,9 @@ def by_kind(fields: Sequence[FormField], choices: Choices) -> tuple[FormField, .
     for name in _ASKED.keys() & named.keys():
         label, hint = _ASKED[name]
         named[name] = replace(named[name], label=label, hint=hint, seldom=False, sometimes=True)
-    named["documents"] = replace(named["documents"], label="Tài liệu kèm theo", seldom=True)
+    named["documents"] = replace(
+        named["documents"], label="Tài liệu kèm theo", seldom="source" in named
+    )
     named["disputed"] = _facts(named["disputed"], choices)
     named["role"] = replace(
         named["role"], hint="", value=named["role"].value or "HEAD", required=True,
