@@ -152,7 +152,7 @@ ISSUE = entry("criteria.issue", HEAD, group="CHUNG", bonus_inside=True)
 BY_HEAD = [c | {"scored_by": "HEAD"} if c["code"] == "I.3" else c for c in CRITERIA]
 RAISED = [
     lambda o: o.agreed(A),
-    entry("dispute.raise", member(A), code="YK", kind="SCORE", criterion="I.3"),
+    entry("dispute.raise", member(A), code="YK", kind="SCORE", criterion="I.3", level=None),
 ]
 ESCALATE, REOPEN = entry("dispute.escalate", HEAD), entry("dispute.reopen", member(A))
 SETTLE = entry("dispute.settle", HEAD, outcome="giữ nguyên")

@@ -294,7 +294,7 @@ class _Drawing:
         is_open = "." not in name and name not in self._filled.typed
         if given["required"] and len(known) == 1 and is_open:
             value = value or known[0]
-        if chosen and not given["required"]:
+        if chosen and groups and not given["required"]:
             blank = next((w.blank for w in marks_of(field, Called) if w.blank), "Không nêu")
             groups = (ChoiceGroup("", {"": blank, **groups[0].names}),)
         return FormField(kind="radio" if chosen else "select", value=value, groups=groups, **given)
