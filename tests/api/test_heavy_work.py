@@ -13,6 +13,7 @@ from api import heavy_work
 from api.heavy_work import FILES, PASSWORDS, WorkQueue, only_waiting, queue_of
 from api.problems import NotServed
 from ledger.office.desk import uploads
+from ledger.office.filling import inbox
 from ledger.tables.opening import open_sheets
 from tests.pages.conftest import application
 
@@ -110,7 +111,7 @@ def _reads_a_file(route):
         route.endpoint,
         *(d.call for d in route.dependant.dependencies if inspect.isfunction(d.call)),
     }
-    reached = {uploads._word_line}  # it takes a turn by itself
+    reached = {uploads._word_line, inbox.paragraphs}  # each takes a turn by itself
     while new := new - reached:
         reached |= new
         new = {used for one in new for used in _used_by(one)}

@@ -32,7 +32,7 @@ from ledger.office.desk.office_files import (
     office_file,
 )
 from ledger.office.desk.paper_files import SentFile
-from ledger.office.desk.uploads import Upload
+from ledger.office.desk.uploads import READING_TURN, Upload
 from ledger.office.filling import criteria, proposals, ratings, reviews
 from ledger.office.filling.council_minutes import is_minutes
 from ledger.office.filling.letters import is_cited, recorded_letters
@@ -160,7 +160,8 @@ def letters_miscited(ledger: Ledger, form: Form, files: Sequence[Upload]) -> Ite
 
 def paragraphs(file: OfficeFile) -> list[str]:
     """Return all the text of a file; its glance keeps only the beginning."""
-    sheets = sheets_or_fault(file.name, file.content)
+    with READING_TURN.get()():
+        sheets = sheets_or_fault(file.name, file.content)
     rows = () if isinstance(sheets, str) else (r for one in sheets.visible for r in one.rows)
     texts = (" ".join(" ".join(map(words, row.cells or ())).split()) for row in rows)
     return [normalize("NFC", text) for text in texts if text]
