@@ -24,7 +24,7 @@ from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Conflict
 from ledger.ledger import Ledger
 
-__all__ = ["NotRehearsed", "Planned", "Rehearsal", "record_as_seen", "rehearse"]
+__all__ = ["NotRehearsed", "PlanBasis", "Rehearsal", "record_as_seen", "rehearse"]
 
 
 class Rehearsal(NamedTuple):
@@ -36,7 +36,7 @@ class Rehearsal(NamedTuple):
     """What identifies the events, for `record_as_seen`."""
 
 
-class Planned(NamedTuple):
+class PlanBasis(NamedTuple):
     """The position at which an act was planned, and prefixes of the streams that the plan read."""
 
     position: int
@@ -52,7 +52,7 @@ class RecordingAsSeen(Journal):
         marks: Sequence[str],
         beside: Sequence[Write],
         along: Sequence[Act[Any]] = (),
-        planned: Planned | None = None,
+        planned: PlanBasis | None = None,
     ) -> None:
         """Take the journal, and the rows and further decisions for the same transaction."""
         self.__dict__.update(journal.__dict__)
@@ -119,7 +119,7 @@ def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded wi
     marks: Sequence[str],
     beside: Sequence[Write] = (),
     along: Sequence[Act[Any]] = (),
-    planned: Planned | None = None,
+    planned: PlanBasis | None = None,
 ) -> Receipt:
     """Record an act and rows `beside` it in one transaction, if its events are those of `marks`.
 

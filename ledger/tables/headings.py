@@ -23,8 +23,9 @@ _SIGNED = re.compile(
 )
 _STATIONERY = re.compile(
     r"(?i:cộng h(?:òa|oà) xã hội|đảng cộng sản việt nam|độc lập ?[-–] ?tự do|nơi nhận ?(?::|\n))"
-    r"|S[ốỐ] ?:|(?:TM|KT|TL|T/M|K/T|T/L)\b"
-    r"|(?:PHÓ )?(?:CHỦ TỊCH|BÍ THƯ|GIÁM ĐỐC|\w+ TRƯỞNG|TRƯỞNG \w+|CHÁNH VĂN PHÒNG|THƯ KÝ)[^\n]*\n"
+    r"|S[ốỐ] ?:|(?:TM|KT|TL)\.|T/M |K/T |T/L "
+    r"|(?:PHÓ )?(?:CHỦ TỊCH|BÍ THƯ|GIÁM ĐỐC|\w+ TRƯỞNG|TRƯỞNG \w+|CHÁNH VĂN PHÒNG|THƯ KÝ)"
+    r"[^\n]*\n(?!\w+$)"
     r"|THƯ KÝ$"
 )
 MOVED = "là tiêu đề của một bảng có thứ tự cột khác, nên từ đây không đọc; hãy xếp cột như ở trên"

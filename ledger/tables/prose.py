@@ -18,7 +18,7 @@ from ledger.tables.headings import plain
 from ledger.tables.names import spelling, unit_named
 from ledger.tables.paper_head import TableHead
 from ledger.tables.printed_sums import LOOK_AGAIN
-from ledger.tables.prose_clauses import ADDRESSEE, BLAME, COUNT, DENIED, Topic
+from ledger.tables.prose_clauses import ADDRESSEE, BLAME, COUNT, DENIED, Given
 from ledger.tables.prose_names import LEADING, has_name, is_name, names_in_row, shared_kind
 
 SOURCE = "Theo câu"
@@ -43,6 +43,10 @@ _LABEL = re.compile(
 )
 """A heading within a list, with the names after it."""
 _NOBODY = re.compile(r"(?i)(?:^|: )(?:không(?: có)?|00?)\b(?! hoàn)|\(00? ")
+_NO_VERB = re.compile(
+    rf"(?i)$|[:–-]|(?:do|vì|đạt \d+|(?:đã )?có thành tích|(?:l[àa]m? )?(?:phó )?{LEADING})\b"
+)
+_TASK = re.compile(r"(?:có trách nhiệm|chịu|theo dõi|cần|phải|chủ trì|phối hợp|tổng hợp)\b")
 _QUOTES = str.maketrans("", "", '"“”«»')
 
 
@@ -61,11 +65,15 @@ class ProseTable(NamedTuple):
 
 
 class _Subject(NamedTuple):
-    """How papers of one kind open a list. `speaks` finds the clauses that may do so."""
+    """How papers of one kind open a list. `speaks` finds the clauses that may do so.
 
-    topic: Callable[[str], Topic | None]
+    `denies` finds the words after a name by which it is not of its list.
+    """
+
+    topic: Callable[[str], Given | None]
     speaks: re.Pattern[str]
     header: Sequence[str]
+    denies: re.Pattern[str] = DENIED
 
 
 _CLUSTERS = _Subject(
@@ -79,6 +87,7 @@ _REPRIMANDS = _Subject(
     clauses.reprimand_in,
     clauses.BLAMES,
     ("Đơn vị", "Hình thức", "Số, ký hiệu", "Ngày ban hành", "Trích yếu", "Cơ quan ban hành"),
+    re.compile(rf"biểu dương|^(?:đã (?:\w+ ){{1,3}}đúng|{_TASK.pattern})"),
 )
 _TITLE = re.compile(r"(?:quyet dinh|thong bao|to trinh|bien ban|bao cao|ke hoach|nghi quyet)\b")
 _NO_LIST = re.compile(r"huy (?:bo|quyet)|thu hoi|dinh chinh|sua doi|kien nghi|khieu nai|quy che")
@@ -175,58 +184,73 @@ class _Reading:
     clauses: list[str] = field(default_factory=list)
     unread: list[str] = field(default_factory=list)
     open: _List | None = None
+    is_in_row: bool = False
+    """Whether the last clause had names, so that the next may have more."""
 
     def paragraph(self, at: int, text: str) -> None:
         """Read a paragraph as clauses that open a list, add to the open one, or end it."""
         marked = _MARKER.match(text)
         text = text[marked.end() if marked else 0 :].translate(_QUOTES)
-        marker = (
-            re.sub(r"\b[a-zđ]\b", "a", re.sub(r"\d+", "1", marked[0].strip())) if marked else ""
-        )
+        marker = re.sub(r"\d+", "1", marked[0].strip()) if marked else ""
+        marker = re.sub(r"\b[a-zđ]\b", "a", marker)
         if _CITES.match(text) and not re.search(f", [^,]*{BLAME}", text):
             return
         if not marker and _ANNEX.match(text) and not self.subject.topic(text[:_LONGEST]):
-            self.open = next((one for one in self.lists[-1:] if not one.bodies), None)
+            self.open = next((one for one in self.lists[-1:] if not one.bodies), self.open)
             return
         parts = (_MARKER.sub("", c, 1) if _MARKER.match(c) else c for c in _CLAUSE_ENDS.split(text))
-        goes_on, is_whole = True, False
+        self.is_in_row = is_whole = False
         for n, clause in enumerate(filter(None, (part.strip(" .;/") for part in parts))):
             self.clauses.append(clause[:_LONGEST])
-            own, label = self.open, _LABEL.fullmatch(clause)
-            speaks = self.subject.speaks.search(clause[:_LONGEST])
             if topic := self.subject.topic(clause[:_LONGEST]):
                 whom = topic.whom.replace(ADDRESSEE, self.addressee) + clause[_LONGEST:]
                 is_of_persons = bool(re.search(r"^(?!.*tập thể).*\bcá nhân", clause))
-                self.lists.append(own := _List(topic.value, clause, marker, is_of_persons))
-                self.open, goes_on = own, self._add(own, at, whom, clause)
+                self.open = _List(topic.value, clause, marker, is_of_persons)
+                self.lists.append(self.open)
+                self._add(self.open, at, whom, clause)
                 is_whole = bool(whom) or (self.subject is _REPRIMANDS and bool(n))
-            elif own and label and not marker.startswith("Đ"):
-                own.item_marker, own.is_of_persons = None, label[1].lower() == "cá nhân"
-                goes_on = self._add(own, at, label[2].strip(), clause)
-            elif own and (goes_on and _is_more(clause) if n else own.takes(marker, clause)):
-                self.items.update(() if n else [at])
-                self.unread += [clause] if speaks else []
-                goes_on = not speaks and self._add(own, at, clause, own.clause)
             else:
-                is_stray = own and marker and is_name(clause) and not names_in_row(clause).tail
-                self.unread += [clause] if speaks or is_stray else []
-                self.open, goes_on = own if n and not speaks else None, False
+                self._other(at, clause, None if n else marker)
         if is_whole and self.subject is not _CLUSTERS and not text.endswith(":"):
             self.open = None
 
-    def _add(self, own: _List, at: int, text: str, clause: str) -> bool:
-        """Add the names in a text to a list; tell whether more may follow in this paragraph."""
+    def _other(self, at: int, clause: str, marker: str | None) -> None:
+        """Read a clause that opens no list; `marker` is None unless it begins its paragraph."""
+        own, label = self.open, _LABEL.fullmatch(clause)
+        speaks = self.subject.speaks.search(clause[:_LONGEST])
+        if own and label and not (marker or "").startswith("Đ"):
+            own.item_marker, own.is_of_persons = None, label[1].lower() == "cá nhân"
+            self._add(own, at, label[2].strip(), clause)
+        elif speaks:
+            self.unread.append(clause)
+            self.open = own if own and marker is not None and own.takes(marker, clause) else None
+        elif own and marker is not None and own.takes(marker, clause):
+            self.items.add(at)
+            self._add(own, at, clause, own.clause)
+        elif marker is not None:
+            self.unread += [clause] if marker and self.lists and _is_only_names(clause) else []
+            # A remark between two items has no marker.
+            self.open = own if own and own.item_marker and not marker else None
+        elif own and self.is_in_row and _is_only_names(clause):
+            self._add(own, at, clause, own.clause)
+        elif own and is_name(clause) and not _TASK.match(names_in_row(clause).tail):
+            self.unread.append(clause)
+        else:
+            self.is_in_row = False
+
+    def _add(self, own: _List, at: int, text: str, clause: str) -> None:
+        """Add the names in a text to a list, unless the words after them say otherwise."""
+        self.is_in_row = True
         if not text or _NOBODY.match(text):
-            return True
+            return
         names = names_in_row(text, shared_kind(clause.removesuffix(text)))
-        is_denied = self.subject.header == _OF_AWARDS and DENIED.search(names.tail)
+        is_denied = self.subject.denies.search(names.tail)
         if names.may_have_more or is_denied or (at in self.items and not any(names[:2])):
             self.unread.append(text)
         if persons := names.persons or (names.bodies[:1] if own.is_of_persons else []):
             own.persons |= dict.fromkeys(persons, at)
         elif not is_denied:
             own.bodies |= dict.fromkeys(names.bodies, at)
-        return not names.tail.strip(":") or self.subject is _REPRIMANDS
 
     def rows(self, head: TableHead) -> Iterator[tuple[int, Sequence[str]]]:
         """Yield each row without its number, with its paragraph."""
@@ -276,7 +300,6 @@ class _Reading:
             yield f"có thể chưa đọc hết câu «{shown(clause)}», {LOOK_AGAIN}"
 
 
-def _is_more(clause: str) -> bool:
-    """Tell whether a clause after a semicolon is one more name, and no sentence about one."""
-    tail = names_in_row(clause).tail
-    return is_name(clause) and not re.match(r"(?:có|chịu|theo|cần|phải|được|thực hiện)\b", tail)
+def _is_only_names(clause: str) -> bool:
+    """Tell whether a clause has names, at most with a cause, a figure or a title, and no verb."""
+    return is_name(clause) and bool(_NO_VERB.match(names_in_row(clause).tail))

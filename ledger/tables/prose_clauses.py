@@ -18,7 +18,7 @@ _FOLLOW = re.compile(r"(?i):|\b(?:bao )?gồm(?: có)?\b(?!.*:)|\b(?:sau đây|c
 _BRACKETS = re.compile(r" ?\((?!cơ sở|phân hiệu)[^()]*\)")
 
 
-class Topic(NamedTuple):
+class Given(NamedTuple):
     """What a clause gives to units, and the words in it that may name them."""
 
     value: str
@@ -58,13 +58,13 @@ _LEAD = re.compile(
 )
 
 
-def cluster_in(clause: str) -> Topic | None:
+def cluster_in(clause: str) -> Given | None:
     """Return the cluster that a clause forms, or is the heading of."""
     named = _CLUSTER.fullmatch(clause)
     if not named or re.search(r" (?:có|chịu|được|do|là|phải|tổ chức|hoạt động) ", f"{named[1]} "):
         return None
     is_described = re.fullmatch(r"(?i): ?(?:các|khối|cụm) [^:,]*", named[2])
-    return Topic(named[1][0].upper() + named[1][1:], "" if is_described else _introduced(named[2]))
+    return Given(named[1][0].upper() + named[1][1:], "" if is_described else _introduced(named[2]))
 
 
 def leaders_in(clause: str, members: Mapping[str, str]) -> Iterator[tuple[set[str], str]]:
@@ -99,17 +99,19 @@ _NOT_THE_RATING = re.compile(r"(?i)\b(?:tự (?:xếp|nhận|đánh)|năm trư�
 _RATES = re.compile(r"(?i)^.*\b(?:công nhận|xếp loại(?: chất lượng)?) (?=(?:chi|đảng) bộ)")
 
 
-def rating_in(clause: str) -> Topic | None:
+def rating_in(clause: str) -> Given | None:
     """Return the one level that a clause gives; not an organisation's own, or an earlier one."""
     bare = _BRACKETS.sub("", clause)
     levels = [*LEVEL.finditer(bare)]
     if len(levels) != 1 or _NOT_THE_RATING.search(bare):
         return None
     before, after = _RATES.sub("", bare[: levels[0].start()]), bare[levels[0].end() :]
+    if DENIED.search(before) or re.search(r"\b(?:để|cần|nếu)\b", before):
+        return None
     whom = [*re.split(r" (?:đối với|cho|là) ", after, maxsplit=1), ""][1]
     is_rater = re.match(r"(?i)đảng (?:ủy|uỷ)|ban thường vụ|(?:chi|đảng) bộ ?$", before)
     named = _object(whom) or _introduced(after) or ("" if is_rater else _subject(before))
-    return Topic(levels[0][0].capitalize(), named)
+    return Given(levels[0][0].capitalize(), named)
 
 
 _AWARD = (
@@ -132,7 +134,7 @@ _GETS = re.compile(r"(?i)(.+?)(?: ?[:–-]| được(?: đề nghị)?(?: tặng
 _OF_OTHERS = re.compile(r"(?i)\b(?:cụm|khối|kiến nghị|ý kiến|đã)\b")
 
 
-def award_in(clause: str) -> Topic | None:
+def award_in(clause: str) -> Given | None:
     """Return the award that a clause grants or proposes, with its giver if that is asked."""
     listed = re.sub(r"(?<=tập thể) \(([^()]*)\)", _as_list, clause)
     grant = _GRANT.fullmatch(_BRACKETS.sub("", listed))
@@ -140,14 +142,14 @@ def award_in(clause: str) -> Topic | None:
         return None
     award = re.sub(r"(?i)^danh hiệu ", "", grant["award"])
     if (gets := _GETS.fullmatch(grant["before"])) and (whom := _subject(gets[1])):
-        return Topic(award, whom)
+        return Given(award, whom)
     if not (gives := _GIVES.fullmatch(grant["before"])):
         return None
     is_title = award != grant["award"] or "lao động" in award.lower()
     whose = (
         f" của {gives['giver']}" if gives["giver"] and not (is_title or " của " in award) else ""
     )
-    return Topic(award + whose, _object(grant["whom"] or "") or _introduced(grant["rest"] or ""))
+    return Given(award + whose, _object(grant["whom"] or "") or _introduced(grant["rest"] or ""))
 
 
 def _as_list(brackets: re.Match[str]) -> str:
@@ -155,7 +157,7 @@ def _as_list(brackets: re.Match[str]) -> str:
     return f": {brackets[1]}" if is_name(brackets[1]) else ""
 
 
-def conclusion_in(clause: str) -> Topic | None:
+def conclusion_in(clause: str) -> Given | None:
     """Return the award that the council proposes; its papers also tell what others wished for."""
     grant = _GRANT.fullmatch(clause)
     return None if grant and _OF_OTHERS.search(grant["before"]) else award_in(clause)
@@ -175,13 +177,13 @@ _IS_BLAMED = re.compile(rf"(.+?)(?<! không) bị (?:nghiêm khắc )?({BLAME}).
 _YOU = re.compile(r"(?i) (?:nhà trường|(?:quý )?(?:đơn vị|cơ quan)(?! (?:sau|có tên|nào)))\b")
 
 
-def reprimand_in(clause: str) -> Topic | None:
+def reprimand_in(clause: str) -> Given | None:
     """Return the reprimand that a clause gives; not one that it recalls, or threatens."""
     blamed, blames = _IS_BLAMED.fullmatch(clause), _BLAMING.fullmatch(clause)
     if blamed and BLAMES.match(clause[: blamed.end(2)]) and (is_name(clause) or ":" in clause):
-        return Topic(blamed[2].capitalize(), _subject(blamed[1]) or _introduced(clause))
+        return Given(blamed[2].capitalize(), _subject(blamed[1]) or _introduced(clause))
     if not blames or not BLAMES.match(clause[: blames.end("kind")]):
         return None
     item = blames["before"] if ":" in clause and is_name(blames["before"] or "") else ""
     whom = blames["about"] or _object(blames["whom"]) or item
-    return Topic(blames["kind"].capitalize(), whom or ADDRESSEE * bool(_YOU.match(blames["whom"])))
+    return Given(blames["kind"].capitalize(), whom or ADDRESSEE * bool(_YOU.match(blames["whom"])))

@@ -4,13 +4,15 @@ A name that is cut wrongly is no unit's, so the reader of its table asks about i
 """
 
 import re
+from collections.abc import Sequence
 from typing import NamedTuple
 
 LEADING = r"(?:(?:cụm|khối) (?:trưởng|phó)|(?:trưởng|phó) (?:cụm|khối))"
-_PLACES = (
-    r"ấp|thôn|bản|buôn|làng|xóm|khóm|khu phố|tổ dân phố|xã|phường|thị trấn|quận|huyện|thị xã"
-    r"|thành phố|tỉnh"
-)
+_LEVELS = (
+    "ấp|thôn|bản|buôn|làng|xóm|khóm|khu phố|tổ dân phố", "xã|phường|thị trấn|đặc khu",
+    "quận|huyện|thị xã|thành phố", "tỉnh",
+)  # fmt: skip
+_PLACES = "|".join(_LEVELS)
 _OFFICES = (
     r"sở|phòng|ban|văn phòng|trung tâm|chi cục|cục|hội|đài|viện|công ty|ngân hàng|đội|liên đoàn"
     r"|(?:ủy|uỷ) ban(?! nhân dân)|hợp tác xã|htx|xí nghiệp|bql|doanh nghiệp|báo|quỹ|hạt"
@@ -23,13 +25,12 @@ _OTHERS = (
     r"|t(?:òa|oà) án|nhà máy|mặt trận"
 )
 _KIND = (
-    rf"(?i:{_PLACES}|{_OFFICES}|{_SCHOOLS}|{_OTHERS})\b"
+    rf"(?>(?i:{_PLACES}|{_OFFICES}|{_SCHOOLS}|{_OTHERS})\b)"
     r"(?! (?i:hội|chức|hành|nghị|hợp|viên|trưởng|phó|mình|này|trên|cáo|chế|đồng kết)\b|,? chống)"
 )
 _BEGINS = re.compile(_KIND)
 _KINDS = re.compile(rf"(?:{_KIND} (?:số )?)+")
 _OFFICE = re.compile(rf"(?i)(?:(?:chi|đảng) bộ )?(?:{_OFFICES})\b")
-_PLACE = re.compile(rf"(?:{_PLACES})\b")
 _PERSON = re.compile(
     r"(?i)(?:ông|bà|đồng chí|đ/c|cô|thầy|anh|chị|(?:hộ )?gia đình)\b(?! (?:nhà|các) )"
 )
@@ -66,7 +67,8 @@ class NamesInRow(NamedTuple):
     @property
     def may_have_more(self) -> bool:
         """Tell whether the words after the names go on with another one."""
-        return bool(self.bodies and _ANOTHER.search(self.tail))
+        tail = self.tail.replace(",", "") if self.persons else self.tail  # not the workplace
+        return bool((self.bodies or self.persons) and _ANOTHER.search(tail))
 
 
 def is_name(text: str) -> bool:
@@ -95,7 +97,8 @@ def names_in_row(text: str, kind: str = "") -> NamesInRow:
     """
     text = _IDLE.sub("", _ASIDE.sub("", text).strip(" .;/"))
     if _PERSON.match(text):
-        return NamesInRow([], [re.split(r",| [-–] |:", text)[0]], "")
+        person = re.split(r",| [-–] |:| và ", text)[0]
+        return NamesInRow([], [person], text[len(person) :])
     if shared := _SHARED.match(text):
         kind, text = shared[1].strip(), text[shared.end() :]
     names: list[str] = []
@@ -107,8 +110,8 @@ def names_in_row(text: str, kind: str = "") -> NamesInRow:
         before = re.search(rf"(?i)\b{word} ", last) if word.islower() else None
         if before:  # «UBND xã Một, xã Hai»
             names.append(last[: before.start()] + piece)
-        elif last and _PLACE.match(piece) and not kind:
-            pass  # where the last one is
+        elif last and not kind and _is_address(piece, last, parts[n + 1 :], parts[n - 1]):
+            pass
         elif word or _OF_UNIT.match(piece):
             names.append(piece)
         elif last and piece and not kind and _belongs_to(piece, last):
@@ -121,6 +124,18 @@ def names_in_row(text: str, kind: str = "") -> NamesInRow:
         if piece != written:
             return _listed(names, written[len(piece) :] + "".join(parts[n + 1 :]))
     return _listed(names, "")
+
+
+def _is_address(piece: str, name: str, rest: Sequence[str], before: str) -> bool:
+    """Tell whether a place says where a name is: it is higher, and none as high follows it."""
+
+    def level(text: str) -> int:
+        named = (n for n, kinds in enumerate(_LEVELS, 1) if re.search(rf"\b(?:{kinds}) ", text))
+        return max(named, default=0)
+
+    own = level(piece) if re.match(rf"(?:{_PLACES}) ", piece) else 0
+    goes_on = rest[1:] and rest[1][:1].islower() and 0 < level(rest[1]) <= own
+    return before == ", " and own > max(level(name[0].lower() + name[1:]), 1) and not goes_on
 
 
 def _belongs_to(piece: str, name: str) -> bool:

@@ -215,11 +215,13 @@ DECISION = Paper(
     ],
     [
         {"name": name, "award": "Giấy khen", "position": "", "kind": "Tập thể", "votes": ""}
+        | {"clause": ""}
         for name in (SEN, DAO)
     ],
     {
         "name": [(1, MAI)], "award": [(1, "Bằng khen")],
         "position": [(1, "Quận Mẫu")], "kind": [(1, "")], "votes": [(1, "9")],
+        "clause": [(1, "Tặng Giấy khen năm 2024")],
     },
     {"document.printed": ("120", "210"), "on": ("ngày 19", "ngày 18")},
     {"name": MAI},

@@ -6,7 +6,7 @@ A plan is made outside the transaction. The transaction then checks that nothing
 from collections.abc import Iterable
 from hashlib import sha256
 
-from ledger.acts.rehearsal import Planned
+from ledger.acts.rehearsal import PlanBasis
 from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.events import AnyRecorded
 from ledger.office.filling.plan import FilePlan
@@ -17,14 +17,14 @@ PLANNED_AT = "_planned_at"
 """The key of a position that is not later than that plan."""
 
 
-def planned_at(position: int, events: Iterable[AnyRecorded]) -> Planned:
+def planned_at(position: int, events: Iterable[AnyRecorded]) -> PlanBasis:
     """Return where another recording of the same paper would put such events.
 
     It may give a batch or a meeting another code, so their siblings count. A card has only one.
     """
     streams = {event.stream for event in events}
     prefixes = {s if Scorecard.owns(s) else f"{s.rpartition('/')[0] or s}/" for s in streams}
-    return Planned(position, sorted(prefixes))
+    return PlanBasis(position, sorted(prefixes))
 
 
 def plan_mark(plan: FilePlan) -> str:
