@@ -138,7 +138,7 @@ def enter_disagreements(clerk: Clerk) -> None:
     clerk.type(LINE, paper("Báo cáo số 5/BC-KTĐ", "12/12"))
     assert "ghi thay" in clerk.record().lower()
     clerk.was("12/12")
-    clerk.click("Ghi thay: Hội đồng giải quyết")
+    clerk.click("Ghi quyết định")
     clerk.page.fill("[name='effects.0.points']", "8")
     clerk.type("Lý do", "Sổ văn bản đến cho thấy báo cáo đúng hạn")
     clerk.type(LINE, paper("Quyết định số 2/QĐ-HĐTĐKT", "14/12"))
