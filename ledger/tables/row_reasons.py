@@ -6,7 +6,7 @@ units: «MN Hoa Sen: nộp muộn; TH Kim Đồng: bị phê bình».
 
 import re
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from ledger.tables.cells import words
 from ledger.tables.grids import IGNORED
@@ -17,11 +17,13 @@ from ledger.tables.table import cell_at
 from ledger.tables.unit_columns import UnitColumns
 
 _HEADING = re.compile(r"(?:ly do|li do|ghi chu|giai trinh|thuyet minh|nhan xet)\b")
-_PART = re.compile(r"(?<=[;.])\s+|\n")
+_PART = re.compile(r"(?<=[;.])\s+|(?<=;)|\n")
+_BEFORE_LABEL = re.compile(r",|\.(?!\d)| [-–] ")
 _LABELLED = re.compile(r"([^:\d][^:]{0,200}):\s*(.*)", re.DOTALL)
 _INITIALS = re.compile(r"[A-ZĐ]{2,} ")
 _NOBODY = ""
 _LONGEST_NAME = 10
+_LONGEST_LABEL = 200
 
 
 def heads_reasons(heading: str) -> bool:
@@ -37,11 +39,12 @@ def reasons_by_unit(cell: str, units: Mapping[str, str]) -> dict[str, str]:
     {'A': 'nộp muộn; thiếu ảnh', 'B': 'Thôn Đoài bị phê bình'}
     """
     said, owners, is_labelled = defaultdict[str, list[str]](list), {_NOBODY}, False
-    for part in filter(None, (part.strip("-+•– ") for part in _PART.split(cell))):
+    parts = (one for part in _PART.split(cell) for one in _cut_at_labels(part, units))
+    for part in filter(None, (part.strip("-+•–, ") for part in parts)):
         label, says = match.groups() if (match := _LABELLED.fullmatch(part)) else ("", part)
         if named := units_mentioned(label, units):
             owners, is_labelled = named, True
-        elif is_labelled and (is_collective(label) or _INITIALS.match(label)):
+        elif is_labelled and begins_as_body(label, units):
             owners, says = {_NOBODY}, part
         else:  # under a label, another unit is only spoken of, unless it begins the sentence
             start = part.split()[:_LONGEST_NAME]
@@ -51,6 +54,40 @@ def reasons_by_unit(cell: str, units: Mapping[str, str]) -> dict[str, str]:
         for unit in owners:
             said[unit].append(says)
     return {unit: " ".join(parts).strip(";. ") for unit, parts in said.items()}
+
+
+def _cut_at_labels(text: str, units: Mapping[str, str]) -> Iterator[str]:
+    """Yield a sentence in parts, each from the names before a colon: «A: muộn, B, C: sai mẫu»."""
+    start = 0
+    for before in re.finditer(r"(?:^|(?<=:))[^:]*(?=:)", text):
+        end, cut = before.end(), None
+        marks = [*_BEFORE_LABEL.finditer(text, before.start(), end)]
+        for mark in reversed(marks):
+            if _is_label(text[mark.end() : end].strip(), units):
+                end, cut = mark.start(), mark.end()
+            elif before.end() - mark.end() > _LONGEST_LABEL:
+                break
+        front = text[:end].strip("-+•– ") if not before.start() else ""
+        is_one_label = front and (_is_label(front, units) or not units_mentioned(front, units))
+        if cut and not is_one_label:
+            yield text[start:cut]
+            start = cut
+    yield text[start:]
+
+
+def _is_label(text: str, units: Mapping[str, str]) -> bool:
+    """Tell whether some words are only names: of units, or of a body that is none of them."""
+    if not text or unit_named(text, units):
+        return bool(text)
+    is_named = begins_as_body(text, units) or (text[0].isupper() and units_mentioned(text, units))
+    ends_as_name = not text.rsplit(maxsplit=1)[-1].islower()
+    return bool(is_named) and ends_as_name and not re.search(r", [^\W\d]", text)
+
+
+def begins_as_body(text: str, units: Mapping[str, str]) -> bool:
+    """Tell whether some words begin as the name of a body does, or as that of one of the units."""
+    kinds = tuple(f"{name.casefold().partition(' ')[0]} " for name in units.values())
+    return is_collective(text) or bool(_INITIALS.match(text)) or text.casefold().startswith(kinds)
 
 
 class RowReasons:

@@ -7,6 +7,7 @@ from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.scorecard import CriterionAdjusted, ReprimandApplied
 from ledger.kernel.events import standing
+from ledger.office.filling.council_minutes import ruling_on, vote_on_ruling
 from ledger.office.filling.nominees import nominees_in
 from tests.cli import issued
 from tests.cli.issued import AS
@@ -85,6 +86,33 @@ NOMINATED = {("SEN", "CITY_FLAG"), ("DAO", "CITY_MERIT"), ("MAI", "CITY_MERIT")}
         ("Đề nghị tặng Giấy khen cho bà Mẫu Thị Hoa, Hiệu trưởng THCS Mẫu An.", ""),
         ("Giấy khen cho cá nhân:|- Mẫu Thị Hoa, THCS Mẫu An", ""),
         ("Suy tôn THCS Mẫu An làm Khối trưởng năm 2027.", ""),
+        ("Đề nghị tặng Cờ cho TDP 5, giao MN Hoa Cúc hoàn thiện hồ sơ.", "E:CO C:?"),
+        ("Đề nghị tặng Cờ cho TDP 5; MN Hoa Cúc xin rút.", "E:CO C:?"),
+        ("Đề nghị tặng Cờ cho TDP 5 thay cho MN Hoa Cúc.", "E:CO C:?"),
+        ("Đề nghị tặng Cờ cho TDP 5 vì có điểm cao hơn MN Hoa Cúc, TH Mẫu An.", "E:CO A:? C:?"),
+        ("Đề nghị tặng Cờ cho TDP 5 hoặc MN Hoa Cúc.", "C:? E:?"),
+        ("Đề nghị tặng Cờ cho TDP 5, giới thiệu MN Hoa Cúc làm Khối trưởng.", "E:CO C:?"),
+        ("Giấy khen: TDP 5; TH Mẫu An và MN Hoa Cúc đã xin rút.", "E:GK A:? C:?"),
+        ("Giấy khen: TDP 5, TH Mẫu An, giao MN Hoa Cúc báo cáo.", "A:GK E:GK C:?"),
+        ("Giấy khen:|- TDP 5|- MN Hoa Cúc đã xin rút|- TH Mẫu An", "E:GK A:GK C:?"),
+        ("Giấy khen: TDP 5 và MN Hoa Cúc vì đã có thành tích xuất sắc.", "C:GK E:GK"),
+        ("Giấy khen: TDP 5 đạt 95,5 điểm, MN Hoa Cúc: 93 điểm.", "C:GK E:GK"),
+        ("Giấy khen cho 02 trường có thành tích: TH Mẫu An, MN Hoa Cúc năm 2026.", "A:GK C:GK"),
+        ("Đề nghị tặng Cờ cho đơn vị dẫn đầu khối là TDP 5.", "E:CO"),
+        ("Hội nghị nhất trí TDP 5 nhận Cờ thi đua.", "E:CO"),
+        ("Giấy khen: Trường Tiểu học Mẫu Lạ, TDP 5.", "E:GK ?:GK"),
+        ("Đề nghị tặng Cờ cho TDP 5, MN Hoa Cúc nhận Giấy khen.", "E:CO C:GK"),
+        ("Đề nghị tặng Cờ cho TDP 5, TH Mẫu An, MN Hoa Cúc nhận Giấy khen.", "E:CO A:? C:?"),
+        ("Giấy khen cho 02 tập thể và 03 cá nhân: TDP 5, MN Hoa Cúc, bà Mẫu Hoa.", "C:GK E:GK"),
+        (
+            "Giấy khen cho 01 tập thể và 01 cá nhân:|Tập thể:|TDP 5|Cá nhân:|Lê An, TH Mẫu An",
+            "E:GK",
+        ),
+        ("Đề nghị tặng Giấy khen cho bà Mẫu Thị Hoa và TDP 5.", "E:GK"),
+        ("Đề nghị tặng Cờ cho TDP 5, đơn vị đã được 95 điểm.", "E:CO"),
+        ("Giấy khen:|- TDP 5, đơn vị đã được 95 điểm|- MN Hoa Cúc", "E:GK C:GK"),
+        ("Suy tôn TDP 5, đề nghị UBND tỉnh tặng Cờ thi đua.", "E:CO"),
+        ("TDP 5 đã được 95 điểm, đề nghị tặng Cờ thi đua.", "E:?"),
     ],
 )
 def test_nominees_are_read_as_offices_write_them(prose, expected):
@@ -98,11 +126,43 @@ def test_nominees_are_read_as_offices_write_them(prose, expected):
         ("Đề nghị tặng Giấy khen cho 02 đơn vị: TDP 5.", 2),
         ("Đề nghị tặng 03 Giấy khen:|- TDP 5", 3),
         ("Giấy khen (02): TDP 5", 2),
+        ("Giấy khen cho 02 tập thể và 03 cá nhân: TDP 5", 2),
         ("Có 06/06 đơn vị nhất trí đề nghị tặng Giấy khen cho TDP 5.", None),
     ],
 )
 def test_a_count_of_nominees_is_read_but_not_one_of_votes(prose, count):
     assert [one.count for one in nominees_in(prose.split("|"), UNITS, AWARDS)] == [count]
+
+
+def test_a_very_long_sentence_loses_no_name():
+    units = {f"T{n}": f"Tổ dân phố số {n}" for n in range(1, 61)}
+    names = ", ".join(units.values())
+
+    def levels(prose):
+        lists = nominees_in([prose], units, AWARDS)
+        return {one.unit: one.level for each in lists for one in each.nominees}
+
+    assert levels(f"Đề nghị tặng Giấy khen cho {names}.") == dict.fromkeys(units, "GK")
+    assert levels(f"{'đề nghị UBND ' * 3000}tặng Cờ cho {names}.") == dict.fromkeys(units, "")
+
+
+@pytest.mark.parametrize(
+    ("ruling", "votes"),
+    [
+        ("1. Chấp nhận kiến nghị của Thôn Đông (08/09 thành viên nhất trí).", "8"),
+        ("1. Chấp nhận kiến nghị của Thôn Đông.|Kết quả biểu quyết: 8/9 tán thành.", "8"),
+        ("1. Chấp nhận kiến nghị của Thôn Đông: 7/9 nhất trí.|Về khen thưởng: 8/9 nhất trí.", "7"),
+        ("1. Có 8/9 thành viên nhất trí bác kiến nghị của Thôn Đông.", None),
+        ("1. Không chấp nhận kiến nghị của Thôn Đông (8/9 nhất trí).", None),
+        ("1. Chấp nhận kiến nghị của Thôn Đông.|Về khen thưởng: 8/9 nhất trí.", None),
+        ("1. Chấp nhận kiến nghị của Thôn Đông. Về khen thưởng: 8/9 nhất trí.", None),
+        ("1. Chấp nhận kiến nghị của Thôn Đông. Tặng Cờ cho Thôn Nam. Có 8/9 nhất trí.", None),
+    ],
+)
+def test_only_a_vote_that_upholds_a_disagreement_presets_its_ballot(ruling, votes):
+    lines = ["Có mặt 09/09 thành viên.", *ruling.split("|")]
+    assert vote_on_ruling(lines, "Thôn Đông").get("ballot.votes_for") == votes
+    assert not [line for line in ruling_on(lines, "Thôn Đông") if line.startswith("Về khen")]
 
 
 def valid(stand, kind):
@@ -143,6 +203,7 @@ def test_what_minutes_leave_unclear_is_asked_and_their_counts_are_checked(review
         return reviewed.asks(reviewed.file(MINUTES.replace(old, new)))
 
     assert [*asks("Cờ thi đua của UBND Thành phố", "Cờ thi đua của Bộ Mẫu")] == ["chon-san-hop-SEN"]
+    assert [*asks(", phường Mẫu Mai.", "; phường Mẫu Mai xin rút.")] == ["chon-san-hop-MAI"]
     assert "sổ đọc được 2" in asks("Thành phố: phường Mẫu Đào", "Thành phố (03): Mẫu Đào")["anyway"]
     assert "có 5 đơn vị, sổ có 4" in asks("03/04", "03/05")["anyway"]
     ((key, says),) = asks(", phường Mẫu Mai.", ", phường Mẫu Mơ.").items()

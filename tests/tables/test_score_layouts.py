@@ -13,6 +13,7 @@ from ledger.tables.answers import Preview
 from ledger.tables.headings import RowNumber
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import is_doubt
+from ledger.tables.row_reasons import reasons_by_unit
 from ledger.tables.table import read_sheets
 from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED
 from tests.tables.generated.drafts import Item
@@ -204,6 +205,23 @@ def test_a_reason_in_a_review_with_units_across_goes_to_the_unit_that_it_names(c
     cards = read_cards(table, season_of(UNITS, ITEMS), "", REVIEWED)
     assert [card.lines["I.1"].note for card in cards.values()] == notes
     assert not [says for says in table.remarks if "Lý do" in says]
+
+
+@pytest.mark.parametrize("between", [", ", ",", ";", "; ", ".", " - "])
+def test_each_unit_in_a_cell_of_reasons_gets_its_own(between):
+    units = {"A": "Thôn Đông", "B": "Thôn Nam", "C": "Sở Văn hóa, Thể thao và Du lịch"}
+
+    def reasons(*parts):
+        return reasons_by_unit(between.join(parts), units)
+
+    assert reasons("Thôn Đông: trừ 0,5, nộp muộn", "Thôn Nam: sai mẫu", f"{units['C']}: thiếu") == {
+        "A": "trừ 0,5, nộp muộn", "B": "sai mẫu", "C": "thiếu",
+    }  # fmt: skip
+    assert reasons(f"{units['C']}: thiếu", "Thôn Đông, Thôn Nam: muộn") == {
+        "A": "muộn", "B": "muộn", "C": "thiếu",
+    }  # fmt: skip
+    assert reasons("Thôn Đông nộp muộn", "Thôn Nam: sai") == {"A": "Thôn Đông nộp muộn", "B": "sai"}
+    assert reasons("Thôn Đông: muộn", "Thôn Lạ: sai") == {"A": "muộn", "": "Thôn Lạ: sai"}
 
 
 def test_a_unit_may_have_its_own_column_of_reasons():

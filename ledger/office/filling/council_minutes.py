@@ -25,6 +25,21 @@ _VOTES = (
 )
 """A count of votes; not the number in a name, as in «Thôn 2 không đồng ý»."""
 _FOR, _AGAINST = (re.compile(f"{_VOTES}{no}(?:tán thành|đồng ý|nhất trí)") for no in ("", "không "))
+_UPHELD = re.compile(
+    r"(?i)\b(?:chấp (?:nhận|thuận)|điều chỉnh|(?:tán thành|đồng ý|nhất trí)"
+    r"(?: với)? (?:kiến nghị|khiếu nại))"
+)
+_REJECTED = re.compile(
+    r"(?i)\b(?:bác|từ chối|giữ nguyên|(?:không|chưa)(?: \w+)? "
+    r"(?:chấp (?:nhận|thuận)|điều chỉnh|xem xét|giải quyết|cơ sở|căn cứ))\b"
+)
+_NEW_TOPIC = re.compile(r"(?i)(?:[-+] |[a-zđ]\) )?về (?!việc này|nội dung này|biểu quyết)")
+_AWARDS = re.compile(r"(?i)(?<!đua - )(?<!đua – )(?<!đua, )(?<!đua )\b(?:khen|tặng|cờ|danh hiệu)\b")
+_OF_A_VOTE = re.compile(
+    r"\b(?:ket qua|bieu quyet|bo phieu|phieu|hoi dong|thanh vien|uy vien|co mat|du hop|tan thanh"
+    r"|dong y|nhat tri|y kien|ty le|dat|khong|co|va|voi|\d+)\b"
+)
+"""The words of a sentence that only gives a vote."""
 _OPENING = 60
 """The letters of a sentence that hold its own day; a later one is that of a cited paper."""
 _ITEM = re.compile(r"(?:\d{1,2}|[IVX]+)[.)] ")
@@ -66,17 +81,29 @@ def ruling_on(lines: Sequence[str], author: str) -> list[str]:
     for line in lines:
         is_own = bool(RULING.search(plain(line)) and units_mentioned(line, {"": author}))
         goes_on = is_own if _ITEM.match(line) else goes_on and not RULING.search(plain(line))
+        goes_on = goes_on and (is_own or not _NEW_TOPIC.match(line))
         own += [line] if is_own or (goes_on and line.endswith((".", ";"))) else []
         goes_on = goes_on and not line.endswith("./.")
     return own
 
 
 def vote_on_ruling(lines: Sequence[str], author: str) -> dict[str, str]:
-    """Return the fields of the vote on a unit's disagreement, if just one vote can be meant."""
+    """Return the fields of the vote on a unit's disagreement, if just one vote can be meant.
+
+    Empty if it is rejected: the words do not tell on which side «đồng ý» then counts.
+    """
     said = " ".join(ruling_on(lines, author))
     members = attendance_in(lines).get("members")
     votes_for, against = _FOR.findall(said), _AGAINST.findall(said)
-    if not members or len(votes_for) != 1 or against[1:]:
+    if not members or len(votes_for) != 1 or against[1:] or _REJECTED.search(said):
+        return {}
+    sentences = re.split(r"(?<=[.;])\s+", said)
+    at = next(n for n, one in enumerate(sentences) if _FOR.search(one))
+    is_bare = not _OF_A_VOTE.sub("", plain(sentences[at])).strip()
+    motion = sentences[at - 1] if at and is_bare else sentences[at]
+    if not _UPHELD.search(motion) or _AWARDS.search(motion):
+        return {}
+    if _NEW_TOPIC.match(motion) and not RULING.search(plain(motion)):
         return {}
     counts = zip(
         ("members", "votes_for", "votes_against"), (members, *votes_for, *against), strict=False

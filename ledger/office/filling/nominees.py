@@ -1,12 +1,14 @@
 """Find in the prose of a cluster's minutes whom it nominates (suy tôn), and for which award.
 
 The award stands before the names, after them, or in a heading above a list. What is found only
-presets the answers of the minutes' form.
+presets the answers of the minutes' form. A list is names joined by separators only; any other unit
+in its sentence gets no award, so the form asks about it.
 """
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
+from textwrap import shorten
 from typing import NamedTuple
 from unicodedata import normalize
 
@@ -14,6 +16,7 @@ from ledger.tables.cells import words
 from ledger.tables.headings import plain
 from ledger.tables.names import is_collective, unit_named, units_mentioned
 from ledger.tables.proposals import award_named, says_more
+from ledger.tables.row_reasons import begins_as_body
 from ledger.tables.sheets import Sheet
 
 _KINDS = r"cờ thi đua|(?<=tặng )cờ|(?<=nhận )cờ|(?:bằng|giấy) khen|huân chương|tập thể lao động"
@@ -38,12 +41,36 @@ _OTHER_MATTER = re.compile(
 _DENIED = re.compile(
     r"(?i)\b(?:không|chưa) (?:được|đề nghị|xét|tặng|đạt|đủ|suy tôn|nhất trí|thống nhất|đồng ý)\b"
 )
-_PERSON = re.compile(r"(?i)(?:^|[,;:] ?|\b(?:cho|với|và) )(?:ông|bà|đồng chí|đ/c) [^;]*")
+_PERSON = re.compile(
+    r"(?i)(?:^|[,;:] ?|\b(?:cho|với|và) )(?:ông|bà|đồng chí|đ/c) (?:(?! và )[^;])*"
+)
+_AND_PERSONS = re.compile(r"(?i)(?<=tập thể| đơn vị)(?:,| và) (?:\d+ |các )?cá nhân")
 _BEFORE_NAMES = re.compile(
     r"(?i)^(?:\W|(?:cho|đối với|gồm có|gồm|là|và|thuộc về|các|đơn vị|tập thể|có tên|sau đây|sau"
     r"|như|\d+(?= đơn vị| tập thể|\W*$))\b)*"
 )
-_AFTER_NAME = re.compile(r"(?i):| [-–] | (?:vì|do|với|đạt|được|nhận|đã|có|xếp|dẫn đầu)\b")
+_AFTER_NAME = re.compile(
+    r"(?i):| [-–] | (?:vì|do|với|đạt|được|nhận|đã|có|xếp|là|dẫn đầu|thay cho)\b"
+)
+_SEPARATOR = re.compile(r"([,;]| và )")
+_FIGURES = re.compile(
+    r"(?i)(?: ?[,:–-])?(?: (?:đơn vị|đã|được|đạt|với|có|tổng|số)){0,4}"
+    r" (?:\d[\d,./]{0,8} (?:điểm|phiếu(?: nhất trí| tán thành| đồng ý)?)|xếp (?:thứ|hạng) \w+"
+    r"|năm (?:học )?20\d\d(?: ?[-–] ?20\d\d)?|theo quy định)\b"
+)
+"""What may stand beside a name in a list: its points, votes, rank or year."""
+_LEAD_IN = re.compile(r"(?i):|\b(?:gồm|là|cán bộ(?: và nhân dân)?)\b")
+_EXCEPTS = re.compile(r"(?i)\b(?:cá nhân|trừ|thay|riêng|giao|hơn|rút)\b")
+_PRAISE = re.compile(
+    r"(?i) (?:(?:vì|do|đã|có|đạt|nhiều) ){1,4}(?:thành tích|điểm cao|hoàn thành (?:tốt|xuất sắc))"
+)
+_WITHDRAWN = re.compile(r"(?i)\b(?:rút|bị loại|hoặc|nếu)\b")
+_RECEIVES = re.compile(r"(?i)(?: (?:được|đề nghị|xét|nhận|tặng|thưởng|danh hiệu)){1,6}\W*$")
+_ASKS_TO_GIVE = re.compile(r"(?i)\b(?:đề nghị|đề xuất)\b.*\btặng\b")
+_LONGEST = 600
+"""An award must stand within so many letters of its sentence; the work on them is not linear."""
+_PARTS_OF_NAME = 3
+"""«Sở Văn hóa, Thể thao và Du lịch» has three."""
 _TELLS = re.compile(
     r"(?i)\b(?:hội nghị|cuộc họp|biên bản|đề nghị|giới thiệu|làm|là|giao|nhất trí|thống nhất"
     r"|phát biểu|ý kiến|thư ký|chủ trì|không|sẽ|báo cáo|trách nhiệm)\b"
@@ -119,19 +146,23 @@ class _Reader:
         self._open: NomineeList | None = None
 
     def read(self, sentence: str) -> None:
-        if self._award.search(sentence) or _ANY_AWARD.search(sentence):
+        if self._award.search(sentence, _LONGEST) or _ANY_AWARD.search(sentence, _LONGEST):
+            self._open = None
+            self._add(self._unclear(), sentence, sentence)
+        elif self._award.search(sentence) or _ANY_AWARD.search(sentence):
             # A part without an award goes on with the names of the part before it.
             first, *others = sentence.split(";")
-            clauses = [first]
+            clauses = [[first]]
             for part in others:
-                is_new = self._award.search(part) or _DENIED.search(part)
-                clauses[-1:] = [clauses[-1], part] if is_new else [f"{clauses[-1]};{part}"]
-            is_decided = bool(_NOMINATES.search(first))
-            for clause in clauses:
+                if self._award.search(part) or _DENIED.search(part):
+                    clauses.append([])
+                clauses[-1].append(part)
+            is_decided = bool(_NOMINATES.search(first[:_LONGEST]))
+            for clause in map(";".join, clauses):
                 self._read_awards(_MARK.sub("", clause.strip()), is_decided=is_decided)
         elif self._open and self._is_list(sentence) and self._goes_on(self._open, sentence):
             self._add(self._open, sentence, sentence)
-        else:
+        elif not sentence.casefold().startswith("tập thể") or _names_in(sentence):
             self._open = None
 
     def _goes_on(self, listed: NomineeList, sentence: str) -> bool:
@@ -146,41 +177,87 @@ class _Reader:
         """Tell whether a sentence begins with a name, and is no statement about it."""
         first = re.split("[,;]", _AFTER_NAME.split(_names_in(sentence))[0])[0].strip()
         said = _BRACKETS.sub("", _DENIED.sub("", sentence))
+        said = re.split(", đơn vị | vì ", _FIGURES.sub("", said))[0]
         if _OTHER_MATTER.search(said) or _TELLS.search(re.split(r":| [-–] ", said)[0]):
             return False
         return _is_name(first) or bool(self._mentioned(first))
 
     def _read_awards(self, clause: str, *, is_decided: bool) -> None:
-        self._open, (before, *parts) = None, self._award.split(clause)
-        if _OTHER_MATTER.search(_BRACKETS.sub("", clause)):
+        text = _AND_PERSONS.sub("", clause)
+        self._open, (before, *parts) = None, self._award.split(text)
+        if self._is_other_matter(text):
             return
         if not parts:
-            if verb := _ANY_AWARD.search(clause):
-                self._read_unnamed(clause, clause[verb.end() :])
+            if verb := _ANY_AWARD.search(text):
+                self._read_unnamed(clause, text[verb.end() :])
             return
         awards, tails = parts[::2], parts[1::2]
         for n in reversed(range(len(tails) - 1)):  # «Cờ thi đua và Bằng khen cho …»
             tails[n] = tails[n + 1] if tails[n].strip() == "và" else tails[n]
         lead = re.sub(r"(?i)danh hiệu|tặng|thưởng|về|đối với|[\W\d]", "", before)
         is_row = self._is_list(before) and before.rstrip().endswith((":", "-", "–"))
-        if lead and not (is_decided or is_row or _NOMINATES.search(before)):
+        is_decided = is_decided or bool(_NOMINATES.search(before))
+        if lead and not (is_decided or is_row):
+            return
+        if _DENIED.search(before) and not any(map(self._mentioned, tails[1:])):
             return
         asked_of = _ASKED_OF.fullmatch(before)
-        named_first = set() if asked_of else self._mentioned(before)
-        is_after = bool(named_first) and not self._mentioned(tails[-1])
+        front = before[: asked_of.start(1)] if asked_of else before
+        is_after = bool(self._mentioned(front)) and not self._mentioned(tails[-1])
         # «Thôn Đông đề nghị tặng …» may be only that member's wish.
         subject = _NOMINATES.split(before)[0]
         is_wish = bool(self._mentioned(subject)) and not (is_row or subject.endswith("được "))
-        if _DENIED.search(before) and not any(map(self._mentioned, tails[1:])):
-            return
-        for award, names in zip(awards, [before, *tails] if is_after else tails, strict=False):
+        doubtful = _FIGURES.sub("", _BRACKETS.sub("", before if is_decided else text))
+        is_unclear = is_wish or _DENIED.search(before) or _OTHER_MATTER.search(doubtful)
+        if is_after:
+            lists = [_RECEIVES.sub("", self._after_verb(one)) for one in (front, *tails[:-1])]
+        else:
+            lists = self._with_receivers(tails)
+        first = len(self.lists)
+        for award, names in zip(awards, lists, strict=True):
             whose = f" của {asked_of[1]}" if asked_of and " của " not in award else ""
-            level = "" if is_wish or _DENIED.search(before) else self._level(award + whose)
+            level = "" if is_unclear else self._level(award + whose)
             count = _count(names) or (None if tails[1:] else _count(f"{before} đơn vị"))
             self._open = NomineeList(award.strip(), level, count)
             self.lists.append(self._open)
-            self._add(self._open, _after_verb(names) if is_after else names, clause)
+            self._add(self._open, names, clause)
         self._open = None if is_after else self._open
+        own = (award.partition(" của ")[0] for award in awards)
+        named = self._mentioned("; ".join(("" if is_wish else front, *own, *tails)))
+        named -= {one.unit for listed in self.lists[first:] for one in listed.nominees}
+        self._unclear().nominees += self._members(named, "", clause)
+
+    def _is_other_matter(self, clause: str) -> bool:
+        """Tell whether a clause is only about points, posts or persons."""
+        said = _BRACKETS.sub("", clause)
+        if not (matter := _OTHER_MATTER.search(said)):
+            return False
+        head, rest = said[: matter.start()], said[matter.end() : _LONGEST]
+        if not (award := self._award.search(head) or re.search("(?i)khen thưởng", head)):
+            return not (_ASKS_TO_GIVE.search(rest) and "cá nhân" not in said.casefold())
+        is_given = re.search(r"(?i)\b(?:suy tôn|tặng)\b", head)
+        return not self._mentioned(head if is_given else head[award.end() :])
+
+    def _with_receivers(self, tails: list[str]) -> list[str]:
+        """Return each award's names; in «Cờ cho A, B nhận Giấy khen», B is the second award's."""
+        lists = [*tails]
+        for n, tail in enumerate(tails[:-1]):
+            names = _RECEIVES.sub("", tail)
+            if tail[len(names) :].startswith((" nhận", " được")) and not self._mentioned(
+                tails[n + 1]
+            ):
+                # Where the first list ends is clear only at its first name.
+                first, *others = names.split(",")
+                if others and self._mentioned(others[-1]):
+                    lists[n], lists[n + 1] = first, "" if others[1:] else others[0]
+        return lists
+
+    def _after_verb(self, text: str) -> str:
+        """Return the last part that names a unit, between verbs such as «suy tôn» and «đề nghị»."""
+        parts = re.split(
+            r"(?i)\b(?:suy tôn|nhất trí|đề nghị|đề xuất|bình (?:xét|chọn|bầu))\b", text
+        )
+        return next(filter(self._mentioned, reversed(parts)), parts[-1])
 
     def _read_unnamed(self, clause: str, names: str) -> None:
         """Read a nomination that names no award, or the heading above those that do."""
@@ -198,30 +275,88 @@ class _Reader:
     def _mentioned(self, text: str) -> set[str]:
         return units_mentioned(_PERSON.sub("", _BRACKETS.sub(" ", text)), self._units)
 
+    def _unclear(self) -> NomineeList:
+        """Begin a list of names whose award is to be asked; they are in no other list's count."""
+        self.lists.append(NomineeList("", ""))
+        return self.lists[-1]
+
+    def _members(self, units: set[str], level: str, says: str) -> list[Nominee]:
+        return [Nominee(n, u, level, _quoted(says)) for u, n in self._units.items() if u in units]
+
     def _add(self, to: NomineeList, text: str, says: str) -> None:
         """Add the names in some words; one with too few votes, or a denial, is not clear."""
         lost = any(2 * int(got) <= int(of) for got, of in _VOTES.findall(text))
-        level = "" if lost or _DENIED.search(text) else to.level
-        names = _names_in(text)
+        is_withdrawn = _WITHDRAWN.search(" ".join(_BRACKETS.findall(text)))
+        level = "" if lost or is_withdrawn or _DENIED.search(text) else to.level
+        names, says = _names_in(text), _quoted(says)
         found = self._mentioned(names)
-        to.nominees += (Nominee(n, u, level, says) for u, n in self._units.items() if u in found)
+        listed = found & self._listed(names) if level else found
+        to.nominees += self._members(listed, level, says)
         known = [plain(self._units[unit]) for unit in found]
-        for item in re.split(r"[,;]| và ", names):
+        for item in dict.fromkeys(re.split(r"[,;]| và ", names)):
             name = _AFTER_NAME.split(_BEFORE_NAMES.sub("", item))[0].strip(" .")
             is_part = any(plain(name) in whole for whole in known)  # of a name with «và»
             if _is_name(name) and not (is_part or self._mentioned(item)):
                 to.nominees.append(Nominee(name, "", level, says))
+        if others := found - listed:
+            self._unclear().nominees += self._members(others, "", says)
+
+    def _past_lead_in(self, names: str) -> str:
+        """Return names without words such as «các trường có thành tích xuất sắc:» before them."""
+        start = 0
+        for lead in _LEAD_IN.finditer(names, 0, _LONGEST):
+            if _EXCEPTS.search(front := names[: lead.start()]) or self._mentioned(front):
+                break
+            start = lead.end()
+        return names[start:]
+
+    def _listed(self, names: str) -> set[str]:
+        """Return the units at the start of some words, as far as only separators join them."""
+        parts = _SEPARATOR.split(_FIGURES.sub("", self._past_lead_in(names)))
+        sure, joined, at = set[str](), set[str](), 0
+        while at < len(parts):
+            if at and parts[at - 1] == ";":
+                sure |= joined
+            for size in range(2 * _PARTS_OF_NAME - 1, 0, -2):
+                item = _BEFORE_NAMES.sub("", "".join(parts[at : at + size]))
+                name = _AFTER_NAME.split(item)[0]
+                is_whole = size == 1 or not _SEPARATOR.search(item[len(name) :])
+                if unit := self._only_name(name) if is_whole else None:
+                    break
+            remark = item[len(name) :].rstrip(" .")
+            at += size + 1
+            is_body = begins_as_body(item, self._units)
+            if not name or (is_body and _is_name(item) and not self._mentioned(item)):
+                continue  # a body that is no member is asked about
+            if not unit:
+                return sure if is_body or item[:1].isupper() else sure | joined
+            if remark and (_WITHDRAWN.search(remark) or (sure and not _PRAISE.match(remark))):
+                return sure  # the names joined to it may be the subject of the same words
+            (joined if sure else sure).add(unit)
+            if remark:
+                break
+        return sure | joined
+
+    def _only_name(self, text: str) -> str | None:
+        """Return the unit that some words name, if they say nothing else."""
+        if len(text) > _LONGEST or len(found := self._mentioned(text)) != 1:
+            return None
+        (unit,) = found
+        own = {*plain(self._units[unit]).split(), "so", "truong"}
+        spelt_out = plain(" ".join(word for word in text.split() if not word.isupper()))
+        is_bare = own.issuperset(spelt_out.split()) or unit_named(text.strip(" ."), self._units)
+        return unit if is_bare else None
+
+
+def _quoted(says: str) -> str:
+    return (
+        says if len(says) <= _LONGEST else shorten(says[: 2 * _LONGEST], _LONGEST, placeholder=" …")
+    )
 
 
 def _names_in(text: str) -> str:
     """Return words without brackets, persons, and what leads up to the first name."""
     return _BEFORE_NAMES.sub("", _PERSON.sub("", _BRACKETS.sub(" ", text)))
-
-
-def _after_verb(text: str) -> str:
-    """Return what follows «suy tôn» or «đề nghị», unless the names stand before that."""
-    last = re.split(r"(?i)\b(?:suy tôn|đề nghị|đề xuất|bình (?:xét|chọn|bầu))\b", text)[-1]
-    return last if any(map(str.isupper, last)) else text
 
 
 def _is_name(text: str) -> bool:
