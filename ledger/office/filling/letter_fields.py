@@ -14,8 +14,6 @@ from ledger.rulebook.tariffs import TARIFF_LINE, for_reprimand
 from ledger.tables.headings import plain
 from ledger.tables.names import units_mentioned
 
-_KINDS = {"phe binh": "PHE_BINH", "nhac nho": "NHAC_NHO"}
-_REPRIMAND = re.compile("|".join(_KINDS))
 _NUMBERED = re.compile(
     r"(?i:\b(?:tiểu mục|mục|tiêu chí|nội dung)(?: số)?) "
     r"((?:[IVX]+|[A-Z]|\d+)(?:\.(?:\d+|[a-z]))*)(?!\w)"
@@ -34,8 +32,8 @@ def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[s
     if act == POSITION:
         return {"statement": _request(lines)}
     if act == reprimands.ACT:
-        blaming = ". ".join(one for one in sentences if _REPRIMAND.search(plain(one)))
-        kinds = [kind for words, kind in _KINDS.items() if words in plain(blaming)]
+        blaming = ". ".join(one for one in sentences if reprimands.kinds_named(one))
+        kinds = reprimands.kinds_named(blaming)
         units = units_mentioned(blaming, choices.names("unit"))
         found = {"documents.0.kind": kinds, "documents.0.units": [*units]}
         return {name: codes[0] for name, codes in found.items() if len(codes) == 1}
@@ -81,7 +79,7 @@ def _changes(sentences: Sequence[str], choices: Choices) -> Iterator[dict[str, s
             continue
         for unit in sorted(units_mentioned(sentence, choices.names("unit"))):
             now = choices.figures_of(unit).get(TARIFF_LINE)
-            papers = choices.unapplied_reprimands(unit) if _REPRIMAND.search(says) else []
+            papers = choices.unapplied_reprimands(unit) if reprimands.kinds_named(sentence) else []
             if code := _criterion(sentence, choices.leaves_of(unit)):
                 yield {"unit": unit, "criterion": code}
             elif tariff and len(papers) == 1:

@@ -175,7 +175,6 @@ class _Review:
         self.ask = partial(self.form.ask, table)
         self.replaced: tuple[str, ...] = ()
         self._appends = False
-        self._is_nominated = choices.is_nominated
         self._planned: Collection[Key] = ()
         """The nominations that the plan deals with, as unit and award."""
         rows, value = (f"lines.{n}." for n in self.draft.rows("lines")), self.draft.value
@@ -481,7 +480,7 @@ class _Review:
         for unit, values in (meeting or {}).items():
             row = {part: says for part, says in values.items() if part != IN_PROSE}
             levels = (n for n in row.pop("nominated", "").split() if (unit, n) not in self._planned)
-            if new := [level for level in levels if not self._is_nominated(unit, level)]:
+            if new := [level for level in levels if not self._choices.is_nominated(unit, level)]:
                 row["nominated"] = "\n".join(new)
             if row:
                 self._put(unit, **row)

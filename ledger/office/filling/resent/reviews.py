@@ -177,8 +177,8 @@ class ResentReview:
                 patch = partial(with_lines, plan, entry, table, sorted(keys))
                 plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
             if any(self._of_nomination.get(key) is entry for key in plan.dropped):
-                patch = partial(self._with_nominees)
-                plan.acts.append(correction(plan, entry, ACT, partial(_patched, entry, patch)))
+                patch = partial(_patched, entry, self._with_nominees)
+                plan.acts.append(correction(plan, entry, ACT, patch))
 
     def _with_nominees(self, known: Known) -> None:
         """Take the dropped nominations out of a request, and put the added ones in."""
