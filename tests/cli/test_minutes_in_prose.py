@@ -152,6 +152,8 @@ def test_a_very_long_sentence_loses_no_name():
         ("1. Chấp nhận kiến nghị của Thôn Đông (08/09 thành viên nhất trí).", "8"),
         ("1. Chấp nhận kiến nghị của Thôn Đông.|Kết quả biểu quyết: 8/9 tán thành.", "8"),
         ("1. Chấp nhận kiến nghị của Thôn Đông: 7/9 nhất trí.|Về khen thưởng: 8/9 nhất trí.", "7"),
+        ("1. Chấp nhận kiến nghị của Thôn Đông (có Bằng khen); 8/9 tán thành.", "8"),
+        ("1. Chấp nhận kiến nghị của Thôn Đông và tặng Cờ cho Thôn Nam (8/9 nhất trí).", None),
         ("1. Có 8/9 thành viên nhất trí bác kiến nghị của Thôn Đông.", None),
         ("1. Không chấp nhận kiến nghị của Thôn Đông (8/9 nhất trí).", None),
         ("1. Chấp nhận kiến nghị của Thôn Đông.|Về khen thưởng: 8/9 nhất trí.", None),

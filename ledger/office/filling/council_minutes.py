@@ -101,6 +101,8 @@ def vote_on_ruling(lines: Sequence[str], author: str) -> dict[str, str]:
     at = next(n for n, one in enumerate(sentences) if _FOR.search(one))
     is_bare = not _OF_A_VOTE.sub("", plain(sentences[at])).strip()
     motion = sentences[at - 1] if at and is_bare else sentences[at]
+    # An award in brackets is only a ground, unless the vote stands with it.
+    motion = re.sub(r"\([^()]*\)", lambda aside: aside[0] if _FOR.search(aside[0]) else "", motion)
     if not _UPHELD.search(motion) or _AWARDS.search(motion):
         return {}
     if _NEW_TOPIC.match(motion) and not RULING.search(plain(motion)):
