@@ -66,10 +66,6 @@ def fill(clerk: Clerk, fields: dict[str, str]) -> None:
         clerk.page.fill(f"[name='{name}']", value)
 
 
-def row_of(clerk: Clerk, unit: str):
-    return clerk.page.locator("tr", has=clerk.page.locator("th", has_text=unit))
-
-
 def prepare(clerk: Clerk) -> None:
     found_office(clerk, 2026, "Tỉnh An Hải")
     clerk.click("Ghi quy chế")
@@ -135,22 +131,14 @@ def enter_ballot(clerk: Clerk) -> None:
 
 
 def enter_proposals(clerk: Clerk) -> None:
-    row_of(clerk, "Sở Tư pháp").locator("select").first.select_option(label=MERIT)
-    clerk.clicks += 2
-    row_of(clerk, "Sở Khoa học").locator("[name$='.reason']").fill("xếp sau Sở Tư pháp")
-    assert NOT_PROPOSED in clerk.record()
-
-
-def enter_decision(clerk: Clerk) -> None:
-    clerk.click("Chọn «tặng»")
-    clerk.record()
+    assert NOT_PROPOSED in clerk.record(ON)
 
 
 STEPS = {
     "02-QD": enter_units, "03-bang": enter_table, "6 tệp": enter_table, "05-CV": Clerk.record,
     "06-TB": enter_ratings, "07-bien-ban": enter_conference, "08-CV": enter_position,
     "Ghi kết luận về kiến nghị": enter_ruling, "Ghi số phiếu": enter_ballot,
-    "Biên bản họp Hội đồng: 09-TB": enter_proposals, "10-QD": enter_decision,
+    "Đề nghị khen thưởng: 09-TB": enter_proposals, "10-QD": enter_table,
 }  # fmt: skip
 
 

@@ -13,7 +13,6 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
-from api.desk.awarding.unproposed import with_reasons_moved
 from api.desk.disagreements.ending_form import with_motion
 from api.desk.disagreements.onward import BALLOT, IN_SESSION, after_act, owed_after
 from api.desk.disagreements.roll_form import HOLD, roll_checked, with_attendance
@@ -70,6 +69,7 @@ from ledger.office.desk.paper_drafts import changed_since, paper_field
 from ledger.office.desk.paper_lines import details_read, lines_read
 from ledger.office.desk.papers import departures, outdated_among
 from ledger.office.desk.rows import DROP, list_of, with_rows
+from ledger.office.desk.unproposed import with_reasons_moved
 from ledger.office.desk.wrong_entry import KEEP_SIZE, is_correction, left_as_typed
 from ledger.office.filling.inbox import other_units_named
 from ledger.office.filling.overlaps import planned_at

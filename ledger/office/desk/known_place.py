@@ -106,6 +106,11 @@ class KnownPlace:
         self._below: dict[str, Mapping[str, Sequence[AnyRecorded]]] = {}
         self._papers: dict[str | None, Sequence[ReprimandView]] = {}
 
+    @property
+    def ledger(self) -> Ledger:
+        """The ledger that is asked."""
+        return self._ledger
+
     def takes(self, unit: str) -> bool:
         """Tell whether the act is possible at the present stage of a unit's scorecard."""
         return self._stages.get(unit, "EMPTY") in self.stages

@@ -1,12 +1,14 @@
 """Fill in a ballot, proposals or decisions on awards from the list in their paper."""
 
-from collections.abc import Callable
+import re
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 
 from ledger.aggregates.season import Season
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed, with_values
+from ledger.office.desk.unproposed import with_reasons_moved
 from ledger.office.filling.council_minutes import RULING, attendance_in, is_minutes
 from ledger.office.filling.filled_form import KINDS, FileDifference, FileKind, FilledForm
 from ledger.office.filling.plan import HEAD, FilePlan
@@ -14,6 +16,7 @@ from ledger.office.filling.resent import decisions
 from ledger.office.filling.yearly_awards import ask_which_stands, is_early, of_the_year
 from ledger.tables.cells import words
 from ledger.tables.headings import plain
+from ledger.tables.names import unit_named
 from ledger.tables.paper_head import paper_head
 from ledger.tables.proposals import (
     COLUMNS,
@@ -23,10 +26,17 @@ from ledger.tables.proposals import (
     proposals_in,
     settle_awards,
 )
+from ledger.tables.prose_names import names_in_row
 from ledger.tables.sheets import Sheet
 from ledger.tables.table import TableReading
 
 BALLOT, ACT, DECISION = "award.record-ballot", "award.propose-all", "award.decide-all"
+_SENTENCE_ENDS = re.compile(r";\s+|(?<!\bTP)(?<!\b\w)\.\s+(?=[^a-z])|(?<=\d)\.\s+(?=\D)")
+_NOT_PROPOSED = re.compile(
+    r"(?i)(?:[-+] |\w\) )?(?:hội đồng )?(?:thống nhất |nhất trí )?(?:không|chưa) đề nghị "
+    r"(?:(?:xét )?(?:tặng|khen thưởng) (?:.{0,80}?\b(?:cho|đối với) )?|đối với )?"
+    r"(?P<whom>.{1,300}?),? (?:do|vì|lý do:?) (?P<reason>.+)"
+)
 
 
 def has_rulings(sheet: Sheet) -> bool:
@@ -66,6 +76,15 @@ def _told(
     return form
 
 
+def _not_proposed(table: TableReading, units: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield each unit that a sentence of the paper declines to propose, with the reason."""
+    cells = (c for sheet in table.sheets.visible for row in sheet.rows for c in row.cells or ())
+    for text in (" ".join(words(cell).split()) for cell in cells):
+        for said in filter(None, map(_NOT_PROPOSED.fullmatch, _SENTENCE_ENDS.split(text))):
+            named = (unit_named(n, units, whole=True) for n in names_in_row(said["whom"]).bodies)
+            yield from ((unit, said["reason"].rstrip("./;")) for unit in named if unit)
+
+
 def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form of many proposals with the units in a file, without those known already."""
     read, listed = _read(table, choices)
@@ -89,9 +108,14 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
             was = ", ".join(awards.get(level, level) for level in before)
             form.sent.append(FileDifference(names[one.unit], was, awards[one.level]))
             reasons.append(f"{row}reason")
-    form.typed = with_values(typed, fields)
-    form.reason_in = reasons
     form.read.append(f"{len({one.unit for one in listed})} đơn vị được đề nghị khen thưởng")
+    declined = dict(_not_proposed(table, names)) if new else {}
+    for n, (unit, reason) in enumerate(declined.items(), free + len(new)):
+        given = {GIVEN: "unit about", "unit": unit, "about": "", "reason": reason}
+        fields |= {f"lines.{n}.{part}": value for part, value in given.items()}
+        form.read.append(f"lý do không đề nghị {names[unit]}: {reason}")
+    form.typed = with_reasons_moved(choices.ledger, choices.season, with_values(typed, fields))
+    form.reason_in = reasons
     return _told(form, read, listed, new, "đề nghị")
 
 

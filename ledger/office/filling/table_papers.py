@@ -12,6 +12,7 @@ from ledger.office.desk.office_files import OfficeFile
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.desk.paper_lines import details_in
 from ledger.office.filling.authorship import AUTHOR, author_read, party_kind
+from ledger.office.filling.council_minutes import day_held
 from ledger.office.filling.stated_days import days_stated
 from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.paper_head import TableHead
@@ -33,10 +34,11 @@ def from_heads(
         document = ""  # that issued the blank form, which was filled in on another day
     own = f"{title} ngày {dated}" if title and dated else title if choices.paper_needed else ""
     document = document or _only(h.paper for h in heads)
+    held = _only(viet_day(day) for day in map(day_held, heads) if day)
     fields = {
         f"{paper}.printed": document or own,
         f"{paper}.issuer": document and issuer,
-        DAY: "" if ACTIONS[act].offer.done_now else dated,
+        DAY: "" if ACTIONS[act].offer.done_now else held or dated,
         **days_stated(heads, act),
         "rated_by": issuer if party_kind(issuer) else "",
         "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",

@@ -1,5 +1,7 @@
 """Papers in prose go the way of any table: preview, plan and mending."""
 
+from datetime import date
+
 from ledger.aggregates.award import Award
 from ledger.office.filling.whole_file import WholeFile
 from ledger.questions.organising.directory import names_now, units_in_season
@@ -59,3 +61,19 @@ def test_a_decision_on_awards_is_mended_by_sending_it_again(office):
     ledger = office.stand.ledger
     assert record("PX02") == ["PX01", "PX02"]
     assert record("PX03", paper="correct", correct="Gõ nhầm tên") == ["PX01", "PX03"]
+
+
+def test_conclusions_propose_on_their_sessions_day_and_say_why_a_unit_is_left_out(office, at_desk):
+    notice = paper(
+        "5/TB-HĐTĐKT", "THÔNG BÁO", "Kết luận phiên họp Hội đồng ngày 18/12/2024",
+        "1. Không đề nghị xem lại văn bản phê bình Phường PX03 do đã quá hạn.",
+        "2. Đề nghị tặng Giấy khen cho Phường PX01. Không đề nghị Phường PX02 do xếp sau.",
+        by="HỘI ĐỒNG THI ĐUA - KHEN THƯỞNG",
+    )  # fmt: skip
+    clerk = dropped(browser := at_desk(STANDING.person), **{"a.docx": notice})
+    assert "không đề nghị Phường PX02: xếp sau" in clerk.click("Đề nghị khen thưởng: a.docx")
+    clerk.press("Đưa vào phiếu")
+    clerk.press("Ghi vào sổ")
+    proposal = browser.ledger.journal.at(browser.recorded)
+    assert (proposal.stream.rpartition("/")[2], proposal.on) == ("PX01", date(2024, 12, 18))
+    assert proposal.facts.reason == "Không đề nghị Phường PX02: xếp sau"

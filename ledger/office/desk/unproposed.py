@@ -1,4 +1,4 @@
-"""Reasons for not proposing a unit (lý do không đề nghị), as typed on the sheet of proposals.
+"""Reasons for not proposing a unit (lý do không đề nghị), on the form of many proposals.
 
 Only proposals are recorded, so such a reason goes with the last proposal of the unit's cluster,
 or else with the sheet's last.
