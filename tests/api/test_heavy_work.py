@@ -10,6 +10,7 @@ import pytest
 from anyio import to_thread
 
 from api import heavy_work
+from api.desk.forms.replanning import outdated_preview
 from api.heavy_work import FILES, PASSWORDS, WorkQueue, only_waiting, queue_of
 from api.problems import NotServed
 from ledger.office.desk import uploads
@@ -111,7 +112,7 @@ def _reads_a_file(route):
         route.endpoint,
         *(d.call for d in route.dependant.dependencies if inspect.isfunction(d.call)),
     }
-    reached = {uploads._word_line, inbox.paragraphs}  # each takes a turn by itself
+    reached = {uploads._word_line, inbox.paragraphs, outdated_preview}  # each takes its own turn
     while new := new - reached:
         reached |= new
         new = {used for one in new for used in _used_by(one)}
