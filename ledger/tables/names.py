@@ -28,6 +28,8 @@ _KINDS = (
     "trường", "trung tâm", "công ty", "cụm thi đua", "khối thi đua",
 )  # fmt: skip
 """Words before a proper name. They may be left out, but «xã Mẫu» is not «phường Mẫu»."""
+_HAMLETS = "thôn", "ấp", "bản", "khóm", "xóm", "làng", "buôn", "khu phố", "khu dân cư", "tổ dân phố"
+"""Kinds that only a whole cell may leave out: a sentence with «thống nhất» names no hamlet."""
 _AFTER_A_NAME = re.compile(
     r"$|[^\w ]| (?:n[aă]m \d|qu[aậ]n |huy[eệ]n |th[aà]nh ph[oố] |t[iỉ]nh |thu[oộ]c |t[uự] ch[aấ]m)",
     re.IGNORECASE,
@@ -152,7 +154,7 @@ def unit_named(name: str, units: Mapping[str, str], *, whole: bool = False) -> s
         for found in (
             {c for c, of in forms if given in (read(of[0]), spelling(c))},
             {c for c, of in forms if _without_body(given) == read(of[1])},
-            {c for c, of in forms if _without_body(given) in map(read, of)},
+            {c for c, of in forms if _without_body(given) in map(read, (*of, _hamlet(of[2])))},
             {c for c, of in forms if short in map(read, (of[1], _without_kind(of[1])))},
         ):
             if found:
@@ -295,6 +297,14 @@ def _without_body(spelt: str) -> str:
 def _without_kind(spelt: str) -> str:
     kinds = (kind for one in _BEGINNINGS for kind in (one, _unmarked(one)))
     return next((spelt.removeprefix(kind) for kind in kinds if spelt.startswith(kind)), spelt)
+
+
+@lru_cache(maxsize=4096)
+def _hamlet(spelt: str) -> str:
+    """Return a hamlet's name without its kind, unless only a number or a letter would be left."""
+    rests = (spelt.removeprefix(f"{spelling(kind)} ") for kind in _HAMLETS)
+    rest = min(rests, key=len)
+    return spelt if re.fullmatch(r"(?:so )?(?:\d+\w?|[ivx]+|\w)", _unmarked(rest)) else rest
 
 
 @lru_cache(maxsize=4096)

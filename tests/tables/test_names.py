@@ -82,3 +82,15 @@ def test_rows_of_a_name_with_other_marks_are_refused_with_a_suggestion():
         "«UBND phường Mẫu Thạnh» không đúng tên nào trong danh sách; chấp nhận: "
         "«UBND phường Mẫu Thành» (mã A), nếu đúng là đơn vị này"
     ]
+
+
+@pytest.mark.parametrize(
+    ("name", "code"),
+    [
+        ("Đông Hải", "A"), ("Chi bộ Đông Hải", "A"), ("dong hai", "A"), ("Mẫu Sơn", "B"),
+        ("Ấp Đông Hải", None), ("1", None), ("số 2", None), ("Mẫu Lộc", None),
+    ],
+)  # fmt: skip
+def test_a_hamlet_is_known_by_its_proper_name_unless_that_is_a_number_or_shared(name, code):
+    names = "Thôn Đông Hải|Bản Mẫu Sơn|Tổ dân phố 1|Khu phố số 2|Ấp Mẫu Lộc|Xã Mẫu Lộc"
+    assert unit_named(name, dict(zip("ABCDEF", names.split("|"), strict=True))) == code
