@@ -20,6 +20,7 @@ from ledger.tables.paper_head import TableHead
 from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.prose_clauses import ADDRESSEE, BLAME, COUNT, DENIED, Given
 from ledger.tables.prose_names import LEADING, has_name, is_name, names_in_row, shared_kind
+from ledger.tables.sheets import Listed
 
 SOURCE = "Theo câu"
 """The heading of the column with the clause that grants a row's award."""
@@ -53,15 +54,11 @@ _QUOTES = str.maketrans("", "", '"“”«»')
 class ProseTable(NamedTuple):
     """Rows by the paragraphs that they stand in. `items` are paragraphs that have only names."""
 
+    listed: Listed
     header: Sequence[str]
     rows: Sequence[tuple[int, Sequence[str]]]
     items: frozenset[int]
     remarks: Sequence[str]
-
-    @property
-    def forms_clusters(self) -> bool:
-        """Tell whether it is a list of units."""
-        return self.header[1:] == _CLUSTERS.header
 
 
 class _Subject(NamedTuple):
@@ -70,6 +67,7 @@ class _Subject(NamedTuple):
     `denies` finds the words after a name by which it is not of its list.
     """
 
+    listed: Listed
     topic: Callable[[str], Given | None]
     speaks: re.Pattern[str]
     header: Sequence[str]
@@ -77,13 +75,18 @@ class _Subject(NamedTuple):
 
 
 _CLUSTERS = _Subject(
-    clauses.cluster_in, re.compile(r"\bgồm\b.*:."), ("Tên đơn vị", "Cụm, khối", "Trưởng, phó")
+    "units",
+    clauses.cluster_in,
+    re.compile(r"\bgồm\b.*:."),
+    ("Tên đơn vị", "Cụm, khối", "Trưởng, phó"),
 )
-_RATINGS = _Subject(clauses.rating_in, clauses.LEVEL, ("Tổ chức đảng", "Xếp loại"))
+_RATINGS = _Subject("ratings", clauses.rating_in, clauses.LEVEL, ("Tổ chức đảng", "Xếp loại"))
 _OF_AWARDS = "Tên tập thể, cá nhân", "Hình thức khen thưởng", "Đối tượng", SOURCE
-_AWARDS = _Subject(clauses.award_in, clauses.GRANTS, _OF_AWARDS)
-_CONCLUSIONS = _AWARDS._replace(topic=clauses.conclusion_in)
+_AWARDS = _Subject("awards", clauses.award_in, clauses.GRANTS, _OF_AWARDS)
+_PROPOSALS = _AWARDS._replace(listed="proposals")
+_CONCLUSIONS = _PROPOSALS._replace(topic=clauses.conclusion_in)
 _REPRIMANDS = _Subject(
+    "reprimands",
     clauses.reprimand_in,
     clauses.BLAMES,
     ("Đơn vị", "Hình thức", "Số, ký hiệu", "Ngày ban hành", "Trích yếu", "Cơ quan ban hành"),
@@ -93,7 +96,8 @@ _TITLE = re.compile(r"(?:quyet dinh|thong bao|to trinh|bien ban|bao cao|ke hoach
 _NO_LIST = re.compile(r"huy (?:bo|quyet)|thu hoi|dinh chinh|sua doi|kien nghi|khieu nai|quy che")
 _BY_TITLE = (
     (_REPRIMANDS, "phe binh|nhac nho"),
-    (_AWARDS, "^(?:quyet dinh|to trinh).* (?:khen|tang|danh hieu)"),
+    (_AWARDS, "^quyet dinh.* (?:khen|tang|danh hieu)"),
+    (_PROPOSALS, "^to trinh.* (?:khen|tang|danh hieu)"),
     (_RATINGS, "^(?:thong bao|quyet dinh|nghi quyet)(?!.* khen).* (?:chi bo|dang|xep loai)"),
     (_CLUSTERS, r"^(?!.*\b(?:khen|ket qua|diem so|xep hang)\b).* (?:cum|khoi)\b"),
     (_REPRIMANDS, "^(?:v v|thong bao)"),
@@ -118,7 +122,8 @@ def prose_table(paragraphs: Mapping[int, str], head: TableHead) -> ProseTable | 
         return None  # a letter that only blames one unit has a form of its own
     numbered = [(at, (str(n), *cells)) for n, (at, cells) in enumerate(rows.values(), 1)]
     remarks = ["các dòng của bảng được đọc từ lời văn", *remarks]
-    return ProseTable(("STT", *subject.header), numbered, frozenset(reading.items), remarks)
+    header = "STT", *subject.header
+    return ProseTable(subject.listed, header, numbered, frozenset(reading.items), remarks)
 
 
 def _subjects(head: TableHead) -> list[_Subject]:

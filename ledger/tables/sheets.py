@@ -3,13 +3,15 @@
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, time
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from ledger.kernel.refusals import Invalid
 from ledger.tables.grids import SheetGrid
 
 Cell = str | int | float | bool | date | datetime | time
 """The content of a cell; an empty one is an empty text. Text files have only text."""
+Listed = Literal["units", "ratings", "awards", "proposals", "reprimands"]
+"""What a paper lists in its prose."""
 
 
 class SheetRow(NamedTuple):
@@ -44,6 +46,8 @@ class SheetMarks(NamedTuple):
     """Whether cells may be merged that `merged` lacks."""
     is_prose: bool = False
     """Whether it is a paper in prose; a table in it was made from its lists."""
+    listed: Listed | None = None
+    """The subject of that table, if there is one."""
 
 
 @dataclass(frozen=True, slots=True)

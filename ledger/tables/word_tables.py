@@ -25,7 +25,7 @@ from ledger.tables.limits import MEGABYTE, Counting, check_sheets
 from ledger.tables.note_marks import joined_runs
 from ledger.tables.paper_head import paper_head
 from ledger.tables.prose import ProseTable, prose_table
-from ledger.tables.sheets import Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile
+from ledger.tables.sheets import Listed, Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile
 
 MOST_MARKUP = 16 * MEGABYTE
 """The unpacked text with its formats, without pictures; it takes some ten times that in memory."""
@@ -125,7 +125,7 @@ def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
     if has_tables:
         sheets = tuple(_sheet(f"Bảng {n}", rows) for n, rows in enumerate(parts, start=1))
         # A decision that forms a cluster may have the criteria as its annex.
-        if not (table and table.forms_clusters) or any(map(_heads_units, chain(*parts))):
+        if not (table and table.listed == "units") or any(map(_heads_units, chain(*parts))):
             return Sheets(file, sheets)
         return Sheets(file, (_listing(rows, table), *sheets), (*table.remarks, _HAS_ANNEX))
     if table:
@@ -150,12 +150,12 @@ def _listing(rows: Sequence[_Row], table: ProseTable) -> Sheet:
         r for at, r in enumerate(rows) if at < first or (r.is_paragraph and at not in table.items)
     )
     listed = (_Row(cells, rows[at].struck, rows[at].hidden) for at, cells in table.rows)
-    return _prose_sheet([*text, _Row(table.header), *listed])
+    return _prose_sheet([*text, _Row(table.header), *listed], table.listed)
 
 
-def _prose_sheet(rows: Sequence[_Row]) -> Sheet:
+def _prose_sheet(rows: Sequence[_Row], listed: Listed | None = None) -> Sheet:
     sheet = _sheet("Lời văn", rows)
-    return replace(sheet, marks=sheet.marks._replace(is_prose=True))
+    return replace(sheet, marks=sheet.marks._replace(is_prose=True, listed=listed))
 
 
 def _with_letterhead(rows: Sequence[_Row]) -> Sequence[_Row]:

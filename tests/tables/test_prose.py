@@ -134,3 +134,23 @@ def test_a_letterhead_set_with_tabs_is_read_and_a_struck_name_is_asked_about():
     assert head.issuer == "ỦY BAN NHÂN DÂN QUẬN MẪU"
     (asked,) = read_unit_list("a.docx", saved.getvalue(), Answers()).questions
     assert "gạch ngang" in str(asked)
+
+
+@pytest.mark.parametrize(
+    ("kind", "listing"),
+    [
+        (CLUSTER, f"Điều 1. Thành lập {ONE} gồm 02 đơn vị: {A} và {B}."),
+        (RATING, f"1. {GOOD}: Chi bộ {A}, Chi bộ {B}."),
+        (AWARD, f"Điều 1. Tặng Giấy khen cho 02 tập thể: {A} và {B}."),
+        (LETTER, f"1. Phê bình {A} và {B} do nộp báo cáo muộn."),
+    ],
+)
+@pytest.mark.parametrize("task", ["thẩm định điểm", "tự chấm điểm", "báo cáo thành tích năm trước"])
+def test_the_kind_of_a_paper_in_prose_is_that_of_its_list(kind, listing, task):
+    sheets = open_sheets("a.docx", paper(*kind, listing, f"Các đơn vị có trách nhiệm {task}."))
+    assert glance_at(sheets, "").kind == KINDS[kind]
+
+
+def test_year_end_minutes_of_a_cluster_are_known_without_a_word_on_scores():
+    minutes = paper("4/BB-CTĐ", "BIÊN BẢN", "Họp tổng kết năm 2024", by="CỤM THI ĐUA SỐ 1")
+    assert glance_at(open_sheets("a.docx", minutes), "").kind == "cluster.adjust"

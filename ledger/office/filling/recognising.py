@@ -26,7 +26,7 @@ from ledger.tables.file_table import whole_header
 from ledger.tables.headings import Header, header_of, is_figure, plain
 from ledger.tables.paper_head import TableHead, paper_head
 from ledger.tables.proposals import HEADINGS
-from ledger.tables.sheets import Sheet, Sheets
+from ledger.tables.sheets import Listed, Sheet, Sheets
 from ledger.tables.summary.rows import read_summary
 from ledger.tables.unit_columns import OWN, REVIEWED, layers_in
 
@@ -77,6 +77,11 @@ LETTERS = {
     ),
 }
 """Papers that have no table to read, by act: what they are, and the words that tell so."""
+_OF_PROSE: dict[Listed, str] = {
+    "units": UNITS, "ratings": ratings.OF_UNITS, "awards": proposals.DECISION,
+    "proposals": proposals.ACT, "reprimands": reprimands.ACT,
+}  # fmt: skip
+"""The kind of a table that was made from prose, by its subject."""
 _TEXTS, _LETTERS = 60, 300
 """How much of a file is kept to find names in."""
 
@@ -142,25 +147,14 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
     unread = []
     for sheet in sheets.visible:
         head = paper_head(sheet)
-        kind = _kind(sheet, plain(" ".join([*head.lines, sheet.name, sheets.file])))
-        if (by_hand := FileGlance(head=head).by_hand) == DISAGREEMENT:
-            kind = ""
-        elif not any(is_figure(cell) for row in sheet.rows for cell in row.cells or ()):
-            is_letter = head.paper.startswith("Công văn") and "bien ban" not in plain(head.title)
-            is_prose = is_letter or by_hand == REGULATION
-            if by_hand == verifications.ACT or (is_prose and kind in {reviews.ACT, MANY}):
-                kind = ""
-            if sheet.marks.is_prose and kind != reviews.ACT:  # whose table is typed beside it
-                kind = ""
-        elif verifications.is_verification(sheet, head, is_review=kind == reviews.ACT):
-            kind = verifications.ACT
-        elif kind in {"", MANY} and _is_of_cluster_meeting(head):
-            kind = reviews.ACT
-        if kind in {"", UNITS, proposals.ACT}:
-            kind = _step_to_award(sheet, head) or kind
+        if listed := sheet.marks.listed:  # a complaint or a regulation only speaks of its lists
+            is_letter = FileGlance(head=head).by_hand in {DISAGREEMENT, REGULATION}
+            kind = "" if is_letter else _OF_PROSE[listed]
+        else:
+            kind = _guessed(sheet, head, sheets.file)
         head = head._replace(lines=[line[:_LETTERS] for line in head.lines[:_TEXTS]])
         unread.append(FileGlance(head=head, has_rulings=proposals.has_rulings(sheet)))
-        if kind and not (kind == UNITS and unread[-1].by_hand):
+        if kind and (listed or not (kind == UNITS and unread[-1].by_hand)):
             cells = (words(c) for row in sheet.rows[:_TEXTS] for c in row.cells or ())
             labels = [s.name for s in sheets.visible] + [c for c in cells if not is_figure(c)]
             return FileGlance(
@@ -173,11 +167,31 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
     return unread[0] if unread else FileGlance()
 
 
+def _guessed(sheet: Sheet, head: TableHead, file: str) -> str:
+    """Return the kind of a sheet by its headings and title; empty if it is of none."""
+    kind = _kind(sheet, plain(" ".join([*head.lines, sheet.name, file])))
+    if (by_hand := FileGlance(head=head).by_hand) == DISAGREEMENT:
+        kind = ""
+    elif not any(is_figure(cell) for row in sheet.rows for cell in row.cells or ()):
+        is_letter = head.paper.startswith("Công văn") and "bien ban" not in plain(head.title)
+        is_prose = is_letter or by_hand == REGULATION
+        if by_hand == verifications.ACT or (is_prose and kind in {reviews.ACT, MANY}):
+            kind = ""
+        elif sheet.marks.is_prose and kind != reviews.ACT:  # whose table is typed beside it
+            kind = reviews.ACT if not by_hand and _is_of_cluster_meeting(head) else ""
+    elif verifications.is_verification(sheet, head, is_review=kind == reviews.ACT):
+        kind = verifications.ACT
+    elif kind in {"", MANY} and _is_of_cluster_meeting(head):
+        kind = reviews.ACT
+    return (_step_to_award(sheet, head) if kind in {"", UNITS, proposals.ACT} else "") or kind
+
+
 def _is_of_cluster_meeting(head: TableHead) -> bool:
-    """Tell whether a paper is a cluster's minutes on scores."""
+    """Tell whether a paper is a cluster's minutes on scores, or of its year's end."""
     says = plain(" ".join(head.lines))
     on_scores = re.search("bien ban .*(?:thong nhat|(?<!tu )cham|dieu chinh(?: cac)?) diem", says)
-    return bool(on_scores) and plain(head.issuer).startswith(("cum ", "khoi "))
+    ends_year = re.search("bien ban (?:cuoc |hop |hoi nghi )*(?:tong ket|binh xet)", says)
+    return bool(on_scores or ends_year) and plain(head.issuer).startswith(("cum ", "khoi "))
 
 
 def _step_to_award(sheet: Sheet, head: TableHead) -> str:
