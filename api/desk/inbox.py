@@ -35,6 +35,7 @@ from ledger.office.filling.recognising import (
     UNITS,
     FileGlance,
 )
+from ledger.office.filling.self_scores import ONE
 from ledger.office.filling.table_papers import as_paper, from_heads
 from ledger.questions.organising.directory import council_of, names_now
 
@@ -44,6 +45,7 @@ _LIST, _GONE = "/#inbox", "tệp này không còn chờ ghi: đã ghi vào sổ,
 
 USUAL = {act: says for act, (says, _) in LETTERS.items()} | {
     reviews.ACT: "biên bản, điểm rà soát của cụm, khối",
+    ONE: "báo cáo tự chấm điểm của đơn vị",
     ratings.OF_UNITS: "thông báo xếp loại tổ chức đảng",
     "dispute.decide": "kết luận của Hội đồng về kiến nghị",
 }
@@ -113,6 +115,8 @@ def _by_hand(ledger: Ledger, hat: Hat, file: DroppedFile, act: str) -> str:
         theirs = represented(ledger, hat.actor, POSITION, {**file.place, "dispute": begun})
         author = unit if unit in theirs else f"{unit}:MEMBER"  # a head has two roles here
         act, filled = POSITION, {**file.place, "dispute": begun, "on_behalf_of": author}
+    if act == ONE:
+        filled["unit"] = head.named(choices.names("unit")) or ""
     filled |= suggested_fields(act, lines, choices)
     return hand_form(hat, act, filled, head, names, file.id)
 

@@ -10,6 +10,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
+from api.desk.forms.beside_tables import LETTER, paper_of
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
@@ -22,10 +23,10 @@ from ledger.kernel.values import Code, typed_points, with_point
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
-from ledger.office.desk.days import overdue
+from ledger.office.desk.days import DAY, overdue
 from ledger.office.desk.fields import drawn, elsewhere
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField, FormRow, every
-from ledger.office.desk.forms import Form, kept_until
+from ledger.office.desk.forms import Form, kept_until, with_values
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.self_scoring import self_scoring
 from ledger.rulebook.formulas import Measured
@@ -61,6 +62,11 @@ class ScoredRow:
 def page(request: Request, ledger: Asked, hat: Worn, season: Code, unit: Code) -> Response:
     """Return the sheet with the draft that the people of the unit share."""
     form = begun(ledger, hat, ACT, {"season": season, "unit": unit})
+    if LETTER in (asked := request.query_params):  # a waiting file is attached once it is cited
+        paper = paper_of(hat, ACT)
+        cited = {f"{paper}.{part}": asked.get(f"document.{part}") for part in ("printed", "issuer")}
+        given = {name: value for name, value in (cited | {DAY: asked.get(DAY)}).items() if value}
+        form = form._replace(typed=with_values(form.typed, given))
     return draw(request, ledger, hat, form, as_stored(ledger, form))
 
 

@@ -40,7 +40,7 @@ _NEXT_ITEM = re.compile(r"(?i)[.;]?\n[-+•–] ?(?!.*(?:\d điểm|suy tôn|đ�
 """A further item of a list, but not one of the meeting's business."""
 _END = re.compile(r"\.(?:\s|$)|\n")
 _COUNT = re.compile(
-    r"(?i)^\W*(?:(?:có|đầy|đủ) )*(\d{1,3})"
+    r"(?i)^\W*(?:(?:có|đầy|đủ|đại diện(?= \d+ ?/)) )*(\d{1,3})"
     r"(?: ?(?:/|trên) ?\d{1,3}|(?= đơn vị| thành viên|\W*$| ?\())"
     r"(?![\d/]| (?:đại biểu|đồng chí|đ/c|người))"
 )

@@ -46,6 +46,7 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
+from ledger.office.filling.nominees import paragraphs_of
 from ledger.office.filling.plan import FilePlan, Key, Row
 from ledger.office.filling.resent.review_lines import MendedTable
 from ledger.office.filling.resent.reviews import ResentReview, row_of
@@ -57,6 +58,7 @@ from ledger.rulebook.total_line import TOTAL_LINE, total_leaves
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
 from ledger.tables.paper_head import paper_head
+from ledger.tables.sheets import Sheets
 from ledger.tables.summary.rows import SAYS
 from ledger.tables.table import TableReading
 from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED, layers_in
@@ -76,6 +78,9 @@ _MINUTES = {_AGREEMENT: _AGREEMENT, _CONFERENCE: _CONFERENCE, _BOTH: _CONFERENCE
 """The meeting of each kind of minutes, as `resent.reviews.kind_of` names it."""
 _OUTDATED = "sổ đã đổi sau khi gõ; hãy bấm «Sửa điểm đã gõ»"
 _LINES = {TOTAL_LINE: "", TARIFF_LINE: ", điểm trừ"}
+_GIVES_POINTS = re.compile(
+    r"(?i)\d\)? ?(?:điểm|đ)\b|\bđiểm\b(?:(?!năm |số )[^.;]){0,40}?(?<![\w/])\d"
+)
 _OF_UNIT = re.compile(r"table\.\d+\.unit")
 _ATTENDED = re.compile(rf"table\.\d+\.(?:at_|attendance|chaired|unit$|{GIVEN}$)")
 _OF_MINUTES = re.compile(
@@ -96,16 +101,18 @@ def fill(
 
     A table that was typed has `cells`, and no sheets.
     """
-    cards, repeated = (
-        _layers(table, choices) if cells is None else (typed_cards(choices, cells)[0], {})
-    )
+    is_bare = has_no_scores(table.sheets)
+    given = _as_stored(choices) if is_bare else typed_cards(choices, cells)[0] if cells else {}
+    cards, repeated = _layers(table, choices) if cells is None and not is_bare else (given, {})
     review = _Review(table, choices, typed, cells[PAPER] if cells else "")
-    totals = {} if cards or cells else review.totals()
+    totals = {} if cards or cells or is_bare else review.totals()
     units = {*cards, *totals}
     form, paper = review.form, review.kind_of_paper() if units else _RESULT
     meeting = review.meeting(paper) if units else {}
     entered = review.entered(plan, cards, repeated, totals, paper, meeting) if units else set()
     choices = review.on_its_day(plan, units - entered, paper) if plan else choices
+    cards |= _as_stored(choices) if is_bare else {}  # the paper's day may have other points
+    form.read += ["biên bản không có bảng điểm; các điểm dưới đây lấy theo sổ"] if is_bare else []
     cards = cards if cells else review.with_unchanged(cards, paper)
     units |= cards.keys()
     for unit, name in choices.names_of_units.items():
@@ -137,6 +144,25 @@ def fill(
     form.is_known = bool(units) and form.is_empty and not table.faults
     form.is_known &= not (form.waits or form.links) if entered else not form.doubts
     return form
+
+
+def has_no_scores(sheets: Sheets) -> bool:
+    """Tell whether a file is minutes in prose in which no sentence gives points."""
+    if len(sheets.sheets) != 1 or not (sheet := sheets.sheets[0]).marks.is_prose:
+        return False
+    is_minutes = any(plain(line).startswith("bien ban") for line in paper_head(sheet).lines)
+    gives_points = any(map(_GIVES_POINTS.search, paragraphs_of([sheet])))
+    return is_minutes and not (gives_points or sheet.marks.listed)
+
+
+def _as_stored(choices: Choices) -> dict[str, ReadCard]:
+    """Return the points by criterion that the ledger has, as if a table repeated them."""
+    return {
+        unit: ReadCard(card.leaves, {code: line_of(n) for code, n in _points_of(card).items()})
+        for unit in choices.names_of_units
+        if (card := choices.card_of(unit)).stage in TAKES | LOCKED
+        if _points_of(card) and not card.is_total_only
+    }
 
 
 def _layers(table: TableReading, choices: Choices) -> tuple[dict[str, ReadCard], ...]:

@@ -151,6 +151,8 @@ class UnderstoodTable:
         self.table: TableReading = read_sheets(
             sheets, self.kind.columns, answers, file.meanings, years
         )
+        if is_bare := file.act == reviews.ACT and reviews.has_no_scores(sheets):
+            self.table.faults.clear()  # it needs no table
         self._lacking = self.table.missing
         self.form: FilledForm | None = None
         self.stated = from_heads(self.heads, file.act, self.choices, names_now(ledger))
@@ -163,7 +165,7 @@ class UnderstoodTable:
         if self.is_typed:
             cells = json.loads(file.answers[CELLS]) | {PAPER: file.answers[PAPER]}
             self.form = reviews.fill(self.table, self.choices, self.before.typed, cells)
-        elif self.table.parts and (self.kind.has_layouts or not self.table.missing):
+        elif is_bare or (self.table.parts and (self.kind.has_layouts or not self.table.missing)):
             planned = {"plan": plan} if self.kind.is_planned else {}
             self.form = self.kind.fill(self.table, self.choices, self.before.typed, **planned)
             self.form.read += () if self.table.faults else plan.notes  # a row may be unread yet
@@ -261,6 +263,8 @@ class UnderstoodTable:
         issuer, kinds = issuer_of(self.heads, names), choices.behalf.kinds if choices.behalf else ()
         if act not in ISSUED or not kinds or AUTHOR in self.stated:
             return {}
+        if act == reprimands.ACT and choices.behalf and not choices.behalf.required:
+            return {}  # its author only forwards the papers, and the clerk may do that too
         if act == proposals.DECISION:
             typed = dict(self.form.typed if self.form else ())
             granted = (n.removesuffix("outcome") for n, v in typed.items() if v == "GRANTED")

@@ -2,11 +2,20 @@
 
 from datetime import date
 
+from starlette.testclient import TestClient
+
 from ledger.aggregates.award import Award
+from ledger.aggregates.body import BodyKind
+from ledger.office.desk import sessions
 from ledger.office.filling.whole_file import WholeFile
-from ledger.questions.organising.directory import names_now, units_in_season
+from ledger.questions.organising.directory import bodies_of_kinds, names_now, units_in_season
+from tests import tan_khe
 from tests.acts.conftest import STANDING
+from tests.conftest import standing
+from tests.office.desk.conftest import Browser
 from tests.office.desk.test_inbox import dropped
+from tests.office.desk.test_preview import Previewing
+from tests.pages.conftest import application
 from tests.tables.papers_in_prose import paper
 
 
@@ -77,3 +86,22 @@ def test_conclusions_propose_on_their_sessions_day_and_say_why_a_unit_is_left_ou
     proposal = browser.ledger.journal.at(browser.recorded)
     assert (proposal.stream.rpartition("/")[2], proposal.on) == ("PX01", date(2024, 12, 18))
     assert proposal.facts.reason == "Không đề nghị Phường PX02: xếp sau"
+
+
+def test_an_office_that_enters_reprimands_itself_is_not_told_to_register_a_body(postgres, template):
+    letter = paper(
+        "4/UBND-VP\nV/v chấn chỉnh báo cáo", "1. Phê bình {} và {} do chậm báo cáo.".format(
+            *(names[0] for names in [*tan_khe.UNITS["THON"].values()][:2])
+        ), by="", day="18 tháng 9 năm 2023",
+    )  # fmt: skip
+    with standing(postgres, template) as stand:
+        tan_khe.found(stand)
+        assert not bodies_of_kinds(stand.ledger, (BodyKind.OFFICE,))
+        app = application(stand.ledger)
+        browser = Browser(stand.ledger, app, TestClient(app))
+        browser.client.cookies.set("thidua-session", sessions.begin(stand.ledger, "x-vhxh"))
+        files = {"files": ("a.docx", letter)}
+        clerk = Previewing(browser, browser.send("/desk/VHXH:STANDING_BODY/inbox", files=files))
+        page = clerk.click("Văn bản phê bình, nhắc nhở: a.docx")
+        assert "Đưa vào phiếu" in page
+        assert "Sổ chưa có cơ quan" not in page

@@ -15,6 +15,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.joint_changes import head_alone
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.office.desk.days import with_paper_day
+from ledger.projections.papers import every_paper
 from ledger.questions.scoring.card_page import card_page
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.supposing.scenario import Scenario
@@ -36,6 +37,7 @@ from tests.office.desk.test_office_files import load, workbook
 from tests.office.desk.test_preview import Previewing
 from tests.regulations.test_small_seasons import C1, HUNDRED, points
 from tests.regulations.ward import SEASON, under
+from tests.tables import papers_in_prose
 
 RULES = """
 id = "xa"
@@ -915,3 +917,63 @@ def test_leaving_out_the_first_paper_of_a_cell_gives_back_its_amount(stand, offi
     first = next(r.position for r in past(ward, A) if "applied" in r.topic)
     supposed = what_if(ward.stand.ledger, Scenario(season=SEASON, without=(first,)))
     assert [one.after.figure for one in supposed.units if one.unit == A] == [68]
+
+
+def minutes_in_prose(*more):
+    return papers_in_prose.paper(
+        "4/BB-CTĐ", "BIÊN BẢN", "Họp tổng kết, bình xét thi đua năm 2026",
+        f"Chủ trì: Ông Mẫu Văn An, Chủ tịch Phường {A}.",
+        f"Thành phần: đại diện {len(UNITS):02}/{len(UNITS):02} phường trong Cụm.", *more,
+        f"Hội nghị đề nghị tặng Giải Nhất cho Phường {B}.",
+        by="CỤM THI ĐUA SỐ 1", day="3 tháng 12 năm 2026",
+    )  # fmt: skip
+
+
+def dropped_paper(at_desk, content):
+    browser = at_desk(STANDING.person)
+    files = {"files": ("a.docx", content)}
+    return browser, Previewing(browser, browser.send("/desk/PNV:STANDING_BODY/inbox", files=files))
+
+
+def test_minutes_without_a_table_record_their_chair_and_nominees(ward, at_desk):
+    typed_in(ward, EARLY, A, B)
+    minutes = minutes_in_prose(f"Phường {A} có điểm cao nhưng bị phê bình tại Công văn số 4/VP.")
+    clerk, seen = dropped_paper(at_desk, minutes)
+    page = seen.click("Biên bản, điểm rà soát: a.docx")
+    assert "Không tìm thấy cột" not in page
+    assert "Biên bản không có bảng điểm" in page
+    assert f"Suy tôn Phường {B}: Giải Nhất" in page
+    since = clerk.recorded
+    record(seen, {})
+    events = [ward.stand.journal.at(n + 1) for n in range(since, clerk.recorded)]
+    (held,) = (event.facts for event in events if event.topic == "meeting.held.v1")
+    assert (held.chair, held.present, held.assumed) == (A, tuple(UNITS), None)
+    assert steps(ward, A) == "submitted opened completed agreed"
+    assert events[-1].topic == "award.nominated.v1"
+    assert clerk.ledger.file(events[-1].source.file)[1] == minutes
+    assert "a.docx" not in seen.open("/")
+
+
+def test_minutes_whose_sentences_give_points_do_not_confirm_those_of_the_ledger(ward, at_desk):
+    typed_in(ward, EARLY, A, B)
+    _, seen = dropped_paper(at_desk, minutes_in_prose(f"Phường {A} còn 55 điểm."))
+    page = seen.click("Biên bản, điểm rà soát: a.docx")
+    assert "Điền phiếu bằng tay" in page
+    assert "lấy theo sổ" not in page
+
+
+def test_a_self_score_in_prose_is_typed_with_its_file(ward, at_desk):
+    report = papers_in_prose.paper(
+        "7/BC", "BÁO CÁO", "Kết quả phong trào năm 2026", "Tiêu chí 1: 40/60 điểm.",
+        by=f"UBND PHƯỜNG {A}", day="3 tháng 11 năm 2026",
+    )  # fmt: skip
+    clerk, seen = dropped_paper(at_desk, report)
+    seen.click("Sổ không đọc được văn bản này: a.docx")
+    seen.click("Báo cáo tự chấm điểm của đơn vị")
+    seen.press("Kiểm tra", {"lines.0.points": "40", "lines.1.points": "30"})
+    seen.press("Ghi vào sổ")
+    (sent,) = past(ward, A)
+    papers = every_paper(sent.facts, sent.source)
+    assert {clerk.ledger.file(paper.file)[1] for paper in papers} == {report}
+    assert sent.on == date(2026, 11, 3)
+    assert "a.docx" not in seen.open("/")
