@@ -185,9 +185,28 @@ def fill_decision(
         fields |= {f"lines.{at}.{part}": value for part, value in row.items()}
     form.typed = with_values(typed, fields)
     form.read[:0] = [f"{len(units)} đơn vị được tặng"] if units else []
+    form.doubts += _in_place_of_proposed(new, read.proposals, choices)
     _told(form, read, [*same, *new], new, "quyết định")
     form.is_known = bool(read.proposals) and not new and not read.faults
     return form
+
+
+def _in_place_of_proposed(
+    new: list[Proposal], listed: list[Proposal], choices: Choices
+) -> Iterator[str]:
+    """Yield the awards that go to a unit without a proposal, while a proposed unit is left out."""
+    proposed, names = choices.proposed_levels, choices.named_in_season(*choices.names("unit"))
+    waiting = proposed.keys() - {one.unit for one in listed}
+    for level, award in choices.names("award").items():
+        added = [names[o.unit] for o in new if o.level == level and o.unit not in proposed]
+        left = [
+            u for u in sorted(waiting) if level in proposed[u] and not choices.is_granted(u, level)
+        ]
+        if added and left:
+            yield (
+                f"{award}: tệp tặng cho {', '.join(added)}, mà sổ không có đề nghị; "
+                f"tệp không có {', '.join(names.get(u, u) for u in left)}, đã được đề nghị"
+            )
 
 
 KINDS[BALLOT] = FileKind(BALLOT, "kết quả bỏ phiếu", COLUMNS, fill_ballot)

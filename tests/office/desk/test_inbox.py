@@ -496,3 +496,21 @@ def test_a_letter_suggests_a_unit_only_if_it_blames_just_one(office, words, unit
         office.stand.ledger, STANDING, ACTIONS["reprimand.forward"], {"season": "2024"}
     )
     assert suggested_fields("reprimand.forward", [words], choices).get("documents.0.units") == unit
+
+
+@pytest.mark.parametrize(
+    ("granted", "is_doubted"), [(["PX04"], True), (["PX01"], False), (["PX01", "PX04"], False)]
+)
+def test_a_decision_that_names_another_unit_than_the_proposal_is_doubted(
+    office, at_desk, granted, is_doubted
+):
+    office.verified("PX01")
+    award = regulation().awards[-1]
+    office.put("award.propose", COUNCIL, **office.of("PX01"), level=award.code, document=PAPER)
+    rows = [(f"Phường {unit}", award.name) for unit in granted]
+    head = [("Số: 3/QĐ-UBND",), ("QUYẾT ĐỊNH",), ("Về việc khen thưởng năm 2024",)]
+    file = workbook(*head, ("Tên đơn vị", "Hình thức khen thưởng"), *rows)
+    shown = dropped(at_desk(STANDING.person), a=file).click("Quyết định khen thưởng: a")
+    assert f"{len(granted)} đơn vị được tặng" in shown
+    doubt = "tặng cho Phường PX04, mà sổ không có đề nghị; tệp không có Phường PX01"
+    assert (doubt in shown) is is_doubted
