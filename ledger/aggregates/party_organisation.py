@@ -15,7 +15,7 @@ from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
-from ledger.kernel.terms import Document, FromDay, Name, ToDay, UnitCode
+from ledger.kernel.terms import Assumed, Document, FromDay, Name, ToDay, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, viet_day
 from ledger.rulebook.binding import Bindings, in_order, viet_days
@@ -34,6 +34,8 @@ Certificate = Annotated[
     DocumentRef,
     Called("Giấy xác nhận", "Văn bản của cấp ủy xác nhận tổ chức đảng bao gồm đơn vị."),
 ]
+_UNSTATED = {"from_day": "ngày tổ chức đảng bắt đầu tính cho đơn vị"}
+_ASSUMED = " (sổ tạm lấy)"
 
 
 class PartyOrganisationRegistered(
@@ -55,12 +57,14 @@ class PartyOrganisationRegistered(
     managed_by: ManagingBody
     from_day: FromDay
     document: Document | None = None
+    assumed: Assumed = None
+    unstated_as = _UNSTATED
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
         return (
-            f"Đăng ký tổ chức đảng {self.name} từ ngày {viet_day(self.from_day)}, "
-            f"do {self.managed_by} quản lý, đánh giá, xếp loại"
+            f"Đăng ký tổ chức đảng {self.name} từ ngày {viet_day(self.from_day)}"
+            f"{_ASSUMED if self.assumed else ''}, do {self.managed_by} quản lý, đánh giá, xếp loại"
         )
 
 
@@ -81,6 +85,8 @@ class UnitCovered(
     from_day: FromDay
     to_day: ToDay | None = None
     certificate: Certificate | None = None
+    assumed: Assumed = None
+    unstated_as = _UNSTATED
 
     def words(self) -> str:
         """Return what happened in plain Vietnamese."""
@@ -88,7 +94,7 @@ class UnitCovered(
         paper = f", theo {self.certificate.printed}" if self.certificate else ""
         return (
             f"Tổ chức đảng này {tie} đơn vị {self.unit} "
-            f"{viet_days(self.from_day, self.to_day)}{paper}"
+            f"{viet_days(self.from_day, self.to_day)}{_ASSUMED if self.assumed else ''}{paper}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -142,7 +148,13 @@ class PartyOrganisation(
         return self.coverages.on(on)
 
     def register(
-        self, name: str, *, managed_by: str, from_day: date, document: DocumentRef | None = None
+        self,
+        name: str,
+        *,
+        managed_by: str,
+        from_day: date,
+        document: DocumentRef | None = None,
+        assumed: tuple[str, ...] | None = None,
     ) -> PartyOrganisationRegistered:
         """Register the organisation under its code, which is never used again."""
         if self.name:
@@ -152,7 +164,7 @@ class PartyOrganisation(
                 field="code",
             )
         return PartyOrganisationRegistered(
-            name=name, managed_by=managed_by, from_day=from_day, document=document
+            name=name, managed_by=managed_by, from_day=from_day, document=document, assumed=assumed
         )
 
     def cover(
@@ -164,6 +176,7 @@ class PartyOrganisation(
         own: bool = True,
         certificate: DocumentRef | None = None,
         elsewhere: str | None = None,
+        assumed: tuple[str, ...] | None = None,
     ) -> UnitCovered:
         """Let the organisation's rating count for a unit.
 
@@ -182,7 +195,12 @@ class PartyOrganisation(
         )
         faults.refuse()
         return UnitCovered(
-            unit=unit, own=own, from_day=from_day, to_day=to_day, certificate=certificate
+            unit=unit,
+            own=own,
+            from_day=from_day,
+            to_day=to_day,
+            certificate=certificate,
+            assumed=assumed,
         )
 
     def _free(self, unit: str, from_day: date, to_day: date | None, elsewhere: str | None) -> None:

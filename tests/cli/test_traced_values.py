@@ -35,8 +35,8 @@ FIELDS = {
     "scorecard.scores-agreed.v1": (
         "unsettled document by_meeting at_conference", "meeting total lacking"
     ),
-    "party-organisation.registered.v1": ("name managed_by from_day document", ""),
-    "party-organisation.unit-covered.v1": ("unit own from_day to_day certificate", ""),
+    "party-organisation.registered.v1": ("name managed_by from_day document", "assumed"),
+    "party-organisation.unit-covered.v1": ("unit own from_day to_day certificate", "assumed"),
     "party-rating.recorded.v1": (
         "level status rated_by rated_by_body as_of covers document evaluator", "before assumed"
     ),

@@ -11,11 +11,11 @@ from ledger.acts.act import Desk, act
 from ledger.acts.combined import Combined
 from ledger.acts.days import must_not_precede
 from ledger.acts.faults import of_part
-from ledger.acts.lookups import named_in_words, registered, registered_units
+from ledger.acts.lookups import named_in_words, new, registered, registered_units
 from ledger.acts.needed import NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.organising.new_codes import NewCodes
-from ledger.acts.organising.registers import cover, covered_elsewhere, register_organisation
+from ledger.acts.organising.registers import cover_unit, covered_elsewhere
 from ledger.acts.rights import FOR_PARTY, PARTY_COMMITTEE, PARTY_INSPECTION, PARTY_ORG_COMMITTEE
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.party_organisation import PartyOrganisation
@@ -229,6 +229,7 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     the body whose act this is. Without `organisation_name` it is called after its unit.
     No rating says since when, so a clerk registers it in her own name: from `covered_from`, or else
     from the season's first day, or from `as_of` if another organisation has covered the unit.
+    A day that she did not give is marked as assumed.
     """
     desk.faults.once((r.unit for r in ratings), field="ratings")
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
@@ -251,7 +252,9 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
         if row.unit not in covering:
             with whole.clerks_part("ratings", n) as part:
                 days.append(covered_from or (day if row.unit in ever_covered else begins))
-                covering[row.unit] = _own_organisation(part, row, days[-1], manager, codes)
+                covering[row.unit] = _own_organisation(
+                    part, row, days[-1], manager, codes, is_stated=bool(covered_from)
+                )
         if not (organisation := covering.get(row.unit)):
             continue
         other = first.setdefault(organisation, row)
@@ -275,7 +278,7 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
 
 
 def _own_organisation(
-    desk: Desk, row: RatedUnit, from_day: date, manager: str, codes: NewCodes
+    desk: Desk, row: RatedUnit, from_day: date, manager: str, codes: NewCodes, *, is_stated: bool
 ) -> str:
     """Register a party organisation for one unit, and return its code."""
     mandate, unit = desk.mandate, row.unit
@@ -289,8 +292,12 @@ def _own_organisation(
     desk.faults.refuse()
     name = row.organisation_name or f"Tổ chức đảng {desk.ledger.state(Unit, unit).names.last}"
     code = codes.of(name)
-    register_organisation(desk, code=code, name=name, managed_by=manager, from_day=from_day)
-    cover(desk, code, unit=unit, from_day=from_day)
+    assumed = None if is_stated else ("from_day",)
+    registered(desk, [manager], "managed_by", "body")
+    desk.on(PartyOrganisation, code).decide(
+        new(lambda o: o.register(name, managed_by=manager, from_day=from_day, assumed=assumed))
+    )
+    cover_unit(desk, code, unit, from_day, assumed=assumed)
     return code
 
 

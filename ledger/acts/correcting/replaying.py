@@ -39,6 +39,7 @@ from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.organisation import Dissolved, Divided, Inherited
+from ledger.aggregates.party_organisation import PartyOrganisationRegistered, UnitCovered
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
@@ -368,11 +369,16 @@ def _run(action: Action, step: AnyRecorded, past: Past) -> Sequence[AnyRecorded]
 
 
 def mark_kept(old: AnyRecorded | None, made: AnyRecorded) -> dict[str, object]:
-    """Keep `assumed` on a self-score or criteria set whose day the correction does not change."""
-    if old is None or old.on != made.on or type(old.facts) is not type(made.facts):
+    """Keep `assumed` where no act takes it, if the correction does not change the marked day."""
+    if old is None or type(old.facts) is not type(made.facts):
         return {}
-    is_marked = isinstance(old.facts, SelfScoreSubmitted | CriteriaSetIssued)
-    return {"assumed": old.facts.assumed} if is_marked else {}
+    if isinstance(old.facts, PartyOrganisationRegistered | UnitCovered):
+        is_kept = old.facts.assumed is not None and old.facts.from_day == made.facts.from_day
+    else:
+        is_kept = (
+            isinstance(old.facts, SelfScoreSubmitted | CriteriaSetIssued) and old.on == made.on
+        )
+    return {"assumed": old.facts.assumed} if is_kept else {}
 
 
 def _request(

@@ -40,7 +40,7 @@ from ledger.kernel.terms import (
     ToDay,
     UnitCode,
 )
-from ledger.kernel.values import VIETNAM, Code
+from ledger.kernel.values import VIETNAM, Code, DocumentRef
 
 COUNCIL_STREAM = Council.stream_template
 BODY_STREAM = Body.stream_template
@@ -412,6 +412,23 @@ def cover(
     The act checks that no other organisation covers the unit, and is tried again if one of them
     changed meanwhile.
     """
+    return cover_unit(
+        desk, organisation, unit, from_day, to_day=to_day, own=own, certificate=certificate
+    )
+
+
+def cover_unit(
+    desk: Desk,
+    organisation: str,
+    unit: str,
+    from_day: date,
+    *,
+    to_day: date | None = None,
+    own: bool = True,
+    certificate: DocumentRef | None = None,
+    assumed: tuple[str, ...] | None = None,
+) -> Receipt:
+    """Record a coverage; `assumed` names the fields that nobody stated."""
     registered_units(desk, [unit], "unit")
     stream = ORGANISATION_STREAM.format(organisation=organisation)
     known = desk.ledger.states(PartyOrganisation)
@@ -426,6 +443,7 @@ def cover(
             own=own,
             certificate=certificate,
             elsewhere=elsewhere,
+            assumed=assumed,
         )
 
     return desk.decide(

@@ -205,3 +205,26 @@ def test_a_new_organisation_cannot_cover_its_unit_only_after_the_rating(office):
     given = {**GIVEN, "ratings": levels(PX01="GOOD"), "covered_from": "2024-12-01"}
     (fault,) = office.refused(Refused, ACT, PARTY, **given).errors
     assert fault.path == ("covered_from",)
+
+
+@pytest.mark.parametrize("stated", [None, "2024-08-01"])
+def test_the_first_day_of_a_new_organisation_is_assumed_unless_it_is_given(office, stated):
+    uncovered(office, "PX01")
+    given = {**GIVEN, "ratings": levels(PX01="GOOD"), "covered_from": stated}
+    for event in office.put(ACT, PARTY, **given).events[:2]:
+        assert event.facts.assumed == (None if stated else ("from_day",))
+        assert ("(sổ tạm lấy)" in event.facts.words()) is not bool(stated)
+
+
+@pytest.mark.parametrize(
+    ("change", "assumed"),
+    [({"name": "Chi bộ Mẫu"}, ("from_day",)), ({"from_day": "01/08/2024"}, None)],
+)
+def test_an_assumed_first_day_stays_so_until_the_day_is_mended(office, at_desk, change, assumed):
+    uncovered(office, "PX01")
+    given, clerk = {**GIVEN, "ratings": levels(PX01="GOOD")}, at_desk(STANDING.person)
+    made, *_ = office.put(ACT, STANDING, on_behalf_of="BTC", **given).events
+    confirm(clerk, resent(clerk, mend(clerk, made.position), change))
+    mended = step(office, made.stream, "registered")
+    assert mended.position > made.position
+    assert mended.facts.assumed == assumed
