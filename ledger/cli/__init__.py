@@ -16,6 +16,7 @@ from pydantic import ValidationError
 
 from ledger.cli import program
 from ledger.cli.console import UNKNOWN, complain, refusal_lines
+from ledger.cli.language import expect_known_language
 from ledger.cli.usage import usage_error
 from ledger.kernel.json_input import field_name, in_vietnamese
 from ledger.kernel.refusals import LedgerError
@@ -30,6 +31,7 @@ __all__ = ["UNKNOWN", "main"]
 
 def _run() -> None:
     """Run the requested command, and exit with its status."""
+    expect_known_language()
     try:
         status = program.program(sys.argv[1:])(standalone_mode=False)
     except typer.Abort:

@@ -7,6 +7,7 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
+from ledger.cli.language import split_options
 from ledger.settings import Settings
 
 CHOOSING = (
@@ -46,7 +47,5 @@ def pasteable(*words: str, data: Path | None = None, ledger: str | None = None) 
 
 def again_with(*words: str) -> str:
     """Return the running command with further arguments."""
-    typed = sys.argv[1:]
-    while typed and typed[0].startswith("--"):  # the options that choose the ledger
-        typed = typed[2 if typed[0] == "--ledger" else 1 :]
+    _, typed = split_options(sys.argv[1:])
     return pasteable(*typed, *words)

@@ -4,11 +4,11 @@ import os
 from collections.abc import Sequence
 from functools import cache
 from importlib import import_module
-from itertools import pairwise
 from typing import Annotated
 
 import typer
 
+from ledger.cli.language import split_options
 from ledger.cli.pasting import note_choice
 from ledger.cli.usage import speak_vietnamese
 from ledger.log.alarm import CannotRun
@@ -62,8 +62,8 @@ def program(words: Sequence[str] = ()) -> typer.Typer:
         pretty_exceptions_enable=False,
     )
     speak_vietnamese()
-    named = (w for before, w in pairwise(("", *words)) if before != "--ledger")
-    wanted = next((w for w in named if not w.startswith(("--ledger", "--office"))), "")
+    options, rest = split_options(words)
+    wanted = rest[0] if rest and "--help" not in options else ""
     own = [module for module, commands in _MODULES.items() if wanted in commands.split()]
     for part in map(_commands_of, own or _MODULES):
         app.registered_commands += part.registered_commands
@@ -84,6 +84,10 @@ def choose_ledger(
     ] = False,
     ledger: Annotated[
         str | None, typer.Option(metavar="TÊN", help="Làm việc với một sổ trong THIDUA_LEDGERS.")
+    ] = None,
+    _lang: Annotated[  # `ledger.cli.language` has read it by now
+        str | None,
+        typer.Option("--lang", metavar="vi|en", help="Ngôn ngữ trả lời; en: in English."),
     ] = None,
 ) -> None:
     """Name the chosen ledger in the environment of the command that follows."""

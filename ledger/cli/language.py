@@ -1,0 +1,46 @@
+"""The language of the command line: `--lang`, else THIDUA_LANG, else Vietnamese; never the locale.
+
+The arguments are read here, not taken from the library's parser, because the library prints help
+and usage errors before it hands over any option.
+"""
+
+import sys
+from collections.abc import Sequence
+
+from ledger.log.alarm import CannotRun
+from ledger.settings import CommandLineSettings
+
+VIETNAMESE, ENGLISH = "vi", "en"
+_WITH_VALUE = ("--lang", "--ledger")
+
+
+def split_options(words: Sequence[str]) -> tuple[dict[str, str], list[str]]:
+    """Return the options before the command, with their values, and the remaining words."""
+    options, rest = {}, list(words)
+    while rest and rest[0].startswith("--"):
+        name, equals, value = rest.pop(0).partition("=")
+        options[name] = rest.pop(0) if name in _WITH_VALUE and not equals and rest else value
+    return options, rest
+
+
+def is_english() -> bool:
+    """Say whether the running command was asked to speak English."""
+    return _chosen()[1] == ENGLISH
+
+
+def expect_known_language() -> None:
+    """Raise CannotRun, in both languages, if the chosen one is neither."""
+    source, language = _chosen()
+    if language not in {VIETNAMESE, ENGLISH}:
+        raise CannotRun(
+            f"{source}: «{language}» không được nhận; được nhận: vi, en\n"
+            f"{source}: «{language}» is not accepted; use vi or en"
+        )
+
+
+def _chosen() -> tuple[str, str]:
+    """Return what chose the language, and its value."""
+    options, _ = split_options(sys.argv[1:])
+    if "--lang" in options:
+        return "--lang", options["--lang"]
+    return "THIDUA_LANG", CommandLineSettings().lang
