@@ -15,6 +15,8 @@ from api.problems import KINDS, MEDIA_TYPE, ClauseCited, FieldProblem, Problem
 from api.sign_in.guard import OPEN, OPEN_BELOW
 from api.sign_in.programs import pass_opens
 from api.sign_in.sessions import COOKIE
+from ledger.english import english
+from ledger.english.descriptions import in_english
 from ledger.exports.reporting.feed_descriptions import row_schemas
 from ledger.kernel.json_input import lists_in
 
@@ -155,7 +157,7 @@ def _described(app: FastAPI) -> dict[str, Any]:
             "description": "Mật khẩu là khóa đọc số liệu; tên người dùng ghi gì cũng được.",
         },
     }
-    description = _named(description)
+    description = _named(in_english(description))
     schemas = description["components"]["schemas"]
     for path, operations in description["paths"].items():
         freely = path in OPEN or path.startswith(OPEN_BELOW)
@@ -193,18 +195,19 @@ def _named(description: dict[str, Any]) -> dict[str, Any]:
 def _complete(operation: dict[str, Any], *, freely: bool) -> None:
     """Add what every operation has: an English summary, credentials, and the guard's answers.
 
-    A route declares its Vietnamese name as `summary`. That name moves to the description, and the
-    first line of the route's docstring takes its place.
+    A route declares its Vietnamese name as `summary`. That name moves to the description, with its
+    translation, and the first line of the route's docstring takes its place.
     """
     if docstring := operation.get("description"):
         first, _, rest = cleandoc(docstring).partition("\n")
-        operation["description"] = f"«{operation['summary']}»\n{rest}".rstrip()
+        name = operation["summary"]
+        operation["description"] = f"«{name}»: {english(name)}.\n{rest}".rstrip()
         operation["summary"] = first.removesuffix(".")
     responses = operation["responses"]
     if not any(status.startswith("5") for status in responses):
-        responses.update({str(k): v for k, v in errors(503).items()})
+        responses["503"] = in_english(errors(503)[503])
     if freely:
         operation["security"] = []
     else:
         operation["security"] = [{"bearer": []}, {"session": []}]
-        responses.update({str(k): v for k, v in errors(401).items()})
+        responses["401"] = in_english(errors(401)[401])

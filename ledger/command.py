@@ -5,14 +5,15 @@ generates from the commands.
 """
 
 import gc
+import os
 import platform
 import sys
 from importlib.metadata import version
 from importlib.resources import files
 
 DISTRIBUTION = "thidua-ledger"
-HELP = "help.txt"
-"""The file name of the help page in this package."""
+HELP, HELP_IN_ENGLISH = "help.txt", "help.en.txt"
+"""The file names of the help page in this package."""
 
 ONLY_LINUX = (
     "Sổ cái chỉ chạy trên Linux; trên máy này hãy dùng WSL (Windows), Docker Compose, "
@@ -26,13 +27,15 @@ _NEW_OBJECTS = 200_000
 
 def main() -> None:
     """Run the command line."""
-    words = sys.argv[1:]
+    words, language = sys.argv[1:], os.environ.get("THIDUA_LANG")
+    if words[:2] in (["--lang", "en"], ["--lang", "vi"]):
+        _, language, *words = words
     if words in (["--version"], ["-V"]):
         sys.stdout.write(f"thidua {version(DISTRIBUTION)}\n")
     elif words in (["--help"], ["-h"]):
-        sys.stdout.write(_help_page())
+        sys.stdout.write(_help_page(language))
     elif not words:
-        sys.stderr.write(_help_page())
+        sys.stderr.write(_help_page(language))
         sys.exit(_WRONG_USAGE)
     elif platform.system() != "Linux":
         sys.exit(ONLY_LINUX)
@@ -48,5 +51,7 @@ def main() -> None:
         run()
 
 
-def _help_page() -> str:
-    return files("ledger").joinpath(HELP).read_text("utf-8")
+def _help_page(language: str | None) -> str:
+    return (
+        files("ledger").joinpath(HELP_IN_ENGLISH if language == "en" else HELP).read_text("utf-8")
+    )

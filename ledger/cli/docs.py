@@ -1,14 +1,17 @@
 """Generated documents: `python -m ledger.docs` writes them, and `--check` lists outdated ones.
 
-A page has a path and a function that returns its text; add a row to `PAGES` for a new one. The exit
-status is 0 after writing or if all pages are up to date, and 1 if one is not.
+A page has a path and a function that returns its text; add a row to `PAGES` for a new one. The
+English catalogue is written with them. The exit status is 1 if a text has no translation, or if
+`--check` finds an outdated file.
 """
 
 import argparse
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from functools import cache, partial
+from functools import partial
 from pathlib import Path
+
+from typer.main import get_command
 
 from api.app import create_app
 from api.contract import GENERATED, description_text
@@ -16,8 +19,13 @@ from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
 from ledger.acts.matrix import policy_page
 from ledger.cli.help_page import help_page
-from ledger.command import HELP
-from ledger.exports.reporting.feed_descriptions import feeds_page
+from ledger.cli.program import program
+from ledger.cli.usage import put_in_english
+from ledger.command import HELP, HELP_IN_ENGLISH
+from ledger.english import english, translated_by
+from ledger.english.descriptions import described, in_english
+from ledger.exports.reporting.feed_descriptions import data_package, feeds_page
+from ledger.kernel.code_names import all_names
 from ledger.kernel.events import TOPICS
 from ledger.kernel.values import viet_day
 from ledger.rulebook.construction import Construction, SourcePaper
@@ -78,7 +86,6 @@ def events_page() -> str:
     return "\n".join(lines) + "\n"
 
 
-@cache
 def api_description() -> str:
     """Return the OpenAPI description, computed from the routes; these need no open ledger."""
     nobody = Identity([], BrowserSessions(), None)
@@ -95,8 +102,10 @@ PAGES: Mapping[str, Callable[[], str]] = {
     "docs/reference/policy.md": policy_page,
     "docs/reference/events.md": events_page,
     "docs/reference/feeds.md": feeds_page,
+    "docs/reference/feeds-vi.md": partial(feeds_page, str),
     "docs/adr/README.md": decisions_page,
     f"ledger/{HELP}": help_page,
+    f"ledger/{HELP_IN_ENGLISH}": partial(help_page, described),
     f"api/{GENERATED}": api_description,
 }
 """Every generated page: its path in the clone, and what returns its text."""
@@ -203,24 +212,41 @@ def _where_from(clause: ClauseText, rules: Regulation) -> Iterator[str]:
             yield f"«{getattr(parameter, 'name', clause.id)}»: `{parameter.source}`"
 
 
+def _ask_for_other_texts() -> None:
+    """Ask the catalogue for the texts that no page has, and that are translated when needed."""
+    for name in (*all_names(), *(kind.viet_name for kind in TOPICS.values())):
+        english(name)
+    for kind in TOPICS.values():
+        in_english(kind.model_json_schema(mode="serialization"))
+    data_package()
+    put_in_english(get_command(program()))
+
+
 def main(arguments: Sequence[str] | None = None, *, root: Path = ROOT) -> int:
-    """Write every page; with --check, list the outdated ones."""
+    """Write every page and the catalogue; with --check, list the outdated ones."""
+    from ledger.cli.catalogue import SOURCE, Catalogue  # noqa: PLC0415 — only a clone has Babel
+
     parser = argparse.ArgumentParser(prog="python -m ledger.docs", description=__doc__)
     parser.add_argument("--check", action="store_true", help="chỉ so sánh, không ghi")
     check = parser.parse_args(arguments).check
+    catalogue = Catalogue(ROOT)
+    with translated_by(catalogue.translate):
+        pages = {path: page().encode() for path, page in PAGES.items()}
+        _ask_for_other_texts()
     stale = []
-    for path, page in PAGES.items():
-        place, fresh = root / path, page()
-        if place.is_file() and place.read_text(encoding="utf-8") == fresh:
+    for path, fresh in (pages | catalogue.files()).items():
+        place = root / path
+        if place.is_file() and place.read_bytes() == fresh:
             continue
         stale.append(path)
         if not check:
             place.parent.mkdir(parents=True, exist_ok=True)
-            place.write_text(fresh, encoding="utf-8")
+            place.write_bytes(fresh)
     if check and stale:
         sys.stderr.write(f"tài liệu đã cũ, hãy chạy python -m ledger.docs: {', '.join(stale)}\n")
-        return 1
-    return 0
+    for text in (missing := catalogue.missing()):
+        sys.stderr.write(f"{SOURCE} has no English for «{text}»\n")
+    return 1 if missing or (check and stale) else 0
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ from textwrap import wrap
 from typer.main import get_command
 
 from ledger.cli.program import program
+from ledger.english import Translate
 
 app = program()
 """The program with all commands; the old name `ledger.cli.app` leads here."""
@@ -29,32 +30,40 @@ GROUPS = {
     "Người lập trình": "act feed token",
 }
 """The headings of the page, and the commands under each, in order."""
+_OPTIONS = {
+    "--ledger TÊN": "Làm việc với một trong nhiều sổ (THIDUA_LEDGERS).",
+    "--lang en": "Help and the main answers in English (THIDUA_LANG).",
+    "--version": "In phiên bản của chương trình.",
+    "--help": "In trang này; sau tên lệnh: in cách dùng lệnh đó.",
+}
 
 
-def help_page() -> str:
-    """Return the page. Raises LookupError unless `GROUPS` has exactly the program's commands."""
-    return "\n".join([*_lines(), ""])
+def help_page(say: Translate = str) -> str:
+    """Return the page, with each text as `say` translates it.
+
+    Raises LookupError unless `GROUPS` has exactly the program's commands.
+    """
+    return "\n".join([*_lines(say), ""])
 
 
-def _lines() -> Iterator[str]:
+def _lines(say: Translate) -> Iterator[str]:
     whole = get_command(app)
     commands: dict[str, object] = getattr(whole, "commands", {})
     if stray := commands.keys() ^ " ".join(GROUPS.values()).split():
         raise LookupError(f"GROUPS of {__name__} and the commands differ in {sorted(stray)}")
     column = max(map(len, commands)) + 4
-    yield "Cách dùng: thidua [TÙY CHỌN] LỆNH [THAM SỐ]…"
+    yield say("Cách dùng: thidua [TÙY CHỌN] LỆNH [THAM SỐ]…")
     yield ""
-    yield f"  {whole.help}"
+    yield f"  {say(whole.help or '')}"
     yield ""
-    yield "Tùy chọn:"
-    yield f"  {'--ledger TÊN':<{column - 2}}Làm việc với một trong nhiều sổ (THIDUA_LEDGERS)."
-    yield f"  {'--version':<{column - 2}}In phiên bản của chương trình."
-    yield f"  {'--help':<{column - 2}}In trang này; sau tên lệnh: in cách dùng lệnh đó."
+    yield say("Tùy chọn:")
+    for option, says in _OPTIONS.items():
+        yield f"  {say(option):<{column - 2}}{say(says)}"
     for heading, names in GROUPS.items():
         yield ""
-        yield f"{heading}:"
+        yield f"{say(heading)}:"
         for name in names.split():
             says = (getattr(commands[name], "help", None) or "").partition("\n\n")[0]
-            first, *rest = wrap(" ".join(says.split()), WIDTH - column) or [""]
+            first, *rest = wrap(say(" ".join(says.split())), WIDTH - column) or [""]
             yield f"  {name:<{column - 2}}{first}"
             yield from (" " * column + line for line in rest)

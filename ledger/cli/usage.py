@@ -1,4 +1,4 @@
-"""Vietnamese help pages and usage errors, because the command-line library writes English ones."""
+"""Help pages and usage errors in one language: the library writes English, and we Vietnamese."""
 
 import re
 import sys
@@ -10,6 +10,8 @@ import typer
 from pydantic import ValidationError
 from typer.core import TyperCommand
 
+from ledger.cli.language import is_english
+from ledger.english.descriptions import described
 from ledger.kernel.json_input import in_vietnamese
 
 _CONTEXT: Any = typer.Context.__base__
@@ -17,6 +19,7 @@ _CONTEXT: Any = typer.Context.__base__
 _Formatter: Any = _CONTEXT.formatter_class
 _COMMAND: Any = TyperCommand.__base__
 _summary = _COMMAND.get_short_help_str
+_formatter = _CONTEXT.make_formatter
 
 _HEADINGS = {"Arguments": "Tham số", "Options": "Tùy chọn", "Commands": "Lệnh"}
 _OF_HELP = (
@@ -68,21 +71,41 @@ class _Vietnamese(_Formatter):  # type: ignore[misc] # the library does not say 
 
 
 def speak_vietnamese() -> None:
-    """Make the library write every help page in Vietnamese, and cut no sentence short."""
-    _CONTEXT.formatter_class = _Vietnamese
+    """Make the library write help in Vietnamese, unless English is chosen, and cut no sentence."""
+    _CONTEXT.make_formatter = _formatter_in_chosen_language
     _COMMAND.get_short_help_str = lambda command, *_, **__: _summary(command, sys.maxsize)
+
+
+def _formatter_in_chosen_language(context: Any) -> Any:  # noqa: ANN401 — types of the library
+    if is_english():
+        put_in_english(context.command)
+    else:
+        context.formatter_class = _Vietnamese
+    return _formatter(context)
+
+
+def put_in_english(command: Any) -> None:  # noqa: ANN401 — the library does not export its type
+    """Translate the help of a command, of its parameters and of the commands under it."""
+    for part in (command, *command.params):
+        for attribute in ("help", "epilog", "metavar"):
+            if text := getattr(part, attribute, None):
+                setattr(part, attribute, described(text))
+    for subcommand in getattr(command, "commands", {}).values():
+        put_in_english(subcommand)
 
 
 def usage_error(error: Any) -> str:  # noqa: ANN401 — the library does not export its type
     """Return how a command is used, and what was wrong with its usage."""
+    usage = f"{error.ctx.get_usage()}\n" if error.ctx else ""  # translates the arguments' names
     says = str(error.format_message())
     if error.ctx and says == error.ctx.get_help():
         return says  # a command group was called without a command
+    if is_english():
+        return f"{usage}Error: {says}"
     if isinstance(error.__cause__, ValidationError):
         (detail, *_) = error.__cause__.errors(include_url=False)
         if detail["type"] != "value_error":
             says = says.replace(error.message, in_vietnamese(detail))
-    usage = f"{error.ctx.get_usage()}\n" if error.ctx else ""
     return f"{usage}Lỗi: {_said(says, _OF_ERRORS)}"
 
 

@@ -5,7 +5,7 @@ list that a field takes, because one code may have different meanings in two lis
 """
 
 from collections.abc import Collection, Mapping
-from enum import Enum
+from enum import Enum, StrEnum
 from types import UnionType
 from typing import Annotated, Any, Final, Literal, TypeVar, Union, get_args, get_origin
 
@@ -49,6 +49,12 @@ def every_name() -> Mapping[str, str]:
     """
     named_in_lists = (names.items() for names in reversed(_LISTS.values()))
     return {code: name for names in named_in_lists for code, name in names}
+
+
+def all_names() -> set[str]:
+    """Return the names of all codes whose modules are loaded, also those of enumerations."""
+    lists = (*_LISTS, *(kind for kind in StrEnum.__subclasses__() if hasattr(kind, "viet")))
+    return {name for codes in lists for name in names_of(codes).values()}
 
 
 def _codes(codes: Any) -> tuple[str, ...]:  # noqa: ANN401 — a Literal or an Enum
