@@ -71,8 +71,8 @@ def _lines() -> Iterator[str]:
     yield "|---|---|---|---|---|---|"
     for act, row in sorted(TABLE.items()):
         roles = "; ".join(map(_in_english, row.may)) or described(row.who)
-        clause = row.clause or "—"
-        yield f"| `{act}` | {english(row.says)} | {row.says} | {clause} | `{row.path}` | {roles} |"
+        clause, path = row.clause or "—", described(row.path)
+        yield f"| `{act}` | {english(row.says)} | {row.says} | {clause} | `{path}` | {roles} |"
 
 
 def _in_english(right: Right) -> str:

@@ -17,7 +17,7 @@ def register(app: typer.Typer) -> None:
 
 
 def proof_command(
-    position: Annotated[int, typer.Argument(min=1, metavar="VỊ_TRÍ", help="Số sự kiện.")],
+    position: Annotated[int, typer.Argument(min=1, metavar="VỊ_TRÍ", help="Vị trí của sự kiện.")],
 ) -> None:
     """In bằng chứng rằng một sự kiện nằm trong nhật ký minh bạch (C2SP tlog-proof)."""
     with opened() as ledger:

@@ -8,7 +8,7 @@ from ledger.english import english
 _BETWEEN_SENTENCES = re.compile(r"((?<=[.?])\s+|\n\n+)")
 _QUOTED = re.compile(r"\([^()]*\)|«[^»]*»|`[^`]*`")
 _VIETNAMESE_LETTER = re.compile("[À-ÖØ-öø-ưẠ-ỹ]")
-_ENGLISH_WORD = re.compile(r"\b(?:the|of|is|are|and|or|with|that|for|if)\b", re.IGNORECASE)
+_ENGLISH_WORD = re.compile(r"\s(?:the|of|is|are|and|or|with|that|for)\s")
 _CODE = r"[A-Za-z][\w-]*"
 _CODES = re.compile(rf"{_CODE}: .*\.", re.ASCII)
 _NAMED_CODE = re.compile(rf"({_CODE}): (.+?)(?=; {_CODE}: |\.$)", re.ASCII)

@@ -16,7 +16,7 @@ from ledger.english.descriptions import in_english
 from ledger.exports.reporting.feed_descriptions import data_package
 
 ROOT = Path(__file__).resolve().parents[2]
-QUOTED = re.compile(r"\([^()]*\)|«[^»]*»|`[^`]*`")
+QUOTED = re.compile(r"\([^()]*\)|«[^»]*»|`[^`]*`|\[default:[^]]*]")
 VIETNAMESE = re.compile("[À-ÖØ-öø-ưẠ-ỹ]")
 
 

@@ -49,7 +49,7 @@ class OfficeSettings(Value):
         tuple[Text, ...],
         Called(
             "Quyền hạn, chức vụ của người ký",
-            "Như trên văn bản, kể cả TM., KT., TL. hoặc Q.",
+            "Như trên văn bản, kể cả TM., KT., TL., Q.",
             ["TM. Cụm thi đua số 6", "Cụm trưởng"],
         ),
         Field(max_length=_LINES),
