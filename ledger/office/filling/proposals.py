@@ -114,7 +114,9 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         given = {GIVEN: "unit about", "unit": unit, "about": "", "reason": reason}
         fields |= {f"lines.{n}.{part}": value for part, value in given.items()}
         form.read.append(f"lý do không đề nghị {names[unit]}: {reason}")
-    form.typed = with_reasons_moved(choices.ledger, choices.season, with_values(typed, fields))
+    form.typed = with_values(typed, fields)
+    if declined:
+        form.typed = with_reasons_moved(choices.ledger, choices.season, form.typed)
     form.reason_in = reasons
     return _told(form, read, listed, new, "đề nghị")
 
