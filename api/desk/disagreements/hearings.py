@@ -214,7 +214,8 @@ def _outcome(
         return (outcome,)
     place = {"season": answer.season, "cluster": answer.matter.cluster or ""}
     choices = Choices(ledger, hat.actor, ACTIONS["dispute.raise"], place)
-    return outcome, *drawn(ACTIONS[DECISION].body, filled, choices=choices, only={"chosen"})
+    only = {"chosen", "chosen_level"} if answer.matter.level and answer.matter.unit else {"chosen"}
+    return outcome, *drawn(ACTIONS[DECISION].body, filled, choices=choices, only=only)
 
 
 def _decision(answer: HearingSheet, filled: Filled, hat: Hat | None) -> tuple[FormField, ...]:

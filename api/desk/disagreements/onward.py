@@ -9,6 +9,8 @@ from api.desk.hats import Hat
 from api.pages.rendering import address, called
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import DisputeStage
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import LOCKED
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import takes
@@ -45,6 +47,9 @@ def steps_of(
     state, names = dispute_progress(ledger, season, row.dispute), names_now(ledger)
     for owed, act in _possible(row, state, council_of(ledger, season)):
         says = ACTIONS[act].says
+        if act == "dispute.settle" and row.kind == "SCORE" and row.unit:
+            is_locked = ledger.state(Scorecard, season, row.unit).stage in LOCKED
+            says += " (phiếu đã khóa, không đổi được điểm)" if is_locked else ""
         if by := next(filter(owed.is_owed_by, actors), None):
             is_usual = act != SEND_BACK or (state.ballot and state.ballot.sends_back)
             form = Hat(by).offer(ledger, act, **place)

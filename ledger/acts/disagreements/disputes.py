@@ -25,6 +25,7 @@ from ledger.acts.lookups import (
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason, Seen
 from ledger.acts.offering import AT_ANY_MEETING, IN_SESSION, Offering
 from ledger.acts.rights import (
+    CITY,
     COUNCIL,
     DELEGATED,
     DISTRICT,
@@ -63,6 +64,7 @@ from ledger.aggregates.dispute.terms import (
     OUTCOMES,
     OUTSIDE_FACTS,
     UNREFERRED,
+    ChosenLevel,
     ChosenUnit,
     ClaimedPoints,
     Clarification,
@@ -332,7 +334,7 @@ def _must_be_scored(
     says="Trình bày quan điểm về ý kiến khác nhau",
     records="dispute.position-stated",
     about="dispute.council",
-    may=(MEMBER, HEAD, DELEGATED, STANDING_BODY, COUNCIL, *_RECORDERS),
+    may=(MEMBER, HEAD, DELEGATED, STANDING_BODY, COUNCIL, CITY, *_RECORDERS),
     stream=DISPUTE,
     offer=Offering(
         when=lambda dispute: dispute.awaits or not dispute.is_closed,
@@ -772,12 +774,15 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     for_other: ForOther = False,
     unreferred: Unreferred = False,
     chosen: ChosenUnit | None = None,
+    chosen_level: ChosenLevel | None = None,
 ) -> Receipt:
     """Decide the disagreement and carry out what is the council's own, in one transaction.
 
     That sets every line that it names. If the matter is ACCEPTED, it also withdraws the disputed
     shortcoming, ends the disputed nomination, or assigns next year's leader; `chosen` does the last
-    two for a unit that nobody asked for. Another body's fact is referred to that body.
+    two for a unit that nobody asked for. `chosen_level` ends the nomination too, and gives its unit
+    another award. Another body's fact is referred to that body, unless a rival cites it against the
+    unit: it then stands, and the unit's award is referred.
 
     The council may decide at any time (A.I.3), also before the cluster has agreed the card. Lines
     that it leaves unchanged may be named too; they are then determined as they are.
@@ -817,8 +822,8 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     after = leaders.read
     with suppress(Refused, Conflict):  # they are reported with those of the decision
         after = after.supposing(would_record(desk.ledger.journal, cards, desk.mandate))
-    ruling = Ruling(outcome, lines, order, chosen, held.stream if held else None)
-    parts, referred, notices = Parts(), None, list[str]()
+    ruling = Ruling(outcome, lines, order, chosen, held.stream if held else None, chosen_level)
+    parts, referred, notices, applies = Parts(), None, list[str](), False
     if matter := known.matter:
         about = leaders, desk.scope.cluster, known, matter
         remedy = TieRemedy(*about) if order else remedy_of(*about)
@@ -830,7 +835,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
             )
         if order and isinstance(remedy, TieRemedy) and remedy.result:
             read = {one.card.stream: one.card.version for one in remedy.result.staying}
-        referred = remedy.referee(ruling, after)
+        referred, applies = remedy.referee(ruling, after), remedy.applies_fact
         notices += _left_as_it_is(remedy, ruling, parts)
     decided = Act(
         Dispute,
@@ -848,6 +853,8 @@ def decide(  # noqa: PLR0913 — each is a field of the body
             fact_of=referred,
             unreferred=unreferred,
             chosen=ruling.chosen,
+            chosen_level=ruling.level,
+            applies_fact=applies,
             carried_out=bool(parts and not order),
         ),
     )
@@ -878,6 +885,13 @@ def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
         fits = not ruling.effects and sorted(ruling.order) == sorted(tied)
         desk.faults.check(fits, says, under=COLLECTIVE, field="order")
         outcome = outcome or outcome_by_order(matter, ruling.order)
+    if level := ruling.level:
+        says = "chỉ nêu khi Hội đồng chuyển đơn vị đang được suy tôn sang một mức khen khác"
+        is_other = level in desk.scope.rules.rank and matter.level not in {None, level}
+        fits = is_other and bool(matter.unit) and outcome != "STANDS"
+        desk.faults.check(fits, says, field="chosen_level")
+        chosen = None if chosen == matter.unit else chosen
+        outcome = outcome or (None if chosen else "OTHERWISE")
     if chosen:
         follows = remedy.outcome_by(chosen)
         says = f"chọn {chosen} là {OUTCOMES[follows]}; hãy sửa kết quả, hoặc để trống đơn vị"
@@ -900,8 +914,9 @@ def _left_as_it_is(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Itera
     if isinstance(remedy, TieRemedy) and remedy.tied:
         yield "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi"
     elif "instead" in KINDS[matter.kind].takes:
-        if ruling.outcome == "OTHERWISE" and not ruling.chosen:
-            yield "chưa nêu đơn vị Hội đồng chọn, nên sổ chưa đổi gì"
+        if ruling.is_in_words:
+            what = "đơn vị hay mức khen" if matter.level else "đơn vị"
+            yield f"chưa nêu {what} Hội đồng chọn, nên sổ chưa đổi gì"
         elif matter.role and ruling.outcome not in {None, "STANDS"}:
             yield "sổ không phân công thêm: đơn vị đã được phân công, hoặc năm sau không còn ở đây"
     elif ruling.outcome not in {None, "STANDS"} and matter.kind != "OTHER":

@@ -388,6 +388,8 @@ class Dispute(
         unreferred: bool = False,
         chosen: str | None = None,
         carried_out: bool = False,
+        chosen_level: str | None = None,
+        applies_fact: bool = False,
     ) -> CouncilDecisionIssued:
         """Decide the disagreement with the effect on each line; without effects, the figure stays.
 
@@ -430,6 +432,8 @@ class Dispute(
             referred_to=None if unreferred else fact_of,
             unreferred=unreferred or None,
             chosen=chosen,
+            chosen_level=chosen_level,
+            applies_fact=(applies_fact and outcome != "STANDS") or None,
             carried_out=carried_out or None,
             reasons=reasons,
             dissent=dissent,

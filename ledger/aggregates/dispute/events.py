@@ -12,6 +12,7 @@ from ledger.aggregates.dispute.terms import (
     KINDS,
     OUTCOMES,
     UNREFERRED,
+    ChosenLevel,
     ChosenUnit,
     ClaimedPoints,
     Clarification,
@@ -381,7 +382,9 @@ class CouncilDecisionIssued(
     that is to look again at its own fact, which the council cannot change. `unreferred`: the
     council gave back a reprimand's points and did not ask its issuer to look at it again.
     `chosen` is a nominee or leader that neither side asked for. `carried_out`: events of the same
-    act withdraw a finding, end a nomination or assign a leader.
+    act withdraw a finding, end a nomination or assign a leader. `chosen_level` is the award that
+    the contested nominee gets instead. `applies_fact`: a rival cited a fact against a unit, and
+    that stands; `referred_to` is then to look again at the unit's award.
     """
 
     follows = (DisagreementRaised, DisagreementEscalated)
@@ -406,6 +409,8 @@ class CouncilDecisionIssued(
     referred_to: Annotated[Code | None, Called("Nơi cần xem xét lại")] = None
     unreferred: Annotated[Literal[True] | None, Called(UNREFERRED)] = None
     chosen: ChosenUnit | None = None
+    chosen_level: ChosenLevel | None = None
+    applies_fact: Annotated[Literal[True] | None, Called("Giữ nguyên việc được nêu")] = None
     carried_out: Annotated[Literal[True] | None, Called("Thi hành ngay")] = None
     reasons: StatedText = None
     dissent: Annotated[Dissent | None, ERASABLE] = None
@@ -419,6 +424,7 @@ class CouncilDecisionIssued(
         moves = moves or (f"chọn {self.chosen}" if self.chosen else "")
         ballot = f"; biểu quyết {self.ballot.words()}" if self.ballot else ""
         task = "thực hiện quyết định" if self.matter.level else "xem xét lại"
+        task = "xem xét lại việc khen thưởng" if self.applies_fact else task
         return (
             f"Hội đồng quyết định theo {self.document.printed} đối với {self.matter.words()}: "
             f"{OUTCOMES[self.outcome]}{': ' + moves if moves else ''}{ballot}"

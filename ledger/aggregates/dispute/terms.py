@@ -8,6 +8,7 @@ from pydantic import Field
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called, CodeOf, Link, Topics
 from ledger.kernel.values import Code, EffectiveDay, Points, Position, Text
+from ledger.rulebook.regulation import AnyAward
 
 Kind = Literal["SCORE", "CRITERION", "ELIGIBILITY", "RANKING", "NOMINATION", "LEADERSHIP", "OTHER"]
 
@@ -84,12 +85,22 @@ ChosenUnit = Annotated[
     Called("Đơn vị Hội đồng chọn", "Chỉ nêu khi khác với đơn vị được đề nghị.", "PC"),
     CodeOf("unit"),
 ]
+ChosenLevel = Annotated[
+    AnyAward,
+    Called("Chuyển sang mức khen", "Chỉ nêu khi đơn vị đang được suy tôn nhận mức khác."),
+    CodeOf("award"),
+]
 LedSeason = Annotated[Code, Called("Cho năm thi đua")]
 CurrentPoints = Annotated[Points, Called("Số điểm")]
 ClaimedPoints = Annotated[Points, Called("Đề nghị", "Số điểm mà đơn vị đề nghị.", "18.50")]
 ProposedPoints = Annotated[Points, Called("Mức điểm đề xuất", "Nếu có đề xuất một mức.", "18.00")]
 SettledPoints = Annotated[
-    Points, Called("Điểm đã thống nhất", "Phiếu của đơn vị đổi ngay theo mức này.", "18.25")
+    Points,
+    Called(
+        "Điểm đã thống nhất",
+        "Phiếu đổi ngay theo mức này. Phiếu đã khóa thì chỉ Hội đồng đổi được điểm.",
+        "18.25",
+    ),
 ]
 Clarification = Annotated[
     Text,

@@ -63,7 +63,8 @@ def matter(sheet: HearingSheet, known: ClusterNames, *, introduced: bool = False
     if row.level:
         said += f" Mức được suy tôn: {known.rules.award_name(row.level)}."
     if introduced and sheet.fact:
-        said += f" Việc được đề nghị xem xét lại: {sentence(known.within(sheet.fact.says))}"
+        how = "đề nghị xem xét lại" if row.unit == row.raised_by else "nêu"
+        said += f" Việc được {how}: {sentence(known.within(sheet.fact.says))}"
     if introduced and row.kind != "SCORE" and sheet.request:
         said += f" Đơn vị nêu: «{sheet.request.rstrip('. ')}»."
     if line is None:

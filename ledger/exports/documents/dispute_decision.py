@@ -48,6 +48,7 @@ def dispute_decision(
     *bound, last = dict.fromkeys((year.standing_body, short_name(known.cluster), *names))
     copies = [name for name in map(year.name, asked) if name not in {*bound, last, year.council}]
     notice = Paragraph(f"{row.head} thông báo Quyết định này tới các đơn vị thành viên.")
+    notices = [[notice]] if year.rules.asks_for("dispute.notice") else []
     report = papers(sheet.report.documents) if sheet.report else ""
     return decision(
         letter,
@@ -58,7 +59,7 @@ def dispute_decision(
             f"Xét ý kiến ngày {viet_day(row.raised_on)} của {unit}{report and f' và {report}'}",
             *_vote(sheet, decided, year),
         ],
-        articles=[*_articles(sheet, known, year, letter), [notice]],
+        articles=[*_articles(sheet, known, year, letter), *notices],
         bound=f"{', '.join(bound)} và {last}",
         copies=copies,
     )
@@ -172,5 +173,4 @@ def _vote(
         return [f"Theo kết quả xem xét của Hội đồng{at}"] if held else []
     motion = f" với phương án {voted.motion.words()}" if voted and voted.motion else ""
     agreed = f"{count.votes_for}/{count.members} thành viên đồng ý{motion}"
-    agreed = ". ".join((agreed, *(voted.notes if voted else ())))
     return [f"Theo kết quả biểu quyết của Hội đồng{at} ({agreed})"]

@@ -47,7 +47,9 @@ from ledger.office.desk.meetings import offered
 from ledger.office.desk.represented import last_source, represented
 from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_candidates import awaited_awards, award_by_place
+from ledger.questions.awarding.award_register import award_register
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.disagreements.disputed import is_ruled_in_words
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.council_size import council_size
 from ledger.questions.organising.directory import standing_bodies
@@ -456,6 +458,8 @@ class KnownPlace:
         elif awaited and self._action.name == "award.propose":
             by_place = award_by_place(self._ledger, self.season, unit)
             awaited = awaited if by_place in {None, awaited} else None  # the author chooses
+        if awaited and is_ruled_in_words(self._ledger.reckoning(), self.season, unit, awaited):
+            return ""
         return awaited or ""
 
     def without_ballot(self, level: str) -> list[str]:
@@ -468,9 +472,13 @@ class KnownPlace:
             and (unit in awaited or level in award.titles)
             and "COUNCIL" not in award.procedure.of(level).ballots
         ]
-        waiting = before_council(self._ledger, self.season) if level else ()
+        if not level:
+            return []
+        register = award_register(self._ledger, self.season)
+        ended = {a.unit for a in register.awards if a.level == level and a.dropped}
+        waiting = before_council(self._ledger, self.season, register)
         others = (a.unit for a in waiting if a.level == level and not a.ballots)
-        return [*dict.fromkeys((*nominated, *others))]
+        return [unit for unit in dict.fromkeys((*nominated, *others)) if unit not in ended]
 
     @cached_property
     def _awards(self) -> Mapping[str, Award]:

@@ -92,10 +92,12 @@ def _on_ladder(awards: Iterable[str], rules: Regulation) -> str | None:
 
 
 def award_by_place(ledger: Ledger, season: str, unit: str) -> str | None:
-    """Return the award that a unit's place gives it; None where awards do not go by place."""
+    """Return the award that a unit's place gives it, unless the council ended that nomination."""
     rules = rules_at_hand(ledger, season)
     found = eligibilities(ledger, season, [unit]) if has_places(rules) else ()
-    return _on_ladder((code for one in found if one.place for code in one.place.awards), rules)
+    given = (code for one in found if one.place for code in one.place.awards)
+    ended = ledger.state(Award, season, unit).ended
+    return _on_ladder((code for code in given if code not in ended), rules)
 
 
 def candidates(

@@ -113,9 +113,24 @@ def _is_highest(rating: AnyRecorded) -> bool:
     return "EXCELLENT" in map(vars(rating.facts).get, RATED)
 
 
+def stands_against(read: Reckoning, season: str, unit: str, fact: AnyRecorded) -> bool:
+    """Tell whether a fact is a reprimand of a unit, or a case of conduct that counts against it."""
+    if ReprimandBatch.owns(fact.stream):
+        papers = reprimands_in(read, season, {unit})
+        return any(p.forwarded == fact.position and p.withdrawal is None for p in papers)
+    cases = {(r.stream, r.facts.code) for r in adverse_facts(read, season, [unit])}
+    return (fact.stream, vars(fact.facts).get("code")) in cases
+
+
+def is_applied(dispute: Dispute) -> bool:
+    """Tell whether the last decision, of whichever round, applied the fact that a rival cited."""
+    decisions = [r.facts for r in dispute.past if type(r.facts) is CouncilDecisionIssued]
+    return any(one.applies_fact for one in decisions[-1:])
+
+
 def is_referred(read: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
     """Tell whether a fact's body has neither answered the council's decision, nor changed it."""
-    if not (dispute.awaits and dispute.matter):
+    if not (dispute.awaits and dispute.matter) or is_applied(dispute):
         return False
     code, [history] = vars(fact.facts).get("code"), read.histories([fact.stream]).values()
     later = (r for r in standing(history) if r.order > fact.order and r.facts.nature != "DERIVED")
@@ -219,6 +234,16 @@ def unapplied_lines(read: Reckoning, dispute: Dispute) -> Iterator[tuple[Scoreca
             has_them = card.figures(Layer.COUNCIL).get(criterion) == points
             if not (has_them or is_set_after(card, criterion, ending)):
                 yield card, criterion, points
+
+
+def is_ruled_in_words(read: Reckoning, season: str, unit: str, level: str) -> bool:
+    """Tell whether a nomination waits for a decision that only its words can carry out."""
+    decided = (d.decision for d in read.states(Dispute, season).values() if d.awaits)
+    return any(
+        (e.matter.unit, e.matter.level, e.outcome, e.chosen) == (unit, level, "OTHERWISE", None)
+        for e in decided
+        if e
+    )
 
 
 class Referral(Value):

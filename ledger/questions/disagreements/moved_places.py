@@ -60,9 +60,12 @@ def carries_out(  # noqa: PLR0911 — one for each kind of step
 ) -> bool:
     """Tell whether a step is of a kind by which the council's decision takes effect."""
     matter, facts, body = decision.matter, step.facts, decision.referred_to
+    if decision.applies_fact and not isinstance(facts, dispute.PositionStated):
+        return bool(body) and type(facts) is award.AwardCancelled and matter.unit in units_of(step)
     if isinstance(facts, award.AwardNominated) and matter.kind == "NOMINATION":
         if facts.level != matter.level:  # the unit that was replaced gets another award
-            return bool(decision.carried_out) and matter.unit in units_of(step)
+            is_moved = decision.carried_out or decision.chosen_level
+            return bool(is_moved) and matter.unit in units_of(step)
         return bool(body) and (decision.chosen or matter.instead) in units_of(step)
     if isinstance(facts, QuotaTieDecided | award.AwardNominated):
         is_open = body or type(facts) is QuotaTieDecided

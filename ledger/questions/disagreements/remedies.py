@@ -13,6 +13,7 @@ from functools import cached_property, partial
 from typing import Any, ClassVar, NamedTuple
 
 from ledger.aggregates.award import Award
+from ledger.aggregates.award.terms import STEPS
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
 from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, Effect, Matter, Outcome
@@ -31,9 +32,11 @@ from ledger.kernel.values import DocumentRef
 from ledger.projections.cluster_result import ClusterResult, cluster_result, result_around
 from ledger.questions.disagreements.disputed import (
     RATED,
+    is_applied,
     is_referred,
     outside_fact,
     returned_papers,
+    stands_against,
 )
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.ties import orders_by_award, tied_units
@@ -57,13 +60,16 @@ class Ruling(NamedTuple):
     order: tuple[str, ...] = ()
     chosen: str | None = None
     meeting: str | None = None
+    level: str | None = None
+    """The award that the contested nominee gets instead."""
     document: DocumentRef = DocumentRef(printed="quyết định của Hội đồng")
     reason: str = "Theo quyết định của Hội đồng"
 
     @property
     def is_in_words(self) -> bool:
         """Whether it departs from both sides, and only its words say how."""
-        return self.outcome == "OTHERWISE" and not (self.effects or self.order or self.chosen)
+        named = self.effects or self.order or self.chosen or self.level
+        return self.outcome == "OTHERWISE" and not named
 
 
 class Upheld(NamedTuple):
@@ -89,11 +95,17 @@ class DisputeRemedy:
     matter: Matter
     fact: AnyRecorded | None = None
     """The disputed rating, finding or document."""
+    applies_fact: ClassVar[bool] = False
 
     def parts(self, ruling: Ruling) -> Parts:
         """Return the council's own acts that carry out a ruling, besides setting points."""
         del ruling
         return []
+
+    def declares(self, ruling: Ruling) -> Iterator[str]:
+        """Yield in Vietnamese what a ruling settles that no part records."""
+        del ruling
+        return iter(())
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the body that must follow up; `after` has the cards as the ruling leaves them."""
@@ -167,6 +179,12 @@ class DisputeRemedy:
     def decision(self) -> AnyRecorded:
         """The last decision, of whichever round."""
         return next(r for r in self.state.past[::-1] if type(r.facts) is CouncilDecisionIssued)
+
+    @property
+    def ruled(self) -> Ruling:
+        """What that decision ruled."""
+        e = self.decision.facts
+        return Ruling(e.outcome, e.effects, chosen=e.chosen, level=e.chosen_level)
 
     @property
     def _is_fact_void(self) -> bool:
@@ -373,7 +391,7 @@ class ReferralRemedy(DisputeRemedy):
             fact=self.fact.position, debtor=who,
         )  # fmt: skip
 
-    def upheld(self) -> Upheld:
+    def upheld(self) -> Upheld | None:
         """Suppose the fact gone. A unit's own rating becomes the highest, a rival's one lower."""
         fact, facts = self.fact, vars(self.fact.facts)
         if ReprimandBatch.owns(fact.stream):
@@ -444,6 +462,79 @@ class ShortcomingRemedy(ReferralRemedy):
         return Upheld("nếu rút kết luận", self.parts(Ruling()))
 
 
+class RivalRemedy(ReferralRemedy):
+    """A rival cites a fact against a unit. The fact stands, and the unit's award is referred."""
+
+    applies_fact = True
+
+    def declares(self, ruling: Ruling) -> Iterator[str]:
+        """Yield that the fact stands."""
+        if ruling.outcome == "ACCEPTED":
+            yield f"Giữ nguyên {self._called} đối với {self.unit}, làm căn cứ khi xét khen thưởng"
+
+    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return who granted the award; else the standing body, if anything is left to do."""
+        del after
+        if step := self._contested(ruling):
+            return step.whose if self._award.granted(step.facts.level) else self.clerk.code
+        return self.clerk.code if ruling.is_in_words else None
+
+    def request(self, ruling: Ruling) -> str:
+        """Ask it to look at the award again."""
+        if not (step := self._contested(ruling)):
+            return DisputeRemedy.request(self, ruling)
+        done = STEPS.get(self._award.status(level := step.facts.level), "đề nghị")
+        return f"xem xét lại việc đã {done} {self.leaders.rules.award_name(level)} cho {self.unit}"
+
+    def awaited(self) -> OwedBy | None:
+        """Return that body, until it answers or the award ends."""
+        if not (self.state.awaits and is_applied(self.state)):
+            return super().awaited()  # an earlier round may have referred the fact
+        if not (step := self._contested(self.ruled)):
+            return self.clerk
+        now, level = self.read.state(Award, self.season, self.unit), step.facts.level
+        if not (self._award.granted(level) and now.granted(level)):
+            is_on = now.stages_in_quota(level) and not self._award.granted(level)
+            return self.clerk if is_on else None
+        return replace(grantor_of(self.leaders, step)[0], code=self.state.awaits)
+
+    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+        """Yield the cancellation of a grant, or else the answer."""
+        if not is_applied(self.state):
+            yield from super().debts(debt, body)
+            return
+        step, says = self._contested(self.ruled), f"Hội đồng đề nghị {self.request(self.ruled)}"
+        if not (step and self._award.granted(level := step.facts.level)):
+            yield debt(says=says, step="thực hiện xong mới trả lời Hội đồng", ways=(self.answer,))
+            return
+        who, stead = grantor_of(self.leaders, step)
+        cancel = OwedAct("award.cancel", {"unit": self.unit, "level": level} | stead)
+        yield debt(
+            says=says, level=level, fact=step.position, debtor=who,
+            step=f"hủy quyết định tặng, {_KEEP}",
+            ways=(cancel, replace(self.answer, by=None if who == body else body)),
+        )  # fmt: skip
+
+    def upheld(self) -> None:
+        """Suppose nothing: the places already go by the fact."""
+
+    @cached_property
+    def _award(self) -> Award:
+        """The unit's awards when the council decided, so that its paper keeps its words."""
+        now = self.read.state(Award, self.season, self.unit)
+        if not self.state.decision:
+            return now
+        return Award.folded(now.stream, [r for r in now.past if r.order < self.decision.order])
+
+    def _contested(self, ruling: Ruling) -> AnyRecorded | None:
+        """Return the last step of the highest award that is granted, or else under way."""
+        own = self._award
+        levels = self.leaders.rules.in_order(filter(own.stages_in_quota, own.levels))
+        level = next(filter(own.granted, levels), next(iter(levels), None))
+        is_upheld = ruling.outcome == "ACCEPTED" and not ruling.effects
+        return own.judged(level)[-1] if level and is_upheld else None
+
+
 class ChoiceRemedy(AnsweredRemedy):
     """A choice between units. A ruling that takes none of them is left to the standing body."""
 
@@ -465,12 +556,12 @@ class ChoiceRemedy(AnsweredRemedy):
 
 
 class NominationRemedy(ChoiceRemedy):
-    """The decision ends a nomination, and the head nominates the unit that replaces it."""
+    """The decision ends a nomination. The head nominates another unit, or for another award."""
 
     def parts(self, ruling: Ruling) -> Parts:
         """Return the end of the old nomination; in a later round, also of its replacement."""
         matter, level, rules = self.matter, self.matter.level or "", self.leaders.rules
-        if not (ruling.outcome == "ACCEPTED" or ruling.chosen):
+        if not (ruling.outcome == "ACCEPTED" or ruling.chosen or ruling.level):
             return []
         earlier = (matter.instead, *(vars(r.facts).get("chosen") for r in self.state.past))
         units = {matter.unit, *(earlier if self.was_carried_out else ())} - {
@@ -483,47 +574,56 @@ class NominationRemedy(ChoiceRemedy):
             if old.is_nominated(level) and old.judged(level)[0].on <= self.leaders.on
         ]
 
+    def declares(self, ruling: Ruling) -> Iterator[str]:
+        """Yield the award that the unit gets instead."""
+        if ruling.level:
+            yield f"Chuyển {self.unit} sang xét {self.leaders.rules.award_name(ruling.level)}"
+
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the head, if there is somebody to nominate."""
-        if self._nominee(ruling):
+        if self._nominees(ruling):
             return self.head.code or self.clerk.code
         return super().referee(ruling, after)
 
     def request(self, ruling: Ruling) -> str:
         """Ask the head to nominate."""
-        award = self.leaders.rules.award_name(self.matter.level or "")
-        unit = _wanted(self.matter, ruling)
-        return f"suy tôn {award} đối với {unit}" if unit else super().request(ruling)
+        name = self.leaders.rules.award_name
+        asked = [f"{name(level)} đối với {unit}" for unit, level in self._asked(ruling)]
+        return f"suy tôn {', '.join(asked)}" if asked else super().request(ruling)
 
     def awaited(self) -> OwedBy | None:
-        """Return the head, until the unit is nominated."""
-        if not self.state.awaits or self._ruled.is_in_words:
-            return super().awaited()
-        if not (unit := self._nominee(self._ruled)):
-            return None
-        steps = self.read.state(Award, self.season, unit).judged(self.matter.level)
-        return None if any(r.order > self.decision.order for r in steps) else super().awaited()
+        """Return the head, until the units are nominated."""
+        is_open = not self.state.awaits or self.ruled.is_in_words or self._owed
+        return super().awaited() if is_open else None
 
     def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
-        """Yield the nomination."""
-        if self._ruled.is_in_words:
+        """Yield the nominations."""
+        if self.ruled.is_in_words:
             yield from super().debts(debt, body)
-            return
-        unit, level = self._nominee(self._ruled) or "", self.matter.level or ""
-        yield debt(
-            unit=unit, level=level, step="ghi việc suy tôn",
-            says=f"Hội đồng đề nghị suy tôn {self.leaders.rules.award_name(level)}",
-            ways=(nominating(self.read, self.season, self.cluster, unit, level), self.answer),
-        )  # fmt: skip
+        for unit, level in self._owed:
+            yield debt(
+                unit=unit, level=level, step="ghi việc suy tôn",
+                says=f"Hội đồng đề nghị suy tôn {self.leaders.rules.award_name(level)}",
+                ways=(nominating(self.read, self.season, self.cluster, unit, level), self.answer),
+            )  # fmt: skip
 
     @property
-    def _ruled(self) -> Ruling:
-        return Ruling(self.decision.facts.outcome, chosen=self.decision.facts.chosen)
+    def _owed(self) -> list[tuple[str, str]]:
+        return [
+            (unit, level)
+            for unit, level in self._nominees(self.ruled)
+            for steps in [self.read.state(Award, self.season, unit).judged(level)]
+            if not any(r.order > self.decision.order for r in steps)
+        ]
 
-    def _nominee(self, ruling: Ruling) -> str | None:
-        unit = _wanted(self.matter, ruling)
-        stages = unit and self.read.state(Award, self.season, unit).stages(self.matter.level or "")
-        return None if stages else unit
+    def _asked(self, ruling: Ruling) -> list[tuple[str, str]]:
+        """Return the units that a ruling wants nominated, each with its award."""
+        both = (_wanted(self.matter, ruling), self.matter.level), (self.unit, ruling.level)
+        return [(u, of) for u, of in both if u and of and of in self.leaders.rules.requestable]
+
+    def _nominees(self, ruling: Ruling) -> list[tuple[str, str]]:
+        awards = partial(self.read.state, Award, self.season)
+        return [(unit, of) for unit, of in self._asked(ruling) if not awards(unit).stages(of)]
 
 
 class LeaderRemedy(ChoiceRemedy):
@@ -570,6 +670,7 @@ REMEDIES: Mapping[str, type[DisputeRemedy]] = {
     "RANKING": TieRemedy,
     "SHORTCOMING": ShortcomingRemedy,
     "OUTSIDE_FACT": ReferralRemedy,
+    "RIVALS_FACT": RivalRemedy,
     "ELIGIBILITY": UnnamedRemedy,
     "NOMINATION": NominationRemedy,
     "LEADERSHIP": LeaderRemedy,
@@ -587,6 +688,11 @@ def remedy_of(
     if fact := outside_fact(state, leaders.read.below):
         is_own = type(fact.facts) is ShortcomingFound and matter.unit == matter.raised_by
         kind = "SHORTCOMING" if is_own else "OUTSIDE_FACT"
+        if state.decision:  # earlier releases referred such a fact, and their decisions still do
+            kind = "RIVALS_FACT" if state.decision.applies_fact else kind
+        elif matter.unit and matter.unit != matter.raised_by:
+            is_against = stands_against(leaders.read, state.code(1), matter.unit, fact)
+            kind = "RIVALS_FACT" if is_against else kind
     return REMEDIES[kind](leaders, cluster, state, matter, fact=fact)
 
 
@@ -594,6 +700,13 @@ def body_of(fact: AnyRecorded) -> OwedBy:
     """Return whose fact it is."""
     role = fact.author.role
     return OwedBy(role=role.value, role_name=role.viet, code=fact.whose or fact.by.body)
+
+
+def grantor_of(leaders: Leaders, decision: AnyRecorded) -> tuple[OwedBy, dict[str, str]]:
+    """Return who records the next decision; the standing body does for one that has no role."""
+    if (authority := decision.facts.authority) in {Role.CITY, Role.DISTRICT}:
+        return OwedBy(role=authority, role_name=Role(authority).viet, code=decision.whose), {}
+    return leaders.owes(Role.STANDING_BODY, None), {"on_behalf_of": decision.on_behalf_of or ""}
 
 
 def nominating(read: Reckoning, season: str, cluster: str | None, unit: str, level: str) -> OwedAct:

@@ -122,8 +122,8 @@ def _recorded(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -
         then = ledger.reckoning(Cut(parts[-1].position, read.valid_on))
         before = SupposedCluster(then, remedy.season, remedy.unit, without=parts)
         after = SupposedCluster(then, remedy.season, remedy.unit)
-    ruling = Ruling(decision.facts.outcome, chosen=decision.facts.chosen)
-    return _view(remedy, ruling, parts, decision.facts.referred_to, (before, after.placing({})))
+    sides = before, after.placing({})
+    return _view(remedy, remedy.ruled, parts, decision.facts.referred_to, sides)
 
 
 def _view(
@@ -137,9 +137,10 @@ def _view(
     before, after = sides
     moved, rules, units = shifts(before.placing({}), after), before.rules, before.result.units
     said = (f"{s.unit}: {'; '.join(_changes(s, units[s.unit].award, rules))}" for s in moved)
+    does = (says for r in parts if (says := _operative(remedy, r.facts, units_of(r))))
     return RulingView(
         outcome=ruling.outcome,
-        does=tuple(says for r in parts if (says := _operative(remedy, r.facts, units_of(r)))),
+        does=(*does, *remedy.declares(ruling)),
         referred_to=body,
         asks=remedy.request(ruling) if body else None,
         shifts=tuple(moved),
@@ -169,10 +170,15 @@ def _changes(shift: Shift, award: Award, rules: Regulation) -> Iterator[str]:
         yield f"tổng điểm từ {viet(was.total)} thành {viet(now.total)}"
     if was.rank != now.rank:
         yield f"từ hạng {was.rank or '—'} sang hạng {now.rank or '—'}"
-    if (was.awards, was.tied) != (now.awards, now.tied):
+    beaten = [level for level in was.tied if level not in now.reach]
+    if beaten:
+        lost = dict.fromkeys((*beaten, *shift.loses))
+        yield f"không được xét {', '.join(map(rules.award_name, lost))}"
+        yield from filter(None, [_reach(now, rules)])
+    elif (was.awards, was.tied) != (now.awards, now.tied):
         old, new = (_reach(side, rules) for side in (was, now))
         yield f"{new}, thay vì {old}" if old and new else new or f"không còn {old}"
-    for level in (level for level in shift.loses if award.stages_in_quota(level)):
+    for level in filter(award.stages_in_quota, (*beaten, *shift.loses)):
         step = STEPS.get(award.status(level), "đề nghị")
         yield f"việc đã {step} {rules.award_name(level)} cần được xem xét lại"
     if was.grade != now.grade:

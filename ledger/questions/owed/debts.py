@@ -49,6 +49,9 @@ def _of_cluster(read: Reckoning, season: str, cluster: str | None, on: date) -> 
     for state in (Dispute.folded(*one) for one in read.histories(disputes).items()):
         if (matter := state.matter) and homes.get(matter.unit or matter.raised_by) == cluster:
             owed += dispute_debts(leaders, cluster, state, matter)
+    # While the council waits for the grantor, it has nothing to review itself.
+    referred = {debt.fact for debt in owed if debt.code == "REFERRED"}
+    owed = [d for d in owed if d.code != "MOVED_AFTER_AWARD" or d.fact not in referred]
     owed += place_debts(leaders, season, cluster) if cluster else ()
     owed += withdrawal_debts(leaders, season, cluster, units)
     for history in read.histories([Scorecard.stream_id(season, u) for u in units]).values():

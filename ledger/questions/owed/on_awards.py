@@ -14,8 +14,8 @@ from ledger.kernel.events import AnyRecorded, successors
 from ledger.projections.cluster_result import ClusterResult, cluster_result
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.moved_places import LostPlace, due_instead, lost_places
-from ledger.questions.disagreements.remedies import nominating
-from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
+from ledger.questions.disagreements.remedies import grantor_of, nominating
+from ledger.questions.owed.terms import Debt, OwedAct
 
 
 class Overruled(NamedTuple):
@@ -80,7 +80,7 @@ def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
     unit = award.code(2)
     for one in overruled(leaders.read, award):
         asked, name = {"unit": unit, "level": one.level}, recorded_names(award.past)[one.level]
-        grantor, stead = _grantor(leaders, one.decision)
+        grantor, stead = grantor_of(leaders, one.decision)
         # Only the printed line: a number, day or file would remain if another paper were cited.
         cited = {"document.printed": one.paper, "reason": "Theo kết quả giải quyết khiếu nại"}
         cancel = OwedAct("award.cancel", asked | stead | cited)
@@ -97,7 +97,7 @@ def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
     for level in filter(award.is_flagged, award.decisions):
         asked, grant = {"unit": unit, "level": level}, award.decisions[level]
         granted = next(r for r in award.past if r.position == grant.position)
-        grantor, stead = _grantor(leaders, granted)
+        grantor, stead = grantor_of(leaders, granted)
         is_unmet = grant.moved and grant.moved[-1].contradicts
         task = "đơn vị không còn đủ điều kiện, xem có hủy không" if is_unmet else None
         cancel = OwedAct("award.cancel", asked | stead, grantor, task)
@@ -161,17 +161,10 @@ def _ending(leaders: Leaders, lost: LostPlace, status: str) -> tuple[str, list[O
     """Return in Vietnamese how a step ends, and the act of the body above that ends it."""
     asked = {"unit": lost.unit, "level": lost.level}
     if status == "GRANTED":
-        grantor, stead = _grantor(leaders, lost.step)
+        grantor, stead = grantor_of(leaders, lost.step)
         return "đề nghị cấp đã tặng hủy", [OwedAct("award.cancel", asked | stead, grantor)]
     if status == "NOMINATED":
         return "để cụm, khối suy tôn lại", []
     clerk = leaders.owes(Role.STANDING_BODY, None)
     asked["proposed_by"] = vars(lost.step.facts).get("proposed_by", "")
     return "đề nghị cấp trên trả lại", [OwedAct("award.return-proposal", asked, clerk)]
-
-
-def _grantor(leaders: Leaders, decision: AnyRecorded) -> tuple[OwedBy, dict[str, str]]:
-    """Return who records the next decision; the standing body does for one that has no role."""
-    if (authority := decision.facts.authority) in {Role.CITY, Role.DISTRICT}:
-        return OwedBy(role=authority, role_name=Role(authority).viet, code=decision.whose), {}
-    return leaders.owes(Role.STANDING_BODY, None), {"on_behalf_of": decision.on_behalf_of or ""}

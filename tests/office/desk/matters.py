@@ -77,6 +77,21 @@ def inspect(office):
     )  # fmt: skip
 
 
+def prosecute(office):
+    return office.put(
+        "conduct.record-prosecution",
+        STANDING,
+        CONFERENCE,
+        unit=A,
+        code="KT",
+        stage="INVESTIGATION",
+        person="x-2",
+        on_behalf_of="TTQ",
+        document=PAPER,
+        **YEAR,
+    )
+
+
 def tie(office):
     line = {"criterion": "II.4", "points": "20", "seen": "18"}
     office.put(
@@ -107,6 +122,7 @@ class Case(NamedTuple):
     ruling: dict | None = None
     before: Callable | None = None
     fact: Callable | None = None
+    cites: bool = False
 
 
 CASES = {
@@ -126,6 +142,10 @@ CASES = {
         fact=lambda office: office.stand.ledger.state(Conduct, "2024", A).shortcomings["HC"].counts,
     ),
     "OUTSIDE_FACT": Case(A, {"kind": "ELIGIBILITY", "unit": A}, "Đề nghị TTQ xem xét lại", before=inspect),
+    "RIVALS_FACT": Case(
+        B, {"kind": "ELIGIBILITY", "unit": A}, f"Giữ nguyên việc khởi tố, truy tố đối với {A}",
+        before=prosecute, cites=True,
+    ),
     "ELIGIBILITY": Case(B, {"kind": "ELIGIBILITY", "unit": A}, "Đề nghị Phòng Nội vụ thực hiện"),
     "NOMINATION": Case(
         C, {"kind": "NOMINATION", "level": MERIT, "unit": B, "instead": C},
@@ -145,8 +165,8 @@ CASES = {
 
 def report(office, case, **more):
     """Raise a matter and report it; return the raising."""
-    if case.before:
-        case.before(office)
+    made = case.before and case.before(office)
+    more |= {"disputed": made.events[0].position} if case.cites else {}
     given = {"cluster": "C1", "code": "YK-01", "reason": "Đề nghị xét lại", **case.about, **more}
     raised = office.put("dispute.raise", member(case.by), **given, **YEAR)
     office.put("dispute.escalate", HEAD, reason="Chưa thống nhất", **YK)

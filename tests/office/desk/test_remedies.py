@@ -9,6 +9,7 @@ from typing import get_args
 
 import pytest
 
+from api.desk.disagreements.onward import steps_of
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import Dispute, Kind
 from ledger.aggregates.dispute.terms import KINDS
@@ -19,11 +20,13 @@ from ledger.kernel.refusals import Refused
 from ledger.office.desk.choices import Choices
 from ledger.questions.awarding.award_candidates import candidates
 from ledger.questions.awarding.award_register import award_register
+from ledger.questions.disagreements.disputed import referrals
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.disagreements.remedies import REMEDIES
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.organising.coming_season import coming_season
 from ledger.questions.working_year.calendar import findings_of_unit
+from ledger.rulebook.regulation import Regulation
 from tests.acts.conftest import (
     CITY,
     COUNCIL,
@@ -56,9 +59,11 @@ from tests.office.desk.matters import (
     after_nominations,
     award,
     find_fault,
+    inspect,
     next_head,
     on_paper,
     places,
+    prosecute,
     report,
     uphold,
 )
@@ -204,6 +209,8 @@ def test_an_overtaken_nominee_is_a_task_and_no_longer_preset(office):
     assert f"suất đó về {C}" in sheet(office).owed[0].says
     obey(office)
     assert presets() == ([C], MERIT)
+    ballot = Choices(ledger, STANDING, ACTIONS["award.record-ballot"], YEAR)
+    assert ballot.without_ballot(MERIT) == [A]
     assert not faults(office)
 
 
@@ -298,6 +305,85 @@ def test_a_rivals_word_on_a_finding_does_not_withdraw_it(office):
     assert places(office)[FLAG] == (B,)
 
 
+@pytest.mark.parametrize("way", ["award.cancel", "dispute.state-position"])
+@pytest.mark.parametrize("record", [prosecute, find_fault, inspect])
+def test_a_fact_that_a_rival_cites_stands_and_the_grantor_is_asked(office, record, way):
+    office.granted(A)
+    report(office, case := CASES["RIVALS_FACT"]._replace(before=record))
+    assert len(uphold(office, case).events) == 1
+    paper = on_paper(office, PaperKind.DISPUTE_DECISION)
+    assert "Giữ nguyên việc" in paper
+    assert f"Đề nghị {CITY.body} xem xét lại việc đã tặng Cờ thi đua Thành phố cho {A}" in paper
+    assert CITY.body in paper.partition("Như Điều")[2]
+    assert not referrals(office.stand.ledger.reckoning(), "2024")
+    [debt] = office.owed()
+    assert [one.act for one in debt.ways] == ["award.cancel", "dispute.state-position"]
+    office.follow(debt, CITY, way)
+    assert not office.owed(code="REFERRED")
+    assert sheet(office).ruling.asks in paper
+
+
+def test_a_stored_decision_that_referred_a_rivals_fact_still_does(office, monkeypatch):
+    report(office, case := CASES["RIVALS_FACT"])
+    with monkeypatch.context() as earlier:
+        earlier.setitem(REMEDIES, "RIVALS_FACT", REMEDIES["OUTSIDE_FACT"])
+        uphold(office, case)
+    assert "xem xét lại việc khởi tố" in on_paper(office, PaperKind.DISPUTE_DECISION)
+    assert [debt.ways[0].act for debt in office.owed()] == ["conduct.end-prosecution"]
+
+
+def test_the_council_may_give_the_nominee_another_award(office):
+    ledger, about = office.stand.ledger, {"kind": "NOMINATION", "level": FLAG, "unit": A}
+    report(office, Case(C, about, ""))
+    for wrong in ({"chosen_level": FLAG}, {"chosen_level": MERIT, "outcome": "STANDS"}):
+        office.refused(Refused, "dispute.decide", COUNCIL, **wrong, **DECISION, **YK)
+    office.put("dispute.decide", COUNCIL, chosen_level=MERIT, **DECISION, **YK)
+    paper = on_paper(office, PaperKind.DISPUTE_DECISION)
+    assert f"Thôi suy tôn Cờ thi đua Thành phố đối với {A}. Chuyển {A} sang xét Bằng khen" in paper
+
+    def preset():
+        return Choices(ledger, COUNCIL, ACTIONS["award.propose"], YEAR | {"unit": A}).nominated
+
+    assert preset() != FLAG
+    assert A not in Choices(ledger, STANDING, ACTIONS["award.record-ballot"], YEAR).without_ballot(
+        FLAG
+    )
+    [debt] = office.owed(code="REFERRED")
+    office.follow(debt, HEAD, "award.nominate")
+    assert (award(office, A).nominated, preset()) == (MERIT, MERIT)
+    office.put("award.propose", COUNCIL, unit=A, level=MERIT, document=PAPER, **YEAR)
+    assert not [code for unit, _, code in faults(office) if unit == A]
+    assert not accusations(office)
+
+
+def test_a_decision_to_be_signed_has_no_remark_of_the_ledger(office):
+    report(office, CASES["OTHER"])
+    vote = {"ballot": {"members": 9, "votes_for": 9}, "motion": {"outcome": "ACCEPTED"}}
+    office.put("dispute.record-ballot", COUNCIL, **vote, **YK)
+    assert "nhưng lần này ghi 9" in sheet(office).ballot.notes[0]
+    paper = on_paper(office, PaperKind.DISPUTE_DECISION)
+    assert "(9/9 thành viên đồng ý với phương án chấp nhận ý kiến)" in paper
+
+
+def test_a_decision_orders_a_notice_only_if_the_regulation_asks_for_one(office, monkeypatch):
+    report(office, case := CASES["OTHER"])
+    uphold(office, case)
+    assert "thông báo Quyết định này" in on_paper(office, PaperKind.DISPUTE_DECISION)
+    asks_for = Regulation.asks_for
+    monkeypatch.setattr(
+        Regulation, "asks_for", lambda r, what: what != "dispute.notice" and asks_for(r, what)
+    )
+    assert "thông báo Quyết định này" not in on_paper(office, PaperKind.DISPUTE_DECISION)
+
+
+def test_the_way_to_a_settlement_says_that_a_locked_card_keeps_its_points(office):
+    given = {"cluster": "C1", "code": "YK-01", "reason": "Xét lại", **CASES["SCORE"].about}
+    office.put("dispute.raise", member(C), **given, **YEAR)
+    steps, _ = steps_of(office.stand.ledger, HEAD.person, None, "2024", sheet(office).matter)
+    [says] = (says for says, form in steps if "dispute.settle" in form)
+    assert says.endswith("(phiếu đã khóa, không đổi được điểm)")
+
+
 def test_a_conclusion_that_the_council_asked_for_may_have_its_true_day(office):
     find_fault(office, code="HC")
     office.granted(B, MERIT)
@@ -364,6 +450,8 @@ def test_a_ruling_that_chooses_no_unit_is_left_to_the_standing_body(office, kind
     office.put("dispute.decide", COUNCIL, outcome="OTHERWISE", **DECISION, **YK)
     assert "3. Cụ thể: Đã xem hồ sơ." in on_paper(office, PaperKind.DISPUTE_DECISION)
     [debt] = office.owed()
+    form = Choices(office.stand.ledger, COUNCIL, ACTIONS["award.propose"], YEAR | {"unit": B})
+    assert form.nominated == ("" if kind == "NOMINATION" else MERIT)
     office.follow(debt, STANDING, "dispute.state-position")
 
 
@@ -371,6 +459,9 @@ def test_a_nominee_that_loses_its_tie_is_a_task(office):
     report(office, CASES["RANKING"])
     uphold(office, CASES["RANKING"])
     assert (A, FLAG) in [(debt.unit, debt.level) for debt in office.owed(code="PLACE_LOST")]
+    paper = on_paper(office, PaperKind.DISPUTE_DECISION)
+    assert f"{A}: không được xét Cờ thi đua Thành phố;" in paper
+    assert "việc đã suy tôn Cờ thi đua Thành phố cần được xem xét lại" in paper
 
 
 def test_a_ruling_on_one_award_excuses_no_nomination_for_a_higher_one(office):

@@ -78,7 +78,7 @@ def test_from_the_letter_to_the_notice(open_page, office, kind):
         elif (name, value) != ("unit", case.by):
             hand.choose(name, value)
     if fact:
-        hand.choose("disputed", str(fact.position))
+        hand.choose("disputed", str(fact.events[0].position))
     page.fill("#reason", "Đề nghị xét lại")
     page.fill("[id='source.printed']", "Công văn số 41/UBND ngày 24/12/2024")
     hand.record(check)
