@@ -2,6 +2,8 @@
 
 import pytest
 
+from api.desk.disagreements.onward import after_step
+from api.pages.hat import Hat
 from ledger.aggregates.role_binding import RoleGranted
 from ledger.questions.disagreements.dispute import dispute as disagreement
 from ledger.questions.working_year.calendar import findings_of_season
@@ -91,7 +93,7 @@ def test_an_entry_older_than_the_regulation_is_corrected_in_the_offices_words(st
 
 
 @pytest.mark.parametrize("topic", ["dispute.council", "dispute.notice"])
-def test_a_decision_waits_for_its_notice_only_if_a_clause_asks_for_that(stand, topic):
+def test_a_decision_waits_for_its_notice_only_if_a_clause_asks_for_that(stand, at_desk, topic):  # noqa: F811
     ward = under(stand, PRIZES.replace('["award"]', f'["award", "{topic}"]'), HUNDRED)
     send(ward, A, "54", "40")
     ward.put("cluster.open-reviews", HEAD, **C1)
@@ -108,6 +110,10 @@ def test_a_decision_waits_for_its_notice_only_if_a_clause_asks_for_that(stand, t
     waits = any(turn.dispute for turn in turns(stand.ledger, SEASON, HEAD))
     asked = topic == "dispute.notice"
     assert (waits, "DECISION_NOT_TOLD" in found, "thông báo" in flaws) == (asked, asked, True)
+    for by in (HEAD, STANDING):  # owed or not, it is the next step
+        steps = after_step(stand.ledger, Hat(by), SEASON, "YK1")
+        [form] = (form for _, form in steps if "dispute.notify" in form)
+        assert "Thông báo quyết định" in at_desk(by.person).read(form).main.text
 
 
 @pytest.mark.parametrize("topic", ["meeting", "meeting.concurrence"])

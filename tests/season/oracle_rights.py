@@ -145,7 +145,9 @@ WHO: dict[str, list[Any]] = {
     "party-rating.certify-coverage": RATERS,
     "party-rating.cancel": RATERS,
     "dispute.raise": [MEMBER],
-    "dispute.state-position": [MEMBER, *CHAIR, *ABOVE, *((role, "ledger") for role in RECORDERS)],
+    "dispute.state-position": [
+        MEMBER, *CHAIR, *ABOVE, *((role, "ledger") for role in ("CITY", *RECORDERS)),
+    ],
     "dispute.withdraw": [MEMBER],
     "dispute.send-back": [("COUNCIL", "council")],
     "dispute.reserve": [MEMBER],

@@ -11,11 +11,13 @@ from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import LOCKED
+from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import takes
 from ledger.questions.disagreements.dispute import DisputeProgress, dispute_progress
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.roll_call import is_council_session
 from ledger.questions.disagreements.stake import agenda_order, stakes_of
 from ledger.questions.organising.clauses import rules_at_hand
@@ -45,7 +47,11 @@ def steps_of(
     actors = [Actor(person=person, body=role.body, role=role.role) for role in held]
     own, further, place = _Links(), _Links(), {"season": season, "dispute": row.dispute}
     state, names = dispute_progress(ledger, season, row.dispute), names_now(ledger)
-    for owed, act in _possible(row, state, council_of(ledger, season)):
+    turn = row.turn
+    if not turn and state.stage is DisputeStage.DECIDED:  # a notice that is not owed is still usual
+        leaders = Leaders(ledger.reckoning(), ledger.state(Season, season), ledger.today())
+        turn = leaders.reviewer(row.cluster)
+    for owed, act in _possible(row, turn, state, council_of(ledger, season)):
         says = ACTIONS[act].says
         if act == "dispute.settle" and row.kind == "SCORE" and row.unit:
             is_locked = ledger.state(Scorecard, season, row.unit).stage in LOCKED
@@ -54,7 +60,7 @@ def steps_of(
             is_usual = act != SEND_BACK or (state.ballot and state.ballot.sends_back)
             form = Hat(by).offer(ledger, act, **place)
         else:
-            is_usual = owed == row.turn and act in _STEPS.get(state.stage, ())
+            is_usual = owed == turn and act in _STEPS.get(state.stage, ())
             says = f"{'Ghi thay' if is_usual else names.get(owed.code or '', owed.code)}: {says}"
             has_roles = owed.role == Role.MEMBER or act == POSITION
             stead = f"{owed.code}:{owed.role}" if has_roles and owed.code else owed.code
@@ -67,11 +73,11 @@ def steps_of(
 
 
 def _possible(
-    row: DisputeRow, state: DisputeProgress, council: str
+    row: DisputeRow, turn: OwedBy | None, state: DisputeProgress, council: str
 ) -> Iterator[tuple[OwedBy, str]]:
     """Yield who may move a disagreement on, and by which act; the vote and decision have forms."""
-    if row.turn and not state.is_with_council:
-        yield from ((row.turn, act) for act in _STEPS.get(state.stage, ()))
+    if turn and not state.is_with_council:
+        yield from ((turn, act) for act in _STEPS.get(state.stage, ()))
     yield OwedBy(role=Role.COUNCIL, role_name=Role.COUNCIL.viet, code=council), SEND_BACK
     for party in row.parties:
         if not state.is_closed:

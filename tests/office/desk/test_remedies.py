@@ -382,6 +382,9 @@ def test_the_way_to_a_settlement_says_that_a_locked_card_keeps_its_points(office
     steps, _ = steps_of(office.stand.ledger, HEAD.person, None, "2024", sheet(office).matter)
     [says] = (says for says, form in steps if "dispute.settle" in form)
     assert says.endswith("(phiếu đã khóa, không đổi được điểm)")
+    agreed = {"outcome": "Đã thống nhất", "documents": [PAPER], **YK}
+    office.refused(Refused, "dispute.settle", HEAD, points=given["claimed"], **agreed)
+    office.put("dispute.settle", HEAD, **agreed)
 
 
 def test_a_conclusion_that_the_council_asked_for_may_have_its_true_day(office):
