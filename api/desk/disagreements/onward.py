@@ -9,15 +9,16 @@ from api.desk.hats import Hat
 from api.pages.rendering import address, called
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import DisputeStage
-from ledger.aggregates.scorecard import Scorecard
-from ledger.aggregates.scorecard.stages import LOCKED
-from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.desk.open_matters import takes
-from ledger.questions.disagreements.dispute import DisputeProgress, dispute_progress
+from ledger.questions.disagreements.dispute import (
+    DisputeProgress,
+    dispute_progress,
+    is_card_locked,
+    notifier,
+)
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
-from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.roll_call import is_council_session
 from ledger.questions.disagreements.stake import agenda_order, stakes_of
 from ledger.questions.organising.clauses import rules_at_hand
@@ -49,12 +50,11 @@ def steps_of(
     state, names = dispute_progress(ledger, season, row.dispute), names_now(ledger)
     turn = row.turn
     if not turn and state.stage is DisputeStage.DECIDED:  # a notice that is not owed is still usual
-        leaders = Leaders(ledger.reckoning(), ledger.state(Season, season), ledger.today())
-        turn = leaders.reviewer(row.cluster)
+        turn = notifier(ledger, season, row.cluster)
     for owed, act in _possible(row, turn, state, council_of(ledger, season)):
         says = ACTIONS[act].says
         if act == "dispute.settle" and row.kind == "SCORE" and row.unit:
-            is_locked = ledger.state(Scorecard, season, row.unit).stage in LOCKED
+            is_locked = is_card_locked(ledger, season, row.unit)
             says += " (phiếu đã khóa, không đổi được điểm)" if is_locked else ""
         if by := next(filter(owed.is_owed_by, actors), None):
             is_usual = act != SEND_BACK or (state.ballot and state.ballot.sends_back)

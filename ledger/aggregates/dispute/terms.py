@@ -87,7 +87,9 @@ ChosenUnit = Annotated[
 ]
 ChosenLevel = Annotated[
     AnyAward,
-    Called("Chuyển sang mức khen", "Chỉ nêu khi đơn vị đang được suy tôn nhận mức khác."),
+    Called(
+        "Chuyển sang mức khen", "Chỉ nêu khi đơn vị đang được suy tôn nhận mức khác.", "CITY_MERIT"
+    ),
     CodeOf("award"),
 ]
 LedSeason = Annotated[Code, Called("Cho năm thi đua")]

@@ -18,6 +18,9 @@ from ledger.aggregates.dispute import (
     flaw_words,
 )
 from ledger.aggregates.meeting import Meeting
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import LOCKED
+from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.refusals import Unknown
@@ -36,6 +39,8 @@ from ledger.questions.answer import (
 from ledger.questions.disagreements.disputed import declined_referral
 from ledger.questions.disagreements.ending import ending_of
 from ledger.questions.disagreements.hearing import as_frozen, papers, prepared, reproduced
+from ledger.questions.disagreements.leaders import Leaders
+from ledger.questions.owed.terms import OwedBy
 from ledger.questions.working_year.dossier import Upto
 from ledger.questions.working_year.findings import READING
 from ledger.rulebook.quorum import too_few
@@ -318,3 +323,14 @@ def dispute_progress(ledger: Ledger, season: str, code: str) -> DisputeProgress:
     return DisputeProgress(
         now.stage, now.is_with_cluster, now.is_with_council, now.is_closed, now.ballot
     )
+
+
+def is_card_locked(ledger: Ledger, season: str, unit: str) -> bool:
+    """Tell whether a settlement can no longer change a unit's points."""
+    return ledger.state(Scorecard, season, unit).stage in LOCKED
+
+
+def notifier(ledger: Ledger, season: str, cluster: str | None) -> OwedBy:
+    """Return who gives a cluster notice of the council's decision today."""
+    leaders = Leaders(ledger.reckoning(), ledger.state(Season, season), ledger.today())
+    return leaders.reviewer(cluster)
