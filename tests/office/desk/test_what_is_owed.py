@@ -276,7 +276,8 @@ def test_every_ending_of_a_disagreement(office, matter, start):
         return  # test_remedies.py upholds these, and a shortcoming
     # The first is declined, which leaves the fact for the second. Starts differ in the order.
     outcomes = UPHELD if start == "locked" and row.debtor else UPHELD[::-1]
-    acts = row.acts + (("scorecard.adjust",) if (matter, start) == ("CRITERION", "open") else ())
+    rescoring = "scorecard.adjust" if start == "open" else "scorecard.determine"
+    acts = row.acts + ((rescoring,) if matter == "CRITERION" else ())
     outcomes = ("OTHERWISE",) if matter == "conduct.shortcoming-found" else outcomes
     for code, way in zip(outcomes, (acts.index(POSITION) if acts else 0, 0), strict=False):
         disagree(office, code, **about)
@@ -284,7 +285,13 @@ def test_every_ending_of_a_disagreement(office, matter, start):
         if row.debtor:
             step(office, "decide", code, outcome=code)
             somebody_has_the_turn("2024", office.stand)
-            office.pay(row.debtor, acts, way, None if way else row.typed, dispute=code)
+            office.pay(
+                row.debtor, acts, way, None if way else row.typed, dispute=code, code="REFERRED"
+            )
+            # The lower rating takes the place of a flag that is already granted.
+            loses = (matter, start, way) == ("party-rating.recorded", "granted", 0)
+            left = [debt.code for debt in office.owed(dispute=code)]
+            assert left == (["PLACE_LOST"] if loses else [])
             assert bool(declined(office, code)) == bool(way)
         else:
             with pytest.raises(Refused):
