@@ -1,5 +1,6 @@
 """Files and modules that guides and docstrings name are where they say."""
 
+import ast
 import re
 from importlib import import_module
 from pathlib import Path
@@ -42,6 +43,24 @@ def test_every_module_that_the_code_names_in_words_exists():
     code = [path for part in ("api", "ledger") for path in (ROOT / part).rglob("*.py")]
     named = {(name, path) for path in code for name in MODULE.findall(path.read_text("utf-8"))}
     assert [f"{path.relative_to(ROOT)}: {name}" for name, path in named if not found(name)] == []
+
+
+def bare(code: str) -> str:
+    return re.sub(r"#.*|\s", "", code)
+
+
+def test_the_code_that_the_architecture_begins_with_is_in_the_files_that_it_names():
+    shown = (ROOT / "docs/architecture.md").read_text("utf-8").split("```python\n")[1]
+    parts = shown.partition("```")[0].split("\n\n")
+    assert len(parts) == 3
+    for part in parts:
+        file, name = re.match(r"# (\S+):.*\n(?:class|def) (\w+)", part).groups()
+        source = (ROOT / file).read_text("utf-8")
+        (node,) = (n for n in ast.walk(ast.parse(source)) if getattr(n, "name", "") == name)
+        rest = bare(ast.get_source_segment(source, node))
+        for piece in (piece for line in part.splitlines() for piece in bare(line).split("...")):
+            assert piece in rest, (file, piece)
+            rest = rest[rest.index(piece) + len(piece) :]
 
 
 def anchors(guide: Path) -> set[str]:
