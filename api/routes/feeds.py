@@ -48,7 +48,7 @@ _NAME_SHOWN, _NAMES_SHOWN = 40, 10
 _HEADERS = {
     "Link": NEXT,
     RESUME: "mã đọc tiếp, để gửi lại trong resume; không có khi hỏi với valid_on, và ở luồng "
-    "findings, overrides, results",
+    "findings, overrides, results, quotas",
     IGNORED: f"các tham số bị bỏ qua, ở luồng {', '.join(sorted(LENIENT))}; luồng khác từ chối",
 }
 
@@ -158,7 +158,8 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     What is gone comes with its key and `deleted`. The pages of a cut that was asked for are all
     of it. 409 means that the ledger no longer has what was read: read again from the beginning.
 
-    `findings`, `overrides` and `results` are whole snapshots, and so is a feed with `valid_on`.
+    `findings`, `overrides`, `results` and `quotas` are whole snapshots, and so is a feed with
+    `valid_on`.
     The rows of `scores` have the schema `ScoresFeedRow`, and so on; `x-rows` lists them.
     """
     asked = FeedRequest(

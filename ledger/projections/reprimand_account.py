@@ -95,6 +95,7 @@ class Account:
     `ended_by` is the event since which it holds nothing. `is_wiped`: nobody decided so; either an
     adjustment that named no paper took its points away, or all of them are `unpaid`. That is the
     part of its amount which the line's floor stopped, as far as the line has risen since.
+    `course` has, by line and position, its `lost` after each event that set the line.
     """
 
     deductions: list[Deduction] = field(default_factory=list)
@@ -102,6 +103,7 @@ class Account:
     ended_by: AnyRecorded | None = None
     is_wiped: bool = False
     unpaid: Decimal = NOTHING
+    course: dict[str, dict[int, Decimal]] = field(default_factory=dict, compare=False)
 
     @property
     def least(self) -> Decimal:
@@ -118,7 +120,8 @@ class Account:
         if not (lines := {code: cost for code, cost in self.lines.items() if code in criteria}):
             return Account()
         deductions = [one for one in self.deductions if one.criterion in criteria]
-        return replace(self, deductions=deductions, lines=lines)
+        course = {code: self.course[code] for code in lines}
+        return replace(self, deductions=deductions, lines=lines, course=course)
 
     def most_of(self, criterion: str) -> Decimal:
         """Return the points that it may hold of one line."""
@@ -402,6 +405,7 @@ class _Line:
             cost.most = min(cost.most, cost.least + doubtful)
             cost.lost = min(cost.most, cost.least + uncounted)
             uncounted -= cost.lost - cost.least
+            account.course.setdefault(self.code, {})[event.position] = cost.lost
             cost.returned += max(was - cost.lost, NOTHING) if is_open else NOTHING
             if not (account.most or account.ended_by) and any(d.most for d in account.deductions):
                 account.ended_by, account.is_wiped = event, ground in wiped

@@ -11,9 +11,11 @@ from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.documents.printing import printed
+from ledger.exports.reporting.feed_requests import SERVED, FeedRequest, read_whole
 from ledger.office.case_files import cases, pinning
 from ledger.office.case_files.reading import case_file
 from ledger.office.case_reports.report_paper import report_paper
+from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.empty_places import empty_places
 from ledger.questions.reporting.feeds import whole_feed
 from ledger.questions.reporting.results_feed import result_rows
@@ -105,6 +107,30 @@ def test_the_feeds_tell_broken_rules_changed_points_and_cited_papers(ledger):
     assert [r["event"] for r in facts if r["unit"] == "TH11" and r["changed_points"]] == [803]
     assert all(row["cites_document"] for row in facts if row["document_number"])
     assert not all(row["cites_document"] for row in facts)
+
+
+@pytest.mark.parametrize("feed", SERVED)
+def test_a_feed_has_only_the_codes_that_it_declares(ledger, feed):
+    with read_whole(ledger, FeedRequest(feed)) as fed:
+        rows = [*fed.rows]
+    assert rows or feed == "complaints"  # the demo has none
+    for column in (column for column in SERVED[feed].declared if column.codes):
+        held = {row[column.name] for row in rows} - {None}
+        codes = {code for cell in held for code in cell.split("; ")} if column.several else held
+        assert codes <= column.codes.keys(), column.name
+
+
+def test_the_feed_of_quotas_has_the_numbers_of_the_award_register(ledger):
+    def numbers(**asked):
+        with read_whole(ledger, FeedRequest("quotas", season="2024", **asked)) as fed:
+            return [(r["cluster"], r["level"], r["quota"], r["granted"]) for r in fed.rows]
+
+    for asked in {"valid_on": date(2024, 12, 20)}, {}:
+        register = award_register(ledger, "2024", **asked).structure
+        assert numbers(**asked) == [(q.cluster, q.level, q.quota, q.granted) for q in register]
+    guided = next(q.cluster for q in register if q.quota and q.granted)
+    assert {cluster for cluster, *_ in numbers(cluster=guided)} == {guided}
+    assert numbers(valid_on=date(2023, 1, 1)) == []
 
 
 def test_a_tie_for_a_higher_award_does_not_raise_the_points_needed(ledger):

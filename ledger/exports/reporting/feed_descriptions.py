@@ -45,17 +45,13 @@ def row_schemas() -> dict[str, dict[str, Any]]:
 
 def data_package() -> dict[str, Any]:
     """Return all feeds as a Frictionless Data Package, each with its Table Schema."""
-    types = {"text": "string", "decimal": "number"}
     resources = [
         {
             "name": name, "title": shape.title, "description": f"{shape.title}. {shape.meaning}",
             "path": f"{name}?format=csv&live=true", "format": "csv", "encoding": "utf-8",
             "incremental": bool(shape.select),
             "schema": {
-                "fields": [
-                    {"name": c.name, "type": types.get(c.type, c.type), "description": c.meaning}
-                    for c in shape.declared
-                ],
+                "fields": [_field(column) for column in shape.declared],
                 "primaryKey": shape.columns[: shape.key],
             },
         }
@@ -64,11 +60,23 @@ def data_package() -> dict[str, Any]:
     return {"name": "thidua", "resources": in_english(resources)}
 
 
+def _field(column: FeedColumn) -> dict[str, Any]:
+    typed = {"text": "string", "decimal": "number"}.get(column.type, column.type)
+    field: dict[str, Any] = {"name": column.name, "type": typed}
+    if column.several:
+        field["constraints"] = {"pattern": "({0})(; ({0}))*".format("|".join(column.codes))}
+    elif column.codes:
+        field["constraints"] = {"enum": [*column.codes]}
+    return field | {"description": column.description}
+
+
 def _property(column: FeedColumn) -> dict[str, Any]:
     typed = _TYPES[column.type][1]
     schema: dict[str, Any] = {**typed} if column.key else {"anyOf": [typed, {"type": "null"}]}
     unit = {"x-unit": column.unit} if column.unit else {}
-    return {**schema, "description": column.meaning, **unit}
+    # Not `enum`: a generated client would refuse a code that a later release adds.
+    codes = {"x-codes": [*column.codes]} if column.codes else {}
+    return {**schema, "description": column.description, **unit, **codes}
 
 
 def _about(shape: Feed) -> str:
@@ -93,7 +101,7 @@ def feeds_page(say: Translate = described) -> str:
         lines += [say("| Cột | Khóa | Kiểu | Đơn vị tính | Ý nghĩa |"), "|---|---|---|---|---|"]
         lines += [
             f"| `{c.name}` | {say('khóa') if c.key else ''} | {say(_TYPES[c.type][0])} "
-            f"| {say(c.unit or '')} | {say(c.meaning)} |"
+            f"| {say(c.unit or '')} | {say(c.description)} |"
             for c in shape.declared
         ]
     return "\n".join(lines) + "\n"

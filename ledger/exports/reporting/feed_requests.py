@@ -21,12 +21,24 @@ from ledger.questions.reporting.feeds import (
     whole_feed,
 )
 from ledger.questions.reporting.findings_feed import FINDINGS, finding_rows
+from ledger.questions.reporting.quotas_feed import QUOTAS, quota_rows
 from ledger.questions.reporting.results_feed import RESULTS, result_rows
 
 SNAPSHOT = "findings"
-_SNAPSHOTS = {SNAPSHOT: finding_rows, "overrides": override_rows, "results": result_rows}
+_SNAPSHOTS = {
+    SNAPSHOT: finding_rows,
+    "overrides": override_rows,
+    "results": result_rows,
+    "quotas": quota_rows,
+}
 """The feeds that are always read whole."""
-SERVED: dict[str, Feed] = {**FEEDS, SNAPSHOT: FINDINGS, "overrides": OVERRIDES, "results": RESULTS}
+SERVED: dict[str, Feed] = {
+    **FEEDS,
+    SNAPSHOT: FINDINGS,
+    "overrides": OVERRIDES,
+    "results": RESULTS,
+    "quotas": QUOTAS,
+}
 FOLLOWING = ("after", "resume", "cursor", "limit")
 """The parameters with which a feed is read in parts."""
 

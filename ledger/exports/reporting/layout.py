@@ -91,7 +91,7 @@ def _table_of(name: str, feed: Feed) -> ReportTable:
         ReportColumn(
             column.name,
             _TYPES.get(column.type, column.type),
-            f"{column.meaning} ({column.unit})" if column.unit else column.meaning,
+            f"{column.meaning} ({column.unit})" if column.unit else column.description,
         )
         for column in feed.declared
         if not column.personal

@@ -8,6 +8,7 @@ from ledger.audit.signals.overriding import EFFECT_KINDS
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView, Moment
+from ledger.questions.inspecting.overrides import OverrideKind
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.plain_words import for_officials
 from ledger.questions.reporting.feed_definitions.declaration import (
@@ -32,7 +33,7 @@ OVERRIDES = declare(
     text("body_name", "Tên nơi ghi"),
     text("over", "Mã những nơi có việc bị ghi đè, cách nhau bằng dấu chấm phẩy"),
     text("units", "Mã các đơn vị liên quan, viết như cột trên"),
-    text("kinds", "Mã các cách ghi đè, viết như cột trên"),
+    text("kinds", "Mã các cách ghi đè, viết như cột trên", OverrideKind, several=True),
     flag("strong", "Là dấu hiệu mạnh"),
     flag("objected", "Bị phản đối"),
     text("says", "Việc đã làm"),

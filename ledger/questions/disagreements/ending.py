@@ -1,7 +1,9 @@
 """How a disagreement ended, and with which points on the disputed line."""
 
+from collections.abc import Iterable
 from datetime import date
 from decimal import Decimal
+from operator import attrgetter
 from typing import NamedTuple
 
 from ledger.aggregates.dispute import (
@@ -66,3 +68,38 @@ def ending_of(read: Reckoning, state: Dispute) -> DisputeEnding:
         points = facts.points
     code = facts.outcome if isinstance(facts, CouncilDecisionIssued) else state.stage.value
     return DisputeEnding(code, result.on, points, stood)
+
+
+def points_returned(read: Reckoning, on_one_line: Iterable[Dispute]) -> dict[str, Decimal]:
+    """Return by stream what each ended disagreement added to its line, counting no point twice.
+
+    Disagreements that were open at the same time share one gain, measured from the figure of the
+    first. Each gets what had come by its ending and not by an earlier one.
+    """
+    ended = [
+        _Gain(state.past[0].order, result.order, state.stream, state.figure, points)
+        for state in on_one_line
+        if state.figure is not None and (points := ending_of(read, state).points) is not None
+        for result in state.past
+        if result.position == state.result
+    ]
+    returned: dict[str, Decimal] = {}
+    counted: list[_Gain] = []
+    for own in sorted(ended, key=attrgetter("ended")):
+        shared = []
+        while counted and counted[-1].ended > own.raised:
+            shared.append(counted.pop())
+        first = min([own, *shared])
+        returned[own.stream] = own.after - first.before - sum(g.after - g.before for g in shared)
+        counted.append(own._replace(raised=first.raised, before=first.before))
+    return returned
+
+
+class _Gain(NamedTuple):
+    """A line's points when a disagreement was raised, and when it or a later one ended."""
+
+    raised: tuple[int, int]
+    ended: tuple[int, int]
+    stream: str
+    before: Decimal
+    after: Decimal

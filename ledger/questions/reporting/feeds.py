@@ -246,7 +246,7 @@ def _finished(
     if shape.fill and rows:
         shape.fill(ledger, connection, rows, among)
     cluster = among.params["only_cluster"]
-    namings = [(column.name, *column.names) for column in shape.declared if column.names]
+    namings = shape.namings
     written = [column.name for column in shape.declared if column.type in {"decimal", "date"}]
     kept = (*shape.columns[: shape.key], "position", "deleted")
     finished, values = [], itemgetter(*shape.columns)

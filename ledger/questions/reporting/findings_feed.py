@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from datetime import date
 
 from ledger.journal.cut import Cut
+from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, unknown_season
@@ -29,21 +30,23 @@ from ledger.questions.working_year.calendar import (
     findings_of_cluster,
     findings_of_season,
 )
+from ledger.questions.working_year.duties.duty import State
 from ledger.questions.working_year.findings.duties import missed
-from ledger.questions.working_year.findings.kinds import TITLES, kind_by_code
+from ledger.questions.working_year.findings.kinds import KINDS, TITLES, kind_by_code
 
 _OF_DUTY = (
     text(
         "duty_state",
         "Với việc có hạn của năm thi đua: LATE là làm muộn, MISSING là quá hạn chưa làm; "
         "TOO_EARLY, ON_BOUNDARY_DAY, SPECIAL không phải muộn. Hồ sơ muộn: file_late của awards",
+        State,
     ),
     text("duty_name", "Tên việc phải làm"),
     day("due_on", "Ngày cuối của hạn"),
     FeedColumn("days_late", "integer", "Số ngày muộn; chưa làm thì tính đến valid_on", "ngày"),
     text("owed_by", "Mã nơi phải làm; có thể khác unit; trống nếu chỉ biết vai trò"),
     text("owed_by_name", "Tên nơi hoặc vai trò phải làm"),
-    text("owed_by_role", "Mã vai trò của nơi phải làm"),
+    text("owed_by_role", "Mã vai trò của nơi phải làm", Role),
 )
 FINDINGS = declare(
     "Phát hiện",
@@ -59,7 +62,7 @@ FINDINGS = declare(
     text("cluster_name", "Tên cụm, khối"),
     text("unit", "Mã đơn vị; trống nếu không của riêng đơn vị nào"),
     text("unit_name", "Tên đơn vị"),
-    text("kind", "Mã nhóm phát hiện"),
+    text("kind", "Mã nhóm phát hiện", {kind.code: kind.name for kind in KINDS}),
     text("kind_name", "Tên nhóm phát hiện"),
     text("finding", "Mã phát hiện"),
     text("finding_name", "Tên ngắn của phát hiện"),

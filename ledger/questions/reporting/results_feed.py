@@ -8,7 +8,7 @@ from ledger.aggregates.scorecard import Layer
 from ledger.kernel.terms import LAYERS
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view
-from ledger.questions.awarding.unit_result import result_in
+from ledger.questions.awarding.unit_result import AwardStop, result_in
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.plain_words import for_officials
 from ledger.questions.reporting.feed_definitions.declaration import (
@@ -44,13 +44,9 @@ RESULTS = declare(
     flag("provisional", "Kết quả còn là tạm tính"),
     FeedColumn("says", "text", "Kết quả và lý do, như ở trang của đơn vị", personal=True),
     *OF_UNIT,
-    text("layer", "Mã lớp điểm của total và rank: lớp sau cùng đã chấm đủ"),
+    text("layer", "Mã lớp điểm của total và rank: lớp sau cùng đã chấm đủ", LAYERS),
     text("layer_name", "Tên lớp điểm đó"),
-    text(
-        "stopped_at",
-        "Bước mà đơn vị chưa qua để được mức wanted: NOMINATION là suy tôn, BALLOT là bỏ phiếu, "
-        "PROPOSAL là đề nghị, DECISION là quyết định",
-    ),
+    text("stopped_at", "Bước mà đơn vị chưa qua để được mức wanted", AwardStop),
     present="says",
 )
 

@@ -14,7 +14,7 @@ from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import findings_of_cluster
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 from tests.acts.conftest import HEAD, PAPER, STANDING, member
-from tests.acts.test_named_feeds import said
+from tests.acts.following import said
 from tests.office.desk.test_office_files import load, workbook
 from tests.office.desk.test_preview import Previewing
 from tests.office.desk.test_review_table import (

@@ -11,11 +11,13 @@ from ledger.aggregates.award.procedure import FileState
 from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
+from ledger.kernel.code_names import names_of
 from ledger.kernel.events import EnteredInError
+from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import case, known_now
 from ledger.projections.past import Stood
-from ledger.questions.awarding.award_register import AwardStatus, register_row
+from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardStatus, register_row
 from ledger.questions.awarding.ground_conflicts import ConflictCode, ground_conflicts
 from ledger.questions.awarding.obstacles import AGAINST
 from ledger.questions.reporting.feed_definitions import surroundings as sql
@@ -39,14 +41,14 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     LAYER_NAME,
     OF_UNIT,
     document_number,
-    listed,
     name_of,
     party_rating_name,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
-from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, CaseVerdict, UnitGrounds
+from ledger.rulebook.awarding import STEP_NAMES, ContradictionCode
+from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, CaseVerdict, Headline, UnitGrounds
 from ledger.rulebook.placing import open_awards
-from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
+from ledger.rulebook.regulation import DEFAULT, Grantor, PartyLevel, Regulation, regulation
 
 _ON_UNITS = ("scorecard", "conduct", "matter", "party-rating", "grade")
 """The kinds of streams from which a unit gets its first rows in the eligibility feed."""
@@ -57,6 +59,8 @@ _GROUNDS = {
     "MATTER": "vụ việc được xác minh", "CONDITION": "điều kiện khác", "GRADE": "xếp loại đơn vị",
     "AWARD": "danh hiệu cần có",
 }  # fmt: skip
+_STATUSES = {**names_of(AwardStatus), "REPLACED": "đã suy tôn hình thức khác"}
+_FAULTS = (*get_args(ContradictionCode), MENDED, LAPSED, "BALLOT_OTHER_SIZE", "BALLOT_NO_QUORUM")
 _NOT_WAITING = {"PREPARED", "REPLACED", "GRANTED", "REFUSED", "CANCELLED"}
 
 
@@ -206,7 +210,11 @@ ELIGIBILITY = declare(
     SEASON,
     UNIT,
     key("requested", "Mã hình thức khen thưởng được xét"),
-    text("headline", "Mã kết luận; ELIGIBLE có thể là cho mức thấp hơn, nên hãy xem requested_met"),
+    text(
+        "headline",
+        "Mã kết luận; ELIGIBLE có thể là cho mức thấp hơn, nên hãy xem requested_met",
+        Headline,
+    ),
     text("award", "Mã hình thức khen thưởng có thể nhận"),
     text(
         "merit",
@@ -216,8 +224,8 @@ ELIGIBILITY = declare(
     flag("requested_met", "Đủ điều kiện cho hình thức được xét"),
     flag("provisional", "Kết luận còn là tạm thời"),
     points("points", "Tổng điểm dùng để xét"),
-    text("layer", "Mã lớp điểm dùng để xét"),
-    text("party_rating", "Mã mức xếp loại của tổ chức đảng"),
+    text("layer", "Mã lớp điểm dùng để xét", Layer),
+    text("party_rating", "Mã mức xếp loại của tổ chức đảng", PartyLevel),
     text("regulation", "Mã quy định được áp dụng"),
     POSITION,
     *OF_UNIT,
@@ -232,15 +240,17 @@ ELIGIBILITY = declare(
     name_of("by_points", "Tên hình thức đạt được nếu chỉ xét điểm", Regulation.award_name),
     text(
         "grounds",
-        "Mã mọi điều cản hình thức được xét, cách nhau bằng dấu chấm phẩy: "
-        + ", ".join(f"{code} ({name})" for code, name in _GROUNDS.items()),
+        "Mã mọi điều cản hình thức được xét, cách nhau bằng dấu chấm phẩy",
+        _GROUNDS,
+        several=True,
     ),
     name_of("grounds", "Tên những điều đó", _ground_names),
-    text("awaits", "Mã những điều còn chờ thông tin, viết như grounds"),
+    text("awaits", "Mã những điều còn chờ thông tin, viết như grounds", _GROUNDS, several=True),
     text(
         "conflicts",
-        "Mã những căn cứ cần đối chiếu trước khi dùng kết luận, viết như grounds: "
-        + ", ".join(get_args(ConflictCode)),
+        "Mã những căn cứ cần đối chiếu trước khi dùng kết luận, viết như grounds",
+        ConflictCode,
+        several=True,
     ),
     FeedColumn("conflicts_says", "text", "Những căn cứ đó, và cách xử lý", personal=True),
     DELETED,
@@ -286,9 +296,13 @@ AWARDS = declare(
     SEASON,
     UNIT,
     key("level", "Mã hình thức khen thưởng"),
-    text("status", "Mã bước sau cùng; chỉ GRANTED là đã tặng. Còn đang xét thì xem waiting"),
-    text("authority", "Mã cấp quyết định"),
-    text("headline", "Mã kết luận về điều kiện, ghi cùng bước gần nhất"),
+    text(
+        "status",
+        "Mã bước sau cùng; chỉ GRANTED là đã tặng. Còn đang xét thì xem waiting",
+        _STATUSES,
+    ),
+    text("authority", "Mã cấp quyết định", Grantor),
+    text("headline", "Mã kết luận về điều kiện, ghi cùng bước gần nhất", Headline),
     text("merited", "Mã hình thức khen thưởng có thể nhận theo kết luận đó"),
     points("points", "Tổng điểm khi có kết luận đó"),
     flag(
@@ -306,7 +320,7 @@ AWARDS = declare(
     flag("standards_met", "Đạt các tiêu chuẩn"),
     day("published_from", "Ngày đầu công khai"),
     day("published_to", "Ngày cuối công khai"),
-    text("file", "Mã tình trạng hồ sơ"),
+    text("file", "Mã tình trạng hồ sơ", FileState),
     day("file_on", "Ngày nhận hồ sơ"),
     flag("file_late", "Hồ sơ nộp muộn"),
     day("returned_on", "Ngày trả lại hồ sơ"),
@@ -314,19 +328,29 @@ AWARDS = declare(
     points("points_now", "Tổng điểm hiện hành của đơn vị"),
     *OF_UNIT,
     name_of("level", "Tên hình thức khen thưởng", Regulation.award_name),
-    name_of("status", "Tên tình trạng", listed(AwardStatus, REPLACED="đã suy tôn hình thức khác")),
+    name_of("status", "Tên tình trạng"),
     name_of("authority", "Tên cấp quyết định", _authority),
     _HEADLINE_NAME,
     name_of("merited", "Tên hình thức khen thưởng có thể nhận", Regulation.award_name),
-    name_of("file", "Tên tình trạng hồ sơ", listed(FileState)),
+    name_of("file", "Tên tình trạng hồ sơ"),
     DOCUMENT_NUMBER,
     flag("waiting", "Đang xét: chưa tặng, chưa bị từ chối, hủy, thay hay dừng lại"),
     flag("dropped", "Đã suy tôn nhưng dừng lại; status vẫn là NOMINATED"),
     text("dropped_because", "Lý do dừng lại"),
     flag("breaks_rules", "Chưa đúng quy định về điều kiện, số lượng hoặc thủ tục"),
-    text("faults", "Mã những điều chưa đúng, cách nhau bằng dấu chấm phẩy"),
+    text(
+        "faults",
+        "Mã những điều chưa đúng, cách nhau bằng dấu chấm phẩy",
+        _FAULTS,
+        several=True,
+    ),
     text("faults_says", "Những điều đó, như ở trang khen thưởng"),
-    text("not_recorded", "Mã những bước mà sổ chưa ghi cho cả cụm, khối; không tính là chưa đúng"),
+    text(
+        "not_recorded",
+        "Mã những bước mà sổ chưa ghi cho cả cụm, khối; không tính là chưa đúng",
+        STEP_NAMES,
+        several=True,
+    ),
     DELETED,
     present="status",
     # Faults and dropped nominations depend on the rivals, and a ballot's on other head counts.

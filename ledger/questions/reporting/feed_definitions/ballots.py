@@ -32,7 +32,6 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     OBJECTED_BY,
     OF_UNIT,
     document_number,
-    listed,
     name_of,
 )
 from ledger.rulebook.regulation import Regulation
@@ -79,8 +78,8 @@ BALLOTS = declare(
     text("level", "Mã hình thức khen thưởng; trống nếu biểu quyết về ý kiến"),
     name_of("level", "Tên hình thức khen thưởng", Regulation.award_name),
     text("dispute", "Mã ý kiến"),
-    text("voters", "Mã nơi bỏ phiếu"),
-    name_of("voters", "Tên nơi bỏ phiếu", listed(Voters)),
+    text("voters", "Mã nơi bỏ phiếu", Voters),
+    name_of("voters", "Tên nơi bỏ phiếu"),
     day("day", "Ngày có hiệu lực"),
     text("meeting", "Mã cuộc họp"),
     number("members", "Tổng số thành viên, như đã ghi"),

@@ -7,9 +7,10 @@ because it can take a change away, bring one back, or put one into another layer
 
 # ruff: noqa: S608 — our own text
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from decimal import Decimal
-from itertools import groupby
+from itertools import groupby, pairwise
 from typing import Any
 
 from psycopg import Connection
@@ -19,6 +20,7 @@ from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     ReprimandApplied,
     ReprimandReversed,
+    Scorecard,
     SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.movements import (
@@ -29,14 +31,14 @@ from ledger.aggregates.scorecard.movements import (
     movements,
 )
 from ledger.aggregates.scorecard.statement import statement
+from ledger.aggregates.season import Season
 from ledger.journal.mapper import decode
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.values import DocumentRef
+from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
-from ledger.projections.reprimand_citations import rests_on
 from ledger.projections.versions import FactVersions
 from ledger.questions.reporting.feed_definitions import surroundings as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
@@ -64,6 +66,7 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     role_name,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
+from ledger.questions.scoring.reprimand_states import Listed, accounts_on, listed
 from ledger.rulebook.scale import NOTHING
 
 _SUBMITTED = SelfScoreSubmitted.topic
@@ -88,6 +91,8 @@ _CARD = "'scorecard/' || p.season || '/' || p.unit"
 
 Change = tuple[AnyRecorded, LineMovement, Decimal]
 """An event, a line as its author recorded it, and the remainder beside that."""
+Shares = dict[tuple[str, str], Decimal]
+"""The parts of a change by the batch and code of a reprimand; below zero for a cut."""
 
 
 def _changes(history: Sequence[AnyRecorded]) -> Iterator[Change]:
@@ -120,7 +125,9 @@ def _add_changes(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
     """Add what the events say. Of a card's history, only what its rows depend on is read."""
+    reprimanded = {row["stream"] for row in rows if row["reprimanded"]}
     whole = {row["stream"] for row in rows if row["corrected"] or row["topic"] in _BY_HISTORY}
+    whole |= reprimanded
     others = [*{row["stream"] for row in rows} - whole]
     whole |= {stream for (stream,) in connection.execute(_EARLY, [others], prepare=False)}
     resent = {row["stream"] for row in rows if row["topic"] == _SUBMITTED} - whole
@@ -144,7 +151,9 @@ def _add_changes(
     events = {recorded.position: recorded for recorded, _, _ in changes}
     versions = FactVersions(r for history in histories.values() for r in history)
     of_events = {at: event_columns(ledger, r, versions.typed(r)) for at, r in events.items()}
-    read = reckoning_on(ledger, connection, among)
+    read, shares = reckoning_on(ledger, connection, among), dict[tuple[int, str], Shares]()
+    for stream in reprimanded:
+        shares |= _shares(read, histories[stream])
     for row in rows:
         move, remainder = moves.get((row["event"], row["criterion"]), (None, NOTHING))
         row["to_points"] = move and move.after
@@ -155,23 +164,42 @@ def _add_changes(
             row["amount"] = None if move.before is None else move.after - move.before
             row["remainder"] = remainder
             name_author(row)
-            if row["reprimanded"] and not row["reprimand_code"] and (row["amount"] or 0) < 0:
-                papers = _reprimands(read, row["season"]).get(row["unit"], ())
-                cited = (place for place, paper in papers if rests_on(events[row["event"]], paper))
-                row["reprimand_batch"], row["reprimand_code"] = next(cited, (None, None))
+            _name_reprimands(row, shares.get((row["event"], row["criterion"]), {}))
+
+
+def _shares(read: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[int, str], Shares]:
+    """Return by event and line what the accounts of reprimands say was taken or given back."""
+    card = Scorecard.folded(history[0].stream, history)
+    season, shares = card.code(1), defaultdict[tuple[int, str], Shares](dict)
+    papers = _reprimands(read, season).get(card.code(2), [])
+    places = {p.on(season): (p.view.batch, p.view.code) for p in papers if not p.view.duplicate_of}
+    for ground, account in accounts_on(card, papers).items():
+        batch, code = places.get(ground) or ground.places[0]
+        for criterion, course in account.course.items():
+            for (_, was), (at, lost) in pairwise([(0, NOTHING), *course.items()]):
+                if lost != was:
+                    shares[at, criterion][batch.rpartition("/")[2], code] = was - lost
+    return shares
 
 
 @reckoned
-def _reprimands(
-    read: Reckoning, season: str
-) -> dict[str, list[tuple[tuple[str, str], DocumentRef]]]:
-    """Return by unit the documents that name it, each with its batch and code."""
-    papers: dict[str, list[tuple[tuple[str, str], DocumentRef]]] = {}
-    for code, batch in read.states(ReprimandBatch, season).items():
-        for paper in batch.documents.values():
-            for unit in paper.units:
-                papers.setdefault(unit, []).append(((code, paper.code), paper.document))
-    return papers
+def _reprimands(read: Reckoning, season: str) -> dict[str, list[Listed]]:
+    """Return by unit the documents that name it, in all seasons of a season's council."""
+    seasons, every = read.states(Season), read.below(ReprimandBatch.stream_prefix())
+    here = {code: s for code, s in seasons.items() if s.council == seasons[season].council}
+    return listed(
+        {s: h for s, h in every.items() if ReprimandBatch.part(s, "season") in here}, here
+    )
+
+
+def _name_reprimands(row: Selected, shares: Shares) -> None:
+    """Give a row the reprimand that its event names, unless it only moved the points of others."""
+    place = row["reprimand_batch"], row["reprimand_code"]
+    if shares and place not in shares:
+        row["reprimand_batch"], row["reprimand_code"] = place = next(iter(shares))
+    row["reprimand_amount"] = row["reprimand_code"] and shares.get(place, NOTHING)
+    others = (f"{'/'.join(other)}={n:.2f}" for other, n in shares.items() if other != place)
+    row["other_reprimands"] = "; ".join(others) or None
 
 
 def name_author(row: Selected) -> None:
@@ -196,8 +224,6 @@ def event_columns(
     rules = ledger.regulations.by_id(recorded.regulation)
     clause = rules.cite(recorded.clause)
     corrects = recorded.corrects
-    cited = [(paper.batch, paper.code) for paper in facts.get("reprimands", ())]
-    batch, code = cited[0] if cited else (facts.get("reprimand", ""), facts.get("reprimand_code"))
     author = recorded.author
     body = recorded.whose
     implied = Role.MEMBER.value if recorded.topic == _SUBMITTED and not facts["unsent"] else None
@@ -206,8 +232,8 @@ def event_columns(
         "clause": clause,
         "clause_name": clause and rules.cited(clause),
         "document_number": "; ".join(filter(None, numbers)) or None,
-        "reprimand_batch": batch.rpartition("/")[2] or None,
-        "reprimand_code": code,
+        "reprimand_batch": facts.get("reprimand", "").rpartition("/")[2] or None,
+        "reprimand_code": facts.get("reprimand_code"),
         "author": body,
         "author_role": author.role.value if body == author.body else implied,
         "replaces": corrects.replaced[-1] if corrects and corrects.replaced else None,
@@ -227,11 +253,11 @@ CHANGES = declare(
     points("from_points", "Điểm trước đó, không kể việc ghi nhầm; trống nếu chưa có"),
     points("to_points", "Điểm sau đó"),
     points("difference", "Điểm sau trừ điểm trước; âm là bị giảm, 0 là chấm mà không đổi"),
-    text("layer", "Mã lớp điểm được ghi"),
+    text("layer", "Mã lớp điểm được ghi", Layer),
     LAYER_NAME,
-    text("topic", "Mã loại sự kiện"),
+    text("topic", "Mã loại sự kiện", SETTING_TOPICS),
     text("topic_name", "Tên loại sự kiện"),
-    text("role", "Mã vai trò của người nhập, có thể là ghi thay; ai làm thì xem author_role"),
+    text("role", "Mã vai trò của người nhập, có thể là ghi thay; ai làm thì xem author_role", Role),
     name_of("role", "Tên vai trò", role_name),
     text("body", "Mã cơ quan, đơn vị của người nhập; ai làm thì xem author"),
     text("body_name", "Tên cơ quan, đơn vị của người ghi"),
@@ -242,8 +268,8 @@ CHANGES = declare(
     text("document_number", "Số và ký hiệu của các văn bản được dẫn, cách nhau bằng dấu chấm phẩy"),
     text(
         "reprimand_batch",
-        "Mã đợt của văn bản phê bình, nhắc nhở đầu tiên làm căn cứ. Tổng điểm mất vì các "
-        "văn bản đó ở luồng reprimands",
+        "Mã đợt của văn bản phê bình, nhắc nhở mà dòng này trừ hoặc trả lại điểm. Tổng điểm mất "
+        "vì văn bản ở luồng reprimands",
     ),
     text("reprimand_code", "Mã của văn bản đó trong đợt"),
     CRITERION_NAME,
@@ -252,7 +278,7 @@ CHANGES = declare(
     POSITION,
     text("on_behalf_of", "Mã nơi được ghi thay; trống nếu là việc của chính người ghi"),
     text("on_behalf_of_name", "Tên nơi được ghi thay"),
-    text("represented", "Mã vai trò của nơi được ghi thay, nếu sự kiện có ghi"),
+    text("represented", "Mã vai trò của nơi được ghi thay, nếu sự kiện có ghi", Role),
     name_of("represented", "Tên vai trò đó", role_name),
     FeedColumn(
         "replaces", "integer", "Sự kiện mà dòng này thay khi sửa sai; trống nếu là việc mới"
@@ -267,10 +293,27 @@ CHANGES = declare(
         "remainder", "Phần của difference không thuộc việc nào còn hiệu lực; phần kia là amount"
     ),
     DELETED,
+    points(
+        "reprimand_amount",
+        "Điểm bị trừ (âm) hoặc được trả lại (dương) vì văn bản ở reprimand_code; 0 nếu sau đó "
+        "đơn vị gửi lại bản tự chấm. Không gồm điểm đơn vị tự trừ khi tự chấm",
+    ),
+    text(
+        "other_reprimands",
+        "Phần của các văn bản khác trong cùng dòng, như 2024-11/VB2=5.00, cách nhau bằng dấu "
+        "chấm phẩy",
+    ),
     present="to_points",
     # Events since `begun` are found by position; earlier ones only for cards or bodies that moved.
+    # A paper may come in a batch of another season, and a new self-score begins its account anew.
     select=f"""{sql.CARDS}, {sql.OBJECTED}, papers as materialized (
-        select season, unit, max(position) as moved from {{at}}reprimand group by season, unit
+        select season, unit, greatest(r.moved, (
+          select max(notification_id) from ledger.events
+          where originator_id = {_CARD} and topic = '{_SUBMITTED}' and notification_id <= %(head)s
+        )) as moved
+        from cards p join (
+          select unit, max(position) as moved from {{at}}reprimand group by unit
+        ) r using (unit)
       ), setting as materialized (
         select at_position, stream, topic, role, body, behalf, represented, on_day, recorded_on,
           coalesce(stands_at, at_position) as step,
@@ -306,4 +349,4 @@ CHANGES = declare(
       left join {sql.objectors("topic, step")} on (o.topic, o.step) = (e.topic, e.step)
       {sql.criterion_of("p", "e.criterion")} where {sql.WANTED}""",
     fill=_add_changes,
-)
+)._replace(across_seasons=("reprimand",))

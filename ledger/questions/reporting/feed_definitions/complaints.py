@@ -25,10 +25,10 @@ from ledger.questions.reporting.feed_definitions.declaration import (
 )
 from ledger.questions.reporting.feed_definitions.shared_columns import (
     OF_UNIT,
-    listed,
     name_of,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
+from ledger.rulebook.complaints import Instance
 
 
 def _add_courses(
@@ -60,17 +60,17 @@ COMPLAINTS = declare(
     key("code", "Mã khiếu nại"),
     key("unit", "Mã đơn vị mà quyết định bị khiếu nại nói đến"),
     text("complainant", "Mã đơn vị khiếu nại; trống nếu là cá nhân"),
-    text("stage", "Mã bước giải quyết"),
-    name_of("stage", "Tên bước giải quyết", listed(ComplaintStage)),
+    text("stage", "Mã bước giải quyết", ComplaintStage),
+    name_of("stage", "Tên bước giải quyết"),
     flag("is_open", "Còn chờ giải quyết"),
-    text("instance", "Lần giải quyết: FIRST là lần đầu, SECOND là lần hai"),
+    text("instance", "Mã lần giải quyết", Instance),
     day("received_on", "Ngày nhận khiếu nại lần đầu"),
     day("ended_on", "Ngày giải quyết, không thụ lý hoặc rút; trống nếu chưa xong"),
     number("days", "Số ngày từ khi nhận lần đầu đến khi xong; trống nếu chưa xong", "ngày"),
-    text("found", "Mã kết luận"),
-    name_of("found", "Tên kết luận", listed(Finding)),
-    text("effect", "Mã cách xử lý quyết định bị khiếu nại"),
-    name_of("effect", "Tên cách xử lý", listed(Effect)),
+    text("found", "Mã kết luận", Finding),
+    name_of("found", "Tên kết luận"),
+    text("effect", "Mã cách xử lý quyết định bị khiếu nại", Effect),
+    name_of("effect", "Tên cách xử lý"),
     *OF_UNIT,
     POSITION,
     DELETED,

@@ -2,10 +2,11 @@
 
 import re
 from collections.abc import Callable, Mapping
-from typing import Any, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple, get_args
 
 from psycopg import Connection
 
+from ledger.kernel.code_names import names_of
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
 from ledger.rulebook.regulation import Regulation
@@ -29,8 +30,19 @@ class FeedColumn(NamedTuple):
     key: bool = False
     personal: bool = False
     """Whether it holds free text or a person, which may have to be erased."""
-    names: tuple[str, Naming] | None = None
-    """For the name of a code: the column of the code, and what a regulation calls it."""
+    names: tuple[str, Naming | None] | None = None
+    """For the name of a code: the column of the code, and what a regulation calls it, if that
+    differs from the name in `codes`."""
+    codes: Mapping[str, str] = {}
+    """All codes that it can hold, each with its name or "". Empty if offices choose the codes."""
+    several: bool = False
+    """Whether it holds several codes, separated by "; "."""
+
+    @property
+    def description(self) -> str:
+        """Return the meaning, and then the codes with their names."""
+        codes = (f"{code}: {name}" if name else code for code, name in self.codes.items())
+        return f"{self.meaning}. {'; '.join(codes)}." if self.codes else self.meaning
 
 
 class Feed(NamedTuple):
@@ -64,6 +76,17 @@ class Feed(NamedTuple):
         return row[self.present] is None
 
     @property
+    def namings(self) -> list[tuple[str, str, Naming]]:
+        """Return each column of names, with the column of its codes and how these are named."""
+        codes = {column.name: column.codes for column in self.declared}
+
+        def fixed(of: str) -> Naming:
+            return lambda _, code: codes[of].get(code, code)
+
+        named = ((column.name, *column.names) for column in self.declared if column.names)
+        return [(name, of, naming or fixed(of)) for name, of, naming in named]
+
+    @property
     def tables(self) -> set[str]:
         """Return the names of the tables it reads."""
         return set(re.findall(r"\{at\}(\w+)", self.select))
@@ -93,9 +116,16 @@ def key(name: str, meaning: str) -> FeedColumn:
     return FeedColumn(name, "text", meaning, key=True)
 
 
-def text(name: str, meaning: str) -> FeedColumn:
-    """Return a column of codes or of official names."""
-    return FeedColumn(name, "text", meaning)
+def text(name: str, meaning: str, codes: object = None, *, several: bool = False) -> FeedColumn:
+    """Return a column of codes or of official names.
+
+    `codes` is a `Literal`, an enumeration, the names by code, or a tuple of codes without names.
+    """
+    if isinstance(codes, tuple):
+        codes = dict.fromkeys(codes, "")
+    elif not isinstance(codes, Mapping):
+        codes = names_of(codes) or dict.fromkeys(get_args(codes), "")
+    return FeedColumn(name, "text", meaning, codes=codes, several=several)
 
 
 def points(name: str, meaning: str) -> FeedColumn:

@@ -6,7 +6,9 @@ from typing import Any
 
 from psycopg import Connection
 
+from ledger.aggregates.award.terms import Outcome
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.kernel.code_names import names_of
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
 from ledger.projections.versions import FactVersions
@@ -35,29 +37,38 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     party_rating_name,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
-from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.regulation import PartyLevel, Regulation
 
 _KINDS = {
     "SELF_SCORE": ("tự chấm điểm", "scorecard.self-score-submitted"),
-    "ADJUSTMENT": (
-        "chấm, điều chỉnh điểm, kể cả trừ vì phê bình",
-        "scorecard.criterion-", "scorecard.council-score-", "scorecard.reprimand-",
-    ),
-    "REPRIMAND": ("chuyển, thu hồi văn bản phê bình, nhắc nhở", "reprimand."),
-    "PARTY_RATING": ("xếp loại tổ chức đảng", "party-rating."),
-    "NOMINATION": (
-        "suy tôn, trình khen thưởng", "award.nominated", "award.nomination-ended", "award.proposed",
-    ),
-    "AWARD": ("quyết định tặng, không tặng, chưa xét, hủy", "award.decided", "award.cancelled"),
-    "CONDUCT": ("thanh tra, kỷ luật, khởi tố, hạn chế", "conduct.", "matter."),
+    "ADJUSTMENT": ("chấm, điều chỉnh điểm, kể cả trừ vì phê bình", """
+        scorecard.criterion-scored scorecard.criterion-adjusted scorecard.council-score-determined
+        scorecard.reprimand-applied scorecard.reprimand-reversed"""),
+    "REPRIMAND": ("chuyển, thu hồi văn bản phê bình, nhắc nhở", """
+        reprimand.batch-forwarded reprimand.document-withdrawn"""),
+    "PARTY_RATING": ("xếp loại tổ chức đảng", """
+        party-rating.recorded party-rating.revised party-rating.cancelled
+        party-rating.coverage-certified"""),
+    "NOMINATION": ("suy tôn, trình khen thưởng", """
+        award.nominated award.nomination-ended award.proposed"""),
+    "AWARD": ("quyết định tặng, không tặng, chưa xét, hủy", "award.decided award.cancelled"),
+    "CONDUCT": ("thanh tra, kỷ luật, khởi tố, hạn chế", """
+        conduct.inspection-opened conduct.inspection-concluded conduct.remediation-completed
+        conduct.discipline-recorded conduct.discipline-annulled conduct.prosecution-recorded
+        conduct.prosecution-advanced conduct.prosecution-ended conduct.shortcoming-found
+        conduct.shortcoming-withdrawn conduct.deep-review-recorded conduct.attributed
+        conduct.deferral-exception-approved conduct.deferral-exception-revoked
+        conduct.conditions-confirmed conduct.condition-replaced
+        conduct.condition-replacement-withdrawn matter.opened matter.concluded"""),
 }  # fmt: skip
-"""The name of each kind, and how its topics begin. A topic begins with the kind of its stream."""
+"""The name of each kind, and its topics. A topic begins with the kind of its stream."""
+KIND_OF = {f"{topic}.v1": kind for kind, (_, topics) in _KINDS.items() for topic in topics.split()}
+"""Other topics have no rows. A test lists those, so that somebody must classify a new one."""
 _KIND = " ".join(
-    f"when starts_with(topic, '{topic}') and starts_with(stream, '{topic.partition('.')[0]}/')"
-    f" then '{kind}'"
-    for kind, (_, *topics) in _KINDS.items()
-    for topic in topics
+    f"when topic = '{topic}' and starts_with(stream, '{topic.partition('.')[0]}/') then '{kind}'"
+    for topic, kind in KIND_OF.items()
 )
+_OUTCOMES = {**names_of(Outcome), "CANCELLED": "đã hủy"}
 _AT_ONCE = 100
 """How many events are decoded at a time; a self-score is large."""
 
@@ -101,9 +112,9 @@ FACTS = declare(
     SEASON,
     UNIT,
     FeedColumn("event", "integer", "Số của sự kiện; một sự kiện có thể nêu nhiều đơn vị", key=True),
-    text("kind", "Loại việc: " + "; ".join(f"{code} là {of[0]}" for code, of in _KINDS.items())),
-    name_of("kind", "Tên loại việc", lambda _, code: _KINDS[code][0]),
-    text("topic", "Mã loại sự kiện"),
+    text("kind", "Mã loại việc", {kind: name for kind, (name, _) in _KINDS.items()}),
+    name_of("kind", "Tên loại việc"),
+    text("topic", "Mã loại sự kiện", (*KIND_OF,)),
     text("topic_name", "Tên loại sự kiện"),
     *OF_AUTHOR,
     text("typist", "Mã nơi nhập vào sổ; khác author là ghi thay"),
@@ -112,11 +123,15 @@ FACTS = declare(
     day("recorded_on", "Ngày ghi vào sổ lần đầu"),
     DOCUMENT_NUMBER,
     points("self_total", "Tổng điểm tự chấm của lần gửi này"),
-    text("party_rating", "Mã mức xếp loại của lần ghi này; mức hiện hành ở luồng eligibility"),
+    text(
+        "party_rating",
+        "Mã mức xếp loại của lần ghi này; mức hiện hành ở luồng eligibility",
+        PartyLevel,
+    ),
     name_of("party_rating", "Tên mức xếp loại đó", party_rating_name),
     text("level", "Mã hình thức khen thưởng được xét; đã tặng hay chưa thì xem luồng awards"),
     name_of("level", "Tên hình thức khen thưởng", Regulation.award_name),
-    text("outcome", "Với AWARD: GRANTED là tặng, REFUSED là không tặng, CANCELLED là hủy"),
+    text("outcome", "Mã quyết định, khi kind là AWARD", _OUTCOMES),
     number("replaces", "Sự kiện mà dòng này thay khi sửa sai"),
     text("corrected_by", "Mã nơi sửa chính việc này lần cuối"),
     *OF_UNIT,

@@ -2,13 +2,21 @@
 
 # ruff: noqa: S608 — our own text
 
+from typing import Any
+
+from psycopg import Connection
+
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.cluster.terms import ClusterKind
+from ledger.ledger import Ledger
+from ledger.projections.past import Stood
 from ledger.questions.reporting.feed_definitions import surroundings as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
     DELETED,
     POSITION,
     SEASON,
     UNIT,
+    Selected,
     day,
     declare,
     key,
@@ -24,10 +32,12 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     SCORER_NAME,
     SET_NAME,
     TYPE_NAME,
-    listed,
     name_of,
     scorer,
 )
+from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
+from ledger.rulebook.formulas import LeafType
+from ledger.rulebook.leadership import VIET_LEADS
 
 _TAKING_PART = f"""{sql.PLACED}, taking_part as materialized (
   select m.season, m.unit, m.cluster, m.from_day, m.to_day, c.kind, c.to_day as ended_on,
@@ -65,14 +75,25 @@ UNITS = declare(
       left join {{at}}unit u on u.unit = p.unit where {sql.WANTED}""",
 )
 
+
+def _add_leaders(
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+) -> None:
+    clusters = reckoning_on(ledger, connection, among).states(Cluster)
+    for row in (row for row in rows if row["kind"]):
+        for role in VIET_LEADS:
+            unit = clusters[row["cluster"]].holder(role, row["ends_on"], row["season"])
+            row.update({role.lower(): unit, f"{role.lower()}_name": row["names"].get(unit)})
+
+
 CLUSTERS = declare(
     "Cụm, khối",
     "Một cụm, khối có thành viên trong một năm thi đua của hội đồng phụ trách.",
     SEASON,
     key("cluster", "Mã cụm, khối"),
     CLUSTER_NAME,
-    text("kind", "Mã loại: cụm hay khối"),
-    name_of("kind", "Cụm hay khối", listed(ClusterKind)),
+    text("kind", "Mã loại: cụm hay khối", ClusterKind),
+    name_of("kind", "Cụm hay khối"),
     number("units", "Số thành viên vào ngày cuối của năm thi đua", "đơn vị"),
     day("ended_on", "Ngày cuối của cụm, khối, nếu đã giải thể"),
     *OF_SEASON,
@@ -82,15 +103,26 @@ CLUSTERS = declare(
     name_of("regulation", "Tên quy định", lambda rules, _: rules.title),
     POSITION,
     DELETED,
+    text("head", "Mã đơn vị là cụm, khối trưởng vào cuối năm thi đua; trống nếu không có"),
+    text("head_name", "Tên mới nhất của đơn vị đó"),
+    text("deputy", "Mã đơn vị là cụm, khối phó vào cuối năm thi đua; trống nếu không có"),
+    text("deputy_name", "Tên mới nhất của đơn vị đó"),
     present="kind",
     select=f"""{_TAKING_PART}
       select m.*, c.name as cluster_name, {sql.OF_SEASON}, p.starts_on, p.ends_on,
-        p.rules as regulation
+        p.rules as regulation, greatest(m.moved, s.moved) as position
       from (
         select season, cluster, max(kind) filter (where counts) as kind, max(ended_on) as ended_on,
-          count(distinct unit) filter (where counts and stays) as units, max(moved) as position
-        from taking_part where {sql.in_cluster("cluster")} group by season, cluster
-      ) m join seasons p on p.season = m.season left join named c on c.code = m.cluster""",
+          count(distinct unit) filter (where counts and stays) as units,
+          json_object_agg(unit, u.name) as names, max(greatest(t.moved, u.moved)) as moved
+        from taking_part t left join named u on u.code = t.unit
+        where {sql.in_cluster("cluster")} group by season, cluster
+      ) m join seasons p on p.season = m.season left join named c on c.code = m.cluster
+      left join (
+        select originator_id, max(notification_id) as moved from {sql.events_of("cluster")}
+        group by 1
+      ) s on s.originator_id = 'cluster/' || m.cluster""",
+    fill=_add_leaders,
 )
 
 CRITERIA = declare(
@@ -105,7 +137,7 @@ CRITERIA = declare(
     number("ordinal", "Thứ tự trong bảng, từ 1"),
     text("parent", "Mã nhóm tiêu chí ở ngay trên"),
     text("parent_name", "Tên nhóm tiêu chí ở ngay trên"),
-    text("type", "Mã cách chấm; trống với nhóm tiêu chí, vốn không có điểm riêng"),
+    text("type", "Mã cách chấm; trống với nhóm tiêu chí, vốn không có điểm riêng", LeafType),
     TYPE_NAME,
     points("max", "Điểm tối đa; với điểm trừ là số điểm bị trừ nhiều nhất"),
     text("scored_by", "Mã bên chấm tiêu chí"),

@@ -13,7 +13,7 @@ from ledger.kernel.events import STREAMS
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
 from ledger.projections.reprimand_account import DeductedBy
-from ledger.questions.disagreements.ending import ENDINGS, ending_of
+from ledger.questions.disagreements.ending import ENDINGS, ending_of, points_returned
 from ledger.questions.reporting.feed_definitions import surroundings as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
     DELETED,
@@ -39,7 +39,6 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     OF_UNIT,
     UNIT_NAME,
     document_number,
-    listed,
     name_of,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
@@ -50,15 +49,17 @@ from ledger.questions.scoring.reprimands import reprimands_in
 def _add_endings(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
-    streams = {Dispute.stream_id(row["season"], row["code"]): row for row in rows if row["stage"]}
-    read = reckoning_on(ledger, connection, among)
-    for stream, history in read.histories([*streams]).items():
-        row = streams[stream]
-        ending, on, final, _ = ending_of(read, Dispute.folded(stream, history))
+    read, live = reckoning_on(ledger, connection, among), [row for row in rows if row["stage"]]
+    histories = read.histories([*{stream for row in live for stream in row["on_line"]}])
+    states = {stream: Dispute.folded(stream, history) for stream, history in histories.items()}
+    for row in live:
+        stream = Dispute.stream_id(row["season"], row["code"])
+        ending, on, *_ = ending_of(read, states[stream])
+        returned = points_returned(read, (states[other] for other in row["on_line"]))
         row.update(
             ending=ending, ended_on=on, days=on and max((on - row["raised_on"]).days, 0),
             outcome=row["outcome"] if row["outcome"] == ending else None,
-            points_returned=None if None in {final, row["figure"]} else final - row["figure"],
+            points_returned=returned.get(stream),
         )  # fmt: skip
 
 
@@ -67,16 +68,20 @@ DISAGREEMENTS = declare(
     "Một ý kiến không thống nhất, ở vòng giải quyết hiện tại.",
     SEASON,
     key("code", "Mã ý kiến"),
-    text("stage", "Mã bước giải quyết"),
+    text("stage", "Mã bước giải quyết", DisputeStage),
     number("round", "Vòng giải quyết"),
-    text("kind", "Mã loại ý kiến"),
+    text("kind", "Mã loại ý kiến", Kind),
     text("raised_by", "Mã đơn vị nêu ý kiến"),
     text("unit", "Mã đơn vị mà ý kiến nói đến"),
     text("criterion", "Mã tiêu chí mà ý kiến nói đến"),
     points("figure", "Điểm bị phản đối"),
     points("claimed", "Điểm mà tiêu chí được đề nghị có; số điểm đòi thêm là claimed trừ figure"),
-    text("escalated_by_role", "Mã vai trò của bên báo cáo lên Hội đồng"),
-    text("outcome", "Mã quyết định của Hội đồng ở vòng này; mọi cách kết thúc thì xem ending"),
+    text("escalated_by_role", "Mã vai trò của bên báo cáo lên Hội đồng", Escalator),
+    text(
+        "outcome",
+        "Mã quyết định của Hội đồng ở vòng này; mọi cách kết thúc thì xem ending",
+        Outcome,
+    ),
     day("raised_on", "Ngày nêu ý kiến"),
     day("settled_on", "Ngày thống nhất trong cụm, khối"),
     day("escalated_on", "Ngày báo cáo Hội đồng"),
@@ -90,29 +95,39 @@ DISAGREEMENTS = declare(
     *OF_SEASON,
     *OF_SET,
     CRITERION_NAME,
-    name_of("stage", "Tên bước giải quyết", listed(DisputeStage)),
-    name_of("kind", "Tên loại ý kiến", listed(Kind)),
-    name_of("escalated_by_role", "Tên bên báo cáo lên Hội đồng", listed(Escalator)),
-    name_of("outcome", "Tên kết quả giải quyết", listed(Outcome)),
+    name_of("stage", "Tên bước giải quyết"),
+    name_of("kind", "Tên loại ý kiến"),
+    name_of("escalated_by_role", "Tên bên báo cáo lên Hội đồng"),
+    name_of("outcome", "Tên kết quả giải quyết"),
     text("settled_by", "Mã nơi ghi là đã thống nhất; khác raised_by là đơn vị không tự ghi"),
     OBJECTED_BY,
-    text("ending", "Kết quả: " + "; ".join(f"{code}: {name}" for code, name in ENDINGS.items())),
-    name_of("ending", "Tên kết quả; mở lại, trả lại là chưa xong", lambda _, code: ENDINGS[code]),
+    text("ending", "Mã kết quả", ENDINGS),
+    name_of("ending", "Tên kết quả; mở lại, trả lại là chưa xong"),
     day("ended_on", "Ngày thống nhất, rút hoặc quyết định; trống nếu chưa xong"),
     number("days", "Số ngày từ lần nêu đầu đến khi xong; trống nếu chưa xong", "ngày"),
     points(
         "points_returned",
-        "Điểm của tiêu chí khi ý kiến xong trừ điểm bị phản đối; trống nếu chưa xong, không "
-        "về một tiêu chí, hoặc thống nhất mà không ghi điểm và phiếu chưa đổi",
+        "Điểm của tiêu chí khi ý kiến xong trừ điểm bị phản đối, không kể phần đã tính cho ý kiến "
+        "khác về cùng tiêu chí, nên cộng được các dòng; trống nếu chưa xong, không về một tiêu "
+        "chí, hoặc thống nhất mà không ghi điểm và phiếu chưa đổi",
     ),
     DELETED,
     present="stage",
     # One that was declared an error no longer says whose it was, so every cluster hears of it.
-    select=f"""{sql.CARDS}, {sql.OBJECTED}
+    # Nor does it say on which line it was, so all rows about lines move.
+    select=f"""{sql.CARDS}, {sql.OBJECTED}, lines as materialized (
+        select season, code, max(position) over line as moved,
+          array_agg('dispute/' || season || '/' || code) over line as on_line
+        from {{at}}dispute d where {sql.in_season("d")}
+        window line as (partition by season, coalesce(unit || '/' || criterion, code))
+      ), voided as materialized (
+        select split_part(stream, '/', 2) as season, max(moved) as moved from errors
+        where starts_with(stream, 'dispute/') group by 1
+      )
       select d.season, d.code, stage, round, d.kind, raised_by, d.unit, d.criterion, figure,
         claimed, escalated_by_role, outcome, raised_on, settled_on, escalated_on, decided_on,
-        notified_on,
-        greatest(d.position, p.moved, k.moved, k.corrected, o.moved, e.moved) as position,
+        notified_on, l.on_line,
+        greatest(l.moved, v.moved, p.moved, k.moved, k.corrected, o.moved, e.moved) as position,
         {sql.OF_SEASON}, settled_by, o.objected_by,
         p.unit_name as raised_by_name, p.cluster, p.cluster_name, {sql.of_set("k")},
         case when d.unit is not null then k.unit_name end as unit_name, c.name as criterion_name
@@ -120,6 +135,8 @@ DISAGREEMENTS = declare(
       left join cards k on k.season = d.season and k.unit = coalesce(d.unit, d.raised_by)
       left join {sql.objectors("stream")} on o.stream = 'dispute/' || d.season || '/' || d.code
       left join errors e on e.stream = 'dispute/' || d.season || '/' || d.code
+      join lines l on l.season = d.season and l.code = d.code
+      left join voided v on v.season = d.season and d.criterion is not null
       {sql.criterion_of("k", "d.criterion")}
       where {sql.in_season("d")} and ({sql.WANTED} or e.moved is not null)""",
     fill=_add_endings,
@@ -154,8 +171,8 @@ REPRIMANDS = declare(
     key("batch", "Mã đợt chuyển văn bản"),
     key("code", "Mã văn bản trong đợt"),
     UNIT,
-    text("kind", "Mã loại văn bản"),
-    name_of("kind", "Phê bình hay nhắc nhở", listed(ReprimandKind)),
+    text("kind", "Mã loại văn bản", ReprimandKind),
+    name_of("kind", "Phê bình hay nhắc nhở"),
     text("month", "Tháng của đợt, như 2024-11"),
     day("sent_on", "Ngày chuyển đợt văn bản"),
     DOCUMENT_NUMBER,
@@ -166,11 +183,11 @@ REPRIMANDS = declare(
     POSITION,
     OBJECTED_BY,
     text("issuer", "Tên cơ quan ban hành, như đã ghi; trống nếu không ghi"),
-    text("state", "Mã tình trạng; DUPLICATE là văn bản đã có ở dòng khác"),
-    name_of("state", "Tên tình trạng", listed(PaperState)),
+    text("state", "Mã tình trạng; DUPLICATE là văn bản đã có ở dòng khác", PaperState),
+    name_of("state", "Tên tình trạng"),
     text("belongs_to", "Mã năm thi đua theo ngày của văn bản; season là năm của đợt chuyển"),
-    text("deducted_by", "Mã bên trừ điểm; trống nếu chưa trừ"),
-    name_of("deducted_by", "Tên bên trừ điểm", listed(DeductedBy)),
+    text("deducted_by", "Mã bên trừ điểm; trống nếu chưa trừ", DeductedBy),
+    name_of("deducted_by", "Tên bên trừ điểm"),
     points(
         "points_lost",
         "Điểm đơn vị mất vì văn bản, dù ai trừ, đã bớt phần trả lại. Điểm không rõ của văn bản "

@@ -5,6 +5,7 @@
 from ledger.aggregates.scorecard import (
     CardStage,
 )
+from ledger.kernel.terms import Layer
 from ledger.questions.reporting.feed_definitions import surroundings as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
     DELETED,
@@ -30,10 +31,10 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     SCORER_NAME,
     TYPE_NAME,
     UNIT_NAME,
-    listed,
     name_of,
     scorer,
 )
+from ledger.rulebook.formulas import LeafType
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 
@@ -53,7 +54,7 @@ SCORES = declare(
     SEASON,
     UNIT,
     key("criterion", "Mã tiêu chí; chỉ có nghĩa trong bộ tiêu chí của nó"),
-    text("type", "Mã cách chấm của tiêu chí"),
+    text("type", "Mã cách chấm của tiêu chí", LeafType),
     points("max", "Điểm tối đa của tiêu chí"),
     text("scored_by", "Mã bên chấm tiêu chí"),
     points("self", "Điểm tự chấm"),
@@ -67,7 +68,7 @@ SCORES = declare(
     TYPE_NAME,
     SCORER_NAME,
     points("points", "Điểm hiện hành: của lớp điểm sau cùng đã có điểm ở tiêu chí này"),
-    text("layer", "Mã lớp điểm của điểm hiện hành"),
+    text("layer", "Mã lớp điểm của điểm hiện hành", Layer),
     LAYER_NAME,
     points(
         "lost",
@@ -143,13 +144,13 @@ STANDINGS = declare(
     key("cluster", "Mã cụm, khối"),
     UNIT,
     number("rank", "Hạng trong cụm, khối; trống nếu chưa đủ điểm hoặc đã rời cụm, khối"),
-    text("stage", "Mã bước của phiếu chấm điểm"),
+    text("stage", "Mã bước của phiếu chấm điểm", CardStage),
     points("self", "Tổng điểm tự chấm"),
     points("review", "Tổng điểm sau rà soát"),
     points("agreed", "Tổng điểm đã thống nhất"),
     points("council", "Tổng điểm của Hội đồng"),
     points("figure", "Tổng điểm hiện hành: của lớp điểm sau cùng đã đủ mọi tiêu chí"),
-    text("layer", "Mã lớp điểm của tổng điểm hiện hành"),
+    text("layer", "Mã lớp điểm của tổng điểm hiện hành", Layer),
     number("lacking", "Số tiêu chí chưa có điểm ở lớp điểm đang chấm", "tiêu chí"),
     day("left_on", "Ngày cuối ở cụm, khối, nếu đơn vị rời đi trong năm"),
     POSITION,
@@ -160,7 +161,7 @@ STANDINGS = declare(
     CLUSTER_NAME,
     *OF_SEASON,
     *OF_SET,
-    name_of("stage", "Tên bước của phiếu chấm điểm", listed(CardStage)),
+    name_of("stage", "Tên bước của phiếu chấm điểm"),
     LAYER_NAME,
     name_of("grade", "Tên mức xếp loại", _grade),
     FeedColumn("percent", "decimal", "Tổng điểm hiện hành so với thang điểm, làm tròn xuống", "%"),

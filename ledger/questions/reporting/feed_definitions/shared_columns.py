@@ -4,10 +4,7 @@ import re
 from typing import Any
 
 from ledger.kernel.actors import Role
-from ledger.kernel.code_names import names_of
-from ledger.kernel.terms import Layer
 from ledger.questions.reporting.feed_definitions.declaration import FeedColumn, Naming, number, text
-from ledger.rulebook.formulas import LeafType
 from ledger.rulebook.regulation import Regulation
 
 _NUMBER = re.compile(r"\b\d+[a-z]?(?:/\d{4})?(?:-\w+)?/[^\W\d][\w&]*(?:[-/.][\w&]+)*")
@@ -18,14 +15,11 @@ _SCORERS = {
 }
 
 
-def listed(codes: Any, **more: str) -> Naming:  # noqa: ANN401 — a Literal or an Enum
-    """Return the naming of codes that are called the same under every regulation."""
-    names = {**names_of(codes), **more}
-    return lambda _, code: names.get(code, code)
+def name_of(code: str, meaning: str, naming: Naming | None = None) -> FeedColumn:
+    """Return the column with the name of the code in another column.
 
-
-def name_of(code: str, meaning: str, naming: Naming) -> FeedColumn:
-    """Return the column with the name of the code in another column."""
+    Without `naming`, it is the name that the other column declares.
+    """
     return FeedColumn(f"{code}_name", "text", meaning, names=(code, naming))
 
 
@@ -81,9 +75,9 @@ OF_SET = (
     number("criteria_version", "Lần ban hành của bộ tiêu chí mà phiếu được chấm theo"),
 )
 CRITERION_NAME = text("criterion_name", "Tên tiêu chí")
-TYPE_NAME = name_of("type", "Tên cách chấm", listed(LeafType))
+TYPE_NAME = name_of("type", "Tên cách chấm")
 SCORER_NAME = text("scored_by_name", "Tên bên chấm tiêu chí")
-LAYER_NAME = name_of("layer", "Tên lớp điểm", listed(Layer))
+LAYER_NAME = name_of("layer", "Tên lớp điểm")
 DOCUMENT_NUMBER = text("document_number", "Số và ký hiệu của văn bản; trống nếu văn bản không ghi")
 
 
@@ -91,10 +85,6 @@ OBJECTED_BY = text("objected_by", "Mã những nơi phản đối việc đã gh
 OF_AUTHOR = (
     text("author", "Mã nơi làm việc này, dù tự ghi hay được ghi thay"),
     text("author_name", "Tên nơi làm việc này"),
-    text(
-        "author_role",
-        "Mã vai trò của nơi làm, như MEMBER (đơn vị), HEAD (cụm, khối trưởng), DEPUTY (phó), "
-        "COUNCIL (Hội đồng); trống nếu việc ghi thay không nêu vai trò",
-    ),
+    text("author_role", "Mã vai trò của nơi làm; trống nếu việc ghi thay không nêu vai trò", Role),
     name_of("author_role", "Tên vai trò của nơi làm", role_name),
 )
