@@ -7,6 +7,7 @@ from starlette.routing import BaseRoute, Match, Route, Router
 from starlette.types import Receive, Scope, Send
 
 from api.heavy_work import in_turn
+from api.parameters import naming_ignored
 
 _ANY = "{}"
 
@@ -23,12 +24,16 @@ class FoundByPath:
         """Take the router, which has all its routes by now."""
         self._otherwise = router.app
         self._first: Node = {}
+        self._left: list[Route] = []
         self._ends: dict[int, list[tuple[int, Route]]] = {}
         for number, route in enumerate(router.routes):
             self._add(number, route)
 
     def _add(self, number: int, route: BaseRoute) -> None:
-        if not isinstance(route, Route) or ":" in route.path:  # a parameter with slashes in it
+        if not isinstance(route, Route):
+            return
+        if ":" in route.path:  # a parameter with slashes in it
+            self._left.append(route)
             return
         node = self._first
         for part in route.path.split("/"):
@@ -45,13 +50,15 @@ class FoundByPath:
                 match, child = route.matches(scope)
                 if match is Match.FULL:
                     scope.update(child)
-                    await in_turn(route, scope, receive, send)
+                    await in_turn(route, scope, receive, naming_ignored(route, scope, send))
                     return
                 if match is Match.PARTIAL:
                     allowed |= route.methods or set()
             if len(allowed) > 1:  # the router would name only the methods of the first route
                 allowed |= {"HEAD"} if "GET" in allowed else set()
                 raise HTTPException(405, headers={"Allow": ", ".join(sorted(allowed))})
+            if left := next((r for r in self._left if r.matches(scope)[0] is Match.FULL), None):
+                send = naming_ignored(left, scope, send)
         await self._otherwise(scope, receive, send)
 
 

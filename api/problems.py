@@ -14,9 +14,10 @@ from starlette.responses import Response
 
 from ledger.journal.clock import ClockWrong
 from ledger.journal.server.replication import is_not_replicated
-from ledger.kernel.json_input import in_vietnamese
+from ledger.kernel.json_input import fault_of, in_vietnamese
 from ledger.kernel.refusals import (
     Conflict,
+    Fault,
     Invalid,
     LedgerError,
     NotAllowed,
@@ -46,9 +47,19 @@ class FieldProblem(Value):
     """
 
     pointer: Annotated[str, Field(examples=["/body/lines/0/points"])]
+    code: Annotated[str, Field(examples=["required-here"])] = Invalid.code
+    """The kind of fault, in English. Codes never change, but later releases may add some."""
     says: str
     clause: str | None = None
     """The clause this one rests on, where it is another than the problem's."""
+    first_act: Annotated[str | None, Field(examples=["scorecard.open-review"])] = None
+    """The `operationId` of the act that must be recorded before this one."""
+    current: str | None = None
+    """What the ledger holds now, for `seen`; empty if it holds nothing."""
+    expected: tuple[str, ...] | None = None
+    """The values that would fit, or the entries that a list lacks."""
+    minimum: str | None = None
+    maximum: str | None = None
 
 
 class ClauseCited(Value):
@@ -213,16 +224,28 @@ def pointer(path: Iterable[str | int]) -> str:
 
 def field_problems(details: Iterable[Mapping[str, Any]]) -> tuple[FieldProblem, ...]:
     """Return what pydantic found wrong, in Vietnamese, and what the rules refuse besides."""
-    return tuple(
-        FieldProblem(pointer=pointer(d["loc"])[:300], says=in_vietnamese(d), clause=d.get("clause"))
-        for d in details
+    return tuple(_entry(d.get("fault") or fault_of(d), pointer(d["loc"])[:300]) for d in details)
+
+
+def _entry(fault: Fault, at: str, under: str | None = None) -> FieldProblem:
+    """Return a fault as an entry of `errors`, in a problem that rests on the clause `under`."""
+    return FieldProblem(
+        pointer=at,
+        code=fault.code,
+        says=fault.says,
+        clause=fault.under if fault.under != under else None,
+        first_act=fault.first_act,
+        current=fault.standing,
+        expected=fault.expected or None,
+        minimum=None if fault.minimum is None else str(fault.minimum),
+        maximum=None if fault.maximum is None else str(fault.maximum),
     )
 
 
 def of_answer(
     answer: LedgerError, *, posted: bool = False, in_path: Container[str | int] = ()
 ) -> Problem:
-    """Return the problem that an answer of the ledger makes, with every fault that has a place.
+    """Return the problem of a refusal; `errors` lacks only a lone fault that would add nothing.
 
     What is posted has all in its body but for what the address names, `in_path`.
     """
@@ -235,14 +258,11 @@ def of_answer(
 
     status = next(_STATUS[kind] for kind in type(answer).__mro__ if kind in _STATUS)
     several = len(answer.errors) > 1
+    whole = "/header/Acting-As" if isinstance(answer, NotAllowed) else "/body"
     errors = tuple(
-        FieldProblem(
-            pointer=pointer((where(fault.path[0]), *fault.path)) if fault.path else "/body",
-            says=fault.says,
-            clause=fault.under if fault.under != answer.under else None,
-        )
-        for fault in answer.errors[:LISTED]
-        if fault.path or several
+        _entry(f, pointer((where(f.path[0]), *f.path)) if f.path else whole, answer.under)
+        for f in answer.errors[:LISTED]
+        if several or f != Fault(f.says, f.under, code=answer.code)
     )
     kind = _REFUSED if isinstance(answer, Refused) else None
     clause = None

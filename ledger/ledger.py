@@ -30,7 +30,7 @@ from ledger.journal.regulations import Regulations
 from ledger.journal.server.postgres import HOLD_TABLES
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, State, standing
-from ledger.kernel.refusals import Refused, Unknown
+from ledger.kernel.refusals import Invalid, Refused, Unknown
 from ledger.kernel.values import VIETNAM, end_of_day
 from ledger.log.view import LogView
 
@@ -114,11 +114,12 @@ class Ledger:
         """
         return self._recorder.reading(() if unchanging else None)
 
-    def cut(self, as_of: int | datetime | None, valid_on: date | None = None) -> tuple[Cut, AsOf]:
+    def cut(self, as_of: int | date | None, valid_on: date | None = None) -> tuple[Cut, AsOf]:
         """Return the point in time that was asked for: a position, an instant, or now.
 
-        Refused: it is after the last recorded event.
+        A day means its end. Refused: it is after the last recorded event.
         """
+        as_of = _moment(as_of)
         if isinstance(as_of, int):
             return self._cut_at(as_of, valid_on)
         head, at = self._recorder.moment(None)
@@ -130,10 +131,10 @@ class Ledger:
             raise Refused("mốc thời gian được hỏi còn ở tương lai", field="as_of")
         return self._cut_at(self.journal.position_at(as_of), valid_on)
 
-    def day_asked(self, as_of: int | datetime | None, valid_on: date | None) -> date:
+    def day_asked(self, as_of: int | date | None, valid_on: date | None) -> date:
         """Return the day up to which days are counted. A position names none, so it is today."""
-        if valid_on is None and isinstance(as_of, datetime):
-            return min(as_of.astimezone(VIETNAM).date(), self.today())
+        if valid_on is None and isinstance(at := _moment(as_of), datetime):
+            return min(at.astimezone(VIETNAM).date(), self.today())
         return valid_on or self.today()
 
     def reckoning(self, cut: Cut | None = None) -> Reckoning:
@@ -146,13 +147,13 @@ class Ledger:
     def histories(
         self,
         streams: Sequence[str],
-        as_of: int | datetime | None,
+        as_of: int | date | None,
         valid_on: date | None = None,
         *,
         whole: bool = False,
     ) -> tuple[dict[str, tuple[AnyRecorded, ...]], Cut, AsOf]:
         """Return the events of streams up to a point in time, and it. Refused like `cut`."""
-        position = self.cut(as_of)[0].position if isinstance(as_of, datetime) else as_of
+        position = self.cut(as_of)[0].position if isinstance(as_of, date) else as_of
         head, at, found = self._recorder.select_at(streams, position, whole=whole)
         if position is not None and not 0 <= position <= head:
             raise Refused(f"sổ cái mới có {head} sự kiện, không có mốc {position}", field="as_of")
@@ -316,3 +317,12 @@ def head_of(connection: Connection[Any]) -> AsOf:
 
 
 __all__ = ["DATABASE_AWAY", "AsOf", "Ledger", "head_of"]
+
+
+def _moment(as_of: int | date | None) -> int | datetime | None:
+    """Return `as_of` with a day as its last instant. Invalid: a time without an offset."""
+    if not isinstance(as_of, datetime):
+        return end_of_day(as_of) if isinstance(as_of, date) else as_of
+    if as_of.utcoffset() is None:
+        raise Invalid("thời điểm phải có múi giờ", field="as_of")
+    return as_of

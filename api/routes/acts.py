@@ -19,13 +19,14 @@ from api.bodies import PartlyReadError, Route
 from api.contract import errors
 from api.heavy_work import only_waiting
 from api.problems import NotServed
+from api.samples import samples_of
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.submitting import put
 from ledger.journal.journal import Receipt
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.json_input import in_vietnamese
-from ledger.kernel.refusals import Fault, Invalid
+from ledger.kernel.json_input import fault_of
+from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.log.view import Proven
@@ -93,7 +94,7 @@ def _besides(request: Request, name: str, partly: PartlyReadError) -> list[dict[
     path = request.path_params
     refused = refused_besides(ledger_of(request), name, path, partly.body, unread, by=by)
     return [
-        {"type": "invalid", "loc": ("body", *f.path), "msg": f.says, "clause": f.under}
+        {"type": "invalid", "loc": ("body", *f.path), "msg": f.says, "fault": f}
         for f in (refused.errors if refused else ())
     ]
 
@@ -112,6 +113,7 @@ def routes() -> APIRouter:
             description=action.function.__doc__,
             tags=[action.name.partition(".")[0]],
             dependencies=[] if action.stream else [Depends(no_precondition)],
+            openapi_extra=samples_of(action.name),
             status_code=201,
             response_model=ActAnswer,
             response_description="Đã ghi nhận",
@@ -241,7 +243,7 @@ def _put(act: Callable[[], Receipt]) -> Receipt:
         return act()
     except ValidationError as error:
         # The event that the decision made cannot be: a list is empty, a part has a wrong shape.
-        wrong = [Fault(in_vietnamese(e), path=e["loc"]) for e in error.errors(include_url=False)]
+        wrong = [fault_of(e) for e in error.errors(include_url=False)]
         invalid = Invalid(wrong[0].says)
         invalid.tell(wrong)
         raise invalid from None

@@ -7,7 +7,6 @@ complete unless `limit` or `cursor` was given: nobody would notice that a spread
 from enum import StrEnum
 from functools import partial
 from typing import Annotated, Any, Literal
-from urllib.parse import quote
 
 from fastapi import Depends, Header, Query
 from starlette.datastructures import QueryParams
@@ -16,7 +15,8 @@ from starlette.responses import Response, StreamingResponse
 
 from api.asking import Asked, AsOf, api_router, link_next, marked
 from api.contract import NEXT, errors, headers
-from api.problems import FieldProblem, NotServed, pointer
+from api.parameters import IGNORED, is_strict, listed, not_taken
+from api.problems import FieldProblem, NotServed
 from ledger.exports.reporting.feed_descriptions import data_package, row_schema_name
 from ledger.exports.reporting.feed_requests import (
     FOLLOWING,
@@ -27,7 +27,6 @@ from ledger.exports.reporting.feed_requests import (
     read_whole,
     resume_after,
 )
-from ledger.kernel.refusals import together
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
 from ledger.questions.cuts import IsoDay
@@ -43,8 +42,7 @@ FORMS = (JSON, LINES, CSV)
 """What a feed is written as; the first where any will do."""
 LENIENT = BY_DAY
 """The feeds to which programs may be sending unknown parameters; the others refuse those."""
-RESUME, IGNORED = "Ledger-Resume", "Ledger-Ignored-Parameters"
-_NAME_SHOWN, _NAMES_SHOWN = 40, 10
+RESUME = "Ledger-Resume"
 _HEADERS = {
     "Link": NEXT,
     RESUME: "mã đọc tiếp, để gửi lại trong resume; không có khi hỏi với valid_on, và ở luồng "
@@ -151,6 +149,7 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
         bool, Query(description="Bỏ các dòng đã xóa; không dùng khi đọc tiếp.")
     ] = False,
     sent: Annotated[QueryParams | None, Depends(_sent)] = None,
+    prefer: Annotated[list[str] | None, Header(include_in_schema=False)] = None,
 ) -> Response:
     """Return the next rows in the order in which they last moved, and the cut answered for.
 
@@ -165,7 +164,7 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     asked = FeedRequest(
         feed.value, season, cluster, as_of, valid_on, after or None, resume, cursor, limit, live
     )
-    ignored = _ignored(sent or QueryParams(), asked)
+    ignored = _ignored(sent or QueryParams(), asked, strict=is_strict(",".join(prefer or ())))
     form = _form(format, accept, comma=decimal == "comma")
     if form.media_type != JSON and limit is None and cursor is None:
         response = _whole(ledger, asked, form, _media(form, accept))
@@ -185,21 +184,24 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
             link_next(response, f"/v1/feeds/{feed.value}", **query)
     response.headers["Vary"] = "Accept"
     if ignored:
-        names = (quote(name[:_NAME_SHOWN], safe="") for name in ignored[:_NAMES_SHOWN])
-        response.headers[IGNORED] = ", ".join(names)
+        response.headers[IGNORED] = listed(ignored)
     return response
 
 
-def _ignored(query: QueryParams, asked: FeedRequest) -> list[str]:
+def _ignored(query: QueryParams, asked: FeedRequest, *, strict: bool) -> list[str]:
     """Return the parameters that a lenient feed does not know, or has no use for with `valid_on`.
 
-    NotServed: another feed does not know one, or a filter is given twice (422).
+    NotServed: there is one and feed or request is strict, or a filter is given twice (422).
     """
     accepted = (*asked.accepted, "format", "decimal")
     if asked.after is None:  # generated clients send the default, 0, to every feed
         query = QueryParams([pair for pair in query.multi_items() if pair[0] != "after"])
-    unknown = expect_known(query, accepted, f"luồng {asked.name}", lenient=asked.name in LENIENT)
-    return [*unknown, *(name for name in FOLLOWING if asked.is_snapshot and name in query)]
+    what = f"luồng {asked.name}"
+    unknown = expect_known(query, accepted, what, lenient=asked.name in LENIENT)
+    ignored = [*unknown, *(name for name in FOLLOWING if asked.is_snapshot and name in query)]
+    if ignored and strict:
+        raise not_taken(what, ignored, (), [name for name in accepted if name not in ignored])
+    return ignored
 
 
 def expect_known(
@@ -207,17 +209,9 @@ def expect_known(
 ) -> list[str]:
     """Refuse a filter given twice and, unless lenient, other parameters (422); return those."""
     unknown = [name for name in query if name and name not in accepted]
-    refused = [] if lenient else [name[:_NAME_SHOWN] for name in unknown]
-    faults = {name: f"{what} không nhận tham số {name}" for name in refused}
-    for name in ("season", "cluster"):
-        if name in accepted and len(query.getlist(name)) > 1:
-            faults[name] = f"{name} chỉ nhận một mã"
-    if faults:
-        raise NotServed(
-            422,
-            f"{together([*faults.values()])}; các tham số được nhận: {', '.join(accepted)}",
-            errors=[FieldProblem(pointer=pointer(("query", n)), says=s) for n, s in faults.items()],
-        )
+    twice = [n for n in ("season", "cluster") if n in accepted and len(query.getlist(n)) > 1]
+    if twice or (unknown and not lenient):
+        raise not_taken(what, [] if lenient else unknown, twice, accepted)
     return unknown
 
 

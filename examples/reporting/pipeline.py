@@ -16,6 +16,7 @@ from dlt.sources.helpers import requests
 
 os.environ["RUNTIME__DLTHUB_TELEMETRY"] = "false"
 FEEDS, AUTH = f"{os.environ['SO']}/v1/feeds", ("x", os.environ["KHOA"])
+STRICT = {"Prefer": "handling=strict"}  # refuse a misspelt parameter
 DAY = sys.argv[1] if sys.argv[1:] else None
 TYPES = {"string": "text", "integer": "bigint", "number": "decimal", "boolean": "bool"}
 
@@ -24,7 +25,7 @@ def rows(name: str) -> Iterator[Any]:
     """Yield the rows since the last run. dlt stores the token together with them."""
     state = dlt.current.resource_state()
     asked = {"format": "jsonl", "as_of": DAY, "resume": state.get("resume")}
-    answer = requests.get(f"{FEEDS}/{name}", params=asked, auth=AUTH)
+    answer = requests.get(f"{FEEDS}/{name}", params=asked, auth=AUTH, headers=STRICT)
     state["resume"] = answer.headers.get("Ledger-Resume")
     yield [*map(json.loads, answer.content.splitlines())] or dlt.mark.materialize_table_schema()
 

@@ -241,7 +241,11 @@ class Action:
         if needs_points and not ledger.journal.history(
             Scorecard.stream_id(scope.season, scope.unit)
         ):
-            return WrongStage(f"đơn vị {scope.unit} chưa được chấm điểm", under=self.clause)
+            return WrongStage(
+                f"đơn vị {scope.unit} chưa được chấm điểm",
+                under=self.clause,
+                first_act="scorecard.enter",
+            )
         if self.ends_with_season and (season := scope.season_state) and season.closed:
             return WrongStage(f"{season.name} đã kết thúc", under=self.clause, field="season")
         return None
@@ -461,7 +465,9 @@ def scope_named(
         scope = resolve(ledger, {**named, **where}, on)
     except Unknown as unknown:
         if unknown.field in named and unknown.field not in where:
-            raise Refused(unknown.says, under=action.clause, field=unknown.field) from None
+            raise Refused(
+                unknown.says, under=action.clause, field=unknown.field, code=unknown.code
+            ) from None
         raise
     is_head = by.role is Role.HEAD or (by.role is Role.STANDING_BODY and under.on_behalf_of)
     unnamed = "season" in action.names and scope.season is None and is_head

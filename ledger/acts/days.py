@@ -100,6 +100,8 @@ def ahead(way: Path, day: date, today: date) -> Refused:
         f"ngày {viet_day(day)} chưa đến (hôm nay là {viet_day(today)}), nên chưa thể ghi là đã "
         "diễn ra",
         path=way,
+        code="wrong-day",
+        maximum=today,
     )
 
 
@@ -183,6 +185,8 @@ def overrules(inversion: Inversion) -> Refused:
         f"{quoted(later[-1])}. {_way_round(later)}",
         under=later[-1].clause,
         field="on" if day == older.on else older.facts.happened,
+        code="wrong-day",
+        minimum=its_day,
     )
 
 
@@ -236,6 +240,8 @@ def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
             f"{quoted(earlier)}",
             under=earlier.clause,
             field=field,
+            code="wrong-day",
+            minimum=before,
         )
 
 

@@ -34,6 +34,16 @@ def why_not(
     return _of_another(own[0], by, scope, standing)
 
 
+def giving_act(by: Actor, on: date, scope: Scope, roles: RoleBinding) -> str | None:
+    """Return the act that would give a person the role they act in, if it is still to come."""
+    if not roles.holds(by.body, granted_role(by.role), on):
+        return "role.grant"
+    lead, cluster = LEADS.get(by.role), scope.cluster_state
+    if lead and cluster:
+        return None if cluster.holder(lead, on, scope.season) else "cluster.assign-leadership"
+    return "cluster.admit" if scope.unit and not cluster else None
+
+
 def _not_held(by: Actor, role: Role, roles: RoleBinding) -> str:
     """Return in Vietnamese that a person does not hold a role that day, and when they did."""
     days = [b.days() for b in roles.bindings if b.what == Held(by.body, role)]

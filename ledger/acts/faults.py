@@ -6,7 +6,7 @@ from typing import Annotated, Any, TypeVar, Union, get_args, get_origin
 
 from pydantic import BaseModel
 
-from ledger.acts.needed import Needed
+from ledger.acts.needed import Needed, NeededWhen
 from ledger.journal.journal import Decided
 from ledger.kernel.events import State
 from ledger.kernel.refusals import Conflict, Fault, Path, Refused
@@ -83,7 +83,7 @@ def lacking(body: BaseModel) -> Iterator[Fault]:
     for name, field in type(body).model_fields.items():
         needed = next((m for m in field.metadata if isinstance(m, Needed)), None)
         if needed is not None and getattr(body, name) is None:
-            yield Fault(needed.says, path=(name,))
+            yield Fault(needed.says, path=(name,), code=needed.code)
 
 
 def placed(
@@ -103,8 +103,23 @@ def placed(
         if path and part_of(type(body), path) is None and path[0] not in {*HEADERS, *address}:
             path = ()  # a name used only by the decision, unknown to the author
         missing = len(path) == 1 and getattr(body, str(path[0]), "") is None
-        found.setdefault((path, "" if missing else fault.says), fault._replace(path=path))
+        mark = _omitted(body, path) if fault.code == Refused.code else None
+        there = fault._replace(path=path, code=mark.code if mark else fault.code)
+        found.setdefault((path, "" if missing else fault.says), there)
     return tuple(found.values())
+
+
+def _omitted(part: object, path: Path) -> Needed | NeededWhen | None:
+    """Return what the description says of a field that is needed, if the body leaves it empty."""
+    match part, path:
+        case tuple(), (int(n), *rest) if n < len(part):
+            return _omitted(part[n], tuple(rest))
+        case BaseModel(), (str(name), *rest) if name in type(part).model_fields:
+            if rest or getattr(part, name) not in (None, ()):
+                return _omitted(getattr(part, name), tuple(rest))
+            marks = type(part).model_fields[name].metadata
+            return next((mark for mark in marks if isinstance(mark, Needed | NeededWhen)), None)
+    return None
 
 
 def _way(model: type[BaseModel], path: Path) -> Path:

@@ -66,7 +66,9 @@ def taken(stream: str) -> Conflict:
     """Return the refusal of a code that is taken."""
     code = stream.rpartition("/")[2]
     return Conflict(
-        f"mã {code} đã dùng cho {viet_stream(stream)}; mã không bao giờ được dùng lại", field="code"
+        f"mã {code} đã dùng cho {viet_stream(stream)}; mã không bao giờ được dùng lại",
+        field="code",
+        code="duplicate",
     )
 
 
@@ -90,6 +92,7 @@ def criteria_for(desk: Desk, season: str, unit: str) -> tuple[CriteriaSet, Leave
         raise WrongStage(
             f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}",
             under=clause_about("cluster.members"),
+            first_act="cluster.admit",
         )
     sets = desk.states_below(CriteriaSet, CriteriaSet.stream_prefix(season, cluster))
     covering = sorted((s for s in sets if s.covers(unit)), key=lambda s: not s.sets[s.latest].units)
@@ -97,6 +100,7 @@ def criteria_for(desk: Desk, season: str, unit: str) -> tuple[CriteriaSet, Leave
         raise WrongStage(
             f"cụm, khối {cluster} chưa ban hành tiêu chí cho đơn vị {unit}",
             under=clause_about("criteria.scale"),
+            first_act="criteria.issue",
         )
     return covering[0], covering[0].leaves(unit)
 
@@ -180,6 +184,7 @@ def named_in_words(desk: Desk, office: str, field: str, *, under: str | None) ->
             f"không có cơ quan {office}; cơ quan chưa có trong sổ cái thì ghi đầy đủ tên",
             under=under,
             field=field,
+            code="unknown",
         )
 
 
@@ -213,7 +218,11 @@ def _among(
     for n, code in enumerate(listed):
         place = n if places is None else places[n]
         desk.faults.check(
-            code is None or code in known, says.format(code), under=under, path=(field, place)
+            code is None or code in known,
+            says.format(code),
+            under=under,
+            path=(field, place),
+            code="unknown",
         )
     return frozenset(listed).intersection(known)
 
@@ -251,6 +260,7 @@ def held_meeting(
             f"cuộc họp {meeting.code(2)} chưa được ghi nhận đã họp",
             under=clause_about("cluster.quorum"),
             field="meeting",
+            first_act="meeting.hold",
         )
     if kind is not MeetingKind.COUNCIL and meeting.cluster != desk.scope.cluster:
         raise Refused(

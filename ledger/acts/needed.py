@@ -11,6 +11,7 @@ from pydantic import BaseModel, GetJsonSchemaHandler
 from pydantic_core import CoreSchema
 
 from ledger.kernel.fields import Called
+from ledger.kernel.refusals import FaultCode, Unjustified
 from ledger.kernel.terms import Document, ReasonText
 from ledger.kernel.values import Points
 
@@ -32,10 +33,11 @@ class FieldRemark:
 class Needed(FieldRemark):
     """Marks a field without which the act is always refused."""
 
-    def __init__(self, says: str) -> None:
-        """Take the error message in Vietnamese for an act without the field."""
+    def __init__(self, says: str, code: FaultCode = "required") -> None:
+        """Take the error for an act without the field: its message in Vietnamese, and its code."""
         super().__init__("Bắt buộc: thiếu thì việc bị từ chối.")
         self.says = says
+        self.code = code
 
     def __get_pydantic_json_schema__(
         self, schema: CoreSchema, handler: GetJsonSchemaHandler
@@ -65,6 +67,8 @@ def list_needed(schema: dict[str, Any], body: type[BaseModel]) -> None:
 class NeededWhen(FieldRemark):
     """Marks a field that only some cases of the act require."""
 
+    code: FaultCode = "required-here"
+
     def __init__(self, when: str) -> None:
         """Take a description of these cases in Vietnamese."""
         super().__init__(f"Bắt buộc {when}.")
@@ -76,7 +80,7 @@ Seen = Annotated[
     NeededWhen("khi tiêu chí đã có điểm: ghi điểm mà người quyết định đã xem"),
 ]
 """The figure that the author of an act saw on a line."""
-Paper = Annotated[Document | None, Needed("phải dẫn văn bản")]
+Paper = Annotated[Document | None, Needed("phải dẫn văn bản", Unjustified.code)]
 """The document that an act requires."""
-Reason = Annotated[ReasonText | None, Needed("phải nêu lý do")]
+Reason = Annotated[ReasonText | None, Needed("phải nêu lý do", Unjustified.code)]
 """The reason that an act requires."""

@@ -59,7 +59,7 @@ def refused_besides(
 def _omitted(model: type[BaseModel], sent: object) -> Refused | None:
     """Return a refusal that names each omitted field without which the act is always refused."""
     faults = [
-        Fault(mark.says, path=(name,))
+        Fault(mark.says, path=(name,), code=mark.code)
         for name, field in model.model_fields.items()
         for mark in field.metadata
         if isinstance(mark, Needed) and isinstance(sent, dict) and sent.get(name) is None

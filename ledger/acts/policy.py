@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping
 from datetime import date
 from typing import Literal, NamedTuple
 
-from ledger.acts.denials import why_not
+from ledger.acts.denials import giving_act, why_not
 from ledger.acts.rights import ADMIN, LEADS, STANDING_BODY, Behalf, Right, granted_role
 from ledger.acts.scope import Scope, is_author, resolve, stands
 from ledger.aggregates.body import Body, BodyKind
@@ -270,12 +270,15 @@ def require(
             "Hội đồng đó hoặc không gắn với Hội đồng nào",
             under=clause,
         )
+    expected = tuple(dict.fromkeys(right.role.value for right in asked if right.role))
     why = why_not(ledger, may, by, on, scope, roles, standing)
     raise NotAllowed(
         f"«{says}» là việc của {who}; ngày {viet_day(on)} người này không có quyền đó với tư cách "
         f"{by.role.called(scope.rules.names)} của {by.body}: {why}"
         f"{_own_delegations(may, by, scope)}",
         under=clause,
+        expected=expected,
+        first_act=giving_act(by, on, scope, roles) if by.role in expected else None,
     )
 
 
@@ -326,7 +329,9 @@ def in_whose_stead(
         )
     if right.behalf is None:
         if named is not None:
-            raise Refused("việc này không ghi thay cơ quan khác được", field="on_behalf_of")
+            raise Refused(
+                "việc này không ghi thay cơ quan khác được", field="on_behalf_of", code="not-taken"
+            )
         return None
     whom = right.behalf.called(scope.rules.names)
     if named is None:
@@ -334,6 +339,7 @@ def in_whose_stead(
             raise Refused(
                 f"phải nêu cơ quan, vì đây là việc {whom}{_to_name(ledger, right.behalf)}",
                 field="on_behalf_of",
+                code="required-here",
             )
         return None
     if right.behalf.council and named == scope.council:

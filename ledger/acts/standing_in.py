@@ -112,6 +112,7 @@ def authorised(
                 + _for_example(ledger, entered, mandate, scope),
                 under=refusal.under,
                 field="on_behalf_of",
+                code="required-here",
             ) from refusal
         raise
     if named is None or by.role is not Role.STANDING_BODY:
@@ -157,6 +158,7 @@ def _role(mandate: Mandate, theirs: Mapping[Role, Right], scope: Scope) -> Role:
             if theirs
             else f"{mandate.on_behalf_of} không có vai trò nào trong việc này; hãy để trống",
             field="represented",
+            expected=tuple(one.value for one in theirs),
         )
     return role
 
@@ -194,4 +196,9 @@ def check_paper(
     if paper and (confirms or mandate.by.role is Role.COUNCIL):
         name = next((name for name in OWN_PAPERS if fields.get(name) == paper), "source")
         whose = "xác nhận của cụm, khối phó" if confirms else "việc của Hội đồng"
-        faults.check(paper.file, f"ghi thay {whose} thì phải kèm bản đã ký", path=(name, "file"))
+        faults.check(
+            paper.file,
+            f"ghi thay {whose} thì phải kèm bản đã ký",
+            path=(name, "file"),
+            code="required-here",
+        )

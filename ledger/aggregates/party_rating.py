@@ -373,7 +373,9 @@ class PartyRating(
 
     def _standing(self, act: str) -> Rating:
         if self.rating is None:
-            raise WrongStage(f"chưa có xếp loại để {act}", under=PROVIDED)
+            raise WrongStage(
+                f"chưa có xếp loại để {act}", under=PROVIDED, first_act="party-rating.record"
+            )
         return self.rating
 
     def _saw(self, seen: PartyLevel | None) -> None:
@@ -434,6 +436,9 @@ def _rating(
 
 def _units(units: Sequence[str], field: str) -> None:
     if not units:
-        raise Refused("phải nêu đơn vị mà xếp loại áp dụng", under=RATED, field=field)
+        # A rating covers the organisation's units by default, so this one has none.
+        first = "party-organisation.cover" if field == "covers" else None
+        says = "phải nêu đơn vị mà xếp loại áp dụng"
+        raise Refused(says, under=RATED, field=field, code="incomplete", first_act=first)
     if len(set(units)) < len(units):
-        raise Refused("một đơn vị được nêu hai lần", under=RATED, field=field)
+        raise Refused("một đơn vị được nêu hai lần", under=RATED, field=field, code="duplicate")

@@ -81,7 +81,14 @@ class ReprimandDocument(Value):
     """
 
     code: PaperCode
-    document: Document
+    document: Annotated[
+        Document,
+        Called(
+            "Văn bản",
+            "Văn bản phê bình, nhắc nhở, ghi như trên bản giấy. Bắt buộc có ngày ban hành.",
+            {"printed": "Công văn số 412/UBND-VP", "date": "2024-11-05"},
+        ),
+    ]
     kind: Annotated[ReprimandKind, Called("Loại", "Phê bình hay nhắc nhở.")]
     units: Annotated[tuple[UnitCode, ...], Field(min_length=1)]
     issued_by_district: Annotated[
@@ -369,12 +376,16 @@ class ReprimandBatch(
                 f"{self.code(1)}",
                 under=MONTHLY_BATCH,
                 field="batch",
+                code="unknown",
+                first_act="reprimand.forward",
             )
         if code not in self.documents:
             raise Refused(
                 f"đợt {self.code(2)} không có văn bản mang mã {code}",
                 under=MONTHLY_BATCH,
                 field="code",
+                code="unknown",
+                expected=(*self.documents,),
             )
         return self.documents[code]
 
@@ -452,12 +463,22 @@ def _repeatable(documents: Iterable[ReprimandDocument]) -> Iterator[object]:
 def _check(paper: ReprimandDocument, sent_on: date, *, direct: bool) -> None:
     """Refuse a document without a date, which decides its season, or with a duplicate unit."""
     faults, printed, issued = Faults(MONTHLY_BATCH), paper.document.printed, paper.document.date
-    faults.check(issued, f"văn bản {printed} phải có ngày ban hành")
+    faults.check(
+        issued,
+        f"văn bản {printed} phải có ngày ban hành",
+        code="required-here",
+        path=("document", "date"),
+    )
     faults.check(
         issued is None or issued <= sent_on,
         f"văn bản {printed} ban hành sau ngày {'ghi' if direct else 'chuyển'} {viet_day(sent_on)}",
+        path=("document", "date"),
+        code="wrong-day",
+        maximum=sent_on,
     )
     faults.check(
-        len(set(paper.units)) == len(paper.units), f"văn bản {printed} nêu một đơn vị hai lần"
+        len(set(paper.units)) == len(paper.units),
+        f"văn bản {printed} nêu một đơn vị hai lần",
+        code="duplicate",
     )
     faults.refuse()

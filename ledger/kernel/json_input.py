@@ -16,7 +16,7 @@ from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
 
 from ledger.kernel.code_names import named
-from ledger.kernel.refusals import Invalid
+from ledger.kernel.refusals import Fault, FaultCode, Invalid
 from ledger.kernel.values import WholeNumber, with_point
 
 M = TypeVar("M", bound=BaseModel)
@@ -45,6 +45,7 @@ _WITH_COMMA = re.compile(r'"(-?[0-9.]+,[0-9]{1,2})"')
 _WITH_MINUS = re.compile(r'"(?:[−–]|\\u2212|\\u2013)(?=[0-9.,]+")')
 _PLACE = re.compile(r"\[(\d+)\](\.?)")
 _PLAIN_KEY = re.compile(r"[A-Za-z_][A-Za-z0-9_-]{0,39}")
+_QUOTED = re.compile(r"'([^']*)'")
 _SHOWN = 40
 _DIGITS = 18
 _DEEPEST = 20
@@ -369,9 +370,29 @@ def in_vietnamese(detail: Mapping[str, Any]) -> str:
     return _SAYS.get(kind, "giá trị không được nhận")
 
 
+def fault_of(detail: Mapping[str, Any]) -> Fault:
+    """Return an entry of pydantic's `errors()` as a fault, with its code.
+
+    >>> fault_of({"type": "enum", "loc": (), "input": "C", "ctx": {"expected": "'A'"}}).expected
+    ('A',)
+    """
+    context = detail.get("ctx", {})
+    listed = context.get("expected") or context.get("expected_tags") or ""
+    code = _CODES.get(detail["type"], Invalid.code)
+    expected = tuple(_QUOTED.findall(listed))
+    return Fault(in_vietnamese(detail), path=tuple(detail["loc"]), code=code, expected=expected)
+
+
+_CODES: Mapping[str, FaultCode] = {
+    "missing": "required",
+    "union_tag_not_found": "required",
+    "extra_forbidden": "not-taken",
+}
+
+
 def _accepted(codes: str) -> str:
     """Return the codes that pydantic lists in quotes, each with its name."""
-    return named(re.findall(r"'([^']*)'", codes))
+    return named(_QUOTED.findall(codes))
 
 
 PATTERNS: Mapping[str, str] = {

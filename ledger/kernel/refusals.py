@@ -6,7 +6,9 @@ an act, so that its author sees them together.
 """
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from typing import Any, ClassVar, NamedTuple, TypeVar, cast
+from datetime import date
+from decimal import Decimal
+from typing import Any, ClassVar, Literal, NamedTuple, TypedDict, TypeVar, Unpack, cast
 
 T = TypeVar("T")
 
@@ -15,6 +17,24 @@ Path = tuple[str | int, ...]
 
 SHOWN = 5
 """How many errors one sentence lists; all of them are in `errors`."""
+
+
+FaultCode = Literal[
+    "refused", "wrong-stage", "out-of-range", "missing-reason-or-document", "key-reused",
+    "conflict", "stale", "not-allowed", "unknown", "invalid",
+    "required", "required-here", "not-taken", "duplicate", "incomplete", "wrong-sum", "wrong-day",
+]  # fmt: skip
+"""The kinds of faults, for programs: those of refusals, then finer ones. `api.md` lists them."""
+
+
+class FaultDetail(TypedDict, total=False):
+    """What a fault tells a program, which cannot read its message. See `Fault`."""
+
+    code: FaultCode
+    first_act: str | None
+    expected: tuple[str, ...]
+    minimum: Decimal | date | None
+    maximum: Decimal | date | None
 
 
 def place(path: Path) -> str:
@@ -31,6 +51,10 @@ class Fault(NamedTuple):
 
     `line` is the line in the file from which the body was read. `standing` is what the ledger holds
     now, as the body would have it, if the author saw something else there.
+
+    The rest is for programs. `first_act` names the act that must be recorded before this one.
+    `expected` has the codes that would fit, or that a list lacks; `minimum` and `maximum` are the
+    bounds of a number or a day.
     """
 
     says: str
@@ -38,6 +62,11 @@ class Fault(NamedTuple):
     path: Path = ()
     line: int | None = None
     standing: str | None = None
+    code: FaultCode = "refused"
+    first_act: str | None = None
+    expected: tuple[str, ...] = ()
+    minimum: Decimal | date | None = None
+    maximum: Decimal | date | None = None
 
     def __str__(self) -> str:
         """Return the error as text for people; programs get the path.
@@ -52,7 +81,7 @@ class Fault(NamedTuple):
 class LedgerError(Exception):
     """The ledger refuses an act; nothing was recorded."""
 
-    code: ClassVar[str]
+    code: ClassVar[FaultCode]
     """The kind of refusal, for programs. It never changes, and `api.md` lists it."""
 
     def __init__(
@@ -63,6 +92,7 @@ class LedgerError(Exception):
         field: str | None = None,
         path: Path = (),
         standing: str | None = None,
+        **detail: Unpack[FaultDetail],
     ) -> None:
         """Take the message in Vietnamese, the clause, and the field.
 
@@ -73,7 +103,8 @@ class LedgerError(Exception):
         self.says = says
         self.under = under
         way = path or ((field,) if field else ())
-        self.errors: tuple[Fault, ...] = (Fault(says, under, way, standing=standing),)
+        detail.setdefault("code", getattr(self, "code", "refused"))
+        self.errors: tuple[Fault, ...] = (Fault(says, under, way, standing=standing, **detail),)
         """All errors; only one unless several were collected."""
         self.regulation: str | None = None
         """The regulation that applies to the act's subject, if known."""
@@ -102,7 +133,7 @@ class LedgerError(Exception):
 class Refused(LedgerError):
     """The act breaks a rule (422). The common kinds of broken rules have subclasses."""
 
-    code = "refused"
+    code: ClassVar[FaultCode] = "refused"
 
 
 class WrongStage(Refused):
@@ -132,7 +163,7 @@ class KeyReused(Refused):
 class Conflict(LedgerError):
     """Concurrency conflict: the figure or stream has changed since the author saw it (409)."""
 
-    code = "conflict"
+    code: ClassVar[FaultCode] = "conflict"
 
 
 class Stale(Conflict):
@@ -210,11 +241,12 @@ class Faults:
         under: str | None = None,
         field: str | None = None,
         path: Path = (),
+        **detail: Unpack[FaultDetail],
     ) -> bool:
         """Return whether a condition holds; add an error if not."""
         if not sound:
             under = under or self._under
-            self._found.append(Refused(says, under=under, field=field, path=path))
+            self._found.append(Refused(says, under=under, field=field, path=path, **detail))
         return bool(sound)
 
     def given(
@@ -261,7 +293,8 @@ class Faults:
         known: set[Hashable] = set()
         for n, code in enumerate(codes):
             if code in known:
-                self.add(Refused(says.format(code), under=under or self._under), field, n)
+                twice = Refused(says.format(code), under=under or self._under, code="duplicate")
+                self.add(twice, field, n)
             elif code is not None:
                 known.add(code)
 

@@ -30,8 +30,8 @@ from ledger.ledger import AsOf, Ledger
 from ledger.projections.versions import FactVersions
 from ledger.rulebook.regulation import SHIPPED, regulation
 
-Moment = int | datetime | None
-"""A value of `as_of`: a position, a time with its offset from UTC, or None for now."""
+Moment = int | date | None
+"""A value of `as_of`: a position, a time with its offset, a day (its end), or None for now."""
 
 
 class CutView(Value):

@@ -95,7 +95,7 @@ def _typed(given: object) -> int | datetime:
     if isinstance(given, datetime):
         return given  # parsed before, from an address
     number = isinstance(given, int) and not isinstance(given, bool)
-    if number or (isinstance(given, str) and not given.isdecimal()):
+    if number or isinstance(given, date) or (isinstance(given, str) and not given.isdecimal()):
         return _written(given)
     raise PydanticCustomError("invalid", "{says}", {"says": _ACCEPTED})
 

@@ -337,7 +337,12 @@ def _counted(rule: Counted, low: Fraction, high: Fraction, entered: str | None) 
 
 def _number(entered: str | None, what: str) -> Fraction:
     if entered is None:
-        raise Refused(f"chưa ghi {what}; điểm tính theo công thức", under=SCALE, field="measured")
+        raise Refused(
+            f"chưa ghi {what}; điểm tính theo công thức",
+            under=SCALE,
+            field="measured",
+            code="required-here",
+        )
     if not _MEASURE.fullmatch(entered):
         raise Refused(
             f"{what} «{entered[:40]}» không phải số có tối đa sáu chữ số thập phân, như 97.25",

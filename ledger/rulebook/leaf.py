@@ -89,6 +89,8 @@ class Leaf(NamedTuple):
                 f"nằm ngoài khoảng từ {viet(low)} đến {viet(high)}",
                 under=SCALE,
                 field="points",
+                minimum=low,
+                maximum=high,
             )
 
     def settled(
@@ -100,21 +102,29 @@ class Leaf(NamedTuple):
         """
         if self.rule is None:
             if points is None:
-                raise Refused(f"tiêu chí {criterion} chưa ghi điểm", under=SCALE, field="points")
+                raise Refused(
+                    f"tiêu chí {criterion} chưa ghi điểm",
+                    under=SCALE,
+                    field="points",
+                    code="required-here",
+                )
             self.check(criterion, points)
             return points, None
         low, high = self.span()
         try:
             how = computed(self.rule, (low, min(high, self.max)), of)
         except Refused as refused:
-            says = f"tiêu chí {criterion}: {refused.says}"
-            raise type(refused)(says, under=SCALE, field=refused.field) from None
+            says, code = f"tiêu chí {criterion}: {refused.says}", refused.errors[0].code
+            raise type(refused)(says, under=SCALE, field=refused.field, code=code) from None
         if points is not None and points != how.points:
             raise Refused(
                 f"tiêu chí {criterion}: theo cách tính của bộ tiêu chí là {viet(how.points)} điểm, "
                 f"không phải {viet(points)}; ghi đúng số này hoặc để trống điểm",
                 under=SCALE,
                 field="points",
+                code="out-of-range",
+                minimum=how.points,
+                maximum=how.points,
             )
         return how.points, how
 

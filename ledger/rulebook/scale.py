@@ -18,6 +18,7 @@ from types import MappingProxyType
 from typing import Annotated, Literal, NamedTuple, Self
 
 from ledger.kernel.fields import Called
+from ledger.kernel.refusals import FaultCode
 from ledger.kernel.terms import CriterionCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import MOST_POINTS, Points, Value, viet
@@ -307,12 +308,17 @@ class CriterionRow(NamedTuple):
 
 
 class ScaleProblem(NamedTuple):
-    """What is wrong, in Vietnamese, with which row (None: with the whole), in which field of it."""
+    """What is wrong, in Vietnamese, with which row (None: with the whole), in which field of it.
+
+    `total` is what the field, or the whole, must add up to.
+    """
 
     code: str | None
     says: str
     clause: str = SCALE
     field: str = "max"
+    kind: FaultCode = "refused"
+    total: Decimal | None = None
 
 
 def scale_problems(
@@ -410,12 +416,14 @@ def _shape(rows: Sequence[CriterionRow], order: Sequence[CriterionRow]) -> Itera
     codes = Counter(row.code for row in rows)
     for code, times in codes.items():
         if times > 1:
-            yield ScaleProblem(code, f"mã tiêu chí {code} xuất hiện {times} lần", field="code")
+            yield ScaleProblem(
+                code, f"mã tiêu chí {code} xuất hiện {times} lần", field="code", kind="duplicate"
+            )
     hanging = {row.code for row in order}
     for row in rows:
         if row.parent is not None and row.parent not in codes:
             says = f"tiêu chí {row.code} thuộc {row.parent}, là mã không có"
-            yield ScaleProblem(row.code, says, field="parent")
+            yield ScaleProblem(row.code, says, field="parent", kind="unknown")
         elif row.code not in hanging and row.parent in codes and row.parent not in hanging:
             says = f"tiêu chí {row.code} không nối được lên mục cao nhất"
             yield ScaleProblem(row.code, says, field="parent")
@@ -431,7 +439,7 @@ def _rows(
             yield ScaleProblem(code, says, field="cap")
         if code in children and kind is not None:
             says = f"tiêu chí {code} có tiêu chí con nên không mang loại «{KINDS.get(kind, kind)}»"
-            yield ScaleProblem(code, says, field="type")
+            yield ScaleProblem(code, says, field="type", kind="not-taken")
         elif code not in children and kind is None:
             says = f"tiêu chí {code} không có tiêu chí con nên phải có loại"
             yield ScaleProblem(code, says, field="type")
@@ -439,7 +447,11 @@ def _rows(
             says = f"loại «{KINDS.get(kind, kind)}» của tiêu chí {code} không có trong quy định"
             yield ScaleProblem(code, says, field="type")
         if most < 0 or (most == 0 and code not in children):
-            yield ScaleProblem(code, f"tiêu chí {code}: điểm tối đa {viet(most)} phải lớn hơn 0")
+            yield ScaleProblem(
+                code,
+                f"tiêu chí {code}: điểm tối đa {viet(most)} phải lớn hơn 0",
+                kind="out-of-range",
+            )
 
 
 def _sums(
@@ -467,12 +479,16 @@ def _sums(
                 row.code,
                 f"tiêu chí {row.code} có {viet(row.max)} điểm, "
                 f"các tiêu chí con cộng lại là {viet(within)}",
+                kind="wrong-sum",
+                total=within,
             )
         elif not within and row.max not in (NOTHING, apart):
             yield ScaleProblem(
                 row.code,
                 f"nhóm {row.code} nằm ngoài thang điểm, ghi {viet(row.max)} điểm, "
                 f"các tiêu chí con cộng lại là {viet(apart)}",
+                kind="wrong-sum",
+                total=apart,
             )
     whole = sum((counted[top.code] for top in children.get(None, ())), NOTHING)
     if total == "CRITERIA":
@@ -480,4 +496,9 @@ def _sums(
             says = f"tổng điểm tối đa là {viet(whole)}, phải lớn hơn 0 và không quá"
             yield ScaleProblem(None, f"{says} {viet(MOST_POINTS)}")
     elif whole != total:
-        yield ScaleProblem(None, f"tổng điểm tối đa là {viet(whole)}, phải là {viet(total)}")
+        yield ScaleProblem(
+            None,
+            f"tổng điểm tối đa là {viet(whole)}, phải là {viet(total)}",
+            kind="wrong-sum",
+            total=total,
+        )

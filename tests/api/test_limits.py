@@ -58,7 +58,7 @@ def test_a_list_of_two_thousand_entries_is_read_and_one_more_is_not(fresh):
     assert assessed(fresh, disciplines=[MATTER] * 2000).status_code == 200
     refused = assessed(fresh, disciplines=[MATTER] * 2001)
     assert refused.json()["errors"] == [
-        {"pointer": "/body/disciplines", "says": "không được quá 2000 mục"}
+        {"pointer": "/body/disciplines", "code": "invalid", "says": "không được quá 2000 mục"}
     ]
 
 
@@ -73,6 +73,7 @@ def test_a_list_within_a_list_has_its_limit(fresh):
     refused = fresh.post(f"{CARD}/submissions", {"lines": lines}, UNIT)
     assert refused.json()["errors"][0] == {
         "pointer": "/body/lines/1/evidence",
+        "code": "invalid",
         "says": "không được quá 2000 mục",
     }
 

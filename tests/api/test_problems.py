@@ -1,6 +1,7 @@
 """Problems: whatever goes wrong is told as a problem, in Vietnamese, with what to do next."""
 
 import re
+from typing import get_args
 
 import psycopg
 import pytest
@@ -8,6 +9,9 @@ from psycopg.conninfo import conninfo_to_dict
 from psycopg.sql import SQL, Identifier
 
 from api import problems
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.scorecard import CardStage
+from ledger.aggregates.scorecard.stages import LOCKED, act_towards
 from ledger.kernel import refusals
 from tests.api.office import ADJUSTED, CARD, HEAD
 from tests.api.test_acts import problem
@@ -17,6 +21,7 @@ from tests.server import CLONE
 
 def test_the_guide_lists_every_code_with_its_status():
     classes = [kind for kind in vars(refusals).values() if "code" in getattr(kind, "__dict__", ())]
+    classes.remove(refusals.Fault)
     made = [
         *(problems.of_answer(kind("")) for kind in classes),
         *(problems.problem(status, "") for status in problems.KINDS),
@@ -25,6 +30,22 @@ def test_the_guide_lists_every_code_with_its_status():
     guide = (CLONE / "docs/programmer/api.md").read_text("utf-8")
     listed = re.findall(r"(?m)^\| (\d{3}) \| `([a-z-]+)` \|", guide)
     assert sorted(listed) == sorted({(str(one.status), one.code) for one in made})
+
+
+def test_the_guide_lists_every_code_and_field_of_a_fault():
+    guide = (CLONE / "docs/programmer/api.md").read_text("utf-8")
+    section = guide.partition("### The faults of a request")[2].partition("\n## ")[0]
+    named = {*re.findall(r"`([a-z_-]+)`", section)}
+    assert {*get_args(refusals.FaultCode)} <= named
+    assert problems.FieldProblem.model_fields.keys() - named == {"says", "clause"}
+
+
+def test_every_act_that_a_refusal_names_exists():
+    named = {act_towards(stage, LOCKED) for stage in CardStage} - {None}
+    for file in (CLONE / "ledger").rglob("*.py"):
+        named |= {*re.findall(r'first_act=[^,)"]*"([^"]+)"', file.read_text("utf-8"))}
+    assert len(named) > 20
+    assert named <= ACTIONS.keys()
 
 
 def test_refusals_of_one_type_are_told_apart_by_their_codes(web):

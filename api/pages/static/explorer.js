@@ -30,7 +30,7 @@ The questions under **Ask** and the act **A unit disagrees** are filled in for t
 
 For other acts take the open season \`NAM-NAY\`, and a token and \`acting-as\` of: \`p-pc\` as \`PC:HEAD\`,
 \`p-van-phong\` as \`VP:OFFICE\`, \`p-ban-to-chuc\` as \`BTC:PARTY_ORG_COMMITTEE\`, \`p-hoi-dong\` as \`HDTDKT:COUNCIL\`,
-or \`p-quan\` as \`UBNDQ:DISTRICT\`. Their sample bodies show every field; \`examples/story.py\` has short ones.`;
+or \`p-quan\` as \`UBNDQ:DISTRICT\`. Their sample bodies are numbered steps that work on a new ledger; on the demo, change the codes.`;
 
 // Swagger UI takes many seconds for each step in a description of this size if that is OpenAPI 3.1.
 function inOpenApi30(key, node) {
@@ -52,7 +52,7 @@ for (const operation of Object.values(spec.paths).flatMap(Object.values)) {
   if (!tag) continue;
   Object.assign(operation, { tags: [tag], summary: MAIN[tag][operation.operationId] });
   const raises = operation.operationId === "dispute.raise";
-  if (raises) operation.requestBody.content["application/json"].example = DISAGREEMENT;
+  if (raises) Object.assign(operation.requestBody.content["application/json"], { example: DISAGREEMENT, examples: undefined });
   for (const parameter of raises || tag === "Ask" ? operation.parameters : []) {
     parameter.example = (raises ? RAISED : ASKED)[parameter.name];
   }

@@ -332,6 +332,8 @@ def _rated(
         f"đơn vị {', '.join(strange)}",
         under=clause_about("party.condition"),
         path=(*way, "covers"),
+        code="unknown",
+        first_act="party-organisation.cover",
     )
     who = _evaluator(desk, organised, paper.rated_by_body, paper.evaluator)
     stream = RATING.format(season=season, organisation=organisation)

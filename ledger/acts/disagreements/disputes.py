@@ -258,7 +258,7 @@ def _must_fit_kind(desk: Desk, kind: Kind, given: Mapping[str, object]) -> None:
     taken = {name for code, one in KINDS.items() if code in kin for name in one.takes}
     for name in sorted(given.keys() - taken - {"raised_by", "kind", "unit", "for_season"}):
         says = f"ý kiến về {KINDS[kind].name} không có mục này; hãy để trống"
-        desk.faults.check(given[name] is None, says, under=COLLECTIVE, field=name)
+        desk.faults.check(given[name] is None, says, under=COLLECTIVE, field=name, code="not-taken")
 
 
 def _named(desk: Desk, season: str, card: Scorecard, disputed: int | None) -> list[AnyRecorded]:
@@ -325,6 +325,7 @@ def _must_be_scored(
         f"{f'đơn vị {unit}' if unit else 'cụm, khối'}",
         under=COLLECTIVE,
         field="criterion",
+        code="unknown",
     )
 
 
@@ -750,6 +751,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     effects: Annotated[
         tuple[Decided, ...],
         Called("Điểm sau quyết định", "Các tiêu chí Hội đồng quyết định điểm, nếu có."),
+        NeededWhen("khi ý kiến về điểm mà Hội đồng không giữ nguyên điểm"),
     ] = (),
     order: Annotated[
         tuple[UnitCode, ...],

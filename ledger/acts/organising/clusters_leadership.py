@@ -7,7 +7,7 @@ from pydantic import BeforeValidator
 
 from ledger.acts.act import Desk, act
 from ledger.acts.lookups import held_meeting, rules
-from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
+from ledger.acts.needed import FieldRemark, Needed, NeededWhen, Paper, Reason
 from ledger.acts.offering import AT_CONFERENCE, HEADS, Offering
 from ledger.acts.policy import TABLE
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
@@ -47,6 +47,10 @@ DelegableAct = Annotated[DelegatedAct, BeforeValidator(_act_named)]
 SeasonMeant = Annotated[
     SeasonCode | None, NeededWhen("khi ngày đó có nhiệm kỳ của hai năm thi đua")
 ]
+TermEnd = Annotated[
+    ToDay | None, FieldRemark("Bắt buộc khi quy định không đặt nhiệm kỳ và không nêu năm thi đua.")
+]
+"""No `NeededWhen`: a term that overlaps another is also refused at this field."""
 
 
 @act(
@@ -107,7 +111,7 @@ def assign(
     unit: UnitCode,
     role: LeadingRole,
     from_day: FromDay,
-    to_day: ToDay | None = None,
+    to_day: TermEnd = None,
     season: SeasonCode | None = None,
     document: Document | None = None,
 ) -> Receipt:
@@ -152,7 +156,7 @@ def hand_over(  # noqa: PLR0913 — each is a field of the body
     role: LeadingRole,
     from_day: FromDay,
     reason: Reason = None,
-    to_day: ToDay | None = None,
+    to_day: TermEnd = None,
     season: SeasonMeant = None,
     document: Document | None = None,
 ) -> Receipt:

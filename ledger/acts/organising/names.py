@@ -22,7 +22,7 @@ from ledger.acts.correcting.erased_names import (
     touched,
 )
 from ledger.acts.correcting.remaining_names import remaining
-from ledger.acts.needed import Needed, Paper, Reason
+from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.rights import STANDING_BODY
 from ledger.aggregates.name_register import ERASED, NameRegister
@@ -49,7 +49,7 @@ class NamedMember(Value):
     """Somebody who sits in the council. What is left out stays as the register has it."""
 
     member: Annotated[Code, Called("Mã", "Mã của người này trong sổ.", "TVHD-01"), NEW_CODE]
-    name: Name | None = None
+    name: Annotated[Name | None, NeededWhen("khi sổ chưa có tên người này")] = None
     title: (
         Annotated[
             OneLine,

@@ -40,7 +40,9 @@ def issue(
     text: Annotated[
         str, Called("Tệp quy định", "Toàn bộ nội dung của tệp quy định, tối đa 1 MB.", _SHORTEST)
     ],
-    council: CouncilCode | None = None,
+    council: Annotated[
+        CouncilCode | None, NeededWhen("khi Thường trực phục vụ nhiều Hội đồng")
+    ] = None,
     document: Annotated[Document | None, Needed("phải dẫn văn bản ban hành")] = None,
     taken_from: Annotated[
         Text | None,

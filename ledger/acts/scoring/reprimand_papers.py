@@ -62,7 +62,8 @@ def paper_for(
         paper = own.applicable(code, unit)
     except Refused as refused:
         named = "batch" if refused.field == "batch" else field
-        raise Refused(refused.says, under=refused.under, field=named) from None
+        refused.tell([fault._replace(path=(named,)) for fault in refused.errors])
+        raise
     _of_season(desk, paper.document, field)
     registers = [] if desk.replays else desk.ledger.states(PaperRegister).values()
     noted = fate_of(paper.document, (one for of in registers for one in of.noted), season)

@@ -35,7 +35,7 @@ class UnitCame(Value):
 
     unit: UnitCode
     came: PartsCame = ()
-    right: RightParts | None = None
+    right: Annotated[RightParts | None, NeededWhen("khi đơn vị có người dự")] = None
 
 
 @act(

@@ -55,7 +55,7 @@ def adopt(  # noqa: PLR0913 — each is a field of the body
     document: Paper = None,
     adopted_on: AdoptedOn | None = None,
     meeting: Annotated[MeetingCode | None, JUDGES_OTHERS] = None,
-    signers: Annotated[Signers, MANY] = (),
+    signers: Annotated[Signers, MANY, NeededWhen("khi ghi giao ước thi đua")] = (),
     replaces: Annotated[
         ReplacedPaperAt | None,
         NeededWhen("khi cụm, khối đã có quy chế: ghi sự kiện được thay"),

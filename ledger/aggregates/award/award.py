@@ -333,7 +333,11 @@ class Award(
         """End a nomination; what was proposed or granted upon it stays."""
         said = Wording.of(rules)
         if not self.is_nominated(level):
-            raise WrongStage(f"đơn vị không được suy tôn {said.award(level)}", under=CONFERENCE)
+            raise WrongStage(
+                f"đơn vị không được suy tôn {said.award(level)}",
+                under=CONFERENCE,
+                first_act="award.nominate",
+            )
         return NominationEnded(level=level, document=document, wording=said.stored(level))
 
     def propose(
@@ -562,7 +566,10 @@ class Award(
     def _granted(self, level: Level, said: Wording) -> Decision:
         if not self.granted(level):
             raise WrongStage(
-                f"{said.award(level)} chưa được tặng hoặc đã bị hủy", under=LAW, field="level"
+                f"{said.award(level)} chưa được tặng hoặc đã bị hủy",
+                under=LAW,
+                field="level",
+                first_act="award.decide",
             )
         return self.decisions[level]
 

@@ -274,7 +274,7 @@ class Procedure:
     def _has_file(self, level: Level, rules: Regulation | None) -> None:
         if not self.holds_file(level):
             says = f"chưa nhận hồ sơ đề nghị {Wording.of(rules).award(level)} của đơn vị"
-            raise WrongStage(says, under=DOSSIER, field="level")
+            raise WrongStage(says, under=DOSSIER, field="level", first_act="award.receive-file")
 
     # The fold
 

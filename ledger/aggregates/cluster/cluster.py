@@ -246,6 +246,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
                 "quy định không đặt nhiệm kỳ; hãy ghi ngày cuối, hoặc năm thi đua",
                 under=LEADERSHIP,
                 field="to_day",
+                code="required-here",
             )
         last = to_day or years_later(from_day, term_years or 0) - ONE_DAY
         faults = Faults(LEADERSHIP)
@@ -369,7 +370,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
 
     def _standing(self, on: date) -> None:
         if self.from_day is None:
-            raise WrongStage(f"chưa có cụm, khối mang mã {self.code(1)}", under=CITY_DECIDES)
+            raise WrongStage(
+                f"chưa có cụm, khối mang mã {self.code(1)}",
+                under=CITY_DECIDES,
+                first_act="cluster.establish",
+            )
         if on < self.from_day:
             says = f"cụm, khối thành lập từ ngày {viet_day(self.from_day)}"
             raise WrongStage(f"{says}, ngày {viet_day(on)} chưa có", under=CITY_DECIDES)

@@ -330,7 +330,9 @@ class Complaint(
         """Send the decision; it can be sent to further addressees later."""
         matter = self._there("gửi quyết định giải quyết")
         if not self.is_decided:
-            raise WrongStage("chưa có quyết định giải quyết khiếu nại để gửi")
+            raise WrongStage(
+                "chưa có quyết định giải quyết khiếu nại để gửi", first_act="complaint.decide"
+            )
         if not addressees:
             raise Refused("phải nêu nơi nhận quyết định", field="addressees")
         return ComplaintDecisionSent(
@@ -345,7 +347,9 @@ class Complaint(
 
     def _there(self, act: str) -> Matter:
         if self.matter is None or not self.courses:
-            raise WrongStage(f"chưa {act} được: chưa nhận khiếu nại nào")
+            raise WrongStage(
+                f"chưa {act} được: chưa nhận khiếu nại nào", first_act="complaint.receive"
+            )
         if self.stage is ComplaintStage.WITHDRAWN:
             raise WrongStage(f"không {act} được nữa: khiếu nại đã được rút")
         return self.matter

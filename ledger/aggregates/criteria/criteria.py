@@ -413,14 +413,18 @@ def _faults(
     for problem in scale_problems(_rows(criteria), regulation, bonus_inside=bonus_inside):
         at = places.get(problem.code or "")
         way: Path = ("criteria",) if at is None else ("criteria", at, problem.field)
-        yield Fault(problem.says, CRITERIA, way)
+        is_omitted = at is not None and getattr(criteria[at], problem.field) is None
+        code = "required-here" if is_omitted else problem.kind
+        total = problem.total
+        yield Fault(problem.says, CRITERIA, way, code=code, minimum=total, maximum=total)
+    groups = {c.parent for c in criteria}
     for n, c in enumerate(criteria):
-        if c.type is not None and c.scored_by is None:
+        if c.code not in groups and c.scored_by is None:
             says = f"tiêu chí {c.code} chưa ghi người chấm"
-            yield Fault(says, CRITERIA, ("criteria", n, "scored_by"))
-        if c.type is None and c.scored_by is not None:
+            yield Fault(says, CRITERIA, ("criteria", n, "scored_by"), code="required-here")
+        if c.code in groups and c.type is None and c.scored_by is not None:
             says = f"tiêu chí {c.code} không có loại nên không ghi người chấm"
-            yield Fault(says, CRITERIA, ("criteria", n, "scored_by"))
+            yield Fault(says, CRITERIA, ("criteria", n, "scored_by"), code="not-taken")
         if c.type is None and c.rule is not None:
             says = f"tiêu chí {c.code} không có loại nên không ghi cách tính"
             yield Fault(says, CRITERIA, ("criteria", n, "rule"))

@@ -48,7 +48,11 @@ name_codes(RewardedFact, VIET_REWARDED)
 
 CriterionType = Annotated[
     LeafType,
-    Called("Loại", "Tiêu chí được chấm theo cách nào; nhóm tiêu chí thì bỏ trống.", "graded"),
+    Called(
+        "Loại",
+        "Tiêu chí được chấm theo cách nào. Bắt buộc khi không có tiêu chí con; nhóm thì bỏ trống.",
+        "graded",
+    ),
 ]
 
 
@@ -70,9 +74,24 @@ class Criterion(Value):
     name: Annotated[
         Text, Called("Tên", "Tên tiêu chí hoặc nhóm, như trong bảng.", "Thu ngân sách đạt dự toán")
     ]
-    max: MaxPoints | None = None
+    max: Annotated[
+        MaxPoints | None,
+        Called(
+            "Tối đa",
+            "Số điểm cao nhất. Bắt buộc, trừ ở nhóm ngoài thang điểm hoặc có mức tính tối đa.",
+            "20.00",
+        ),
+    ] = None
     type: CriterionType | None = None
-    scored_by: Scorer | None = None
+    scored_by: Annotated[
+        Scorer | None,
+        Called(
+            "Người chấm",
+            "Ai cho điểm: chính đơn vị, cụm, khối trưởng, Thường trực Hội đồng hoặc một cơ quan "
+            "khác. Bắt buộc khi không có tiêu chí con; nhóm thì bỏ trống.",
+            "SELF",
+        ),
+    ] = None
     rule: Rule | None = None
     cap: Annotated[
         Points | None,

@@ -216,7 +216,9 @@ class Dispute(
     ) -> OpinionReserved:
         """Keep a unit's opinion on record, at any time after the first event; once a round."""
         if self.matter is None:
-            raise WrongStage("chưa có ý kiến nào để bảo lưu", under=COLLECTIVE)
+            raise WrongStage(
+                "chưa có ý kiến nào để bảo lưu", under=COLLECTIVE, first_act="dispute.raise"
+            )
         if unit in self.reserved:
             raise WrongStage(f"{unit} đã bảo lưu ý kiến", under=COLLECTIVE)
         return OpinionReserved(matter=self.matter, unit=unit, meeting=meeting, reason=reason)
@@ -316,7 +318,11 @@ class Dispute(
     ) -> CouncilBallotRecorded:
         """Record the ballot over all members, by member or by count, with its flaws."""
         if self.matter is None or self.stage not in VOTED_ON:
-            raise WrongStage("Hội đồng chỉ biểu quyết về ý kiến đã được báo cáo", under=COLLECTIVE)
+            raise WrongStage(
+                "Hội đồng chỉ biểu quyết về ý kiến đã được báo cáo",
+                under=COLLECTIVE,
+                first_act=self._report_owed,
+            )
         if not self.votable:
             raise WrongStage(
                 "đã ghi kết quả biểu quyết và Hội đồng đã quyết định", under=COLLECTIVE
@@ -344,7 +350,11 @@ class Dispute(
     ) -> DisagreementSentBack:
         """Send it back to the cluster, with a question and a day that is not before `on`."""
         if self.matter is None or not self.is_with_council:
-            raise WrongStage("Hội đồng chỉ trả lại ý kiến đang chờ mình", under=COLLECTIVE)
+            raise WrongStage(
+                "Hội đồng chỉ trả lại ý kiến đang chờ mình",
+                under=COLLECTIVE,
+                first_act=self._report_owed,
+            )
         faults = Faults(COLLECTIVE)
         faults.check(question, "phải nêu điều cần làm rõ", field="question")
         says = f"phải nêu hạn báo cáo lại, từ ngày {viet_day(on)} trở đi"
@@ -401,7 +411,9 @@ class Dispute(
         if self.matter is None or not self.is_decidable(needs_report=needs_report):
             which = "đã được báo cáo" if needs_report else "chưa thống nhất"
             raise WrongStage(
-                f"Hội đồng chỉ quyết định ý kiến {which} và chưa quyết định", under=COLLECTIVE
+                f"Hội đồng chỉ quyết định ý kiến {which} và chưa quyết định",
+                under=COLLECTIVE,
+                first_act=self._report_owed,
             )
         faults = Faults(COLLECTIVE)
         paper = faults.paper(document, "quyết định của Hội đồng")
@@ -444,7 +456,11 @@ class Dispute(
     ) -> CouncilDecisionNotified:
         """Notify the addressees of the decision; further ones can be notified later."""
         if self.matter is None or not self.is_decided:
-            raise WrongStage("chưa có quyết định của Hội đồng để thông báo", under=COLLECTIVE)
+            raise WrongStage(
+                "chưa có quyết định của Hội đồng để thông báo",
+                under=COLLECTIVE,
+                first_act=None if self.is_closed else "dispute.decide",
+            )
         if not addressees:
             raise Refused("thông báo phải nêu nơi nhận", under=COLLECTIVE, field="addressees")
         return CouncilDecisionNotified(
@@ -469,9 +485,18 @@ class Dispute(
 
     # Parts of decisions
 
+    @property
+    def _report_owed(self) -> str | None:
+        """Return the act that brings it before the council, while it is with the cluster."""
+        return "dispute.escalate" if self.is_with_cluster else None
+
     def _open(self, act: str) -> Matter:
         if self.matter is None:
-            raise WrongStage(f"chưa {act} được: ý kiến chưa được nêu", under=COLLECTIVE)
+            raise WrongStage(
+                f"chưa {act} được: ý kiến chưa được nêu",
+                under=COLLECTIVE,
+                first_act="dispute.raise",
+            )
         if self.is_closed:
             raise WrongStage(
                 f"không {act} được nữa: ý kiến đã thống nhất, đã rút hoặc đã có quyết định; "

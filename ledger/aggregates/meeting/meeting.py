@@ -127,6 +127,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             raise WrongStage(
                 "chưa có báo cáo về nội dung, thời gian cuộc họp để Hội đồng thống nhất",
                 under=CONCURRENCE,
+                first_act="meeting.propose",
             )
         return CouncilConcurrenceGiven(on_day=on_day, document=document, content=content)
 
@@ -143,6 +144,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             raise WrongStage(
                 "chưa có báo cáo về nội dung, thời gian cuộc họp để Hội đồng cho ý kiến",
                 under=CONCURRENCE,
+                first_act="meeting.propose",
             )
         if not reason:
             raise Unjustified(
@@ -167,7 +169,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     ) -> MeetingArranged:
         """Name the unit that hosts the meeting, and who is invited in addition to the members."""
         if self.kind is None:
-            raise WrongStage("cuộc họp chưa được báo cáo hay ghi nhận", under=CONCURRENCE)
+            raise WrongStage(
+                "cuộc họp chưa được báo cáo hay ghi nhận",
+                under=CONCURRENCE,
+                first_act="meeting.propose",
+            )
         if host is None and not guests:
             raise Refused(
                 "phải ghi đơn vị đăng cai hoặc cơ quan, đơn vị được mời", under=GUESTS, field="host"
@@ -317,7 +323,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         kind = self.kind
         under = kind and CONTENTS.get(kind.value, kind.clause)
         if kind is None or self.held_on is None:
-            raise WrongStage("cuộc họp chưa được ghi nhận đã họp", under=under or COLLECTIVE)
+            raise WrongStage(
+                "cuộc họp chưa được ghi nhận đã họp",
+                under=under or COLLECTIVE,
+                first_act="meeting.hold",
+            )
         if not content and document is None:
             raise Refused(
                 "phải ghi kết quả hoặc dẫn văn bản, biên bản có kết quả",
@@ -337,7 +347,9 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     def _was_held(self, under: str) -> tuple[MeetingKind, str, date]:
         """Return kind, cluster and day of a cluster's meeting. Refused: it was not held."""
         if self.kind is None or self.held_on is None:
-            raise WrongStage("cuộc họp chưa được ghi nhận đã họp", under=under)
+            raise WrongStage(
+                "cuộc họp chưa được ghi nhận đã họp", under=under, first_act="meeting.hold"
+            )
         if self.cluster is None:
             raise Refused(f"{self.kind.viet} không có đại biểu của đơn vị thành viên", under=under)
         return self.kind, self.cluster, self.held_on

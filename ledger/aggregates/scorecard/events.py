@@ -70,7 +70,10 @@ class SelfScored(Value):
 
     criterion: CriterionCode
     points: ComputablePoints = None
-    measured: MeasuredValue | None = None
+    measured: Annotated[
+        MeasuredValue | None,
+        Called("Số đo", "Kết quả đạt được. Bắt buộc khi điểm tính theo công thức.", "97.25"),
+    ] = None
     evidence: Annotated[
         tuple[DocumentRef, ...], Called("Minh chứng", "Các văn bản, tài liệu chứng minh kết quả.")
     ] = ()

@@ -35,6 +35,7 @@ from ledger.aggregates.scorecard.stages import (
     TAKES,
     CardStage,
     Layer,
+    act_towards,
     after_determination,
 )
 from ledger.kernel.events import AnyRecorded, Event, State
@@ -224,6 +225,7 @@ class Figures(State):
                 f"văn bản {printed} đã được áp dụng vào phiếu này tại sự kiện số {first.position}",
                 under=REPRIMANDS,
                 field=field,
+                code="duplicate",
             )
 
     def _unanswered(self, withdrawal: Withdrawal, field: str | None = None) -> Applied:
@@ -251,7 +253,11 @@ class Figures(State):
         if self.stage is CardStage.CLOSED:
             raise WrongStage(f"{self.stands()}; không {act} được nữa", under=AGREEMENT)
         if self.stage not in OPEN_FOR_HEAD:
-            raise WrongStage(f"chưa {act} được: {self.stands()}", under=SELF_SCORE_FIRST)
+            raise WrongStage(
+                f"chưa {act} được: {self.stands()}",
+                under=SELF_SCORE_FIRST,
+                first_act=act_towards(self.stage, OPEN_FOR_HEAD),
+            )
 
     def _as_seen(self, criterion: str, seen: Decimal | None) -> None:
         """Refuse a change whose author saw neither the cluster's points nor the council's."""
@@ -433,7 +439,13 @@ class Figures(State):
 def leaf_of(leaves: Leaves, criterion: str, field: str | None = None) -> Leaf:
     """Return the leaf of a criterion; Refused: it does not exist, or is a heading of others."""
     if criterion not in leaves:
-        raise Refused(no_leaf(criterion, leaves), under=SCALE, field=field)
+        raise Refused(
+            no_leaf(criterion, leaves),
+            under=SCALE,
+            field=field,
+            code="unknown",
+            expected=(*leaves,),
+        )
     return leaves[criterion]
 
 

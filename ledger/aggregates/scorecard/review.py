@@ -35,7 +35,14 @@ from ledger.aggregates.scorecard.figures import (
 )
 from ledger.aggregates.scorecard.joint_changes import head_alone
 from ledger.aggregates.scorecard.reprimand_references import Paper, Withdrawal
-from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD, CardStage, Layer, scorer_named
+from ledger.aggregates.scorecard.stages import (
+    OPEN_FOR_HEAD,
+    TAKES,
+    CardStage,
+    Layer,
+    act_towards,
+    scorer_named,
+)
 from ledger.kernel.refusals import Faults, Refused, WrongStage
 from ledger.kernel.terms import Conflicted
 from ledger.kernel.values import DocumentRef, viet, viet_day
@@ -104,14 +111,18 @@ class Review(Computing):
                     "; hãy ghi «Yêu cầu giải trình» để đơn vị bổ sung, hoặc «Điều chỉnh điểm»; "
                     "nếu mở rà soát nhầm thì bỏ việc đó ở «Sửa sai»"
                 )
-            raise WrongStage(says, under=REVIEW)
+            raise WrongStage(says, under=REVIEW, first_act=act_towards(self.stage, TAKES))
         must(reason, "trả lại phiếu phải nêu lý do", REVIEW)
         return ScorecardReturned(submission=self.submission, no_head=no_head or None, reason=reason)
 
     def open_review(self, *, implied: bool = False) -> ReviewOpened:
         """Begin the review of the latest submission."""
         if self.stage is not CardStage.SUBMITTED:
-            raise WrongStage(f"không mở rà soát được: {self.stands()}", under=SELF_SCORE_FIRST)
+            raise WrongStage(
+                f"không mở rà soát được: {self.stands()}",
+                under=SELF_SCORE_FIRST,
+                first_act=act_towards(self.stage, TAKES),
+            )
         return ReviewOpened(submission=self.submission, implied=implied or None)
 
     def awaits(self, scorers: Collection[str]) -> tuple[str, ...]:
@@ -248,6 +259,7 @@ class Review(Computing):
             raise Refused(
                 f"tiêu chí {criterion} chưa có điểm của {who} để điều chỉnh",
                 under=REVIEW,
+                first_act="scorecard.score",
             )
         faults, how = Faults(), None
         with faults.at():
@@ -394,7 +406,7 @@ class Review(Computing):
         faults.check(
             amount is None or standing is not None,
             f"tiêu chí {criterion} chưa có điểm của {scorer_named(leaf.scored_by)} để trừ",
-            under=REVIEW, field="criterion",
+            under=REVIEW, field="criterion", first_act="scorecard.score",
         )  # fmt: skip
         is_table = points is not None and amount is not None and not included
         if standing is not None and amount is not None and not is_table:
@@ -408,6 +420,8 @@ class Review(Computing):
                 f"{viet(standing)} điểm",
                 under=REPRIMANDS,
                 field="points",
+                code="out-of-range",
+                maximum=standing,
             )
         faults.refuse()
         assert points is not None  # noqa: S101 — refused above
@@ -473,6 +487,8 @@ class Review(Computing):
             f"{viet(standing)} điểm",
             under=REPRIMANDS,
             field="points",
+            code="out-of-range",
+            minimum=standing,
         )
         faults.basis(reason, "trả lại điểm phải nêu lý do", under=REPRIMANDS, field="reason")
         before = faults.given(standing, f"tiêu chí {criterion} chưa có điểm", under=REPRIMANDS)
@@ -500,7 +516,11 @@ class Review(Computing):
     ) -> ReviewCompleted:
         """Close the review with its total, or with the lines that still lack a figure."""
         if self.stage is not CardStage.REVIEW:
-            raise WrongStage(f"không hoàn thành rà soát được: {self.stands()}", under=REVIEW)
+            raise WrongStage(
+                f"không hoàn thành rà soát được: {self.stands()}",
+                under=REVIEW,
+                first_act=act_towards(self.stage, OPEN_FOR_HEAD),
+            )
         sum_, lacking = self.sum(Layer.REVIEW)
         return ReviewCompleted(
             total=sum_,

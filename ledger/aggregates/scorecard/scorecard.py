@@ -74,6 +74,7 @@ from ledger.aggregates.scorecard.stages import (
     WITH_RESULT,
     CardStage,
     Layer,
+    act_towards,
     before_agreement,
     before_council,
     only_council_changes,
@@ -161,7 +162,11 @@ class Scorecard(
         """
         if unsent and self.stage is not CardStage.MISSING:
             says = "chỉ chấm thay cho đơn vị đã được ghi nhận không gửi điểm tự chấm"
-            raise WrongStage(f"{says}; {self.stands()}", under=SELF_SCORE_FIRST)
+            raise WrongStage(
+                f"{says}; {self.stands()}",
+                under=SELF_SCORE_FIRST,
+                first_act="scorecard.miss" if self.stage is CardStage.EMPTY else None,
+            )
         if self.stage not in OPEN_FOR_UNIT:
             left = "chỉ còn điều chỉnh được" if entered_by else "không gửi lại điểm tự chấm được"
             raise WrongStage(f"{self.stands()}, {left}", under=SELF_SCORE_FIRST)
@@ -185,6 +190,8 @@ class Scorecard(
             f"chưa chấm tiêu chí {', '.join(missing)}",
             under=SELF_SCORE_FIRST,
             field="lines",
+            code="incomplete",
+            expected=tuple(missing),
         )
         faults.refuse()
         return SelfScoreSubmitted(
@@ -241,7 +248,11 @@ class Scorecard(
     ) -> ResultNotified:
         """Notify the addressees of the current figures, once the review is complete (B.II.2)."""
         if self.stage not in WITH_RESULT:
-            raise WrongStage(f"không có kết quả để thông báo: {self.stands()}", under=REVIEW)
+            raise WrongStage(
+                f"không có kết quả để thông báo: {self.stands()}",
+                under=REVIEW,
+                first_act=act_towards(self.stage, WITH_RESULT),
+            )
         if not self.figures_at:
             raise WrongStage(
                 f"phiếu của đơn vị {self.code(2)} không còn điểm nào để thông báo", under=REVIEW
@@ -272,8 +283,12 @@ class Scorecard(
             raise WrongStage(
                 f"{self.stands(CardStage.AGREED)}, không thống nhất lại được", under=AGREEMENT
             )
-        if self.stage not in before_agreement(rules or regulation()):
-            raise WrongStage(f"không thống nhất điểm được: {self.stands()}", under=AGREEMENT)
+        if self.stage not in (ready := before_agreement(rules or regulation())):
+            raise WrongStage(
+                f"không thống nhất điểm được: {self.stands()}",
+                under=AGREEMENT,
+                first_act=act_towards(self.stage, ready),
+            )
         if not self.leaves:
             raise WrongStage(
                 f"phiếu của đơn vị {self.code(2)} không còn điểm tự chấm nào để thống nhất",
@@ -311,7 +326,8 @@ class Scorecard(
         rules = rules or regulation()
         if self.stage not in before_council(rules):
             says = f"chỉ thẩm định được phiếu {_ready(rules)}; {self.stands()}"
-            raise WrongStage(says, under=COUNCIL)
+            first = act_towards(self.stage, before_council(rules), rules)
+            raise WrongStage(says, under=COUNCIL, first_act=first)
         if not self.leaves:
             raise WrongStage("phiếu không còn điểm tự chấm nào để thẩm định", under=COUNCIL)
         sum_, lacking = self.sum(Layer.COUNCIL)
@@ -349,7 +365,7 @@ class Scorecard(
         early = not self.is_determinable(rules)
         if early and not self.leaves:
             says = f"Hội đồng chỉ quyết định điểm của phiếu đã có điểm; {self.stands()}"
-            raise WrongStage(says, under=COUNCIL)
+            raise WrongStage(says, under=COUNCIL, first_act=act_towards(self.stage, TAKES))
         faults = Faults()
         paper = faults.basis(
             document, "quyết định điểm của Hội đồng phải dẫn văn bản", under=COUNCIL,
@@ -420,7 +436,8 @@ class Scorecard(
             raise Refused(says, under=COUNCIL)
         if self.stage not in LOCKED | before_council(rules):
             says = f"chỉ thẩm định được phiếu {_ready(rules)}; {self.stands()}"
-            raise WrongStage(says, under=COUNCIL)
+            first = act_towards(self.stage, before_council(rules), rules)
+            raise WrongStage(says, under=COUNCIL, first_act=first)
 
     def close(
         self,

@@ -3,6 +3,7 @@
 A stage says how far the card has come, and thus who may change it; a layer says who set a figure.
 """
 
+from collections.abc import Collection
 from enum import StrEnum
 
 from ledger.kernel.actors import Actor, Role
@@ -68,6 +69,31 @@ def before_council(rules: Regulation) -> frozenset[CardStage]:
     """Return the stages in which a card waits for the council."""
     earlier = () if rules.scoring.agreed else before_agreement(rules)
     return frozenset({CardStage.AGREED, *earlier})
+
+
+_LEFT_BY = {
+    CardStage.EMPTY: "scorecard.submit",
+    CardStage.MISSING: "scorecard.submit",
+    CardStage.RETURNED: "scorecard.submit",
+    CardStage.SUBMITTED: "scorecard.open-review",
+    CardStage.REVIEW: "scorecard.complete-review",
+    CardStage.REVIEWED: "cluster.agree-scores",
+}
+
+
+def act_towards(
+    stage: CardStage, wanted: Collection[CardStage], rules: Regulation | None = None
+) -> str | None:
+    """Return the next act on a card's way to one of some stages; None if it is past them.
+
+    >>> act_towards(CardStage.SUBMITTED, OPEN_FOR_HEAD), act_towards(CardStage.AGREED, TAKES)
+    ('scorecard.open-review', None)
+    """
+    order = [*CardStage]
+    if order.index(stage) >= min(map(order.index, wanted)):
+        return None
+    is_ready = rules and stage in before_agreement(rules)
+    return _LEFT_BY[CardStage.REVIEWED if is_ready else stage]
 
 
 def only_council_changes(rules: Regulation) -> bool:
