@@ -204,7 +204,7 @@ def marked(response: Response, answer: A) -> A:
 
 def link_next(response: Response, path: str, **query: object) -> None:
     """Put on a response where the next page is."""
-    response.headers["Link"] = f'<{path}?{urlencode(query)}>; rel="next"'
+    response.headers["Link"] = f'<{path}?{urlencode(query, doseq=True)}>; rel="next"'
 
 
 def etag(version: int, content: str | None = None) -> str:

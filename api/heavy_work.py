@@ -15,7 +15,7 @@ from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
 from contextvars import ContextVar
 from functools import cache
-from threading import BoundedSemaphore
+from threading import BoundedSemaphore, Event
 from time import monotonic
 
 from anyio import Semaphore, from_thread, move_on_after, to_thread
@@ -84,6 +84,7 @@ class LedgerShare:
     def __init__(self) -> None:
         """Begin with nothing taken."""
         self.waiters = BoundedSemaphore(10)
+        self.followers = BoundedSemaphore(10)
         self._turns: dict[WorkQueue, Semaphore] = {}
 
     def of(self, queue: WorkQueue) -> Semaphore:
@@ -155,6 +156,8 @@ LARGE_BODIES = WorkQueue(at_once=1, waiting=50)
 """Checking the form of large JSON bodies, and giving back a form that came without a session."""
 WATCHING = WorkQueue(at_once=1, waiting=400, lapses=1.0)
 """The page of a season; see `api.pages.watching`."""
+FOLLOWING = WorkQueue(at_once=1, waiting=400, lapses=1.0)
+"""Readers of the journal that may wait. One act wakes them all, and they answer one by one."""
 
 _QUEUES = {
     r"GET /seasons/\{season\}": WATCHING,
@@ -234,6 +237,9 @@ def _turn_in_thread() -> Iterator[None]:
 
 
 _WAITERS = BoundedSemaphore(50)
+_FOLLOWERS = BoundedSemaphore(50)
+STOPPING = Event()
+"""Set while the process stops, so that waiting readers are answered and do not delay it."""
 
 
 @contextmanager
@@ -241,16 +247,34 @@ def only_waiting() -> Iterator[bool]:
     """Let a request's thread wait without counting as at work; yield False if too many wait."""
     seat = _SEAT.get()
     with ExitStack() as held:
-        for waiters in (seat.share.waiters, _WAITERS) if seat else (_WAITERS,):
-            if not waiters.acquire(blocking=False):
-                yield False
-                return
-            held.callback(waiters.release)
+        if not _admitted(held, seat.share.waiters if seat else None, _WAITERS):
+            yield False
+            return
         from_thread.run_sync(_add_threads, 1)
         held.callback(from_thread.run_sync, _add_threads, -1)
         if seat:
             from_thread.run_sync(seat.leave)
         yield True
+
+
+@contextmanager
+def following() -> Iterator[bool]:
+    """Let a request wait for events in the event loop; yield False if too many wait.
+
+    These are counted apart, so that they take no place from an act that waits for the witnesses.
+    """
+    if seat := _SEAT.get():
+        seat.leave()
+    with ExitStack() as held:
+        yield _admitted(held, seat.share.followers if seat else None, _FOLLOWERS)
+
+
+def _admitted(held: ExitStack, *limits: BoundedSemaphore | None) -> bool:
+    for waiters in filter(None, limits):
+        if not waiters.acquire(blocking=False):
+            return False
+        held.callback(waiters.release)
+    return True
 
 
 @contextmanager

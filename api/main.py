@@ -20,7 +20,7 @@ from anyio import to_thread
 from starlette.types import ASGIApp
 
 from api.connections import Accepting, Connections, PatientProtocol, room
-from api.heavy_work import THREADS
+from api.heavy_work import STOPPING, THREADS
 from api.incidents import Incidents, reporting_to
 from api.metrics import shared_counters
 from api.opening import (
@@ -189,6 +189,7 @@ def run(
     def stop(_number: int, _frame: FrameType | None) -> None:
         first, server.should_exit = not server.should_exit, True
         if first:
+            STOPPING.set()
             stopping()
 
     before = {number: signal.signal(number, stop) for number in _SIGNALS}
@@ -199,6 +200,7 @@ def run(
     finally:
         for number, handler in before.items():
             signal.signal(number, handler)
+        STOPPING.clear()
         made.close()
 
 

@@ -139,6 +139,9 @@ _ELSEWHERE = {
     "cursor": "query",
     "after": "query",
     "resume": "query",
+    "stream": "query",
+    "stream_prefix": "query",
+    "topic": "query",
     "Idempotency-Key": "header",
     "If-Match": "header",
 }

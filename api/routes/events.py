@@ -1,20 +1,66 @@
 """Routes for recorded events, and for what would follow from other decisions."""
 
-from typing import Annotated
+from functools import partial
+from time import monotonic
+from typing import Annotated, Any
 
+from anyio import sleep
 from fastapi import APIRouter, Depends, Path, Query
+from pydantic import Field
+from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, Sees, link_next, marked, reader
+from api.asking import Asked, AskedFor, QueryCut, Sees, link_next, marked, reader
 from api.bodies import Route
 from api.contract import NEXT, READ, errors, headers
+from api.heavy_work import FOLLOWING, STOPPING, following
+from api.routes.acts import WAIT_SECONDS
+from ledger.aggregates.scorecard import Scorecard
+from ledger.journal.notifications import POLL_SECONDS
 from ledger.kernel.values import LAST_POSITION
+from ledger.ledger import Ledger
 from ledger.questions.inspecting import history as histories
+from ledger.questions.inspecting.event_filter import EVERY_EVENT, EventFilter
 from ledger.questions.inspecting.history import PAGE_MAX, EventPage, EventWhole
+from ledger.questions.inspecting.topic_schemas import TopicList, topic_list, topic_schema
+from ledger.questions.organising.persons import NOBODY, Seer
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import Supposition, what_if
 
 router = APIRouter(prefix="/v1", dependencies=[Depends(reader)], route_class=Route)
+
+_Names = list[Annotated[str, Field(pattern=r"^[A-Za-z0-9._/+-]{1,300}$")]] | None
+_CARD, _CARDS = Scorecard.stream_id("2024", "PA"), Scorecard.stream_prefix("2024")
+_FILTERS_MOST = 100
+_RETRY_SECONDS = 5
+_HEADERS = {
+    "Link": NEXT,
+    "Ledger-Resume": "mã đọc tiếp, để gửi lại trong resume",
+    "Retry-After": "có khi đã quá nhiều người đang chờ; hỏi lại sau chừng ấy giây",
+}
+
+
+def _repeatable(says: str, example: str) -> Any:  # noqa: ANN401 — as FastAPI's `Query`
+    return Query(max_length=_FILTERS_MOST, description=says, examples=[[example]])
+
+
+async def _filter(
+    stream: Annotated[
+        _Names, _repeatable("Chỉ chuỗi sự kiện này; ghi được nhiều lần.", _CARD)
+    ] = None,
+    stream_prefix: Annotated[
+        _Names,
+        _repeatable("Chỉ các chuỗi có mã bắt đầu như vậy; ghi được nhiều lần.", _CARDS),
+    ] = None,
+    topic: Annotated[
+        _Names,
+        _repeatable(
+            "Chỉ loại sự kiện này, trong /v1/topics; ghi được nhiều lần.",
+            "scorecard.criterion-adjusted.v1",
+        ),
+    ] = None,
+) -> EventFilter:
+    return EventFilter(stream or (), stream_prefix or (), topic or ())
 
 
 @router.get(
@@ -22,24 +68,121 @@ router = APIRouter(prefix="/v1", dependencies=[Depends(reader)], route_class=Rou
     operation_id="events",
     summary="Các sự kiện theo thứ tự ghi",
     tags=["questions"],
-    responses={200: {"headers": headers(Link=NEXT)}, **READ},
+    responses={200: {"headers": headers(**_HEADERS)}, **READ, **errors(409)},
 )
-def events(
+async def awaited_events(  # noqa: PLR0913 — each is a parameter of the address
     ledger: Asked,
     response: Response,
     cut: AskedFor,
+    to: Sees,
+    only: Annotated[EventFilter, Depends(_filter)],
+    *,
     after: Annotated[int, Query(ge=0, le=LAST_POSITION, description="Sau vị trí này.")] = 0,
     limit: Annotated[int, Query(ge=1, le=PAGE_MAX)] = 100,
+    facts: Annotated[bool, Query(description="Kèm các dữ kiện của từng sự kiện.")] = False,
+    resume: Annotated[
+        str | None,
+        Query(max_length=1_000, description="Mã đọc tiếp của lần đọc trước, thay cho after."),
+    ] = None,
+    wait: Annotated[
+        int,
+        Query(
+            ge=0, le=WAIT_SECONDS, description="Chưa có sự kiện mới thì chờ tối đa bấy nhiêu giây."
+        ),
+    ] = 0,
 ) -> EventPage:
-    """Return the next events after a position."""
-    answer = histories.events(ledger, after=after, limit=limit, **cut._asdict())
-    answer = marked(response, answer)
+    """Return the next events after a position or a resume token, or wait for them.
+
+    To follow the journal, send each answer's `resume` with the same filters. 409 means that the
+    ledger no longer has what was read: read again from the beginning.
+
+    A filter also lets through what voids, restores, respells or erases one of its events.
+    Each event's `effect` says which version of a fact begins or ends to count.
+    """
+    ask = partial(events, ledger, response, cut, limit=limit, only=only, facts=facts, to=to)
+    if not wait or cut.as_of is not None:  # nothing is added to the past
+        return await run_in_threadpool(ask, after=after, resume=resume)
+    until = monotonic() + wait
+    with following() as may_wait:
+        while True:
+            async with FOLLOWING.turn():
+                page = await run_in_threadpool(ask, after=after, resume=resume)
+            if page.events or page.next:
+                return page
+            if not may_wait:
+                response.headers["Retry-After"] = str(_RETRY_SECONDS)
+                return page
+            if not await _moved(ledger, page.as_of.position, until):
+                return page
+            if page.resume:
+                after, resume = 0, page.resume
+
+
+async def _moved(ledger: Ledger, head: int, until: float) -> bool:
+    """Wait until the journal has another head; False if the time is up, or the process stops."""
+    while (now := monotonic()) < until and not STOPPING.is_set():
+        tick = (
+            now - now % POLL_SECONDS + POLL_SECONDS
+        )  # the same for all, so they share a statement
+        await sleep(tick - now)
+        async with FOLLOWING.turn():
+            if await run_in_threadpool(ledger.kept.head_since, tick) != head:
+                return True
+    return False
+
+
+def events(  # noqa: PLR0913 — as the route
+    ledger: Ledger,
+    response: Response,
+    cut: QueryCut,
+    after: int = 0,
+    limit: int = 100,
+    *,
+    only: EventFilter = EVERY_EVENT,
+    resume: str | None = None,
+    facts: bool = False,
+    to: Seer = NOBODY,
+) -> EventPage:
+    """Return a page of events as it is now, and put its headers on the response."""
+    answer = histories.events(
+        ledger, after=after, limit=limit, resume=resume, facts=facts, to=to,
+        **only._asdict(), **cut._asdict(),
+    )  # fmt: skip
+    if answer.resume:
+        response.headers["Ledger-Resume"] = answer.resume
     if answer.next is not None:
-        asked: dict[str, object] = {}
-        asked |= {"as_of": answer.as_of.position} if cut.as_of is not None else {}
-        asked |= {"valid_on": cut.valid_on} if cut.valid_on is not None else {}
+        kept = {
+            "as_of": None if cut.as_of is None else answer.as_of.position, "valid_on": cut.valid_on,
+            **only._asdict(), "facts": facts and "true", "resume": answer.resume,
+        }  # fmt: skip
+        asked = {name: value for name, value in kept.items() if value}
         link_next(response, "/v1/events", after=answer.next, limit=limit, **asked)
-    return answer
+    return marked(response, answer)
+
+
+@router.get(
+    "/topics", operation_id="topics", summary="Các loại sự kiện", tags=["questions"],
+    responses=errors(403),
+)  # fmt: skip
+def topics() -> TopicList:
+    """Return the topic of every kind of event, with the address of its JSON Schema."""
+    return topic_list()
+
+
+@router.get(
+    "/topics/{topic}",
+    operation_id="topic_schema",
+    summary="Lược đồ JSON của các dữ kiện của một loại sự kiện",
+    tags=["questions"],
+    responses=READ,
+)
+def schema_of_topic(
+    topic: Annotated[
+        str, Path(max_length=100, description="Loại sự kiện.", examples=["unit.registered.v1"])
+    ],
+) -> dict[str, Any]:
+    """Return the JSON Schema (2020-12) of the `facts` of a topic's events."""
+    return topic_schema(topic)
 
 
 @router.get(

@@ -17,7 +17,12 @@ from api.asking import Asked, AsOf, api_router, link_next, marked
 from api.contract import NEXT, errors, headers
 from api.parameters import IGNORED, is_strict, listed, not_taken
 from api.problems import FieldProblem, NotServed
-from ledger.exports.reporting.feed_descriptions import data_package, row_schema_name
+from ledger.exports.reporting.feed_descriptions import (
+    FeedList,
+    data_package,
+    feed_list,
+    row_schema_name,
+)
 from ledger.exports.reporting.feed_requests import (
     FOLLOWING,
     SERVED,
@@ -70,6 +75,12 @@ FeedName = StrEnum("FeedName", {name.upper(): name for name in SERVED})  # type:
 
 async def _sent(request: Request) -> QueryParams:
     return request.query_params
+
+
+@router.get("", operation_id="feeds", summary="Các luồng số liệu", responses=errors(403))
+def feeds() -> FeedList:
+    """Return every feed with its address; `/v1/feeds/datapackage.json` has their columns."""
+    return feed_list()
 
 
 @router.get(

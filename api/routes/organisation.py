@@ -1,14 +1,14 @@
-"""Routes for the organisation over time: predecessors, successors, and leaders of clusters."""
+"""Routes for the organisation: what there is, its predecessors, successors and leaders."""
 
 from typing import Annotated
 
-from fastapi import Path
+from fastapi import Path, Query
 from starlette.responses import Response
 
 from api.asking import Asked, AskedFor, api_router, marked
-from api.contract import READ
+from api.contract import READ, errors
 from api.downloads import download
-from api.routes.units import Unit
+from api.routes.units import Cluster, Season, Unit
 from api.routes.workbooks import declared_workbook
 from ledger.exports.workbooks.sheet import XLSX
 from ledger.exports.workbooks.unit_years import years_workbook
@@ -16,10 +16,53 @@ from ledger.kernel.values import Code
 from ledger.questions.awarding.unit_years import YearsOfUnit, unit_years
 from ledger.questions.organising import leadership as leaderships
 from ledger.questions.organising import lineage as lineages
+from ledger.questions.organising.directory import Directory, directory
 from ledger.questions.organising.leadership import ClusterLeadership
 from ledger.questions.organising.lineage import Lineage
+from ledger.questions.organising.listings import (
+    ClusterList,
+    CriteriaList,
+    UnitList,
+    cluster_list,
+    criteria_list,
+    unit_list,
+)
 
 router = api_router("/v1", "questions")
+_InSeason = Annotated[Code | None, Query(description="Chỉ năm thi đua này.")]
+
+
+@router.get("/seasons", operation_id="seasons", summary="Các năm thi đua", responses=errors(403))
+def seasons(ledger: Asked, response: Response) -> Directory:
+    """Return all seasons with their clusters, the latest first."""
+    return marked(response, directory(ledger))
+
+
+@router.get("/clusters", operation_id="clusters", summary="Các cụm, khối", responses=READ)
+def clusters(
+    ledger: Asked, response: Response, cut: AskedFor, season: _InSeason = None
+) -> ClusterList:
+    """Return all clusters, or those with members in a season, with their members and leaders."""
+    return marked(response, cluster_list(ledger, season, **cut._asdict()))
+
+
+@router.get("/units", operation_id="units", summary="Các đơn vị", responses=READ)
+def units(ledger: Asked, response: Response, cut: AskedFor, season: _InSeason = None) -> UnitList:
+    """Return all units, or the members in a season, with their clusters."""
+    return marked(response, unit_list(ledger, season, **cut._asdict()))
+
+
+@router.get(
+    "/seasons/{season}/clusters/{cluster}/criteria",
+    operation_id="criteria",
+    summary="Các bộ tiêu chí của một cụm, khối",
+    responses=READ,
+)
+def criteria(
+    ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
+) -> CriteriaList:
+    """Return the latest version of each criteria set of a cluster."""
+    return marked(response, criteria_list(ledger, season, cluster, **cut._asdict()))
 
 
 @router.get(

@@ -9,7 +9,7 @@ from ledger.office.reading_passes.secret import PREFIX
 
 CHALLENGE = 'Basic realm="thidua"'
 """Excel and Power BI can keep a password, but not a bearer token."""
-_OPENED = re.compile(r"/v1/feeds/|/v1/seasons/[^/]+/reports/")
+_OPENED = re.compile(r"/v1/feeds(/|$)|/v1/seasons/[^/]+/reports/")
 
 
 def pass_opens(method: str, path: str) -> bool:

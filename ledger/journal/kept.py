@@ -136,6 +136,11 @@ class Kept:
             self._looked = max(self._looked, looked)
         self.go_on()
 
+    def head_since(self, since: float) -> int:
+        """Return the last position as it was seen after an instant; callers share one `look`."""
+        self.look(since)
+        return self._cache.head[0]
+
     def go_on(self) -> None:
         """Enable the cache in this context; its request called `look` in another thread."""
         _LOOKED.set(self)

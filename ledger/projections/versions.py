@@ -35,6 +35,9 @@ from ledger.projections.history import units_of
 GRACE = timedelta(days=14)
 """For so long a paper may follow the decision into the ledger, and a typist may mend a slip."""
 
+AMENDING = (EnteredInError, NameCorrected)
+"""The kinds of events that void or respell another one, at their `position`."""
+
 _BY_POSITION = attrgetter("position")
 _CITED = re.compile(r"sự kiện số \d+(?:, \d+(?![\d,]* \w))*")
 _CLAUSE = re.compile(r"([,;:] | \(|\) ?)")
@@ -86,6 +89,26 @@ class FactVersions:
         versions._until = cut.position
         return versions
 
+    def read_ahead(self, journal: Journal, events: Sequence[AnyRecorded]) -> None:
+        """Read in a few statements what the views of some events would read one by one."""
+        voiding = (self.events[at] for r in events if (at := self.voiders.get(r.position)))
+        declared = [
+            r for r in (*events, *voiding) if r.corrects and r.topic == EnteredInError.topic
+        ]
+        if declared:
+            self._acts_read |= {r.act for r in declared}
+            self._copies.update(_by_replaced(journal.with_their_acts(declared)))
+        wanted = {at for r in events if r.corrects for at in r.corrects.replaced}
+        last = max((r.position for r in events), default=0)
+        amending = [r for r in self.events.values() if r.position <= last]
+        while unread := (
+            (wanted | {r.facts.position for r in amending if type(r.facts) in AMENDING})
+            - self.events.keys()
+            - self._elsewhere.keys()
+        ):
+            wanted, amending = set(), journal.chosen([*unread])
+            self._elsewhere.update((r.position, r) for r in amending)
+
     @cached_property
     def voiders(self) -> dict[int, int]:
         """For each void event, the position of the valid declaration."""
@@ -93,9 +116,13 @@ class FactVersions:
         gone = voided(declared)
         return {r.facts.position: r.position for r in declared if r.position not in gone}
 
+    def declared_in(self, stream: str) -> Sequence[AnyRecorded]:
+        """Return the declarations of error in a stream, in order."""
+        return self._declarations.get(stream, ())
+
     def meant(self, r: AnyRecorded) -> AnyRecorded | None:
         """Return the event that one voids, respells or replaces."""
-        if type(r.facts) in {EnteredInError, NameCorrected}:
+        if type(r.facts) in AMENDING:
             return self._at(r.facts.position)
         return self._at(r.corrects.replaced[-1]) if r.corrects and r.corrects.replaced else None
 
@@ -250,6 +277,14 @@ class FactVersions:
             unread = {position, *wanted} - self.events.keys() - self._elsewhere.keys()
             self._elsewhere.update((r.position, r) for r in self._source.chosen([*unread]))
         return self._elsewhere.get(position)
+
+    @cached_property
+    def _declarations(self) -> dict[str, list[AnyRecorded]]:
+        found: dict[str, list[AnyRecorded]] = {}
+        for r in self.events.values():
+            if type(r.facts) is EnteredInError:
+                found.setdefault(r.stream, []).append(r)
+        return found
 
     @cached_property
     def _copies(self) -> dict[tuple[int, object], AnyRecorded]:

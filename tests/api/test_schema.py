@@ -69,7 +69,9 @@ OFFICES = {"anywhere": "", "office": IN_THE_OFFICE}
 
 @pytest.mark.slow
 @pytest.mark.parametrize("run", rotating(f"{o}-{n}" for o in OFFICES for n in range(SHARES)))
-def test_what_is_said_is_what_is_served(review, tmp_path, run):
+def test_what_is_said_is_what_is_served(review, tmp_path, run, monkeypatch):
+    # Nothing is recorded while it reads, so each reader that may wait would wait to the end.
+    monkeypatch.setattr("api.routes.events.STOPPING.is_set", lambda: True)
     office, share = run.split("-")
     operations = review.app.openapi()["paths"]
     paths = sorted(operations)[int(share) :: SHARES]

@@ -41,7 +41,7 @@ SIGNATURES = {
     "disputes": "ledger, season, *, state=None, turn=None, cluster=None, code=None, as_of=None, valid_on=None",
     "dispute": f"ledger, season, code, {AT}",
     "reprimands": "ledger, season, *, cluster=None, unit=None, as_of=None, valid_on=None",
-    "events": "ledger, *, after=0, limit=100, as_of=None, valid_on=None",
+    "events": "ledger, *, after=0, limit=100, as_of=None, valid_on=None, stream=(), stream_prefix=(), topic=(), resume=None, facts=False",
     "event": f"ledger, position, {AT}",
     "feed": "ledger, name, *, after=0, limit=1000, cursor=None, as_of=None, season=None, cluster=None",
     "search": "ledger, asked, *, as_of=None",

@@ -27,11 +27,13 @@ GIVEN = {
     "to": "1", "old": "1000", "new": "1519", "after": "1400",
     "person": "p-noi-vu", "code": "0000000000000000", "paper": "score-sheet", "about": "PA",
     "office": "CUM-06", "regulation": "ha-dong-2024", "report": "losses",
+    "topic": "scorecard.criterion-adjusted.v1",
 }  # fmt: skip
 """What stands in the addresses, by the name of the parameter; others are left out."""
 MORE = [
     *(f"/v1/feeds/{feed}" for feed in ("standings", "eligibility", "disagreements", "awards")),
     "/v1/evidence-bundles/1517",
+    "/v1/events?after=1400&facts=true",
 ]
 PAGES = [
     "/", "/seasons/2024/awards", "/seasons/2024/clusters/CUM-06/calendar",

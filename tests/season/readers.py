@@ -25,7 +25,7 @@ from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.exports.season_reports.query import REPORTS
 from ledger.journal.kept import Kept
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import STREAMS, AnyRecorded
+from ledger.kernel.events import STREAMS, TOPICS, AnyRecorded
 from ledger.ledger import Ledger
 from ledger.office.desk import sessions
 from ledger.office.filling import KINDS
@@ -170,7 +170,7 @@ class Addresses:
             "feed": [*SERVED], "report": [*REPORTS], "paper": [*PaperKind], "group": ["CHUNG"],
             "criterion": ["I.1", "A", "1"], "q": ["mau"], "id": ["B.II.2"], "name": ["head"],
             "role": ["MEMBER"], "regulation": ["ha-dong-2024", *self.codes["regulation"]],
-            "act": [*ACTIONS],
+            "act": [*ACTIONS], "topic": [*TOPICS],
         }  # fmt: skip
         self.codes["any"] = [code for kind in STREAMS for code in self.codes.get(kind, ())]
 

@@ -5,6 +5,7 @@ from typing import Any
 from ledger.english import Translate
 from ledger.english.descriptions import described, in_english
 from ledger.exports.reporting.feed_requests import SERVED
+from ledger.kernel.values import Value
 from ledger.questions.reporting.feed_definitions.declaration import ColumnType, Feed, FeedColumn
 
 _TYPES: dict[ColumnType, tuple[str, dict[str, str]]] = {
@@ -68,6 +69,33 @@ def _field(column: FeedColumn) -> dict[str, Any]:
     elif column.codes:
         field["constraints"] = {"enum": [*column.codes]}
     return field | {"description": column.description}
+
+
+class FeedListed(Value):
+    """A feed. One that is `incremental` can be followed with `resume`."""
+
+    name: str
+    title: str
+    description: str
+    incremental: bool
+    address: str
+
+
+class FeedList(Value):
+    """The feeds."""
+
+    feeds: tuple[FeedListed, ...]
+
+
+def feed_list() -> FeedList:
+    """Return the feeds in the words of the Data Package."""
+    shared = FeedListed.model_fields.keys() - {"address"}
+    return FeedList(
+        feeds=tuple(
+            FeedListed(address=f"/v1/feeds/{feed['name']}", **{name: feed[name] for name in shared})
+            for feed in data_package()["resources"]
+        )
+    )
 
 
 def _property(column: FeedColumn) -> dict[str, Any]:

@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Literal, NamedTuple
 
 from ledger.journal.journal import Cut
-from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.events import AnyRecorded, EnteredInError, voided
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions, carried_from
 from ledger.questions.answer import EventView, event_view
@@ -28,21 +28,25 @@ class FactVersion(NamedTuple):
 
 def version_of(ledger: Ledger, event: AnyRecorded) -> FactVersion:
     """Tell a new fact from a correction, a copy and a voiding; later events never change this."""
+    journal, is_declaration = ledger.journal, type(event.facts) is EnteredInError
+    declared = journal.errors([event.stream], Cut(event.position)) if is_declaration else ()
+    return version_among(FactVersions(declared, journal), event)
+
+
+def version_among(versions: FactVersions, event: AnyRecorded) -> FactVersion:
+    """Return the same, given all declarations of error in the event's stream up to it."""
     if type(event.facts) is not EnteredInError:
         if not (event.corrects and event.corrects.replaced):
             return FactVersion("NEW", event, event.position, 1)
         first = event.corrects.replaced[0]
         return FactVersion("COPY" if carried_from(event) else "CORRECTED", event, first, 1)
-    journal = ledger.journal
-    *earlier, _ = declared = journal.errors([event.stream], Cut(event.position))
-    meant = FactVersions(declared, journal).fact(event)
-    was_void, is_void = (
-        meant.position in FactVersions(some).voiders for some in (earlier, declared)
-    )
+    earlier = [r for r in versions.declared_in(event.stream) if r.position < event.position]
+    meant = versions.fact(event)
+    was_void, is_void = (meant.position in voided(some) for some in (earlier, [*earlier, event]))
     kind: VersionKind = "REPLACED" if event.corrects else "VOIDED" if is_void else "RESTORED"
     text_free = meant.facts.model_copy(update=dict.fromkeys(meant.facts.erasable))
     meant = meant.model_copy(update={"facts": text_free})
-    return FactVersion(kind, meant, version_of(ledger, meant).first, was_void - is_void)
+    return FactVersion(kind, meant, version_among(versions, meant).first, was_void - is_void)
 
 
 def act_views(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[EventView]:

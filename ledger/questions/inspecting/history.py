@@ -1,7 +1,7 @@
 """Queries: the events about one unit in a season, or all events of the ledger."""
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date
 
 from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed, AwardReviewFlagged
@@ -9,7 +9,7 @@ from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.refusals import Unknown
+from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
@@ -23,12 +23,14 @@ from ledger.questions.answer import (
     season_at,
     version_fields,
     version_view,
-    views_at,
 )
 from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total
+from ledger.questions.inspecting.event_filter import EventFilter
+from ledger.questions.inspecting.fact_versions import VersionKind, version_among
 from ledger.questions.inspecting.papers import PaperFate, fates, noted
 from ledger.questions.inspecting.proof import ProofView, proof_view
 from ledger.questions.organising.persons import NOBODY, Seer, names_of, reference
+from ledger.questions.reporting.feed_tokens import ResumeToken, reached, subject_of
 
 PAGE_MAX = 1_000
 
@@ -56,11 +58,44 @@ class History(Answer):
     entries: tuple[HistoryEntry, ...]
 
 
-class EventPage(Answer):
-    """Events in order; `next` is the position to go on after, None at the end."""
+@dataclass(frozen=True, kw_only=True)
+class EventEffect:
+    """What an event does to a fact; later events never change this.
 
-    events: tuple[EventView, ...]
+    `position` and `topic` are those of the version in question: the event itself, or the one that
+    it voids or restores. `counts` is 1 if that version begins to count, -1 if it ends, else 0.
+    `first` is the position of the fact's first version.
+    """
+
+    kind: VersionKind
+    position: int
+    topic: str
+    first: int
+    counts: int
+
+
+@dataclass(unsafe_hash=True, kw_only=True)
+class JournalEvent(EventView):
+    """An event in a page of the journal. `facts` and `person_name` are given only on request.
+
+    `/v1/topics/{topic}` has the JSON Schema of its `facts`.
+    """
+
+    effect: EventEffect
+    facts: dict[str, object] | None = field(default=None, hash=False)
+    person_name: str | None = None
+
+
+class EventPage(Answer):
+    """Events in order; `next` is the position to go on after, None at the end.
+
+    `resume` is the token with which to go on, now or later. There is none after a position that
+    the journal has not reached.
+    """
+
+    events: tuple[JournalEvent, ...]
     next: int | None = None
+    resume: str | None = None
 
 
 class EventWhole(Answer):
@@ -166,28 +201,71 @@ def _card_if_mended(ledger: Ledger, card: str, cut: Cut) -> Sequence[AnyRecorded
     return ledger.journal.history(card, cut) if is_corrected else ()
 
 
-def events(
+def events(  # noqa: PLR0913 — all but the ledger are optional
     ledger: Ledger,
     *,
     after: int = 0,
     limit: int = 100,
     as_of: Moment = None,
     valid_on: date | None = None,
+    stream: Sequence[str] = (),
+    stream_prefix: Sequence[str] = (),
+    topic: Sequence[str] = (),
+    resume: str | None = None,
+    facts: bool = False,
+    to: Seer = NOBODY,
 ) -> EventPage:
-    """Return the next events of the whole ledger after a position, at most `limit` (1 to 1000).
+    """Return the next events after a position or a resume token, at most `limit` (1 to 1000).
 
     One that was declared entered in error by the cut says so, though the declaration comes later.
+    Refused: a filter or the token does not fit. Conflict: the token is of another history.
     """
+    given = (stream, stream_prefix, topic)
+    only = EventFilter(*([names] if isinstance(names, str) else names for names in given))
+    only.check()
     cut, at = ledger.cut(as_of, valid_on)
-    found = ledger.journal.since(after, limit=min(max(limit, 1), PAGE_MAX))
-    known = [r for r in found if r.position <= cut.position]
-    last = known[-1].position if known else None
+    subject = subject_of("events", None, None, *map(sorted, only), str(valid_on))
+    with ledger.glancing() as connection:
+        # The mark comes first: if the history changes after it, the next request finds out.
+        mark = reached(connection, cut.position, "as_of")
+        if resume is not None:
+            token = ResumeToken.checked(connection, resume, subject)
+            if after not in {0, token.after}:
+                raise Refused("chỉ dùng một trong hai: after hoặc resume", field="after")
+            after = token.after
+    limit, journal = min(max(limit, 1), PAGE_MAX), ledger.journal
+    found = only.candidates(journal, after, cut.position, limit)
+    end = found[-1].position if len(found) == limit else cut.position
+    versions = FactVersions.around(journal, found, cut)
+    versions.read_ahead(journal, found)
+    shown = only.among(journal, [*filter(cut.keeps, found)], versions)
+    names = names_of(ledger, shown, to) if facts else {}
     return EventPage(
         as_of=cut_view(at),
         valid_on=valid_on,
-        events=views_at(ledger, [*filter(cut.keeps, known)], cut),
-        next=last if last and last < cut.position else None,
+        events=tuple(
+            JournalEvent(
+                **version_fields(r, versions),
+                effect=_effect(r, versions),
+                facts=_facts(r) if facts else None,
+                person_name=names.get(r.position),
+            )
+            for r in shown
+        ),
+        next=end if end < cut.position else None,
+        resume=str(ResumeToken(subject, end, cut.position, mark)) if after <= end else None,
     )
+
+
+def _effect(recorded: AnyRecorded, versions: FactVersions) -> EventEffect:
+    kind, meant, first, counts = version_among(versions, recorded)
+    return EventEffect(
+        kind=kind, position=meant.position, topic=meant.topic, first=first, counts=counts
+    )
+
+
+def _facts(recorded: AnyRecorded) -> dict[str, object]:
+    return {**recorded.facts.model_dump(mode="json", exclude_none=True)}
 
 
 def event(
@@ -213,7 +291,7 @@ def event(
         valid_on=valid_on,
         event=version_view(recorded, FactVersions(stream, ledger.journal)),
         papers=_fates(ledger, recorded, cut),
-        facts=recorded.facts.model_dump(mode="json", exclude_none=True),
+        facts=_facts(recorded),
         commitment=recorded.commitment,
         person_name=names_of(ledger, [recorded], to).get(position),
         previous_in_stream=_position(stream, at_index - 1),

@@ -81,11 +81,7 @@ def stored_names(ledger: Ledger, council: str, to: Seer) -> dict[str, str]:
 
 def _councils(ledger: Ledger, streams: Iterable[str]) -> dict[str, str | None]:
     """Return the council whose facts each stream holds: a season's, or the register's own."""
-    found: dict[str, str | None] = {}
-    for stream in streams:
-        kind, code, *_ = stream.split("/")
-        if kind == "name-register":
-            found[stream] = code
-            continue
-        found[stream] = ledger.state(Season, code).council or None
-    return found
+    codes = {stream: stream.split("/")[1] for stream in streams}
+    seasons = {Season.stream_id(c) for stream, c in codes.items() if not NameRegister.owns(stream)}
+    councils = {s.code(1): s.council or None for s in ledger.states_of(Season, sorted(seasons))}
+    return {s: code if NameRegister.owns(s) else councils[code] for s, code in codes.items()}

@@ -1,4 +1,4 @@
-"""Resume tokens (mã đọc tiếp): where a reader of a feed stands, and in which history.
+"""Resume tokens (mã đọc tiếp): where a reader of rows or events stands, and in which history.
 
 A token has the hash of the last entry that the ledger had when it answered, not that of the last
 row: a later event may have moved a row out of the part that was read.
@@ -48,7 +48,7 @@ class ResumeToken(NamedTuple):
             raise Refused("mã đọc tiếp không hợp lệ; hãy gửi nguyên mã đã nhận", field="resume")
         token = cls(parts[1], int(parts[2]), int(parts[3]), bytes.fromhex(parts[4]), parts[5])
         if token.subject != subject:
-            says = "mã đọc tiếp này là của luồng khác, hoặc của năm thi đua, cụm, khối khác"
+            says = "mã đọc tiếp này là của luồng khác, hoặc của năm thi đua, cụm, khối, bộ lọc khác"
             raise Refused(f"{says}; hãy hỏi như lần trước, hoặc bỏ mã", field="resume")
         if not same_history(connection, token.seen, token.mark):
             says = f"sổ cái không còn sự kiện số {token.seen} như lần đọc trước"
@@ -56,9 +56,9 @@ class ResumeToken(NamedTuple):
         return token
 
 
-def subject_of(name: str, season: str | None, cluster: str | None) -> str:
+def subject_of(name: str, season: str | None, cluster: str | None, *more: object) -> str:
     """Return what stands in a token for a feed with its filters."""
-    return sha256(json.dumps([name, season, cluster]).encode()).hexdigest()[:8]
+    return sha256(json.dumps([name, season, cluster, *more]).encode()).hexdigest()[:8]
 
 
 def reached(connection: Connection[Any], position: int, field: str) -> bytes:

@@ -102,7 +102,7 @@ def test_a_pass_opens_feeds_and_reports_and_no_other_route(office):
     assert opened == {
         (method, route.path)
         for route in client.app.routes
-        if route.path.startswith(("/v1/feeds/", "/v1/seasons/{season}/reports/"))
+        if route.path.startswith(("/v1/feeds", "/v1/seasons/{season}/reports/"))
         for method in route.methods & {"GET", "HEAD"}
     }
     assert ledger.journal.head()[0] == head

@@ -1,0 +1,73 @@
+"""A projection in a process of its own: each scorecard's total, kept in SQLite, over HTTP alone.
+
+    THIDUA_TOKEN=… python examples/following.py http://127.0.0.1:8000 totals.db
+
+It prints the totals whenever it has caught up, and waits for more. Kill it at any time: a page and
+its resume token are stored in one transaction. A total is the plain sum of a card's latest lines,
+without the caps and the rescaling that some criteria sets have.
+"""
+
+import json
+import os
+import sqlite3
+import sys
+import time
+from typing import Any
+
+import httpx2
+
+TOPICS = [
+    f"scorecard.{name}.v1"
+    for name in (
+        "self-score-submitted", "criterion-scored", "criterion-adjusted", "line-recomputed",
+        "reprimand-applied", "reprimand-reversed", "council-score-determined",
+    )
+]  # fmt: skip
+TABLES = """
+create table if not exists bookmark (resume text);
+create table if not exists line (position int, card text, criterion text, cents int, counts int);
+create index if not exists line_position on line (position);
+create view if not exists total as select card, sum(cents) as cents from (
+    select card, cents, max(position) from line where counts = 1 group by card, criterion
+) group by card;
+"""
+
+
+def apply(event: dict[str, Any]) -> None:
+    """Store the lines that an event sets, or mark those that it voids or restores."""
+    if event["topic"] in TOPICS:
+        for line in event["facts"].get("lines", [event["facts"]]):
+            cents = round(100 * float(line.get("after") or line["points"]))
+            row = event["position"], event["stream"], line["criterion"], cents
+            db.execute("insert into line values (?, ?, ?, ?, 0)", row)
+    effect = event["effect"]
+    db.execute("update line set counts = counts + :counts where position = :position", effect)
+
+
+address, file = sys.argv[1:]
+db = sqlite3.connect(file)
+db.executescript(TABLES)
+headers = {"Authorization": f"Bearer {os.environ['THIDUA_TOKEN']}", "Prefer": "handling=strict"}
+http = httpx2.Client(base_url=address, headers=headers, timeout=60, trust_env=False)
+wait = 0
+while True:
+    asked: dict[str, Any] = {"topic": TOPICS, "facts": True, "limit": 1000, "wait": wait}
+    asked |= dict(db.execute("select 'resume', resume from bookmark"))
+    try:
+        answer = http.get("/v1/events", params=asked)
+    except httpx2.TransportError:  # the service is restarting
+        time.sleep(1)
+        continue
+    if answer.status_code == httpx2.codes.CONFLICT:  # the ledger was restored from a backup
+        db.executescript("begin; delete from line; delete from bookmark; commit")
+    elif answer.status_code != httpx2.codes.SERVICE_UNAVAILABLE:
+        page = answer.raise_for_status().json()
+        with db:
+            for event in page["events"]:
+                apply(event)
+            db.execute("replace into bookmark (rowid, resume) values (1, ?)", [page["resume"]])
+        if page["next"] is None and (page["events"] or not wait):
+            totals = dict(db.execute("select card, printf('%.2f', cents / 100.0) from total"))
+            print(json.dumps({"position": page["as_of"]["position"], "totals": totals}), flush=True)
+        wait = 0 if page["next"] else 20
+    time.sleep(int(answer.headers.get("Retry-After", 0)))

@@ -1,0 +1,75 @@
+"""Which events a reader of the journal gets: those it asks for, and what amends them (ADR 74)."""
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from ledger.aggregates.erasure_register import ErasureOrdered, ErasureRegister
+from ledger.journal.inserting import PositionSpan
+from ledger.journal.journal import Journal
+from ledger.journal.mapper import UPCASTERS
+from ledger.journal.notifications import stored_topics
+from ledger.kernel.events import STREAMS, TOPICS, AnyRecorded
+from ledger.kernel.refusals import Faults
+from ledger.projections.versions import AMENDING, FactVersions
+
+
+class EventFilter(NamedTuple):
+    """Events of any of the streams or prefixes, with any of the topics; empty means all."""
+
+    stream: Sequence[str] = ()
+    stream_prefix: Sequence[str] = ()
+    topic: Sequence[str] = ()
+
+    def check(self) -> None:
+        """Refuse what no event can ever match, because its reader would wait for ever."""
+        faults, kinds = Faults(), tuple(kind.stream_prefix() for kind in STREAMS.values())
+        for topic in self.topic:
+            says = f"không có loại sự kiện {topic}; xem /v1/topics"
+            faults.check(topic in TOPICS and topic not in UPCASTERS, says, field="topic")
+        for stream in self.stream:
+            kind = STREAMS.get(stream.partition("/")[0])
+            fits = kind and stream.count("/") == len(kind.stream_key) and not stream.endswith("/")
+            says = f"mã có dạng {kind.stream_template}" if kind else f"có: {', '.join(kinds)}"
+            faults.check(fits, f"không có chuỗi sự kiện {stream}; {says}", field="stream")
+        for prefix in self.stream_prefix:
+            fits = prefix.startswith(kinds) or any(kind.startswith(prefix) for kind in kinds)
+            says = f"không chuỗi sự kiện nào có mã bắt đầu bằng {prefix}; có: {', '.join(kinds)}"
+            faults.check(fits, says, field="stream_prefix")
+        faults.refuse()
+
+    def candidates(self, journal: Journal, after: int, upto: int, limit: int) -> list[AnyRecorded]:
+        """Return the next events that match or may amend one that does, at most `limit`."""
+        prefixes, topics = [*self.stream_prefix], [*self.topic]
+        if self.stream or prefixes:
+            prefixes.append(ErasureRegister.stream_prefix())
+        if topics:
+            topics += [kind.topic for kind in (*AMENDING, ErasureOrdered)]
+        span = PositionSpan(min(after, upto) + 1, upto)
+        return journal.matching(span, limit, self.stream, prefixes, stored_topics(topics))
+
+    def among(
+        self, journal: Journal, candidates: Sequence[AnyRecorded], versions: FactVersions
+    ) -> Sequence[AnyRecorded]:
+        """Return the candidates that match, or void, restore, respell or erase one that does."""
+        if not any(self):
+            return candidates
+
+        def is_wanted(r: AnyRecorded | None) -> bool:
+            while r and not self._matches(r):
+                r = versions.meant(r) if type(r.facts) in AMENDING else None
+            return r is not None
+
+        orders = {r.position: r.facts.positions for r in candidates if r.topic == _ERASURE}
+        erased = journal.chosen([at for some in orders.values() for at in some]) if orders else ()
+        wanted = {r.position for r in erased if is_wanted(r)}
+        return [r for r in candidates if is_wanted(r) or wanted & {*orders.get(r.position, ())}]
+
+    def _matches(self, r: AnyRecorded) -> bool:
+        is_of_stream = r.stream in self.stream or r.stream.startswith((*self.stream_prefix,))
+        if (self.stream or self.stream_prefix) and not is_of_stream:
+            return False
+        return not self.topic or r.topic in self.topic
+
+
+EVERY_EVENT = EventFilter()
+_ERASURE = ErasureOrdered.topic
