@@ -9,14 +9,14 @@ import os
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from typing import Any
+from typing import Any, NoReturn
 
 import typer
 from pydantic import ValidationError
 
 from ledger.cli import program
 from ledger.cli.console import UNKNOWN, complain, refusal_lines
-from ledger.cli.language import expect_known_language
+from ledger.cli.language import expect_known_language, is_english
 from ledger.cli.usage import usage_error
 from ledger.kernel.json_input import field_name, in_vietnamese
 from ledger.kernel.refusals import LedgerError
@@ -64,17 +64,22 @@ def main() -> None:
             complain(says)
         sys.exit(1)
     except ValidationError as error:
-        for detail in error.errors(include_url=False):
-            complain(f"{field_name(detail['loc'])}: {in_vietnamese(detail)}")
-        sys.exit(2)
+        details = error.errors(include_url=False)
+        _fail(*(f"{field_name(detail['loc'])}: {in_vietnamese(detail)}" for detail in details))
     except UnicodeEncodeError:
-        complain("tham số không phải chữ mã hóa UTF-8")
-        sys.exit(2)
+        _fail("tham số không phải chữ mã hóa UTF-8")
     except Exception as error:
         if (reason := _why_not_run(error)) is None:
             raise
+        _fail(reason)
+
+
+def _fail(*reasons: str) -> NoReturn:
+    if is_english():
+        complain("The command could not run. The reason, in Vietnamese:")
+    for reason in reasons:
         complain(reason)
-        sys.exit(2)
+    sys.exit(2)
 
 
 def _why_not_run(error: Exception) -> str | None:

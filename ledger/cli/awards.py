@@ -4,7 +4,8 @@ import typer
 
 from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.cli.console import say, say_json
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.in_english.asking import end_in_english, opened_for
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment
 from ledger.cli.reading import say_regulation
 from ledger.cli.screen import All
 from ledger.kernel.values import viet, viet_day
@@ -31,8 +32,9 @@ def awards_command(
     whole: All = False,
 ) -> None:
     """Sổ khen thưởng của năm: số lượng, từng đơn vị được đề nghị gì, đến đâu, trái quy định gì."""
-    with opened() as ledger:
+    with opened_for(season) as ledger:
         answer = award_register(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
+        end_in_english(ledger, answer, json=json, whole=whole)
         rules = ledger.regulations.by_id(answer.regulation)
         if json:
             say_json(answer)

@@ -8,6 +8,7 @@ from ledger.aggregates.dispute import ProcedureHeard, figures_in_words
 from ledger.aggregates.meeting.terms import NO_ATTENDANCE
 from ledger.cli.console import end_with_json, say
 from ledger.cli.event_lines import say_corrections, say_event
+from ledger.cli.in_english.asking import end_in_english, opened_for
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.kernel.values import viet, viet_day
 from ledger.office.desk.corrected import corrections_of
@@ -30,11 +31,12 @@ def dispute_command(
     json: Json = False,
 ) -> None:  # fmt: skip
     """Một ý kiến khác nhau qua từng vòng: các bên, biểu quyết, quyết định, thông báo."""
-    with opened() as ledger:
+    with opened_for(season, disagreement=dispute_code) as ledger:
         answer = dispute(ledger, season, dispute_code, as_of=moment(as_of), valid_on=day(valid_on))
         events = [event for part in answer.rounds for event in part.events]
         clauses, mended = event_clauses(ledger, events), corrections_of(ledger, events)
         answer = with_objections(ledger, answer)
+        end_in_english(ledger, answer, json=json)
     end_with_json(answer, wanted=json)
     say(f"{answer.dispute}: {answer.says}")
     if answer.figure is not None and answer.points not in {None, answer.figure}:

@@ -15,6 +15,8 @@ from ledger.audit.evidence.manifest import MANIFEST, Manifest
 from ledger.audit.evidence.verifier import Outside, verified
 from ledger.audit.evidence.zip import unpacked
 from ledger.cli.console import complain, say
+from ledger.cli.in_english.verdicts import bundle_said
+from ledger.cli.language import is_english
 from ledger.cli.opening import Season, actor, opened, recording
 from ledger.cli.pasting import pasteable
 from ledger.kernel import durable
@@ -159,9 +161,17 @@ def verify_bundle(
 ) -> None:
     """Verify a bundle and exit with its code; only the policy's file determines whom to trust."""
     if policy is None:
-        raise typer.BadParameter("kiểm chứng gói phải nêu --policy, lấy từ ngoài gói")
+        raise typer.BadParameter(
+            "a bundle needs --policy, taken from outside the bundle"
+            if is_english()
+            else "kiểm chứng gói phải nêu --policy, lấy từ ngoài gói"
+        )
     kept, proof, roots = (None if one is None else str(one) for one in (pin, consistency, tsa))
     outside = Outside(str(policy), kept, proof, roots)
     found = verified(str(bundle), outside, max_age, int(time.time()))
-    say(report_of(found, glossary() if account else None, as_json=json), nl=False)
+    report = report_of(found, glossary() if account else None, as_json=json)
+    if is_english() and not json:
+        say("\n".join(bundle_said(found, report)))
+    else:
+        say(report, nl=False)
     raise typer.Exit(found.code)

@@ -13,7 +13,8 @@ from ledger.cli.event_lines import (
     say_source,
     void_mark,
 )
-from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.in_english.asking import end_in_english, opened_for
+from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment
 from ledger.cli.screen import All
 from ledger.kernel.values import viet
 from ledger.office.desk.corrected import corrections_of
@@ -39,11 +40,12 @@ def explain_command(
     whole: All = False,
 ) -> None:
     """Vì sao điểm này là như vậy: từng bước, ai, vai trò gì, văn bản nào, theo điều khoản nào."""
-    with opened() as ledger:
+    with opened_for(season, unit=unit, criterion=criterion) as ledger:
         answer = explanation(
             ledger, season, unit, criterion, as_of=moment(as_of), valid_on=day(valid_on)
         )
         answer = with_objections(ledger, answer)
+        end_in_english(ledger, answer, json=json, whole=whole, of_criterion=bool(criterion))
         if json:
             say_json(answer)
             return

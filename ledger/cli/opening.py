@@ -8,6 +8,7 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import UNKNOWN, say
+from ledger.cli.language import is_english
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.json_input import shown
 from ledger.kernel.refusals import Invalid, LedgerError
@@ -39,6 +40,10 @@ Cluster = Annotated[str, typer.Argument(metavar="CỤM", help="Mã cụm, khối
 
 
 EMPTY = "sổ còn trống: chưa ghi sự kiện nào"
+_MOMENTS = (
+    "--as-of takes a position such as 125, a day such as 2024-12-20, or a time such as "
+    "2024-12-20T08:00:00+07:00, in the years 2000 to 2100"
+)
 
 
 @contextmanager
@@ -46,7 +51,7 @@ def opened() -> Iterator[Ledger]:
     """Yield the configured ledger for reading."""
     with configured(Settings()) as ledger, _citing(ledger):
         if not ledger.journal.head()[0]:
-            say(EMPTY, err=True)
+            say("The ledger is empty." if is_english() else EMPTY, err=True)
         yield ledger
 
 
@@ -86,7 +91,8 @@ def moment(given: str | None) -> int | datetime | None:
     try:
         return cuts.moment(given)
     except Invalid as invalid:
-        raise typer.BadParameter(f"«{shown(given)}»: {invalid.says}") from None
+        says = _MOMENTS if is_english() else invalid.says
+        raise typer.BadParameter(f"«{shown(given)}»: {says}") from None
 
 
 def day(given: datetime | None) -> date | None:

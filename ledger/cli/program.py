@@ -1,6 +1,7 @@
 """The commands of `thidua`, loaded as far as needed, and the options that choose a ledger."""
 
 import os
+import sys
 from collections.abc import Sequence
 from functools import cache
 from importlib import import_module
@@ -8,7 +9,7 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.language import split_options
+from ledger.cli.language import IN_ENGLISH, is_english, split_options
 from ledger.cli.pasting import note_choice
 from ledger.cli.usage import speak_vietnamese
 from ledger.log.alarm import CannotRun
@@ -91,9 +92,12 @@ def choose_ledger(
     ] = None,
 ) -> None:
     """Name the chosen ledger in the environment of the command that follows."""
+    command = context.invoked_subcommand
+    if is_english() and command not in IN_ENGLISH and "--help" not in sys.argv:
+        typer.echo(f"«thidua {command}» answers in Vietnamese.", err=True)
     note_choice(["--office"] if office else ["--ledger", ledger] if ledger else [])
     if ledger is not None:
-        if office or context.invoked_subcommand == "ledgers":
+        if office or command == "ledgers":
             raise CannotRun("--ledger không đi cùng --office hay lệnh «ledgers»")
         from ledger.cli.ledgers import existing_register  # noqa: PLC0415 — it loads every act
 
@@ -109,10 +113,13 @@ def choose_ledger(
         raise CannotRun(
             "THIDUA_DATA hoặc DATABASE_URL đã nêu một sổ: hãy bỏ chúng, hoặc bỏ --office"
         )
-    if context.invoked_subcommand != "restore" and not ledgers_in(data.parent, data.name):
+    if command != "restore" and not ledgers_in(data.parent, data.name):
         raise CannotRun(f"chưa có sổ của cơ quan trong {data}: hãy mở sổ bằng «thidua start»")
     os.environ["THIDUA_DATA"] = str(data)
-    warn(f"lệnh này dùng sổ của cơ quan, trong {data}")
+    if is_english():
+        typer.echo(f"This command uses the office's ledger, in {data}", err=True)
+    else:
+        warn(f"lệnh này dùng sổ của cơ quan, trong {data}")
 
 
 def _set_environment(settings: Settings) -> None:

@@ -17,6 +17,7 @@ from ledger.cli.console import (
     say_json,
 )
 from ledger.cli.event_lines import layer_said, say_corrections, say_event, say_source, void_mark
+from ledger.cli.in_english.asking import end_in_english, opened_for
 from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
 from ledger.exports.reporting.feed_requests import (
     FeedRequest,
@@ -129,8 +130,9 @@ def standings_command(
     json: Json = False,
 ) -> None:
     """Xếp hạng các đơn vị của một cụm, khối."""
-    with opened() as ledger:
+    with opened_for(season, cluster=cluster) as ledger:
         answer = standings(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
+        end_in_english(ledger, answer, json=json)
         rules = ledger.regulations.by_id(answer.regulation)
     end_with_json(answer, wanted=json)
     say(f"{answer.name} ({cluster}), năm {season}, đến sự kiện số {answer.as_of.position}")
@@ -231,8 +233,9 @@ def eligibility_command(
     season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
 ) -> None:
     """Đơn vị có thể được đề nghị khen thưởng gì, vì những căn cứ nào."""
-    with opened() as ledger:
+    with opened_for(season, unit=unit) as ledger:
         answer = eligibility(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
+        end_in_english(ledger, answer, json=json)
         rules = ledger.regulations.by_id(answer.regulation)
         earlier = ledger.regulations.by_id((answer.under_previous or answer).regulation)
     end_with_json(answer, wanted=json)
@@ -295,11 +298,12 @@ def history_command(
     season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
 ) -> None:
     """Toàn bộ lịch sử của một đơn vị, từng sự kiện bằng lời."""
-    with opened() as ledger:
+    with opened_for(season, unit=unit) as ledger:
         answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
         clauses = event_clauses(ledger, answer.entries)
         mended = corrections_of(ledger, answer.entries)
         answer = with_objections(ledger, answer)
+        end_in_english(ledger, answer, json=json)
     end_with_json(answer, wanted=json)
     for entry in answer.entries:
         say_event(entry, clauses)

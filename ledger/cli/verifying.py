@@ -21,6 +21,8 @@ from ledger.cli.evidence import (
     WithAccount,
     verify_bundle,
 )
+from ledger.cli.in_english.verdicts import verification_said
+from ledger.cli.language import is_english
 from ledger.cli.opening import Json
 from ledger.cli.screen import All, is_brief, show
 from ledger.journal.server.embedded import ServerUnavailable
@@ -92,11 +94,16 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
                 found = verify_ledger(request, _Progress(quiet=json))
     except (psycopg.Error, ServerUnavailable, OSError) as error:
         says = in_words(error) if isinstance(error, OSError) else error
-        complain(f"không kiểm tra được: {says}")
+        failed = (
+            "Not verified; the reason, in Vietnamese" if is_english() else "không kiểm tra được"
+        )
+        complain(f"{failed}: {says}")
         raise typer.Exit(2) from None
     if not (quick or since or no_signatures):
         note_verdict(settings, found)
-    if is_brief(whole=whole or json) and (found.events or found.code != SOUND):
+    if is_english() and not json:
+        say("\n".join(verification_said(request, found, whole=not is_brief(whole=whole))))
+    elif is_brief(whole=whole or json) and (found.events or found.code != SOUND):
         _show(found)
     else:
         _say(found, json=json)
@@ -168,5 +175,6 @@ class _Progress:
         self._printed = now
         rate = int(done / max(now - self._began, 0.001))
         end = "\n" if done == of else "   "
-        sys.stderr.write(f"\r{done}/{of} sự kiện, {rate}/giây{end}")
+        events, second = ("events", "s") if is_english() else ("sự kiện", "giây")
+        sys.stderr.write(f"\r{done}/{of} {events}, {rate}/{second}{end}")
         sys.stderr.flush()

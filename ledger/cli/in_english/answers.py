@@ -1,0 +1,206 @@
+"""The answers in English; what they say of awards is in `awards`."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+from ledger.aggregates.dispute import DisputeStage
+from ledger.aggregates.dispute.terms import KINDS, OUTCOMES
+from ledger.aggregates.scorecard.statement import POSTING_KINDS
+from ledger.cli.in_english.awards import (
+    awards_said,
+    eligibility_said,
+    grade_said,
+    places_said,
+    result_said,
+)
+from ledger.cli.in_english.wording import Wording, called, cited, listed, named, points
+from ledger.english import english
+from ledger.kernel.code_names import names_of
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
+from ledger.log.view import Proven
+from ledger.questions.awarding.award_register import AwardRegister
+from ledger.questions.awarding.eligibility import Eligibility
+from ledger.questions.disagreements.dispute import DisputeView
+from ledger.questions.inspecting.history import History
+from ledger.questions.inspecting.proof import ProofView
+from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained
+from ledger.questions.scoring.reprimand_states import STATES
+from ledger.questions.scoring.reprimands import reprimands
+from ledger.questions.scoring.standings import Standings
+
+Worded = Explanation | History | Standings | DisputeView | Eligibility | AwardRegister
+"""The answers that have English words."""
+
+
+def said(ledger: Ledger, answer: Worded, *, whole: bool, of_criterion: bool) -> Iterator[str]:
+    """Yield the lines of an answer; `whole`: also the steps and awards that need no look."""
+    words = Wording(ledger, answer, answer.season)
+    match answer:
+        case Explanation():
+            yield from _explanation(words, answer, of_criterion=of_criterion, whole=whole)
+        case History():
+            yield from _history(words, answer)
+        case Standings():
+            yield from _standings(words, answer)
+        case DisputeView():
+            yield from _dispute(words, answer)
+        case Eligibility():
+            yield from eligibility_said(words, answer)
+        case AwardRegister():
+            yield from awards_said(words, answer, whole=whole)
+    yield from words.foot()
+
+
+def _explanation(
+    words: Wording, answer: Explanation, *, of_criterion: bool, whole: bool
+) -> Iterator[str]:
+    """Yield a criterion with every step, or the result and the total with what changed it."""
+    line = answer.lines[0] if of_criterion else None
+    if line:
+        layers = (line.council, line.agreed, line.review, line.own)
+        reached = points(next((figure for figure in layers if figure is not None), None))
+        has = "a group of criteria" if line.heading else f"{reached} points"
+        yield f"{line.criterion} {line.name}: {has} (at most {points(line.max)})"
+    total = words.total(answer.figure, answer.layer)
+    yield f"{words.name(answer.unit)}, season {answer.season}: in all {total}"
+    for last in answer.postings[-1:]:
+        if last.total != answer.figure:
+            yield f"With the scoring still under way: {points(last.total)} points"
+    if parts := answer.parts:
+        yield f"Of that: base {parts.base}, bonus {parts.bonus}, penalty {parts.penalty}"
+    if answer.reach:
+        yield f"The total is rescaled from the {answer.reach} points that apply to the unit."
+    if answer.scale or (parts and parts.limits):
+        yield f"A limit of the scale cut the total{cited(answer.scale and answer.scale.clause)}."
+    if not line:
+        yield from result_said(words, answer)
+    yield ""
+    for step in line.steps if line else ():
+        was = "" if step.before is None else f"{points(step.before)} → "
+        yield from _step(words, step, f"{was}{points(step.after)}")
+    yield from _postings(words, answer, line, whole=whole)
+    yield ""
+    for due in (one for one in answer.lines if one.due is not None):
+        yield f"{due.criterion} now computes to {points(due.due)}; the council has yet to decide."
+    with suppress(Unknown):  # the season's opening is void, but the card can still be read
+        at = answer.as_of.position
+        for paper in reprimands(
+            words.ledger, answer.season, unit=answer.unit, as_of=at, valid_on=answer.valid_on
+        ).papers:
+            if not line or any(cost.criterion == line.criterion for cost in paper.lines):
+                cost = f"{named(paper.state, STATES)}; points lost: {points(paper.points_lost)}"
+                back = f", given back: {paper.points_returned}" if paper.points_returned else ""
+                yield f"Reprimand or reminder {paper.document.printed}: {cost}{back}"
+    yield _proof(answer.proof)
+
+
+def _postings(
+    words: Wording, answer: Explanation, line: LineExplained | None, *, whole: bool
+) -> Iterator[str]:
+    """Yield what moved the total; of one line, only what none of its steps accounts for."""
+    events = answer.events()
+    for row in answer.postings:
+        what = listed(row.criterion, row.criterion_name, between=" ")
+        size = points(row.amount) if row.kind == "FIRST" else f"{row.amount:+.2f}"
+        effect = row.effect != row.amount and f"{row.effect:+.2f} of it counts"
+        total = row.kind != "FIRST" and f"total {points(row.total)}"
+        figures = listed(listed(size, what, between=" on "), effect, total, between=", ")
+        if row.kind == "REMAINDER":
+            if not line or row.criterion == line.criterion:
+                yield f"· {row.on}  {figures}: {named(row.kind, POSTING_KINDS)}"
+        elif not line and (whole or row.amount or row.kind == "FIRST"):
+            yield from _step(words, events[row.position], figures)
+            for later in (*row.withdrawals, *row.amendments):
+                yield f"    Later, on {later.on}: {called(later)}{cited(None, [later.position])}"
+    if whole and not line:
+        for event in answer.events().values():
+            if event.voided_by:
+                yield from words.event(event)
+
+
+def _step(words: Wording, step: FigureStep, figures: str) -> Iterator[str]:
+    yield from words.event(step, figures)
+    papers = (paper for cause in step.causes for paper in cause.reprimands)
+    if deducted := listed(*dict.fromkeys(papers)) or listed(*step.cited_numbers):
+        yield f"    For the reprimand: {deducted}"
+    if step.causes:
+        yield f"    Follows from: {listed(*(f'event {cause.position}' for cause in step.causes))}"
+
+
+def _proof(proof: ProofView) -> str:
+    if proof.stopped:
+        return "The public log has STOPPED: run «thidua verify»."
+    if proof.state is not Proven.WITNESSED:
+        return "The newest figures are not witnessed yet."
+    others = [w.called or w.name for w in proof.witnesses if not (w.here or w.same_operator)]
+    return f"Witnessed by {', '.join(others)}." if others else "No independent witness has signed."
+
+
+def _history(words: Wording, answer: History) -> Iterator[str]:
+    """Yield every event about a unit."""
+    yield f"{words.name(answer.unit)}, season {answer.season}"
+    yield ""
+    for entry in answer.entries:
+        moved = entry.after is not None and entry.before not in {None, entry.after}
+        figures = f"{entry.criterion or 'total'} {points(entry.before)} → {points(entry.after)}"
+        yield from words.event(entry, figures if moved else "")
+        if entry.after is not None and not (moved or entry.criterion):
+            yield f"    Total: {points(entry.after)}"
+        if entry.corrected:
+            yield f"    It went by a mistyped total; the right one was {entry.corrected.points}."
+    yield ""
+
+
+def _standings(words: Wording, answer: Standings) -> Iterator[str]:
+    """Yield the units by rank, then who gets each award."""
+    yield f"{answer.name} ({answer.cluster}), season {answer.season}"
+    yield words.regulation()
+    yield ""
+    for row in answer.rows:
+        yield f"{row.rank or '–':>4}  " + listed(
+            f"{row.name} ({row.unit}): {words.total(row.figure, row.layer)}",
+            row.uncut is not None and f"cut to the scale from {points(row.uncut)}",
+            row.percent is not None and f"ranked by {row.percent} % of {points(row.out_of)}",
+            row.lacking and f"criteria still unscored in the next step: {row.lacking}",
+            row.left_on and f"left on {row.left_on}",
+            row.grade and f"grade: {grade_said(words, row.grade)}",
+            row.granted and f"granted: {', '.join(map(words.rung, row.granted))}",
+        )
+    yield ""
+    is_open = any(row.place and row.place.provisional for row in answer.rows)
+    yield from (places_said(words, places, provisional=is_open) for places in answer.places)
+
+
+def _dispute(words: Wording, answer: DisputeView) -> Iterator[str]:
+    """Yield what a disagreement is about, and its rounds."""
+    matter, stages = answer.matter, names_of(DisputeStage)
+    yield f"{answer.dispute}: {words.name(matter.raised_by)} disagrees; " + listed(
+        f"matter: {english(KINDS[matter.kind].name)}",
+        matter.criterion and f"criterion {matter.criterion}",
+        matter.level and words.rung(matter.level),
+        matter.role and f"{named(matter.role)} in season {matter.for_season}",
+        matter.unit and f"of {words.name(matter.unit)}",
+        matter.instead and f"asking for {words.name(matter.instead)}",
+        between=", ",
+    )
+    is_scored = answer.figure is not None
+    figures = {"when raised": answer.figure, "claimed": answer.claimed, "then": answer.points}
+    if is_scored:
+        told = (
+            f"{when} {points(figure)}" for when, figure in figures.items() if figure is not None
+        )
+        yield f"Points: {', '.join(told)}"
+    for part in answer.rounds:
+        outcome = part.outcome and f"outcome: {named(part.outcome, OUTCOMES)}"
+        yield ""
+        yield listed(f"Round {part.round}: {named(part.stage, stages)}", outcome)
+        for event in part.events:
+            yield from words.event(event)
+        if part.told:
+            yield f"Notified: {', '.join(part.told)}"
+        for flaw in part.flaws:
+            yield f"Flaw of procedure, though the decision stands (in Vietnamese): {flaw}"
+    yield ""
+    if answer.declined:
+        yield "The body to which the council referred its decision has answered, and kept its fact."

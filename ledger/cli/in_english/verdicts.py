@@ -1,0 +1,61 @@
+"""`verify` in English. The verifiers' findings have no fields but a check and a code."""
+
+from collections import Counter
+from collections.abc import Iterator
+
+from ledger.audit.evidence import findings as codes
+from ledger.audit.verification import Request, VerificationResult
+
+VERDICTS = {
+    codes.SOUND: "VALID: no discrepancy was found",
+    codes.TAMPERED: "TAMPERED WITH: something contradicts the signed log",
+    codes.UNDECIDED: "UNDECIDED: something is missing or cannot be read",
+    codes.UNTRUSTED: "NOT TRUSTED: signatures or witnesses do not satisfy the policy",
+    codes.FORKED: "FORKED OR ROLLED BACK: two signed checkpoints contradict each other",
+    codes.ERASED: "VALID, with parts erased by orders on record",
+}
+DETAILS = "Details, in Vietnamese:"
+_EXAMPLES = 2
+
+
+def verification_said(
+    request: Request, result: VerificationResult, *, whole: bool
+) -> Iterator[str]:
+    """Yield what each check found and how far the checks went; the verdict comes last."""
+    counts: Counter[str] = Counter()
+    details = []
+    for finding in (*result.findings, *result.erased, *result.noted):
+        counts[finding.check] += 1
+        if whole or counts[finding.check] <= _EXAMPLES:
+            details.append(f"· {finding.check}: {finding.where}: {finding.says}")
+    if details or result.remarks:
+        yield from (DETAILS, *details, *(f"· {remark}" for remark in result.remarks), "")
+    if len(details) < counts.total():
+        yield "For all details, add --all."
+    yield from (f"Findings of the check «{check}»: {count}" for check, count in counts.items())
+    yield f"Events in the ledger: {result.events}"
+    if request.quick:
+        yield "A quick check: only the order, commands, regulations and last events were read."
+    elif result.newest is None:
+        yield "No trusted checkpoint of the public log confirms these events."
+    if request.since:
+        yield "Only what follows the checkpoint of --since was read."
+    if not request.signatures:
+        yield "The application's signatures were not checked."
+    yield verdict_said(result.code)
+
+
+def bundle_said(found: codes.BundleFindings, report: str) -> Iterator[str]:
+    """Yield the verifier's own report, then what it comes to."""
+    yield from (DETAILS, report)
+    if found.code in {codes.SOUND, codes.ERASED}:
+        yield (
+            "A bundle proves that its events are genuine, in order and unchanged. It does not prove "
+            "that other streams have no further events, or that what was recorded is true."
+        )
+    yield verdict_said(found.code)
+
+
+def verdict_said(code: int) -> str:
+    """Return the last line, with the exit status."""
+    return f"VERDICT {code}: {VERDICTS[code]}"
