@@ -64,15 +64,7 @@ def _explanation(
         yield f"{line.criterion} {line.name}: {has} (at most {points(line.max)})"
     total = words.total(answer.figure, answer.layer)
     yield f"{words.name(answer.unit)}, season {answer.season}: in all {total}"
-    for last in answer.postings[-1:]:
-        if last.total != answer.figure:
-            yield f"With the scoring still under way: {points(last.total)} points"
-    if parts := answer.parts:
-        yield f"Of that: base {parts.base}, bonus {parts.bonus}, penalty {parts.penalty}"
-    if answer.reach:
-        yield f"The total is rescaled from the {answer.reach} points that apply to the unit."
-    if answer.scale or (parts and parts.limits):
-        yield f"A limit of the scale cut the total{cited(answer.scale and answer.scale.clause)}."
+    yield from _making_of_total(answer)
     if not line:
         yield from result_said(words, answer)
     yield ""
@@ -93,6 +85,19 @@ def _explanation(
                 back = f", given back: {paper.points_returned}" if paper.points_returned else ""
                 yield f"Reprimand or reminder {paper.document.printed}: {cost}{back}"
     yield _proof(answer.proof)
+
+
+def _making_of_total(answer: Explanation) -> Iterator[str]:
+    """Yield why the total is not the plain sum of the last points, where it is not."""
+    for last in answer.postings[-1:]:
+        if last.total != answer.figure:
+            yield f"With the scoring still under way: {points(last.total)} points"
+    if parts := answer.parts:
+        yield f"Of that: base {parts.base}, bonus {parts.bonus}, penalty {parts.penalty}"
+    if answer.reach:
+        yield f"The total is rescaled from the {answer.reach} points that apply to the unit."
+    if answer.scale or (parts and parts.limits):
+        yield f"A limit of the scale cut the total{cited(answer.scale and answer.scale.clause)}."
 
 
 def _postings(
@@ -184,12 +189,9 @@ def _dispute(words: Wording, answer: DisputeView) -> Iterator[str]:
         matter.instead and f"asking for {words.name(matter.instead)}",
         between=", ",
     )
-    is_scored = answer.figure is not None
-    figures = {"when raised": answer.figure, "claimed": answer.claimed, "then": answer.points}
-    if is_scored:
-        told = (
-            f"{when} {points(figure)}" for when, figure in figures.items() if figure is not None
-        )
+    last = "now" if answer.stage in {"RAISED", "ESCALATED"} else "in the end"
+    figures = {"when raised": answer.figure, "claimed": answer.claimed, last: answer.points}
+    if told := [f"{points(at)} {when}" for when, at in figures.items() if at is not None]:
         yield f"Points: {', '.join(told)}"
     for part in answer.rounds:
         outcome = part.outcome and f"outcome: {named(part.outcome, OUTCOMES)}"
@@ -200,7 +202,7 @@ def _dispute(words: Wording, answer: DisputeView) -> Iterator[str]:
         if part.told:
             yield f"Notified: {', '.join(part.told)}"
         for flaw in part.flaws:
-            yield f"Flaw of procedure, though the decision stands (in Vietnamese): {flaw}"
+            yield f"Flaw of procedure, which voids nothing (in Vietnamese): {flaw}"
     yield ""
     if answer.declined:
         yield "The body to which the council referred its decision has answered, and kept its fact."

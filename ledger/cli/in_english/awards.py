@@ -24,15 +24,17 @@ from ledger.questions.awarding.eligibility import (
     EligibilityFindingView,
     Lowered,
     VerdictView,
+    eligibility,
     fits_lowered,
 )
 from ledger.questions.awarding.ground_conflicts import GroundConflict
 from ledger.questions.awarding.loose_ends import loose_ends
 from ledger.questions.awarding.obstacles import CENT, Obstacle
 from ledger.questions.awarding.place_views import GradeOfUnit, PlacesOfAward
-from ledger.questions.awarding.unit_result import AwardStop, result_on_card
+from ledger.questions.awarding.unit_result import AwardStop, UnitResult, result_on_card
 from ledger.questions.owed.terms import DEBTS
 from ledger.questions.scoring.explanation import Explanation
+from ledger.questions.scoring.standings import standings
 from ledger.rulebook.eligibility import EFFECTS, HEADLINES, Ground
 from ledger.rulebook.quota import TIES
 from ledger.rulebook.regulation import PartyLevel
@@ -42,6 +44,10 @@ _FAULTS = {
     MENDED: "its conditions were not met at the time, though they are now",
     LAPSED: "its conditions are no longer met",
     "NO_STANDARDS": "the statutory standards were not checked",
+    "STANDARDS_UNMET": "the statutory standards were not met",
+    "BALLOT_UNMET": "too few votes in the council",
+    "CLUSTER_BALLOT_UNMET": "too few votes in the cluster",
+    "OUTSIDE_PLACES": "its rank gives it no place",
 }
 """The faults whose codes do not say enough."""
 _PROVISIONAL = " (provisional)"
@@ -56,15 +62,14 @@ def eligibility_said(words: Wording, answer: Eligibility) -> Iterator[str]:
         yield f"Party rating: {rating or 'none that counts is recorded'}"
     yield words.regulation()
     yield ""
-    if answer.grade:
-        yield f"Grade: {grade_said(words, answer.grade)}"
-        yield from _findings(words, answer.grade_findings)
+    yield from _grade(words, answer)
     if place := answer.place:
         gets = ", ".join(map(words.rung, place.awards)) or "no award"
         gets += ", subject to an open tie" * place.tied + _PROVISIONAL * place.provisional
         yield f"Its rank{f', {place.rank},' if place.rank else ''} gives it: {gets}"
     if lowered := answer.lowered:
-        yield f"Nominated for {words.rung(lowered.nominated)}, lowered to {words.rung(lowered.award)}"
+        was, now = words.rung(lowered.nominated), words.rung(lowered.award)
+        yield f"Nominated for {was}, lowered to {now}"
     for verdict in answer.verdicts:
         yield _verdict(words, verdict, answer.lowered)
         yield from _findings(words, verdict.findings)
@@ -81,6 +86,12 @@ def eligibility_said(words: Wording, answer: Eligibility) -> Iterator[str]:
         yield f"In {one.dispute} the council asked {asked_to}, which counts meanwhile."
     yield from map(_conflict, answer.conflicts)
     yield ""
+
+
+def _grade(words: Wording, answer: Eligibility) -> Iterator[str]:
+    if answer.grade:
+        yield f"Grade: {grade_said(words, answer.grade)}"
+        yield from _findings(words, answer.grade_findings)
 
 
 def _verdict(words: Wording, verdict: VerdictView, lowered: Lowered | None = None) -> str:
@@ -137,41 +148,57 @@ def result_said(words: Wording, card: Explanation) -> Iterator[str]:
     """Yield what a unit gets, what keeps it from more, and what can still change."""
     result = result_on_card(words.ledger, card)
     gets = f"{'granted' if result.granted else 'in line for'}: {words.rung(result.award)}"
-    differs = result.by_rules != result.award and result.rank
+    differs = result.rank and result.by_rules != result.award and not result.open
     yield listed(
         f"Rank {result.rank}" if result.rank else "Not ranked",
         (gets if result.award else "no award") + _PROVISIONAL * result.provisional,
         differs and f"on the present figures the rules give it {words.rung(result.by_rules)}",
     )
     for one in result.obstacles:
-        why = _obstacle(words, one, result.total)
-        clause = words.rules.cite(next(iter(one.clauses), None))
-        yield f"Against {words.rung(result.wanted)}: {why}{cited(clause, one.positions)}"
+        if why := _shortfall(words, one, result.total):
+            clause = words.rules.cite(next(iter(one.clauses), None))
+            yield f"{words.rung(result.wanted)}: {why}{cited(clause)}"
+    with suppress(Unknown):  # the season's opening is void, but the card can still be read
+        yield from _case(words, result)
     if result.stopped_at and not result.obstacles:
         step = named(result.stopped_at, names_of(AwardStop))
-        yield f"Towards {words.rung(result.wanted)} it has not passed this step: {step}"
+        yield f"{words.rung(result.wanted)}: it has not passed the step «{step}»"
     if result.open:
         yield "An open tie, an awaited fact or an unsettled disagreement can still change this."
     yield from map(_conflict, result.conflicts)
-    with suppress(Unknown):  # the season's opening is void, but the card can still be read
-        at = card.as_of.position
-        register = award_register(words.ledger, card.season, as_of=at, valid_on=card.valid_on)
-        yield from (_quota(words, row) for row in register.structure if card.unit in row.tied)
-        for award in (award for award in register.awards if award.unit == card.unit):
-            yield from _award(words, award)
     for debt in result.owed:
         yield f"Still to be done: {named(debt.code, DEBTS)}{cited(None, [debt.fact])}"
 
 
-def _obstacle(words: Wording, obstacle: Obstacle, total: Decimal | None) -> str:
+def _shortfall(words: Wording, obstacle: Obstacle, total: Decimal | None) -> str:
+    """Return how a unit lacks points or a place; nothing for another obstacle."""
     if obstacle.needed is None or total is None:
-        fact = named(obstacle.fact.partition("[")[0])
-        return "no place is left" if obstacle.fact == "quota" else f"its record of {fact}"
+        return "its cluster has no place for it" if obstacle.fact == "quota" else ""
     if obstacle.holder is None:
         return f"{points(obstacle.needed - total)} points short of {points(obstacle.needed)}"
     gap = obstacle.needed - CENT - total
     behind = f"{points(gap)} points behind" if gap else "tied with"
-    return f"{behind} {words.name(obstacle.holder)}, which has the last place by rank"
+    return f"{behind} {words.name(obstacle.holder)}, the last unit that ranks high enough"
+
+
+def _case(words: Wording, result: UnitResult) -> Iterator[str]:
+    """Yield a unit's grade, the grounds against it, its ties, and how far its awards have come."""
+    ledger, season, unit = words.ledger, result.season, result.unit
+    at, day = result.as_of.position, result.valid_on
+    case = eligibility(ledger, season, unit, as_of=at, valid_on=day)
+    yield from _grade(words, case)
+    for verdict in case.verdicts:
+        grounds = [one for one in verdict.findings if one.ground != "SCORE"]
+        if grounds and verdict.requested in {result.wanted, result.award}:
+            yield _verdict(words, verdict, case.lowered)
+            yield from _findings(words, grounds)
+    if result.cluster:
+        for places in standings(ledger, season, result.cluster, as_of=at, valid_on=day).places:
+            if unit in places.tied:
+                yield f"{words.rung(places.level)}: {_tie(places)}"
+    for award in award_register(ledger, season, as_of=at, valid_on=day).awards:
+        if award.unit == unit:
+            yield from _award(words, award)
 
 
 def awards_said(words: Wording, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
@@ -204,8 +231,9 @@ def awards_said(words: Wording, answer: AwardRegister, *, whole: bool) -> Iterat
 
 
 def _quota(words: Wording, quota: QuotaView) -> str:
+    room = "no quota" if quota.quota is None else f"quota {quota.quota}"
     return listed(
-        f"{words.rung(quota.level)}: {'no quota' if quota.quota is None else f'quota {quota.quota}'}",
+        f"{words.rung(quota.level)}: {room}",
         f"nominated {quota.nominated}, proposed {quota.proposed}, granted {quota.granted}",
         quota.over and f"{quota.over} too many",
         _tie(quota),
@@ -226,5 +254,6 @@ def _award(words: Wording, award: AwardProgress) -> Iterator[str]:
         source = cited(words.rules.cite(fault.clause), fault.positions)
         yield f"    Against the rules: {_FAULTS.get(fault.code) or named(fault.code)}{source}"
     if award.unrecorded:
-        yield f"    By the ledger alone, which may lack a step: {listed(*map(named, award.unrecorded))}"
+        steps = listed(*(_FAULTS.get(code) or named(code) for code in award.unrecorded))
+        yield f"    Perhaps only not recorded: {steps}"
     yield from (f"    Remark (in Vietnamese): {remark}" for remark in award.remarks)

@@ -50,8 +50,8 @@ def bundle_said(found: codes.BundleFindings, report: str) -> Iterator[str]:
     yield from (DETAILS, report)
     if found.code in {codes.SOUND, codes.ERASED}:
         yield (
-            "A bundle proves that its events are genuine, in order and unchanged. It does not prove "
-            "that other streams have no further events, or that what was recorded is true."
+            "A bundle proves that its events are genuine, in order and unchanged. It does not "
+            "prove that other streams have no further events, or that what was recorded is true."
         )
     yield verdict_said(found.code)
 

@@ -20,8 +20,8 @@ from ledger.questions.organising.clauses import rules_of_clause
 from ledger.questions.organising.directory import names_in_season
 from ledger.rulebook.validity import out_of_date
 
-_TOLD_FIELDS = ("criterion", "position", "chosen", "referred_to")
-"""Fields of events that are told although they are no figure, day or named code."""
+_TOLD_FIELDS = ("criterion", "chosen", "referred_to")
+"""Fields of events that are told although they are no number, day or named code."""
 
 
 def points(figure: Decimal | None) -> str:
@@ -131,12 +131,14 @@ class Wording:
     def source(self, event: EventView) -> Iterator[str]:
         """Yield an event's author, reason and documents, and what became of it."""
         author, behalf = event.author, event.on_behalf_of
-        who = f"{named(author.role, names_of(Role))}, {self.names.on(author.body, event.on)}"
+        who = f"{named(author.role, names_of(Role))} ({self.names.on(author.body, event.on)})"
         if behalf and author.body == event.by.body and author.role == event.by.role:
             body = named(behalf, bodies) if behalf in (bodies := names_of(Authority)) else None
             who += f", on behalf of {body or self.names.on(behalf, event.on)}"
         elif behalf:
             who += f"; entered by {self.names.on(event.by.body, event.on)}"
+        if TOPICS[event.topic].nature == "DERIVED":
+            who = f"the ledger, in an act of the {who}"
         yield f"By: {'a meeting, chaired by the ' if event.by_meeting else ''}{who}"
         if event.implied:
             yield "The ledger added this step, to reach the next one."
@@ -146,7 +148,7 @@ class Wording:
             yield f"Reason: {event.reason}"
         elif event.erased:
             order = event.erased_by and f"erased lawfully, by event {event.erased_by}"
-            yield f"Reason: {order or 'GONE without an erasure order: the ledger was tampered with'}"
+            yield f"Reason: {order or 'GONE without an order: the ledger was tampered with'}"
         if event.documents:
             yield f"Document: {listed(*(paper.printed for paper in event.documents))}"
         yield from self._fate(event)
@@ -196,8 +198,11 @@ class Wording:
                 told.append(f"{label}: {', '.join(named(str(code), names) for code in codes)}")
             elif field in {"level", "grade"}:
                 told.append(f"{label}: {self.rung(value)}")
-            elif isinstance(value, Decimal | date) or field in _TOLD_FIELDS:
+            elif isinstance(value, Decimal | int | date) or field in _TOLD_FIELDS:
                 told.append(f"{label}: {value}")
+            elif isinstance(value, tuple):
+                moves = (one for one in value if hasattr(one, "after") and one.before != one.after)
+                told += (f"{m.criterion}: {points(m.before)} → {points(m.after)}" for m in moves)
         return told
 
 
