@@ -69,5 +69,5 @@ def test_guide(open_page, name):
 def test_readme(open_page):
     page = open_page(person="p-giam-sat", scripts=True)
     photograph(
-        page, "/seasons/2024/units/PA/scorecard", ".top", (1280, 1268), "docs/pictures/unit.png"
+        page, "/seasons/2024/units/PA/scorecard", ".top", (1280, 1290), "docs/pictures/unit.png"
     )

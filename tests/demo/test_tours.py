@@ -57,13 +57,20 @@ def record(page, ledger):
 def test_the_first_page_has_three_doors_and_all_others_behind_one_link(open_page, ledger, width):
     page = open_page(signed_in=False, width=width, scripts=True)
     assert page.locator("main .door button:visible").count() == 3
-    assert page.locator("main button:visible").count() == 4  # and the check of a summary
+    assert page.locator("main button:visible").count() == 5  # and a summary's check, the guide
     assert viet(explanation(ledger, "2024", "PA").figure) in page.text_content(".example tfoot")
     assert page.evaluate("document.documentElement.scrollWidth") <= width
     assert violations(page) == []
     follow(page, "button[name=person][value='p-pa']")
     assert page.locator(".tour").count() == 0
     assert "Đang chờ Hội đồng quyết định" in page.inner_text("main")
+
+
+def test_the_first_page_leads_to_the_guide_and_in_english_to_the_api(open_page):
+    page = open_page(signed_in=False)
+    assert page.get_attribute("main [lang=en] a", "href") == "/docs"
+    page.click("main button:text-is('Hướng dẫn sử dụng')")
+    page.wait_for_selector("h1:text-is('Hướng dẫn sử dụng')")
 
 
 def test_the_first_button_leads_to_the_check_of_a_sample_summary(open_page):

@@ -1,0 +1,34 @@
+"""Finds Vietnamese of ours in an English answer."""
+
+import re
+
+from ledger.ledger import Ledger
+
+_LETTER = re.compile("[À-ÖØ-öø-ưẠ-ỹ]")
+_WORDED_BY_US = {"says", "verdict", "before", "after", "changes"}
+"""The fields in which events keep our own sentences."""
+
+
+def _typed(value):
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, dict):
+        yield from _typed([part for name, part in value.items() if name not in _WORDED_BY_US])
+    elif isinstance(value, list | tuple):
+        for part in value:
+            yield from _typed(part)
+
+
+def vietnamese_in(answer: str, ledger: Ledger) -> list[str]:
+    """Return the lines with Vietnamese that nobody typed, and that is not announced as such."""
+    events = ledger.journal.since(0)
+    typed = {text for r in events for text in _typed(r.facts.model_dump())}
+    typed |= {r.source.printed for r in events if r.source}
+    for rules in ledger.regulations.offered():
+        if not rules.is_shipped:
+            typed |= {*_typed(rules.model_dump())}
+    answer = re.sub(r"(?s)Details, in Vietnamese:.*?\n\n", "", answer)
+    for text in sorted(filter(_LETTER.search, typed), key=len, reverse=True):
+        answer = answer.replace(text, "…")
+    lines = (line.partition("(in Vietnamese)")[0] for line in answer.splitlines())
+    return [*filter(_LETTER.search, lines)]

@@ -1,0 +1,167 @@
+"""`thidua --lang en`: how it is chosen, and that its answers lose nothing that matters."""
+
+import json
+import re
+import time
+from types import SimpleNamespace
+
+import pytest
+
+from ledger.audit.evidence.findings import VERDICTS
+from ledger.cli.in_english import verdicts
+from ledger.cli.in_english.wording import Wording
+from ledger.cli.language import IN_ENGLISH
+from ledger.kernel.events import TOPICS
+from ledger.questions.scoring.explanation import explanation
+from tests.cli.english import vietnamese_in
+from tests.cli.readme import readme_commands
+from tests.facts import sample
+from tests.log.logged import as_superuser
+
+AS = "--as", "lan:PNV:STANDING_BODY"
+QUESTIONS = {
+    "explain": ("2024", "DAO"),
+    "history": ("2024", "SEN"),
+    "eligibility": ("2024", "MAI"),
+    "standings": ("2024", "C1"),
+    "dispute": ("2024", "YK-01"),
+    "awards": ("2024",),
+    "verify": (),
+}
+
+
+@pytest.fixture
+def run(thidua, stand, monkeypatch, tmp_path):
+    """Load the README's example; return what runs a command in English, with both outputs."""
+    monkeypatch.chdir(tmp_path)
+
+    def run(*words, status=0, **more):
+        ended, *said = thidua(SimpleNamespace(stand=stand), "--lang", "en", *words, **more)
+        assert ended == status, said
+        return "".join(said)
+
+    run("season", "sample", "examples/season")
+    for words in readme_commands(tmp_path):
+        run(*words)
+    return run
+
+
+def test_the_option_wins_over_the_variable_and_the_locale_changes_nothing(
+    thidua, reviewed, monkeypatch
+):
+    def is_english(*option):
+        status, printed, _ = thidua(reviewed, *option, "explain", "2024", "PX03")
+        assert status == 0
+        return "season 2024" in printed
+
+    monkeypatch.setenv("LANG", "en_US.UTF-8")
+    monkeypatch.setenv("LANGUAGE", "en")
+    assert (is_english(), is_english("--lang", "en"), is_english("--lang=en")) == (
+        False,
+        True,
+        True,
+    )
+    monkeypatch.setenv("THIDUA_LANG", "en")
+    assert (is_english(), is_english("--lang", "vi")) == (True, False)
+    monkeypatch.setenv("THIDUA_LANG", "fr")
+    status, printed, complained = thidua(reviewed, "awards", "2024")
+    assert (status, printed) == (2, "")
+    assert "THIDUA_LANG: «fr» is not accepted; use vi or en" in complained
+    assert "--lang: «de» is not" in thidua(reviewed, "--lang", "de", "awards", "2024")[2]
+
+
+def test_another_command_says_that_it_answers_in_vietnamese_and_json_stays(thidua, reviewed):
+    for words, told in (
+        (("scorecard", "2024", "PX03"), "«thidua scorecard» answers in Vietnamese.\n"),
+        (("history", "2024", "PX03", "--json"), ""),
+    ):
+        assert thidua(reviewed, "--lang", "en", *words) == (*thidua(reviewed, *words)[:2], told)
+
+
+def test_only_what_was_typed_is_vietnamese(run, stand):
+    assert {*QUESTIONS} == {*IN_ENGLISH}
+    for command, asked in QUESTIONS.items():
+        assert vietnamese_in(run(command, *asked), stand.ledger) == [], command
+    assert "prosecution" in (barred := run("explain", "2024", "MAI")).lower()
+    assert "no award" in barred
+    assert "points lost: 5.00" in run("explain", "2024", "CUC")
+
+
+def test_the_facts_of_every_kind_of_event_have_english_words(reviewed):
+    ledger = reviewed.stand.ledger
+    words = Wording(ledger, explanation(ledger, "2024", "PX03"), "2024")
+    told = {topic: "; ".join(words.facts(sample(kind))) for topic, kind in TOPICS.items()}
+    assert {
+        topic: says for topic, says in told.items() if not re.fullmatch("[ -~→«»’]*", says)
+    } == {}
+    assert "outcome: " in told["award.decided.v1"]
+
+
+def test_an_earlier_point_in_time_is_answered_and_named(run):
+    earlier = run("explain", "2024", "SEN", "I.1", "--valid-on", "2024-12-17")
+    assert ": 465.00 points" in earlier
+    assert earlier.endswith(", counting only what happened by 2024-12-17.\n")
+    (raised, *_) = json.loads(run("dispute", "2024", "YK-01", "--json"))["rounds"][0]["events"]
+    open_ = run("dispute", "2024", "YK-01", "--as-of", raised["position"])
+    assert "465.00 now" in open_
+    assert "outcome" not in open_
+    assert open_.endswith(f"As recorded up to event {raised['position']}.\n")
+    assert "can still change this" in run("explain", "2024", "SEN", "--as-of", raised["position"])
+
+
+def test_a_correction_and_a_voiding_are_told(run, tmp_path):
+    minutes = tmp_path / "examples/season/papers/adjustments.csv"
+    minutes.write_text(minutes.read_text("utf-8").replace("432.5", "434.5"), "utf-8")
+    run("record", minutes, *AS, "--correct", "Gõ nhầm điểm")
+    for words in ("explain", "2024", "SEN", "I.2"), ("explain", "2024", "SEN"), ("history", "2024", "SEN"):  # fmt: skip
+        assert re.search(r"Corrected on .*432\.50.*; reason: Gõ nhầm điểm", run(*words))
+    assert "that was mistyped for 949.50" in run("awards", "2024")
+    notice = json.loads(run("dispute", "2024", "YK-01", "--json"))["rounds"][0]["events"][-1]
+    where = "--in", f"position={notice['position']}"
+    run("act", "event.declare-error", "-", *where, *AS, given='{"reason": "Nhầm"}')
+    for words in ("dispute", "2024", "YK-01"), ("history", "2024", "SEN"):
+        assert re.search(rf"VOID: .*\(event {notice['position']}\b", said := run(*words))
+        assert "Declared an error by event" in said
+
+
+def test_what_is_unknown_is_named_with_the_known_codes(run):
+    for words, says in {
+        "awards 2023": "There is no season with the code «2023». Known codes: 2024.",
+        "history 2024 Sen": "no unit with the code «Sen». Known codes: CUC, DAO, MAI, SEN.",
+        "standings 2024 C2": "no cluster with the code «C2». Known codes: C1.",
+        "dispute 2024 YK": "no disagreement with the code «YK». Known codes: YK-01.",
+        "explain 2024 SEN Z": "is recorded for season 2024, unit SEN, criterion Z.",
+        "eligibility 2024 SEN --as-of 1": "With --as-of or --valid-on, it may have come later",
+        "awards 2024 --as-of 99999": "--as-of lies in the future",
+    }.items():
+        assert says in run(*words.split(), status=1)
+    assert "--as-of takes a position" in run("awards", "2024", "--as-of", "soon", status=2)
+
+
+def test_a_verification_says_how_far_it_went_and_that_it_failed(
+    thidua, spoiled, monkeypatch, tmp_path
+):
+    def verify(*options):
+        status, printed, _ = thidua(spoiled, "--lang", "en", "verify", *options)
+        assert printed.splitlines()[-1] == verdicts.verdict_said(status)
+        return status, printed
+
+    monkeypatch.setenv("THIDUA_DATA", str(tmp_path))
+    spoiled.clock = lambda: int(time.time())
+    spoiled.record(5)
+    assert "No trusted checkpoint" in verify()[1]
+    spoiled.round()
+    assert verify() == (0, "Events in the ledger: 5\nVERDICT 0: VALID: no discrepancy was found\n")
+    assert "A quick check" in verify("--quick")[1]
+    assert "signatures were not checked" in verify("--no-signatures")[1]
+    as_superuser(spoiled.stand, "update ledger.entries set leaf = sha256('x') where position = 3")
+    status, printed = verify()
+    assert (status, "TAMPERED WITH" in printed, "Findings of the check" in printed) == (
+        1,
+        True,
+        True,
+    )
+
+
+def test_every_exit_status_has_a_verdict():
+    assert verdicts.VERDICTS.keys() == VERDICTS.keys()
