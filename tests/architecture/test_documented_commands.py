@@ -12,7 +12,7 @@ ROOT = Path(__file__).parents[2]
 PAGES = sorted(str(page.relative_to(ROOT)) for page in (ROOT / "docs").rglob("*.md"))
 GUIDES = ["README.md", "CHANGELOG.md", *(p for p in PAGES if not p.startswith("docs/adr/"))]
 CODE = re.compile(r"`([^`]+)`|^    (.+)$|«(thidua [^»]+)»", re.MULTILINE)
-COMMAND = re.compile(r"(?:^|[\s/|])thidua( [a-z][^\s|>#]*(?: [^\s|>#]+)*)")
+COMMAND = re.compile(r"(?:^|[\s/|])thidua(?: --lang en)?( [a-z][^\s|>#]*(?: [^\s|>#]+)*)")
 PROGRAM = typer.main.get_command(program())
 
 

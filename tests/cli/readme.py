@@ -1,11 +1,12 @@
-"""What the README says under «Your own data»."""
+"""The commands of the README, and what it shows of their output."""
 
 import re
 import subprocess
 
 from tests.server import CLONE
 
-SECTION = (CLONE / "README.md").read_text("utf-8").split("## Your own data")[1].split("\n## ")[0]
+OF_DEMO, _REST = (CLONE / "README.md").read_text("utf-8").split("## Your own data")
+SECTION = _REST.split("\n## ")[0]
 
 
 def expanded(script, folder=CLONE):
@@ -22,7 +23,13 @@ def readme_commands(folder=CLONE):
     return expanded(re.search(r"(?s)```sh\n(.*?)```", SECTION)[1], folder)
 
 
-def readme_sessions():
+def readme_sessions(section=SECTION):
     """Return each command that is shown with its output; «…» stands for what is left out."""
-    shown = re.findall(r"(?ms)^\$ ([^\n]*)\n(.*?)(?=^\$ |^```)", SECTION)
+    shown = re.findall(r"(?ms)^\$ ([^\n]*)\n(.*?)(?=^\$ |^```)", section)
     return [(expanded(command)[0], printed) for command, printed in shown]
+
+
+def is_shown(shown, printed):
+    """Tell whether an output has all that is shown of it, in order, however its lines break."""
+    parts = (re.escape(" ".join(part.split())) for part in shown.split("…"))
+    return bool(re.search(".*?".join(parts), " ".join(printed.split())))

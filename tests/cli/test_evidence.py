@@ -33,8 +33,8 @@ def test_a_bundle_is_made_cut_and_verified(thidua, review, published, tmp_path):
     assert status == 0, printed
     status, printed, _ = thidua(review, "verify", file, "--policy", policy)
     assert (status, "KẾT LUẬN 0: ĐÚNG" in printed) == (0, True)
-    status, printed, _ = thidua(review, "--lang", "en", "verify", file, "--policy", policy)
-    assert (status, printed.endswith("VALID: no discrepancy was found\n")) == (0, True)
+    status, english, _ = thidua(review, "--lang", "en", "verify", file, "--policy", policy)
+    assert (status, english.endswith("VALID: no discrepancy was found\n")) == (0, True)
     with_account = ("verify", file, "--policy", policy, "--account")
     told = thidua(review, *with_account)[1]
     assert (told.startswith("# Bản tường thuật"), told.endswith(printed)) == (True, True)

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 from fastapi.testclient import TestClient
 
-from tests.cli.readme import readme_commands, readme_sessions
+from tests.cli.readme import is_shown, readme_commands, readme_sessions
 from tests.pages.conftest import application
 from tests.server import CLONE
 
@@ -76,12 +76,11 @@ def test_the_sample_is_the_example(run):
 def test_the_readmes_lines_print_what_it_shows(run, record):
     run(*record)
     sessions = readme_sessions()
-    assert len(sessions) == 5
+    assert len(sessions) == 6
     for words, shown in sessions:
         if "--correct" in words:
             mend(PAPERS / "adjustments.csv", "432.5", "434.5")
-        parts = (re.escape(" ".join(part.split())) for part in shown.split("…"))
-        assert re.search(".*".join(parts), " ".join(run(*words, terminal=True).split()))
+        assert is_shown(shown, printed := run(*words, terminal=True)), printed
     assert "I.2 Trật tự đô thị: 434,50" in run("explain", "2024", "SEN", "I.2", terminal=True)
 
 

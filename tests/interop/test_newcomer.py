@@ -17,6 +17,7 @@ from api.sign_in.demo_issuer import demo_issuer
 from api.sign_in.guard import POLICY
 from ledger import cli
 from tests import server
+from tests.cli.readme import OF_DEMO, is_shown, readme_sessions
 from tests.interop.guide import JUDGES
 from tests.interop.office import THIDUA, office
 from tests.pages.test_browser import browser
@@ -91,11 +92,13 @@ def thidua(demo, tmp_path, monkeypatch, capsys):
     return ran
 
 
-def test_the_readme_shows_what_explain_prints_on_a_terminal(thidua, monkeypatch):
-    command, _, shown = blocks("README.md", "console")[0].partition("\n")
+def test_the_readme_shows_what_its_three_uses_print_on_a_terminal(thidua, monkeypatch):
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
     monkeypatch.setenv("COLUMNS", "100")
-    assert thidua(command.removeprefix("$ ")).startswith(shown)
+    sessions = readme_sessions(OF_DEMO)
+    assert len(sessions) == 4
+    for words, shown in sessions:
+        assert is_shown(shown, printed := thidua(shlex.join(["thidua", *words]))), printed[:3000]
 
 
 def test_every_command_that_names_something_of_the_demo_runs(thidua, tmp_path):

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from ledger.aggregates.dispute import DisputeStage
-from ledger.aggregates.dispute.terms import KINDS, OUTCOMES
+from ledger.aggregates.dispute.terms import OUTCOMES, Kind
 from ledger.aggregates.scorecard.statement import POSTING_KINDS
 from ledger.cli.in_english.awards import (
     awards_said,
@@ -14,7 +14,6 @@ from ledger.cli.in_english.awards import (
     result_said,
 )
 from ledger.cli.in_english.wording import Wording, called, cited, listed, named, points
-from ledger.english import english
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
@@ -181,7 +180,7 @@ def _dispute(words: Wording, answer: DisputeView) -> Iterator[str]:
     """Yield what a disagreement is about, and its rounds."""
     matter, stages = answer.matter, names_of(DisputeStage)
     yield f"{answer.dispute}: {words.name(matter.raised_by)} disagrees; " + listed(
-        f"matter: {english(KINDS[matter.kind].name)}",
+        f"matter: {named(matter.kind, names_of(Kind))}",
         matter.criterion and f"criterion {matter.criterion}",
         matter.level and words.rung(matter.level),
         matter.role and f"{named(matter.role)} in season {matter.for_season}",

@@ -148,11 +148,11 @@ def result_said(words: Wording, card: Explanation) -> Iterator[str]:
     """Yield what a unit gets, what keeps it from more, and what can still change."""
     result = result_on_card(words.ledger, card)
     gets = f"{'granted' if result.granted else 'in line for'}: {words.rung(result.award)}"
-    differs = result.rank and result.by_rules != result.award and not result.open
+    differs = result.rank and result.by_rules != result.award
     yield listed(
         f"Rank {result.rank}" if result.rank else "Not ranked",
         (gets if result.award else "no award") + _PROVISIONAL * result.provisional,
-        differs and f"on the present figures the rules give it {words.rung(result.by_rules)}",
+        differs and f"by the rules, its present figures assure it of {words.rung(result.by_rules)}",
     )
     for one in result.obstacles:
         if why := _shortfall(words, one, result.total):
@@ -187,9 +187,10 @@ def _case(words: Wording, result: UnitResult) -> Iterator[str]:
     at, day = result.as_of.position, result.valid_on
     case = eligibility(ledger, season, unit, as_of=at, valid_on=day)
     yield from _grade(words, case)
+    lowest = case.verdicts[-1].requested if case.verdicts else None
     for verdict in case.verdicts:
         grounds = [one for one in verdict.findings if one.ground != "SCORE"]
-        if grounds and verdict.requested in {result.wanted, result.award}:
+        if grounds and verdict.requested in {result.wanted, result.award or lowest}:
             yield _verdict(words, verdict, case.lowered)
             yield from _findings(words, grounds)
     if result.cluster:

@@ -20,8 +20,8 @@ from ledger.questions.organising.clauses import rules_of_clause
 from ledger.questions.organising.directory import names_in_season
 from ledger.rulebook.validity import out_of_date
 
-_TOLD_FIELDS = ("criterion", "chosen", "referred_to")
-"""Fields of events that are told although they are no number, day or named code."""
+_TOLD_FIELDS = ("criterion", "position", "in_favour", "members", "chosen", "referred_to")
+"""Fields of events that are told although they are no points, day or named code."""
 
 
 def points(figure: Decimal | None) -> str:
@@ -40,7 +40,7 @@ def named(code: str, names: Mapping[str, str] | Mapping[object, str] | None = No
     'over quota'
     """
     name = names and names.get(code)
-    return english(name) if name else code.lower().replace("_", " ")
+    return _in_a_sentence(name) if name else code.lower().replace("_", " ")
 
 
 def listed(*parts: object, between: str = "; ") -> str:
@@ -198,14 +198,21 @@ class Wording:
                 told.append(f"{label}: {', '.join(named(str(code), names) for code in codes)}")
             elif field in {"level", "grade"}:
                 told.append(f"{label}: {self.rung(value)}")
-            elif isinstance(value, Decimal | int | date) or field in _TOLD_FIELDS:
-                told.append(f"{label}: {value}")
             elif isinstance(value, tuple):
                 moves = (one for one in value if hasattr(one, "after") and one.before != one.after)
                 told += (f"{m.criterion}: {points(m.before)} → {points(m.after)}" for m in moves)
+            elif isinstance(value, Decimal | date) or field in _TOLD_FIELDS:
+                told.append(f"{label}: {value}")
         return told
 
 
 def called(event: EventView) -> str:
     """Return the English name of an event's kind."""
-    return english(TOPICS[event.topic].viet_name)
+    return _in_a_sentence(TOPICS[event.topic].viet_name)
+
+
+def _in_a_sentence(name: str) -> str:
+    """Return a fixed name in English, without the capital that it may have as a label."""
+    first, *others = english(name).split(" ")
+    is_proper = any(word.istitle() for word in others) or first.isupper()
+    return " ".join([first if is_proper else first.lower(), *others])
