@@ -21,7 +21,7 @@ def _typed(value):
 
 def vietnamese_in(answer: str, ledger: Ledger) -> list[str]:
     """Return the lines with Vietnamese that nobody typed, and that is not announced as such."""
-    events = ledger.journal.since(0)
+    events = ledger.journal.chosen(range(1, ledger.journal.head()[0] + 1))
     typed = {text for r in events for text in _typed(r.facts.model_dump())}
     typed |= {r.source.printed for r in events if r.source}
     for rules in ledger.regulations.offered():
