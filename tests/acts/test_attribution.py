@@ -15,9 +15,11 @@ from ledger.exports.documents.word import written
 from ledger.exports.workbooks.results import cluster_results
 from ledger.kernel.refusals import Refused
 from ledger.questions.disagreements import hearing
-from ledger.questions.disagreements.dispute import hearing_file
+from ledger.questions.disagreements.dispute import dispute, hearing_file
+from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.persons import Seer
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, A, lines, member
+from tests.cli.english import in_english
 from tests.opening import check_ledger
 from tests.season.laws import feed_names_objectors, shows_objections
 from tests.season.readers import Readers
@@ -56,6 +58,8 @@ def test_contested_words_reach_the_council_with_the_objection(office, case):
     frozen = office.put("dispute.escalate", HEAD, reason="chưa xong", **OF).events[1].facts
     sealed = [(one.position, one.on_behalf_of, one.objections) for one in frozen.file.attributions]
     assert sealed == [(case.cut, HEAD_UNIT, ()), (case.said, A, (raised,))]
+    told = with_objections(case.ledger, dispute(case.ledger, "2024", "YK1"))
+    assert f"objected to event {case.said}: «{WHY}»" in in_english(case.ledger, told)
     for path in (f"{HEARD}/hearing-file", "/seasons/2024/events", f"/events/{case.said}"):
         for address in (path, f"/v1{path}"):
             shows_objections(STANDING.person, address, case)

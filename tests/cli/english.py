@@ -1,7 +1,8 @@
-"""Finds Vietnamese of ours in an English answer."""
+"""English answers, and the Vietnamese of ours that is left in them."""
 
 import re
 
+from ledger.cli.in_english.answers import said
 from ledger.ledger import Ledger
 
 _LETTER = re.compile("[À-ÖØ-öø-ưẠ-ỹ]")
@@ -32,3 +33,8 @@ def vietnamese_in(answer: str, ledger: Ledger) -> list[str]:
         answer = answer.replace(text, "…")
     lines = (line.partition("(in Vietnamese)")[0] for line in answer.splitlines())
     return [*filter(_LETTER.search, lines)]
+
+
+def in_english(ledger: Ledger, answer) -> str:
+    """Return an answer as a pipe gets it."""
+    return "\n".join(said(ledger, answer, whole=True, of_criterion=False))

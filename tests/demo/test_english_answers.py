@@ -4,7 +4,6 @@ from contextlib import suppress
 
 import pytest
 
-from ledger.cli.in_english.answers import said
 from ledger.demo.places import RUNNING
 from ledger.kernel.refusals import Unknown
 from ledger.questions.awarding.award_register import award_register
@@ -13,7 +12,7 @@ from ledger.questions.disagreements.dispute import dispute
 from ledger.questions.inspecting.history import history
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.standings import standings
-from tests.cli.english import vietnamese_in
+from tests.cli.english import in_english, vietnamese_in
 from tests.demo.whole import whole_demo
 
 pytestmark = pytest.mark.slow
@@ -23,10 +22,6 @@ pytestmark = pytest.mark.slow
 def ledger(postgres, template):
     with whole_demo(postgres, template) as known:
         yield known
-
-
-def text(ledger, answer):
-    return "\n".join(said(ledger, answer, whole=True, of_criterion=False))
 
 
 @pytest.mark.parametrize(("season", "code"), [("2024", "YK-01"), (RUNNING, "YK-02")])
@@ -39,15 +34,15 @@ def test_only_what_was_typed_is_vietnamese(ledger, season, code):
             with suppress(Unknown):
                 answers.append(explanation(ledger, season, row.unit))
     assert len(answers) > 15
-    assert vietnamese_in("\n".join(text(ledger, answer) for answer in answers), ledger) == []
+    assert vietnamese_in("\n".join(in_english(ledger, answer) for answer in answers), ledger) == []
 
 
 def test_an_open_tie_a_broken_rule_and_a_provisional_verdict_are_told(ledger):
     for answer in explanation(ledger, "2024", "PM01"), standings(ledger, "2024", "CUM-01"):
-        assert "not yet broken: PM01, PM02" in text(ledger, answer)
+        assert "not yet broken: PM01, PM02" in in_english(ledger, answer)
     register = award_register(ledger, "2024")
     faults = sum(len(award.faults) for award in register.awards)
-    assert text(ledger, register).count("    Against the rules: ") == faults > 0
-    running = text(ledger, eligibility(ledger, RUNNING, "PA"))
+    assert in_english(ledger, register).count("    Against the rules: ") == faults > 0
+    running = in_english(ledger, eligibility(ledger, RUNNING, "PA"))
     assert "(provisional)" in running
     assert "an example, not a real document" in running

@@ -11,11 +11,13 @@ from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.reporting.feeds import feed
+from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.standings import standings
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
 from ledger.rulebook.regulation import from_text
 from tests.acts.conftest import ADMIN, COUNCIL, HEAD, PAPER, STANDING, UNITS, member
+from tests.cli.english import in_english, vietnamese_in
 from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.test_small_seasons import paper
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, under
@@ -191,6 +193,10 @@ def test_a_regulation_without_awards_shows_grades_and_compares_with_a_shipped_on
     ward.put("grade.decide", COUNCIL, grade="TOT", document=PAPER, **ward.of(A))
     first = standings(ledger, SEASON, "C1").rows[0]
     assert first.grade.says == "Tốt (đã quyết định; theo quy định là Khá)"
+    for ask, of in (standings, "C1"), (eligibility, A), (explanation, A):
+        english = in_english(ledger, ask(ledger, SEASON, of))
+        assert re.search(r"rade: Tốt, decided in event \d+, the rules give Khá", english), english
+        assert ("award" in english, vietnamese_in(english, ledger)) == (False, []), english
     assert {r["unit"]: r["grade"] for r in feed(ledger, "standings").rows} == {A: "TOT", B: None}
     assert feed(ledger, "eligibility").rows == ()
 

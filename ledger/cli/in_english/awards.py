@@ -63,7 +63,7 @@ def eligibility_said(words: Wording, answer: Eligibility) -> Iterator[str]:
     yield words.regulation()
     yield ""
     yield from _grade(words, answer)
-    if place := answer.place:
+    if words.rules.awards and (place := answer.place):
         gets = ", ".join(map(words.rung, place.awards)) or "no award"
         gets += ", subject to an open tie" * place.tied + _PROVISIONAL * place.provisional
         yield f"Its rank{f', {place.rank},' if place.rank else ''} gives it: {gets}"
@@ -122,7 +122,9 @@ def grade_said(words: Wording, grade: GradeOfUnit) -> str:
     differs = grade.grade != grade.by_rules and f"the rules give {words.rung(grade.by_rules)}"
     return listed(
         words.rung(grade.grade) if grade.grade else "none",
-        f"decided in event {grade.decided}" if grade.decided else "not decided yet",
+        f"decided in event {grade.decided}"
+        if grade.decided
+        else "provisional, as it is not decided yet",
         differs,
         grade.pending and "the rules wait for a fact",
         between=", ",
@@ -148,11 +150,14 @@ def result_said(words: Wording, card: Explanation) -> Iterator[str]:
     """Yield what a unit gets, what keeps it from more, and what can still change."""
     result = result_on_card(words.ledger, card)
     gets = f"{'granted' if result.granted else 'in line for'}: {words.rung(result.award)}"
+    has_awards = words.rules.awards or result.granted  # else the result is the grade, told below
     differs = result.rank and result.by_rules != result.award
     yield listed(
         f"Rank {result.rank}" if result.rank else "Not ranked",
-        (gets if result.award else "no award") + _PROVISIONAL * result.provisional,
-        differs and f"by the rules, its present figures assure it of {words.rung(result.by_rules)}",
+        has_awards and (gets if result.award else "no award") + _PROVISIONAL * result.provisional,
+        has_awards
+        and differs
+        and f"by the rules, its present figures assure it of {words.rung(result.by_rules)}",
     )
     for one in result.obstacles:
         if why := _shortfall(words, one, result.total):
