@@ -9,7 +9,7 @@ import pytest
 
 from ledger.audit.evidence.findings import VERDICTS
 from ledger.cli.in_english import verdicts
-from ledger.cli.in_english.wording import Wording
+from ledger.cli.in_english.wording import EnglishWords
 from ledger.cli.language import IN_ENGLISH
 from ledger.kernel.events import TOPICS
 from ledger.questions.scoring.explanation import explanation
@@ -89,7 +89,7 @@ def test_only_what_was_typed_is_vietnamese(run, stand):
 
 def test_the_facts_of_every_kind_of_event_have_english_words(reviewed):
     ledger = reviewed.stand.ledger
-    words = Wording(ledger, explanation(ledger, "2024", "PX03"), "2024")
+    words = EnglishWords(ledger, explanation(ledger, "2024", "PX03"), "2024")
     told = {topic: "; ".join(words.facts(sample(kind))) for topic, kind in TOPICS.items()}
     assert {
         topic: says for topic, says in told.items() if not re.fullmatch("[ -~→«»’]*", says)

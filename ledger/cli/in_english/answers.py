@@ -13,7 +13,7 @@ from ledger.cli.in_english.awards import (
     places_said,
     result_said,
 )
-from ledger.cli.in_english.wording import Wording, called, cited, listed, named, points
+from ledger.cli.in_english.wording import EnglishWords, called, cited, listed, named, points
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
@@ -34,7 +34,7 @@ Worded = Explanation | History | Standings | DisputeView | Eligibility | AwardRe
 
 def said(ledger: Ledger, answer: Worded, *, whole: bool, of_criterion: bool) -> Iterator[str]:
     """Yield the lines of an answer; `whole`: also the steps and awards that need no look."""
-    words = Wording(ledger, answer, answer.season)
+    words = EnglishWords(ledger, answer, answer.season)
     match answer:
         case Explanation():
             yield from _explanation(words, answer, of_criterion=of_criterion, whole=whole)
@@ -52,7 +52,7 @@ def said(ledger: Ledger, answer: Worded, *, whole: bool, of_criterion: bool) -> 
 
 
 def _explanation(
-    words: Wording, answer: Explanation, *, of_criterion: bool, whole: bool
+    words: EnglishWords, answer: Explanation, *, of_criterion: bool, whole: bool
 ) -> Iterator[str]:
     """Yield a criterion with every step, or the result and the total with what changed it."""
     line = answer.lines[0] if of_criterion else None
@@ -96,11 +96,12 @@ def _making_of_total(answer: Explanation) -> Iterator[str]:
     if answer.reach:
         yield f"The total is rescaled from the {answer.reach} points that apply to the unit."
     if answer.scale or (parts and parts.limits):
-        yield f"A limit of the scale cut the total{cited(answer.scale and answer.scale.clause)}."
+        clause = answer.scale.clause if answer.scale else None
+        yield f"A limit of the scale cut the total{cited(clause)}."
 
 
 def _postings(
-    words: Wording, answer: Explanation, line: LineExplained | None, *, whole: bool
+    words: EnglishWords, answer: Explanation, line: LineExplained | None, *, whole: bool
 ) -> Iterator[str]:
     """Yield what moved the total; of one line, only what none of its steps accounts for."""
     events = answer.events()
@@ -123,7 +124,7 @@ def _postings(
                 yield from words.event(event)
 
 
-def _step(words: Wording, step: FigureStep, figures: str) -> Iterator[str]:
+def _step(words: EnglishWords, step: FigureStep, figures: str) -> Iterator[str]:
     yield from words.event(step, figures)
     papers = (paper for cause in step.causes for paper in cause.reprimands)
     if deducted := listed(*dict.fromkeys(papers)) or listed(*step.cited_numbers):
@@ -141,7 +142,7 @@ def _proof(proof: ProofView) -> str:
     return f"Witnessed by {', '.join(others)}." if others else "No independent witness has signed."
 
 
-def _history(words: Wording, answer: History) -> Iterator[str]:
+def _history(words: EnglishWords, answer: History) -> Iterator[str]:
     """Yield every event about a unit."""
     yield f"{words.name(answer.unit)}, season {answer.season}"
     yield ""
@@ -156,7 +157,7 @@ def _history(words: Wording, answer: History) -> Iterator[str]:
     yield ""
 
 
-def _standings(words: Wording, answer: Standings) -> Iterator[str]:
+def _standings(words: EnglishWords, answer: Standings) -> Iterator[str]:
     """Yield the units by rank, then who gets each award."""
     yield f"{answer.name} ({answer.cluster}), season {answer.season}"
     yield words.regulation()
@@ -176,7 +177,7 @@ def _standings(words: Wording, answer: Standings) -> Iterator[str]:
     yield from (places_said(words, places, provisional=is_open) for places in answer.places)
 
 
-def _dispute(words: Wording, answer: DisputeView) -> Iterator[str]:
+def _dispute(words: EnglishWords, answer: DisputeView) -> Iterator[str]:
     """Yield what a disagreement is about, and its rounds."""
     matter, stages = answer.matter, names_of(DisputeStage)
     yield f"{answer.dispute}: {words.name(matter.raised_by)} disagrees; " + listed(

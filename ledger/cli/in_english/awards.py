@@ -6,7 +6,7 @@ from contextlib import suppress
 from decimal import Decimal
 
 from ledger.aggregates.award.procedure import FILE_STATES
-from ledger.cli.in_english.wording import Wording, cited, listed, named, points
+from ledger.cli.in_english.wording import EnglishWords, cited, listed, named, points
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Unknown
 from ledger.questions.awarding.award_faults import open_ends
@@ -53,7 +53,7 @@ _FAULTS = {
 _PROVISIONAL = " (provisional)"
 
 
-def eligibility_said(words: Wording, answer: Eligibility) -> Iterator[str]:
+def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
     """Yield a unit's verdict on each award, with its grounds."""
     total = words.total(answer.points, answer.layer)
     yield f"{words.name(answer.unit)}, season {answer.season}: {total}"
@@ -88,13 +88,13 @@ def eligibility_said(words: Wording, answer: Eligibility) -> Iterator[str]:
     yield ""
 
 
-def _grade(words: Wording, answer: Eligibility) -> Iterator[str]:
+def _grade(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
     if answer.grade:
         yield f"Grade: {grade_said(words, answer.grade)}"
         yield from _findings(words, answer.grade_findings)
 
 
-def _verdict(words: Wording, verdict: VerdictView, lowered: Lowered | None = None) -> str:
+def _verdict(words: EnglishWords, verdict: VerdictView, lowered: Lowered | None = None) -> str:
     says = named(verdict.headline, HEADLINES)
     if fits_lowered(verdict, lowered):
         says = "may be considered, and is not lowered again"
@@ -105,7 +105,7 @@ def _verdict(words: Wording, verdict: VerdictView, lowered: Lowered | None = Non
     return f"{words.rung(verdict.requested)}: {says}{_PROVISIONAL * verdict.provisional}"
 
 
-def _findings(words: Wording, findings: Iterable[EligibilityFindingView]) -> Iterator[str]:
+def _findings(words: EnglishWords, findings: Iterable[EligibilityFindingView]) -> Iterator[str]:
     for one in findings:
         source = cited(words.rules.cite(one.clause), one.positions)
         twice = one.double_effect and f"it has cost points too{cited(None, one.double_effect)}"
@@ -117,7 +117,7 @@ def _conflict(conflict: GroundConflict) -> str:
     return f"A ground needs checking: {named(conflict.code)}{cited(None, conflict.positions)}"
 
 
-def grade_said(words: Wording, grade: GradeOfUnit) -> str:
+def grade_said(words: EnglishWords, grade: GradeOfUnit) -> str:
     """Return a grade, whether it is decided, and what the rules give if that is another."""
     differs = grade.grade != grade.by_rules and f"the rules give {words.rung(grade.by_rules)}"
     return listed(
@@ -131,7 +131,7 @@ def grade_said(words: Wording, grade: GradeOfUnit) -> str:
     )
 
 
-def places_said(words: Wording, places: PlacesOfAward, *, provisional: bool) -> str:
+def places_said(words: EnglishWords, places: PlacesOfAward, *, provisional: bool) -> str:
     """Return to whom the rules give an award."""
     number = "" if places.number is None else f", places: {places.number}"
     return listed(
@@ -146,7 +146,7 @@ def _tie(row: PlacesOfAward | QuotaView) -> str:
     return f"{named(row.tie, TIES)}: {', '.join(row.tied)}" if row.tied else ""
 
 
-def result_said(words: Wording, card: Explanation) -> Iterator[str]:
+def result_said(words: EnglishWords, card: Explanation) -> Iterator[str]:
     """Yield what a unit gets, what keeps it from more, and what can still change."""
     result = result_on_card(words.ledger, card)
     gets = f"{'granted' if result.granted else 'in line for'}: {words.rung(result.award)}"
@@ -175,7 +175,7 @@ def result_said(words: Wording, card: Explanation) -> Iterator[str]:
         yield f"Still to be done: {named(debt.code, DEBTS)}{cited(None, [debt.fact])}"
 
 
-def _shortfall(words: Wording, obstacle: Obstacle, total: Decimal | None) -> str:
+def _shortfall(words: EnglishWords, obstacle: Obstacle, total: Decimal | None) -> str:
     """Return how a unit lacks points or a place; nothing for another obstacle."""
     if obstacle.needed is None or total is None:
         return "its cluster has no place for it" if obstacle.fact == "quota" else ""
@@ -186,7 +186,7 @@ def _shortfall(words: Wording, obstacle: Obstacle, total: Decimal | None) -> str
     return f"{behind} {words.name(obstacle.holder)}, the last unit that ranks high enough"
 
 
-def _case(words: Wording, result: UnitResult) -> Iterator[str]:
+def _case(words: EnglishWords, result: UnitResult) -> Iterator[str]:
     """Yield a unit's grade, the grounds against it, its ties, and how far its awards have come."""
     ledger, season, unit = words.ledger, result.season, result.unit
     at, day = result.as_of.position, result.valid_on
@@ -207,7 +207,7 @@ def _case(words: Wording, result: UnitResult) -> Iterator[str]:
             yield from _award(words, award)
 
 
-def awards_said(words: Wording, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
+def awards_said(words: EnglishWords, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
     """Yield a count of the awards, then quotas and awards: all, or those that need a look."""
     at = answer.as_of.position
     loose = loose_ends(words.ledger, answer.season, as_of=at, valid_on=answer.valid_on)
@@ -236,7 +236,7 @@ def awards_said(words: Wording, answer: AwardRegister, *, whole: bool) -> Iterat
         yield "For every quota and award, add --all."
 
 
-def _quota(words: Wording, quota: QuotaView) -> str:
+def _quota(words: EnglishWords, quota: QuotaView) -> str:
     room = "no quota" if quota.quota is None else f"quota {quota.quota}"
     return listed(
         f"{words.rung(quota.level)}: {room}",
@@ -246,7 +246,7 @@ def _quota(words: Wording, quota: QuotaView) -> str:
     )
 
 
-def _award(words: Wording, award: AwardProgress) -> Iterator[str]:
+def _award(words: EnglishWords, award: AwardProgress) -> Iterator[str]:
     yield listed(
         f"{words.rung(award.level)}: {named(award.status, AWARD_STATUSES)}",
         award.dropped and "the nomination has ended",

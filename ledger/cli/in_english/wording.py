@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import date
 from decimal import Decimal
+from typing import Any
 
 from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.dispute import Ballot, Motion
@@ -33,7 +34,7 @@ def points(figure: Decimal | None) -> str:
     return "no" if figure is None else f"{figure:.2f}"
 
 
-def named(code: str, names: Mapping[str, str] | Mapping[object, str] | None = None) -> str:
+def named(code: str, names: Mapping[Any, str] | None = None) -> str:
     """Return the English name of a code; one without a name is English itself.
 
     >>> named("OVER_QUOTA")
@@ -60,7 +61,7 @@ def cited(clause: str | None, positions: Iterable[int] = ()) -> str:
     return both and f" ({both})"
 
 
-class Wording:
+class EnglishWords:
     """Words an answer with the names and the regulation of its season and its point in time."""
 
     def __init__(self, ledger: Ledger, answer: Answer, season: str) -> None:
@@ -121,7 +122,7 @@ class Wording:
     def event(self, event: EventView, figures: str = "") -> Iterator[str]:
         """Yield what happened, who did it and why; `figures` stand in place of its facts."""
         rules = rules_of_clause(self.ledger, event)
-        source = cited(rules and rules.cite(event.clause), [event.position])
+        source = cited(rules.cite(event.clause) if rules else None, [event.position])
         void = "VOID: " if event.voided_by else ""
         yield f"· {event.on}  {void}{listed(figures, called(event), between=': ')}{source}"
         if not figures and (facts := self.facts(self.ledger.journal.at(event.position).facts)):
