@@ -72,15 +72,14 @@ class _Vietnamese(_Formatter):  # type: ignore[misc] # the library does not say 
 
 def speak_vietnamese() -> None:
     """Make the library write help in Vietnamese, unless English is chosen, and cut no sentence."""
-    _CONTEXT.make_formatter = _formatter_in_chosen_language
+    english = is_english()
+    _CONTEXT.formatter_class = _Formatter if english else _Vietnamese
+    _CONTEXT.make_formatter = _translating_formatter if english else _formatter
     _COMMAND.get_short_help_str = lambda command, *_, **__: _summary(command, sys.maxsize)
 
 
-def _formatter_in_chosen_language(context: Any) -> Any:  # noqa: ANN401 — types of the library
-    if is_english():
-        put_in_english(context.command)
-    else:
-        context.formatter_class = _Vietnamese
+def _translating_formatter(context: Any) -> Any:  # noqa: ANN401 — types of the library
+    put_in_english(context.command)
     return _formatter(context)
 
 
