@@ -103,7 +103,7 @@ def test_the_readme_shows_what_its_three_uses_print_on_a_terminal(thidua, monkey
 
 def test_every_command_that_names_something_of_the_demo_runs(thidua, tmp_path):
     (tmp_path / "gia-dinh.json").write_text(*blocks("docs/inspector/inspecting.md", "json"))
-    named = re.findall(r"`(thidua [^`]+)`", ALL)
+    named = re.findall(r"`(thidua (?!init )[^`]+)`", ALL)  # `init` needs an empty ledger
     commands = [
         c for c in named if re.search(r" (2024|PA|CUM-06|120|gia-dinh|vi-du|check quy-che)\b", c)
     ]
