@@ -31,7 +31,7 @@ from ledger.journal.server.postgres import HOLD_TABLES
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, State, standing
 from ledger.kernel.refusals import Invalid, Refused, Unknown
-from ledger.kernel.values import VIETNAM, end_of_day
+from ledger.kernel.values import VIETNAM, day, end_of_day
 from ledger.log.view import LogView
 
 T = TypeVar("T")
@@ -316,13 +316,16 @@ def head_of(connection: Connection[Any]) -> AsOf:
     return AsOf(*row)
 
 
-__all__ = ["DATABASE_AWAY", "AsOf", "Ledger", "head_of"]
-
-
 def _moment(as_of: int | date | None) -> int | datetime | None:
-    """Return `as_of` with a day as its last instant. Invalid: a time without an offset."""
-    if not isinstance(as_of, datetime):
-        return end_of_day(as_of) if isinstance(as_of, date) else as_of
-    if as_of.utcoffset() is None:
-        raise Invalid("thời điểm phải có múi giờ", field="as_of")
-    return as_of
+    """Return `as_of` with a day as its last instant. Invalid: a stray year, or no offset."""
+    if isinstance(as_of, datetime):
+        if as_of.utcoffset() is None:
+            raise Invalid("thời điểm phải có múi giờ", field="as_of")
+        return as_of
+    try:
+        return end_of_day(day(as_of)) if isinstance(as_of, date) else as_of
+    except ValueError as outside:
+        raise Invalid(str(outside), field="as_of") from None
+
+
+__all__ = ["DATABASE_AWAY", "AsOf", "Ledger", "head_of"]

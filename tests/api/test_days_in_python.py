@@ -40,6 +40,14 @@ def test_a_day_is_answered_as_its_text_is(reviewed, name):
         assert answer(ledger, name, day) == answer(ledger, name, moment(day.isoformat()))
 
 
+@pytest.mark.parametrize("name", QUESTIONS)
+def test_a_day_outside_the_years_of_the_ledger_is_invalid_as_its_text_is(reviewed, name):
+    for day in date(1999, 12, 31), date(2101, 1, 1), date.max:
+        with pytest.raises(public.Invalid) as text:
+            moment(day.isoformat())
+        assert answer(reviewed.ledger, name, day) == ("invalid", text.value.says)
+
+
 def test_a_scenario_takes_a_day():
     scenario = public.Scenario(season="2024", as_of=date(2024, 12, 20))
     assert scenario.as_of == moment("2024-12-20")
