@@ -15,6 +15,7 @@ from tests.acts.conftest import (
     STANDING,
     UNITS,
     A,
+    lines,
     member,
 )
 from tests.acts.following import Mirrored, live, open_season, said
@@ -39,10 +40,10 @@ def by_council(office, **more):
 def beside_another_line(office):
     withdrawal = withdraw(office)
     agree(office)
-    lines = [("P.1", "0", "-5"), ("I.3", "70", "75")]
+    decided = [("P.1", "0", "-5"), ("I.3", "70", "75")]
     office.put(
         "scorecard.determine", COUNCIL, document=PAPER, reason="xét lại",
-        lines=[{"criterion": c, "points": points, "seen": seen} for c, points, seen in lines],
+        lines=[{"criterion": c, "points": points, "seen": seen} for c, points, seen in decided],
         withdrawals=[withdrawal], **office.of(A),
     )  # fmt: skip
 
@@ -126,17 +127,41 @@ def test_a_new_self_score_ends_what_a_reprimand_cost_before(reprimanded):
     assert summed(reprimanded) == {"VB1": 0, "VB2": 3}
 
 
+def test_a_self_score_that_cites_a_reprimand_has_the_same_row_on_every_page(office):
+    forward(office, "2024-11", paper())
+    office.submitted(A)
+    office = Mirrored(office, "changes")
+    cut = {"points": "70", "evidence": [paper()["document"]]}
+    again = [line | cut if line["criterion"] == "I.3" else line for line in lines()]
+    office.put("scorecard.submit", member(A), lines=again, **office.of(A))
+    office.put("scorecard.open-review", HEAD, **office.of(A))
+    adjust(office, "68", "70", "I.3")
+    assert said(office, "changes", "amount reprimand_code") == [("-5.00", None), ("-2.00", None)]
+
+
 def test_a_paper_in_a_batch_of_the_next_season_names_the_cut_that_cited_it(office):
     office.reviewing(A)
     open_season(office, 2025)
     office = Mirrored(office, "changes")
     adjust(office, "-4", "0", cited_numbers="12/UBND-VP")
-    forward(office, "2024-12", paper(), season="2025")
+    batch = forward(office, "2024-12", paper(), season="2025")
     assert summed(office) == {"VB1": 4}
+    office.declare(batch.position)
+    assert said(office, "changes", "reprimand_code") == [(None,)]
+
+
+def test_a_paper_of_another_season_moves_no_change(reprimanded):
+    open_season(reprimanded, 2023)
+    seen = reprimanded.last()
+    forward(reprimanded, "2023-11", paper("VB9", "9", "2023-11-12"), season="2023")
+    assert live(reprimanded, "changes", after=seen) == []
 
 
 def play(office, story):
-    """Play words such as `a` (raised), `66` (the head's points), `a=66` and `a-` (its endings)."""
+    """Play words such as `a` (raised), `66` (the head's points), `a=66` and `a-` (its endings).
+
+    With `a>66` the council sets the points, and with `a>` it rejects the disagreement.
+    """
     seen, ended = "75", {}
     for word in story.split():
         of = {"season": "2024", "dispute": word[0].upper()}
@@ -160,10 +185,10 @@ def play(office, story):
         else:
             office.put("dispute.escalate", HEAD, reason="chưa thống nhất", **of)
             line = {"unit": A, "criterion": "I.3", "points": word[2:], "seen": seen}
+            effects, seen = [line] if word[2:] else [], word[2:] or seen
             office.put(
-                "dispute.decide", COUNCIL, reasons="xét", document=PAPER, effects=[line], **of
+                "dispute.decide", COUNCIL, reasons="xét", document=PAPER, effects=effects, **of
             )
-            seen = word[2:]
 
 
 @pytest.mark.parametrize(
@@ -171,6 +196,8 @@ def play(office, story):
     [
         ("60 a b 66 a=66 b=66", ("6.00", "0.00")),
         ("60 a b b>66 a-", ("0.00", "6.00")),
+        ("60 a b a>66 b>", ("6.00", "0.00")),
+        ("60 a b b> a>66", ("6.00", "0.00")),
         ("60 a b a>63 b>66", ("3.00", "3.00")),
         ("60 a b a>66 b>60", ("6.00", "-6.00")),
         ("60 a b a- b>66", ("0.00", "6.00")),

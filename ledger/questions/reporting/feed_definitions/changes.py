@@ -125,9 +125,8 @@ def _add_changes(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
     """Add what the events say. Of a card's history, only what its rows depend on is read."""
-    reprimanded = {row["stream"] for row in rows if row["reprimanded"]}
-    whole = {row["stream"] for row in rows if row["corrected"] or row["topic"] in _BY_HISTORY}
-    whole |= reprimanded
+    reprimanded = {r["stream"] for r in rows if r["reprimanded"] or r["topic"] in _BY_HISTORY}
+    whole = reprimanded | {row["stream"] for row in rows if row["corrected"]}
     others = [*{row["stream"] for row in rows} - whole]
     whole |= {stream for (stream,) in connection.execute(_EARLY, [others], prepare=False)}
     resent = {row["stream"] for row in rows if row["topic"] == _SUBMITTED} - whole
@@ -162,9 +161,10 @@ def _add_changes(
             row.update(of_events[row["event"]], from_points=before, layer=move.layer)
             row["difference"] = None if before is None else move.after - before
             row["amount"] = None if move.before is None else move.after - move.before
-            row["remainder"] = remainder
+            row.update(remainder=remainder, reprimand_amount=None, other_reprimands=None)
             name_author(row)
-            _name_reprimands(row, shares.get((row["event"], row["criterion"]), {}))
+            if row["topic"] != _SUBMITTED:  # else it would depend on what other rows are read
+                _name_reprimands(row, shares.get((row["event"], row["criterion"]), {}))
 
 
 def _shares(read: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[int, str], Shares]:
@@ -305,15 +305,17 @@ CHANGES = declare(
     ),
     present="to_points",
     # Events since `begun` are found by position; earlier ones only for cards or bodies that moved.
-    # A paper may come in a batch of another season, and a new self-score begins its account anew.
+    # A paper of the season may come in a batch of another; a corrected batch may have had one.
+    # A new self-score begins the papers' accounts anew.
     select=f"""{sql.CARDS}, {sql.OBJECTED}, papers as materialized (
-        select season, unit, greatest(r.moved, (
+        select p.season, p.unit, greatest(max(r.position), (
           select max(notification_id) from ledger.events
           where originator_id = {_CARD} and topic = '{_SUBMITTED}' and notification_id <= %(head)s
         )) as moved
-        from cards p join (
-          select unit, max(position) as moved from {{at}}reprimand group by unit
-        ) r using (unit)
+        from seasons n join placed p using (season) join {{at}}reprimand r using (unit)
+        where r.season = n.season or r.issued_on between n.starts_on and n.ends_on
+          or 'reprimand/' || r.season || '/' || r.batch in (select stream from errors)
+        group by 1, 2
       ), setting as materialized (
         select at_position, stream, topic, role, body, behalf, represented, on_day, recorded_on,
           coalesce(stands_at, at_position) as step,
