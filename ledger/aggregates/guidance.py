@@ -50,7 +50,8 @@ class DossierItem(Value):
 
 
 Quotas = Annotated[
-    tuple[Quota, ...], Called("Số lượng", "Số lượng khen thưởng của từng cụm, khối.")
+    tuple[Quota, ...],
+    Called("Số lượng", "Số lượng khen thưởng của từng cụm, khối. Hãy nêu mọi mức mà văn bản có."),
 ]
 DossierItems = Annotated[
     tuple[DossierItem, ...], Called("Thành phần hồ sơ", "Các giấy tờ mà hồ sơ phải có.")

@@ -57,6 +57,14 @@ def test_the_samples_in_their_order_tell_a_whole_story(empty, steps, today):
     assert told["points"] == "910.00"
 
 
+def test_standings_of_a_past_day_name_a_unit_that_was_registered_later(empty, steps):
+    empty.ledger.today = lambda: date(2031, 6, 1)
+    for step in steps:
+        empty.done(send(empty, step))
+    then = empty.get("/v1/seasons/2024/clusters/C1/standings?valid_on=2024-12-31", "demo").json()
+    assert [row["name"] for row in then["rows"]] == ["Ward A", "Ward B"]
+
+
 def test_an_act_that_comes_too_early_names_the_one_before_it(empty, steps):
     needs = {
         "cluster.assign-leadership": "criteria.issue",

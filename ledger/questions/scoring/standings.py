@@ -196,7 +196,7 @@ def grants_of(awards: Iterable[Award]) -> dict[str, tuple[str, ...]]:
 
 
 def member_names(read: Reckoning, members: Sequence[MemberPlace], day: date) -> dict[str, str]:
-    """Return what some units are called on a day."""
-    histories = read.histories([Unit.stream_id(unit) for unit, _ in members])
+    """Return what some units are called on a day, even if they were registered after it."""
+    histories = read.histories([Unit.stream_id(unit) for unit, _ in members], undated=True)
     units = (Unit.folded(stream, events) for stream, events in histories.items() if events)
     return {unit.code(1): unit.names.on(day) for unit in units}
