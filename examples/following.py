@@ -3,8 +3,9 @@
     THIDUA_TOKEN=… python examples/following.py http://127.0.0.1:8000 totals.db
 
 It prints the totals whenever it has caught up, and waits for more. Kill it at any time: a page and
-its resume token are stored in one transaction. A total is the plain sum of a card's latest lines,
-without the caps and the rescaling that some criteria sets have.
+its resume token are stored in one transaction. A total is the plain sum of a card's lines. The
+ledger's differs where it cuts or rescales that sum, or still awaits a reviewer's points; the feed
+`standings` has that figure.
 """
 
 import json
@@ -25,10 +26,17 @@ TOPICS = [
 ]  # fmt: skip
 TABLES = """
 create table if not exists bookmark (resume text);
-create table if not exists line (position int, card text, criterion text, cents int, counts int);
+create table if not exists line (
+    position int, topic text, card text, criterion text, cents int, counts int
+);
 create index if not exists line_position on line (position);
-create view if not exists total as select card, sum(cents) as cents from (
-    select card, cents, max(position) from line where counts = 1 group by card, criterion
+create index if not exists line_criterion on line (card, criterion);
+-- The last self-score says which lines a card has. The council's points outlast later changes.
+create view if not exists total as select card, sum((
+    select cents from line where counts = 1 and card = sent.card and criterion = sent.criterion
+    order by topic like '%.council-%' desc, position desc limit 1
+)) as cents from line as sent where position in (
+    select max(position) from line where counts = 1 and topic like '%.self-score-%' group by card
 ) group by card;
 """
 
@@ -38,8 +46,8 @@ def apply(event: dict[str, Any]) -> None:
     if event["topic"] in TOPICS:
         for line in event["facts"].get("lines", [event["facts"]]):
             cents = round(100 * float(line.get("after") or line["points"]))
-            row = event["position"], event["stream"], line["criterion"], cents
-            db.execute("insert into line values (?, ?, ?, ?, 0)", row)
+            row = event["position"], event["topic"], event["stream"], line["criterion"], cents
+            db.execute("insert into line values (?, ?, ?, ?, ?, 0)", row)
     effect = event["effect"]
     db.execute("update line set counts = counts + :counts where position = :position", effect)
 

@@ -24,7 +24,7 @@ from ledger.public import version_of
 from ledger.questions.inspecting.history import events
 from ledger.questions.inspecting.topic_schemas import topic_list, topic_schema
 from ledger.questions.organising.persons import Seer
-from tests.api.office import ADJUSTED, CARD, FIRST, HEAD, HELD
+from tests.api.office import ADJUSTED, CARD, FIRST, HEAD, HELD, LEAVES, LINES, UNIT
 from tests.api.test_serving import served
 from tests.given import SOMEBODY
 from tests.golden.samples import EVENTS as SAMPLES
@@ -352,4 +352,28 @@ def test_the_example_has_the_ledgers_totals_after_a_correction_a_voiding_and_a_r
         restored.in_review()
         with example(restored, address, file) as agrees:
             agrees("928.50")
+        stopping.set()
+
+
+def test_the_example_drops_lines_that_were_not_sent_again_and_keeps_the_councils_points(
+    web, tmp_path, monkeypatch
+):
+    monkeypatch.setattr(routes, "STOPPING", stopping := threading.Event())
+    web.submitted()
+    record(web, f"{CARD}/returns", {"reason": "bộ tiêu chí mới"})
+    criteria = [
+        {"code": c, "name": c, "max": most, "type": kind, "scored_by": "SELF"}
+        for c, most, kind in LEAVES[:2]
+    ]
+    issued = {"criteria": criteria, "document": PAPER, "reason": "bỏ điểm trừ"}
+    record(web, "/v1/seasons/2024/clusters/C1/criteria/CHUNG/issues", issued)
+    record(web, f"{CARD}/submissions", {"lines": LINES[:2]}, UNIT)
+    with served(web.app) as address, example(web, address, tmp_path / "totals.db") as agrees:
+        agrees("930.50")
+        record(web, f"{CARD}/reviews", {})
+        lines = [{"criterion": "I.1", "points": "370", "seen": "390"}]
+        decided = {"lines": lines, "document": PAPER, "reason": "xét lại"}
+        record(web, f"{CARD}/determinations", decided, "p-hoidong:HD:COUNCIL")
+        adjust(web, "380", "370")
+        agrees("910.50")
         stopping.set()
