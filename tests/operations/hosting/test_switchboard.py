@@ -22,6 +22,8 @@ from starlette.testclient import TestClient
 
 from api import heavy_work
 from api.problems import NotServed
+from api.routes import events as routes
+from api.sign_in.sessions import COOKIE
 from api.switchboard import rounds
 from api.switchboard.application import Switchboard
 from api.switchboard.ledgers import Limits
@@ -32,6 +34,7 @@ from ledger.journal.server.pool import Pool
 from ledger.kernel.actors import Actor, Role
 from ledger.log.alarm import Alarm, raise_alarm
 from ledger.office.desk import letters, reminders
+from ledger.office.desk.sessions import begin
 from ledger.office.season_files import init
 from ledger.operations.bootstrap import (
     CannotRun,
@@ -72,10 +75,10 @@ def status(client: TestClient, name: str, path: str = "/readyz") -> int:
     return client.get(f"http://{name}.localhost{path}").status_code
 
 
-def found(register: Register, name: str) -> int:
+def found(register: Register, name: str, *, is_clerk: bool = False) -> int:
     """Record a ledger's first events as a command does; return how many there are."""
     with configured(register.settings_of(name), write=True, as_owner=True) as ledger:
-        init(ledger, person="p-an", body="TT")
+        init(ledger, person="p-an", body="TT", is_clerk=is_clerk)
         return ledger.journal.head()[0]
 
 
@@ -190,6 +193,46 @@ def test_a_ledger_that_hangs_under_a_flood_takes_only_its_share(wards, monkeypat
             assert [status(client, "binh"), status(client, "an", "/healthz")] == [200, 200]
             assert sessions(wards, "an", "wait_event_type = 'Lock'") <= 2 + 3  # and its jobs
         assert sorted(request.result() for request in flood) == [200] * 12 + [503] * 8
+
+
+def test_waiting_readers_take_only_their_ledgers_share_and_keep_it_open(wards, monkeypatch):
+    began, moved = threading.Semaphore(0), routes._moved
+
+    async def counted(ledger, head, until):
+        began.release()
+        return await moved(ledger, head, until + 60)
+
+    monkeypatch.setattr(routes, "_moved", counted)
+    heads, cookies = {name: found(wards, name, is_clerk=True) for name in ("an", "binh")}, {}
+    for name in heads:
+        with configured(wards.settings_of(name), write=True) as ledger:
+            cookies[name] = {"Cookie": f"{COOKIE}={begin(ledger, 'p-an', name)}"}
+
+    def follow(name: str) -> httpx2.Response:
+        address = f"http://{name}.localhost/v1/events?after={heads[name]}&wait=20"
+        return client.get(address, headers=cookies[name])
+
+    def register_unit(name: str) -> None:
+        unit = {"code": name, "name": name, "kind": "WARD", "from_day": "2024-01-01"}
+        acting = {"Acting-As": "TT:STANDING_BODY", "Idempotency-Key": name, **cookies[name]}
+        host = f"http://{name}.localhost"
+        made = client.post(f"{host}/v1/units", json=unit, headers={"Origin": host, **acting})
+        assert made.status_code == 201, made.text
+
+    def streams(answer) -> list[str]:
+        return [event["stream"] for event in answer.result().json()["events"]]
+
+    with serving(wards) as (app, client), ThreadPoolExecutor(11) as crowd:
+        *of_an, of_binh = waiting = [crowd.submit(follow, n) for n in [*["an"] * 10, "binh"]]
+        assert all(began.acquire(timeout=60) for _ in waiting)
+        assert follow("an").headers["Retry-After"] == "5"
+        register_unit("binh")
+        assert streams(of_binh) == ["unit/binh"]
+        app.ledgers.limits = QUICK._replace(idle=0)
+        until(lambda: app.ledgers.opened() == ["an"])
+        assert not any(answer.done() for answer in of_an)
+        register_unit("an")
+        assert [*map(streams, of_an)] == [["unit/an"]] * 10
 
 
 def test_heavy_turns_are_shared_and_those_that_hang_make_way(monkeypatch):
