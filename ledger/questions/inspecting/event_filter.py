@@ -59,7 +59,9 @@ class EventFilter(NamedTuple):
                 r = versions.meant(r) if type(r.facts) in AMENDING else None
             return r is not None
 
-        orders = {r.position: r.facts.positions for r in candidates if r.topic == _ERASURE}
+        orders = {
+            r.position: e.positions for r in candidates if type(e := r.facts) is ErasureOrdered
+        }
         erased = journal.chosen([at for some in orders.values() for at in some]) if orders else ()
         wanted = {r.position for r in erased if is_wanted(r)}
         return [r for r in candidates if is_wanted(r) or wanted & {*orders.get(r.position, ())}]
@@ -69,7 +71,3 @@ class EventFilter(NamedTuple):
         if (self.stream or self.stream_prefix) and not is_of_stream:
             return False
         return not self.topic or r.topic in self.topic
-
-
-EVERY_EVENT = EventFilter()
-_ERASURE = ErasureOrdered.topic
