@@ -149,6 +149,7 @@ def would_record(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> 
                     regulation=mandate.regulation,
                     clause=mandate.clause_of(event),
                     act_from=head + 1,
+                    causation=None if act.caused_by is None else head + 1 + act.caused_by,
                     corrects=mandate.corrects,
                     inserted_at=mandate.inserted_at,
                     facts=event,

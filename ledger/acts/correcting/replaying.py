@@ -26,7 +26,7 @@ from ledger.acts.correcting.requests import (
     typed_into,
 )
 from ledger.acts.correcting.sizes import Move, applied_from, shifted, to_return
-from ledger.acts.judging import Judging, judged, would_record
+from ledger.acts.judging import Judging, would_record
 from ledger.acts.policy import require
 from ledger.acts.scope import named_by_stream
 from ledger.acts.scoring.reprimand_papers import account_at, accounts_of
@@ -165,18 +165,8 @@ class Past(Judging):
     ) -> Receipt:
         """Return the events that acts would record at the place."""
         self.asked |= {act.stream for act in acts}
-        decided = judged(acts, self.histories([act.stream for act in acts]))
-        first, self.writes = self._head[0] + 1, writes
-        envelopes = (
-            {
-                "dated": act.under(under).dated,
-                "causation": None if act.caused_by is None else first + act.caused_by,
-            }
-            for act, events in zip(acts, decided, strict=True)
-            for _ in events
-        )
-        made = zip(would_record(self, acts, under), envelopes, strict=True)
-        return Receipt(tuple(r.model_copy(update=envelope) for r, envelope in made))
+        self.writes = writes
+        return Receipt(tuple(would_record(self, acts, under)))
 
 
 def valid_from(journal: Journal, position: int, without: Iterable[int] = ()) -> list[AnyRecorded]:

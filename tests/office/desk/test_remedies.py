@@ -18,6 +18,8 @@ from ledger.audit.signals.query import signals
 from ledger.exports.documents.kinds import PaperKind
 from ledger.kernel.refusals import Refused
 from ledger.office.desk.choices import Choices
+from ledger.office.desk.paper_drafts import drafted
+from ledger.office.desk.papers import drawing
 from ledger.questions.awarding.award_candidates import candidates
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.disagreements.disputed import referrals
@@ -126,6 +128,17 @@ def test_an_upheld_matter_changes_its_fact_or_leaves_a_task_and_its_papers_say_s
     assert bool(is_changed) == bool(case.fact)
     for paper in (PaperKind.DISPUTE_DECISION, PaperKind.DISPUTE_NOTICE):
         assert case.says in on_paper(office, paper)
+
+
+@each_kind
+def test_the_decision_that_is_drafted_for_signing_says_what_the_recorded_one_says(office, kind):
+    report(office, case := CASES[kind])
+    ledger, act = office.stand.ledger, "dispute.decide"
+    given = {**(case.ruling or {"outcome": "ACCEPTED"}), **DECISION}
+    wanted, coming = drafted(ledger, act, YK, ACTIONS[act].body.model_validate(given), COUNCIL)
+    draft = drawing(ledger, "2024", coming=coming).paper(wanted)
+    uphold(office, case)
+    assert draft.parts == drawing(ledger, "2024").paper(wanted).parts
 
 
 @each_kind
