@@ -92,7 +92,10 @@ def choose_ledger(
     ] = None,
 ) -> None:
     """Name the chosen ledger in the environment of the command that follows."""
-    command = context.invoked_subcommand
+    command, (_, words) = context.invoked_subcommand, split_options(sys.argv[1:])
+    # Help needs no ledger. After another option, «--help» may be only that option's value.
+    if next((word for word in words if word.startswith("-")), None) == "--help":
+        return
     if is_english() and command not in IN_ENGLISH and "--help" not in sys.argv:
         typer.echo(f"«thidua {command}» answers in Vietnamese.", err=True)
     note_choice(["--office"] if office else ["--ledger", ledger] if ledger else [])

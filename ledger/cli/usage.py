@@ -99,6 +99,8 @@ def usage_error(error: Any) -> str:  # noqa: ANN401 — the library does not exp
     says = str(error.format_message())
     if error.ctx and says == error.ctx.get_help():
         return says  # a command group was called without a command
+    if getattr(error, "option_name", None) == "--lang" and error.ctx and error.ctx.parent:
+        return "--lang đứng trước tên lệnh / --lang goes before the command: thidua --lang en …"
     if is_english():
         return f"{usage}Error: {says}"
     if isinstance(error.__cause__, ValidationError):

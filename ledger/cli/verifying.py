@@ -23,7 +23,6 @@ from ledger.cli.evidence import (
 )
 from ledger.cli.in_english.verdicts import verification_said
 from ledger.cli.language import is_english
-from ledger.cli.opening import Json
 from ledger.cli.screen import All, is_brief, show
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.kernel.durable import replace
@@ -46,6 +45,14 @@ NoSignatures = Annotated[
     bool, typer.Option("--no-signatures", help="Sổ: không kiểm tra chữ ký của ứng dụng.")
 ]
 Quick = Annotated[bool, typer.Option("--quick", help="Sổ: chỉ đếm và đọc các sự kiện cuối.")]
+Json = Annotated[
+    bool,
+    typer.Option(
+        "--json",
+        help="Sổ: mỗi phát hiện một dòng JSON, không có thì không in gì; kết luận là mã thoát. "
+        "Gói: in kết quả dạng JSON.",
+    ),
+]
 EVERY_SECONDS = 0.5
 _EXAMPLES = 2
 

@@ -84,6 +84,9 @@ def test_only_what_was_typed_is_vietnamese(run, stand):
         assert vietnamese_in(run(command, *asked), stand.ledger) == [], command
     assert "prosecution" in (barred := run("explain", "2024", "MAI")).lower()
     assert "no award" in barred
+    assert "excluded from awards (provisional: the points are not final yet)" in barred
+    assert re.search(r"\(MAI\).*; excluded from awards\n", ranks := run("standings", "2024", "C1"))
+    assert ranks.count("excluded") == 2  # and Cúc, for its party rating
     assert "points lost: 5.00" in run("explain", "2024", "CUC")
 
 
@@ -110,11 +113,15 @@ def test_an_earlier_point_in_time_is_answered_and_named(run):
 
 
 def test_a_correction_and_a_voiding_are_told(run, tmp_path):
+    (line,) = json.loads(run("explain", "2024", "SEN", "I.1", "--json"))["lines"]
+    decided = line["steps"][-1]
     minutes = tmp_path / "examples/season/papers/adjustments.csv"
     minutes.write_text(minutes.read_text("utf-8").replace("432.5", "434.5"), "utf-8")
     run("record", minutes, *AS, "--correct", "Gõ nhầm điểm")
     for words in ("explain", "2024", "SEN", "I.2"), ("explain", "2024", "SEN"), ("history", "2024", "SEN"):  # fmt: skip
         assert re.search(r"Corrected on .*432\.50.*; reason: Gõ nhầm điểm", run(*words))
+    assert "Recorded again" not in run("explain", "2024", "SEN", "I.2")
+    assert f"again in place of event {decided['position']}," in run("explain", "2024", "SEN", "I.1")
     assert "that was mistyped for 949.50" in run("awards", "2024")
     notice = json.loads(run("dispute", "2024", "YK-01", "--json"))["rounds"][0]["events"][-1]
     where = "--in", f"position={notice['position']}"
@@ -127,15 +134,24 @@ def test_a_correction_and_a_voiding_are_told(run, tmp_path):
 def test_what_is_unknown_is_named_with_the_known_codes(run):
     for words, says in {
         "awards 2023": "There is no season with the code «2023». Known codes: 2024.",
-        "history 2024 Sen": "no unit with the code «Sen». Known codes: CUC, DAO, MAI, SEN.",
+        "history 2024 Sen": "no unit with the code «Sen». Known codes: CUC, DAO, MAI, SEN. Did you mean SEN?",
         "standings 2024 C2": "no cluster with the code «C2». Known codes: C1.",
         "dispute 2024 YK": "no disagreement with the code «YK». Known codes: YK-01.",
-        "explain 2024 SEN Z": "is recorded for season 2024, unit SEN, criterion Z.",
+        "explain 2024 SEN Z": "The scorecard of SEN has no criterion «Z».",
+        "explain 2024 SEN I.1 --as-of 1": "it may have come later",
         "eligibility 2024 SEN --as-of 1": "With --as-of or --valid-on, it may have come later",
         "awards 2024 --as-of 99999": "--as-of lies in the future",
     }.items():
         assert says in run(*words.split(), status=1)
     assert "--as-of takes a position" in run("awards", "2024", "--as-of", "soon", status=2)
+    assert "--lang goes before the command" in run("awards", "2024", "--lang", "en", status=2)
+
+
+def test_help_needs_no_ledger_but_a_value_is_no_request_for_help(thidua, reviewed):
+    status, printed, _ = thidua(reviewed, "--office", "verify", "--help")
+    assert (status, "--quick" in printed) == (0, True)
+    status, _, complained = thidua(reviewed, "--office", "awards", "2024", "--as-of", "--help")
+    assert (status, "bỏ --office" in complained) == (2, True)
 
 
 def test_a_verification_says_how_far_it_went_and_that_it_failed(
@@ -151,7 +167,11 @@ def test_a_verification_says_how_far_it_went_and_that_it_failed(
     spoiled.record(5)
     assert "No trusted checkpoint" in verify()[1]
     spoiled.round()
-    assert verify() == (0, "Events in the ledger: 5\nVERDICT 0: VALID: no discrepancy was found\n")
+    assert verify() == (
+        0,
+        "Events in the ledger: 5\nNo independent witness has signed the newest events.\n"
+        "VERDICT 0: VALID: no discrepancy was found\n",
+    )
     assert "A quick check" in verify("--quick")[1]
     assert "signatures were not checked" in verify("--no-signatures")[1]
     as_superuser(spoiled.stand, "update ledger.entries set leaf = sha256('x') where position = 3")

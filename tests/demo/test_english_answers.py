@@ -44,5 +44,20 @@ def test_an_open_tie_a_broken_rule_and_a_provisional_verdict_are_told(ledger):
     faults = sum(len(award.faults) for award in register.awards)
     assert in_english(ledger, register).count("    Against the rules: ") == faults > 0
     running = in_english(ledger, eligibility(ledger, RUNNING, "PA"))
-    assert "(provisional)" in running
+    assert "(provisional: the points are not final yet)" in running
     assert "an example, not a real document" in running
+
+
+def test_what_keeps_a_unit_from_the_award_of_its_rank_is_told(ledger):
+    for answer, sentences in (
+        (standings(ledger, "2024", "CUM-06"), ["excluded from awards", "lowered to Local"]),
+        (standings(ledger, "2024", "CUM-01"), ["City emulation flag (flagged for review)"]),
+        (explanation(ledger, "2024", "PM09"), ["flag: it is not nominated for this award"]),
+        (eligibility(ledger, "2024", "PE"), ["flag: not eligible, and one", "needs 900.00 points"]),
+        (
+            award_register(ledger, "2024"),
+            ["3 no longer nominated", "meets the conditions (excluded", "changed the total; file"],
+        ),
+    ):
+        said = in_english(ledger, answer)
+        assert [sentence for sentence in sentences if sentence not in said] == []

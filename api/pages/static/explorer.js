@@ -22,7 +22,7 @@ const MAIN = {
 };
 const ASKED = { season: "2024", unit: "PA", cluster: "CUM-06", criterion: "I.3", limit: 5 };
 const RAISED = { season: "NAM-NAY", cluster: "CUM-06", "acting-as": "PA:MEMBER", "idempotency-key": "try-1" };
-const DISAGREEMENT = { code: "TRY-1", kind: "SCORE", unit: "PA", criterion: "I.1", claimed: "69", reason: "A trial." };
+const DISAGREEMENT = { code: "TRY-1", kind: "SCORE", unit: "PA", criterion: "I.8", claimed: "43", reason: "A trial." };
 const INTRODUCTION = `An act is a POST, a question a GET. Texts for officials are Vietnamese.
 
 On the demo, run \`.venv/bin/thidua token p-pa\` and paste the token under **Authorize**, as **bearer**.

@@ -8,7 +8,9 @@ from ledger.aggregates.dispute.terms import OUTCOMES, Kind
 from ledger.aggregates.scorecard.statement import POSTING_KINDS
 from ledger.cli.in_english.awards import (
     awards_said,
+    bar_said,
     eligibility_said,
+    flagged_awards,
     grade_said,
     places_said,
     result_said,
@@ -61,8 +63,11 @@ def _explanation(
         reached = points(next((figure for figure in layers if figure is not None), None))
         has = "a group of criteria" if line.heading else f"{reached} points"
         yield f"{line.criterion} {line.name}: {has} (at most {points(line.max)})"
-    total = words.total(answer.figure, answer.layer)
-    yield f"{words.name(answer.unit)}, season {answer.season}: in all {total}"
+    total, in_all = (
+        words.total(answer.figure, answer.layer),
+        "in all " * (answer.figure is not None),
+    )
+    yield f"{words.name(answer.unit)}, season {answer.season}: {in_all}{total}"
     yield from _making_of_total(answer)
     if not line:
         yield from result_said(words, answer)
@@ -162,7 +167,12 @@ def _standings(words: EnglishWords, answer: Standings) -> Iterator[str]:
     yield f"{answer.name} ({answer.cluster}), season {answer.season}"
     yield words.regulation()
     yield ""
+    flagged = flagged_awards(words, answer.season)
     for row in answer.rows:
+        granted = (
+            words.rung(level) + " (flagged for review)" * ((row.unit, level) in flagged)
+            for level in row.granted
+        )
         yield f"{row.rank or '–':>4}  " + listed(
             f"{row.name} ({row.unit}): {words.total(row.figure, row.layer)}",
             row.uncut is not None and f"cut to the scale from {points(row.uncut)}",
@@ -170,7 +180,8 @@ def _standings(words: EnglishWords, answer: Standings) -> Iterator[str]:
             row.lacking and f"criteria still unscored in the next step: {row.lacking}",
             row.left_on and f"left on {row.left_on}",
             row.grade and f"grade: {grade_said(words, row.grade)}",
-            row.granted and f"granted: {', '.join(map(words.rung, row.granted))}",
+            row.rank and bar_said(words, answer.season, row.unit),
+            row.granted and f"granted: {', '.join(granted)}",
         )
     yield ""
     is_open = any(row.place and row.place.provisional for row in answer.rows)

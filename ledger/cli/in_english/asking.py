@@ -1,7 +1,7 @@
 """What a command calls to end in English: with its answer, or with what was not found."""
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
@@ -17,6 +17,7 @@ from ledger.cli.opening import opened
 from ledger.cli.screen import is_brief, wrapped
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
+from ledger.questions.scoring.explanation import explanation
 
 if TYPE_CHECKING:
     from ledger.cli.in_english.answers import Worded
@@ -57,7 +58,14 @@ def _not_found(ledger: Ledger, season: str, asked: dict[str, str | None]) -> str
         if given[kind] not in known:
             more = f" and {len(known) - _LISTED} more" if known[_LISTED:] else ""
             codes = ", ".join(sorted(known)[:_LISTED]) or "none"
-            return f"There is no {kind} with the code «{given[kind]}». Known codes: {codes}{more}."
+            says = f"There is no {kind} with the code «{given[kind]}». Known codes: {codes}{more}."
+            alike = [code for code in known if code.casefold() == given[kind].casefold()]
+            return f"{says} Did you mean {alike[0]}?" if alike else says
+    if criterion := given.get("criterion"):
+        with suppress(Unknown):  # the unit has no scorecard
+            card = explanation(ledger, season, given["unit"])
+            if all(line.criterion != criterion for line in card.lines):
+                return f"The scorecard of {card.unit} has no criterion «{criterion}»."
     what = ", ".join(f"{kind} {code}" for kind, code in given.items())
     return (
         f"Nothing that answers this is recorded for {what}. With --as-of or --valid-on, it may "

@@ -29,27 +29,45 @@ from ledger.questions.awarding.eligibility import (
 )
 from ledger.questions.awarding.ground_conflicts import GroundConflict
 from ledger.questions.awarding.loose_ends import loose_ends
+from ledger.questions.awarding.nominations import ENDINGS
 from ledger.questions.awarding.obstacles import CENT, Obstacle
 from ledger.questions.awarding.place_views import GradeOfUnit, PlacesOfAward
 from ledger.questions.awarding.unit_result import AwardStop, UnitResult, result_on_card
 from ledger.questions.owed.terms import DEBTS
 from ledger.questions.scoring.explanation import Explanation
 from ledger.questions.scoring.standings import standings
-from ledger.rulebook.eligibility import EFFECTS, HEADLINES, Ground
+from ledger.rulebook.eligibility import EFFECTS, HEADLINES
 from ledger.rulebook.quota import TIES
 from ledger.rulebook.regulation import PartyLevel
 
 _FAULTS = {
     "AGAINST_RULES": "its conditions were not met",
     MENDED: "its conditions were not met at the time, though they are now",
-    LAPSED: "its conditions are no longer met",
-    "NO_STANDARDS": "the statutory standards were not checked",
+    LAPSED: "it has ceased to meet the conditions since its last step",
+    "NO_STANDARDS": "no check of the statutory standards is recorded",
+    "NO_BALLOT": "no ballot is recorded",
+    "NOT_PUBLISHED": "no publication is recorded",
     "STANDARDS_UNMET": "the statutory standards were not met",
     "BALLOT_UNMET": "too few votes in the council",
     "CLUSTER_BALLOT_UNMET": "too few votes in the cluster",
     "OUTSIDE_PLACES": "its rank gives it no place",
 }
 """The faults whose codes do not say enough."""
+_STOPS: dict[AwardStop, str] = {
+    "NOMINATION": "it is not nominated for this award",
+    "BALLOT": "it lost the ballot",
+    "PROPOSAL": "it is not proposed for this award",
+    "DECISION": "no decision in force grants it this award",
+}
+_ENDINGS = {
+    ENDINGS["OTHER_AWARD"]: "the unit was considered for another award",
+    ENDINGS["UNMET"]: "the unit no longer meets the conditions",
+    ENDINGS["OUTSIDE"]: "its rank no longer gives it a place",
+    ENDINGS["PASSED_OVER"]: "the places went to other units",
+    ENDINGS["REPLACED"]: "its cluster later nominated a unit that ranks higher",
+}
+"""Why a nomination has ended; the answer has the name of the code, and not the code."""
+_BARS = {"EXCLUDED", "DEFERRED", "DOWNGRADED"}
 _PROVISIONAL = " (provisional)"
 
 
@@ -68,11 +86,13 @@ def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
         gets += ", subject to an open tie" * place.tied + _PROVISIONAL * place.provisional
         yield f"Its rank{f', {place.rank},' if place.rank else ''} gives it: {gets}"
     if lowered := answer.lowered:
-        was, now = words.rung(lowered.nominated), words.rung(lowered.award)
-        yield f"Nominated for {was}, lowered to {now}"
+        yield f"It was {_lowering(words, lowered)}."
     for verdict in answer.verdicts:
         yield _verdict(words, verdict, answer.lowered)
-        yield from _findings(words, verdict.findings)
+        rule = words.rules.award(verdict.requested)
+        mark = rule.threshold if rule else None
+        is_short = mark is not None and answer.points is not None and answer.points < mark
+        yield from _findings(words, verdict.findings, mark if is_short else None)
     for asked in answer.confirmations:
         state = {None: "not confirmed yet", True: "yes", False: "no"}[asked.applies]
         yield f"Does «{asked.name}» apply{cited(asked.clause, asked.positions)}: {state}"
@@ -88,6 +108,28 @@ def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
     yield ""
 
 
+def _lowering(words: EnglishWords, lowered: Lowered) -> str:
+    return f"nominated for {words.rung(lowered.nominated)}, lowered to {words.rung(lowered.award)}"
+
+
+def bar_said(words: EnglishWords, season: str, unit: str) -> str:
+    """Return that a unit is excluded, deferred or lowered, whatever its rank; else nothing."""
+    case = eligibility(
+        words.ledger, season, unit, as_of=words.cut.position, valid_on=words.cut.valid_on
+    )
+    if case.lowered:
+        return _lowering(words, case.lowered)
+    headlines = {verdict.headline for verdict in case.verdicts} - {"NOT_ELIGIBLE"}
+    return named(headlines.pop(), HEADLINES) if len(headlines) == 1 and headlines < _BARS else ""
+
+
+def flagged_awards(words: EnglishWords, season: str) -> set[tuple[str, str]]:
+    """Return the unit and level of each award that is flagged for review."""
+    at, day = words.cut.position, words.cut.valid_on
+    awards = award_register(words.ledger, season, as_of=at, valid_on=day).awards
+    return {(award.unit, award.level) for award in awards if award.review_flagged}
+
+
 def _grade(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
     if answer.grade:
         yield f"Grade: {grade_said(words, answer.grade)}"
@@ -100,16 +142,24 @@ def _verdict(words: EnglishWords, verdict: VerdictView, lowered: Lowered | None 
         says = "may be considered, and is not lowered again"
     elif not verdict.requested_met and verdict.headline == "ELIGIBLE":
         says = named("NOT_ELIGIBLE", HEADLINES)
+    elif verdict.headline == "DOWNGRADED" and any(f.effect == "UNMET" for f in verdict.findings):
+        says = f"{named('NOT_ELIGIBLE', HEADLINES)}, and {says}"
     if verdict.award not in {None, verdict.requested} and not fits_lowered(verdict, lowered):
         says += f"; at most {words.rung(verdict.award)}"
-    return f"{words.rung(verdict.requested)}: {says}{_PROVISIONAL * verdict.provisional}"
+    awaited = " (provisional: the points are not final yet)" * verdict.provisional
+    return f"{words.rung(verdict.requested)}: {says}{awaited}"
 
 
-def _findings(words: EnglishWords, findings: Iterable[EligibilityFindingView]) -> Iterator[str]:
+def _findings(
+    words: EnglishWords, findings: Iterable[EligibilityFindingView], missed: Decimal | None = None
+) -> Iterator[str]:
     for one in findings:
         source = cited(words.rules.cite(one.clause), one.positions)
         twice = one.double_effect and f"it has cost points too{cited(None, one.double_effect)}"
-        ground = f"{named(one.ground, names_of(Ground))}: {named(one.effect, EFFECTS)}"
+        about = "shortcoming" if one.ground == "LIMITATION" else named(one.ground)
+        ground = f"{about}: {named(one.effect, EFFECTS)}"
+        if missed and (one.ground, one.effect) == ("SCORE", "UNMET"):
+            ground += f"; the award needs {points(missed)} points"
         yield f"    {listed(ground + source, twice)}"
 
 
@@ -152,12 +202,13 @@ def result_said(words: EnglishWords, card: Explanation) -> Iterator[str]:
     gets = f"{'granted' if result.granted else 'in line for'}: {words.rung(result.award)}"
     has_awards = words.rules.awards or result.granted  # else the result is the grade, told below
     differs = result.rank and result.by_rules != result.award
+    earns = (
+        f"qualify it for {words.rung(result.by_rules)}" if result.by_rules else "secure no award"
+    )
     yield listed(
         f"Rank {result.rank}" if result.rank else "Not ranked",
         has_awards and (gets if result.award else "no award") + _PROVISIONAL * result.provisional,
-        has_awards
-        and differs
-        and f"by the rules, its present figures assure it of {words.rung(result.by_rules)}",
+        has_awards and differs and f"its present rank and figures {earns}",
     )
     for one in result.obstacles:
         if why := _shortfall(words, one, result.total):
@@ -166,8 +217,7 @@ def result_said(words: EnglishWords, card: Explanation) -> Iterator[str]:
     with suppress(Unknown):  # the season's opening is void, but the card can still be read
         yield from _case(words, result)
     if result.stopped_at and not result.obstacles:
-        step = named(result.stopped_at, names_of(AwardStop))
-        yield f"{words.rung(result.wanted)}: it has not passed the step «{step}»"
+        yield f"{words.rung(result.wanted)}: {_STOPS[result.stopped_at]}"
     if result.open:
         yield "An open tie, an awaited fact or an unsettled disagreement can still change this."
     yield from map(_conflict, result.conflicts)
@@ -215,8 +265,8 @@ def awards_said(words: EnglishWords, answer: AwardRegister, *, whole: bool) -> I
     yield f"Awards of season {answer.season}: {len(answer.awards)}, against the rules: {faulty}"
     yield words.regulation()
     for level in words.rules.in_order(award.level for award in answer.awards):
-        counts = Counter(award.status for award in answer.awards if award.level == level)
-        told = (f"{n} {named(status, AWARD_STATUSES)}" for status, n in counts.most_common())
+        counts = Counter(_status(award) for award in answer.awards if award.level == level)
+        told = (f"{n} {status}" for status, n in counts.most_common())
         yield f"{words.rung(level)}: {', '.join(told)}"
     if answer.guidance and whole:
         due = answer.guidance.dossier_deadline
@@ -246,13 +296,21 @@ def _quota(words: EnglishWords, quota: QuotaView) -> str:
     )
 
 
+def _status(award: AwardProgress) -> str:
+    return "no longer nominated" if award.dropped else named(award.status, AWARD_STATUSES)
+
+
 def _award(words: EnglishWords, award: AwardProgress) -> Iterator[str]:
+    now, moved = award.verdict_now, award.moved_by
+    bar = f" ({named(now.headline, HEADLINES)})" if now and now.headline in _BARS else ""
+    then = f"it had {points(award.points_then)} at its last step, on {award.points_then_on}"
     yield listed(
-        f"{words.rung(award.level)}: {named(award.status, AWARD_STATUSES)}",
-        award.dropped and "the nomination has ended",
+        f"{words.rung(award.level)}: {_status(award)}"
+        + (f", as {_ENDINGS[award.dropped]}{bar}" if award.dropped else ""),
         f"{points(award.points)} points",
-        award.points_moved and f"its step of {award.points_then_on} went by {award.points_then}",
+        award.points_moved and then,
         award.corrected and f"that was mistyped for {award.corrected.points}",
+        award.points_moved and moved and f"event {moved.position} changed the total",
         award.file and f"file: {named(award.file, FILE_STATES)}{', late' * award.file_late}",
         award.review_flagged and "flagged for review",
     )

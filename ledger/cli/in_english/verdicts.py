@@ -5,6 +5,7 @@ from collections.abc import Iterator
 
 from ledger.audit.evidence import findings as codes
 from ledger.audit.verification import Request, VerificationResult
+from ledger.proofs.merkle.reading import MerkleError
 
 VERDICTS = {
     codes.SOUND: "VALID: no discrepancy was found",
@@ -38,11 +39,22 @@ def verification_said(
         yield "A quick check: only the order, commands, regulations and last events were read."
     elif result.newest is None:
         yield "No trusted checkpoint of the public log confirms these events."
+    elif result.code in {codes.SOUND, codes.ERASED} and not _is_vouched_for(request, result.events):
+        yield "No independent witness has signed the newest events."
     if request.since:
         yield "Only what follows the checkpoint of --since was read."
     if not request.signatures:
         yield "The application's signatures were not checked."
     yield verdict_said(result.code)
+
+
+def _is_vouched_for(request: Request, position: int) -> bool:
+    """Tell whether a witness that somebody else runs has signed the events up to a position."""
+    try:
+        witnesses = request.view.state(position).witnesses if request.view else ()
+    except MerkleError:  # the verdict is the verifier's alone
+        return False
+    return not all(witness.here or witness.same_operator for witness in witnesses)
 
 
 def bundle_said(found: codes.BundleFindings, report: str) -> Iterator[str]:

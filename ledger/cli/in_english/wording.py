@@ -23,6 +23,12 @@ from ledger.rulebook.validity import out_of_date
 
 _TOLD_FIELDS = ("criterion", "position", "in_favour", "members", "chosen", "referred_to")
 """Fields of events that are told although they are no points, day or named code."""
+_FLAGS = {
+    "contradicts": "differs from what the rules give",
+    "nil": "nothing to report",
+    "own": "the unit's own party organisation",
+}
+"""Yes-or-no fields whose names do not say enough."""
 
 
 def points(figure: Decimal | None) -> str:
@@ -158,6 +164,9 @@ class EnglishWords:
         journal = self.ledger.journal
         if event.inserted_at:
             yield f"Entered late, on {event.first_recorded_at.astimezone(VIETNAM).date()}."
+        copied = event.corrects and event.topic != EnteredInError.topic and event.corrects.replaced
+        if copied and all(revision.position != event.position for revision in event.revisions):
+            yield f"Recorded again in place of event {copied[-1]}, as an earlier entry changed."
         for revision in event.revisions:
             copy = journal.at(revision.position)
             first = journal.at(copy.act_from or copy.position).facts
@@ -171,7 +180,7 @@ class EnglishWords:
             yield listed(
                 f"{'Recomputed' if revision.is_late else 'Corrected'} on {day} by "
                 f"{self.name(revision.by.body)}{cited(None, [revision.position])}",
-                was and f"it had {', '.join(was)}",
+                was and f"it read {', '.join(fact.removeprefix('after: ') for fact in was)}",
                 why and f"reason: {why}",
             )
         if event.voided_by:
@@ -186,14 +195,14 @@ class EnglishWords:
         told = []
         for field, info in type(facts).model_fields.items():
             value, label, names = getattr(facts, field), named(field), names_of(info.annotation)
-            if value is None or value == ():
+            if value is None or value == () or (value is False and info.default is False):
                 continue
             if isinstance(value, Ballot):
                 told.append(f"{value.votes_for} of {value.members} members in favour")
             elif isinstance(value, Motion):
                 told.append(f"motion: {', '.join(self.facts(value))}")
             elif isinstance(value, bool):
-                told.append(f"{label}: {'yes' if value else 'no'}")
+                told.append(f"{_FLAGS.get(field, label)}: {'yes' if value else 'no'}")
             elif names:
                 codes = value if isinstance(value, tuple) else (value,)
                 told.append(f"{label}: {', '.join(named(str(code), names) for code in codes)}")
