@@ -52,10 +52,11 @@ _CORRECTED = {
 }
 """Wrong answers of earlier releases, with the right ones. The changelog has a line for each."""
 _SENT_AGAIN = {
-    "/v1/feeds/eligibility": ("requested", "conflicts"),
-    "/v1/feeds/awards": ("level", "unit"),
+    "/v1/feeds/eligibility": ("season unit requested", "conflicts"),
+    "/v1/feeds/awards": ("season unit level", "unit"),
+    "/v1/feeds/clusters": ("season cluster", "head"),
 }
-"""Feeds whose new columns depend on more events, so that a row with this field may come later."""
+"""Feeds whose new columns depend on more events: the key, and a field whose rows may come later."""
 _FINDINGS = "/v1/seasons/2024/findings"
 
 
@@ -99,9 +100,9 @@ def changed_answers(ledger, kept_in):
         ]
     for address in (a for a in then if "/clusters/" in a and "/standings" in a):
         _as_listed_then(then[address], now[address])
-    for address, (last_key, may_move) in _SENT_AGAIN.items():
+    for address, (columns, may_move) in _SENT_AGAIN.items():
         if feed := then.get(address):
-            key = itemgetter("season", "unit", last_key)
+            key = itemgetter(*columns.split())
             rows = {key(row): row for row in now[address]["rows"]}
             for old in (old for old in feed["rows"] if rows[key(old)][may_move]):
                 old["position"] = max(old["position"], rows[key(old)]["position"])
