@@ -346,7 +346,9 @@ class Choices(KnownPlace):
         ):
             for unit in said.keys() & units_of(fact):
                 said[unit][str(fact.position)] = f"{units[unit]}: {self._said(fact)}"
-        for paper in (one for one in self.reprimands_of(*units) if one.withdrawal is None):
+        for paper in self.reprimands_of(*units):
+            if paper.withdrawal is not None or paper.unit not in said:
+                continue
             listed, at = said[paper.unit], str(paper.forwarded)
             before = (
                 f"{listed[at]}; "
