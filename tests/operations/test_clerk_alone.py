@@ -207,7 +207,7 @@ def enter_disagreement(clerk: Clerk) -> None:
     clerk.record()
     clerk.was("08/12", "HEAD", BLOCKS[UNIONS][0])
 
-    clerk.click("Ghi thay: Hội đồng giải quyết")
+    clerk.click("Ghi quyết định")
     clerk.page.fill("[name='effects.0.points']", "12")
     clerk.type("Lý do", "Sổ văn bản đến cho thấy báo cáo đúng hạn")
     clerk.type(LINE, paper("Quyết định số 2/QĐ-HĐTĐKT", "10/12"))

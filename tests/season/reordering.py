@@ -114,9 +114,14 @@ def in_any_order(
     """Check the law for papers that are given in the order of their days."""
     ended, season, head = Counter[str](), papers[0].path["season"], ledger.journal.head()[0]
     is_late = all(
-        act.name.startswith("scorecard.") and act.on and act.by[2] in ABOVE for act in papers
+        act.name.startswith("scorecard.")
+        and act.on
+        and act.by[2] in ABOVE
+        and _first_points_on(ledger, act) <= act.on  # nothing is put before them
+        for act in papers
     )
-    assert _refused(ledger, papers, late=is_late) == []
+    refused = _refused(ledger, papers, late=is_late)
+    assert not refused, "\n".join(map(str, ["typed by their days", *papers, "refused", *refused]))
     right = _results(ledger, season) | (_by_day(ledger, papers) if is_late else set())
     for order in orders:
         rewind(ledger, head)
@@ -145,8 +150,7 @@ def _by_their_days(
     """Check a card's papers that the standing body has typed after `head`; say how they ended."""
     season, typed = order[0].path["season"], "\n".join(map(str, order))
     for act, says in refused:
-        card = ledger.state(Scorecard, season, act.path["unit"])
-        first = next((r.on for r in card.past if type(r.facts) is SelfScoreSubmitted), date.min)
+        first = _first_points_on(ledger, act)
         assert act.on < first, f"{typed}\ntyped in this order, refuses\n{act}\n{says}"
     if refused:
         return "a card's paper is dated before its self-score"
@@ -155,6 +159,11 @@ def _by_their_days(
     assert not _is_found(ledger, season, head), f"{typed}\ntyped in this order, is a finding"
     figures_add_up(ledger, {Scorecard.stream_id(season, act.path["unit"]) for act in order})
     return "a card's papers go in at their days"
+
+
+def _first_points_on(ledger: Ledger, act: Put) -> date:
+    card = ledger.state(Scorecard, act.path["season"], act.path["unit"])
+    return next((r.on for r in card.past if type(r.facts) is SelfScoreSubmitted), date.min)
 
 
 def _by_day(ledger: Ledger, papers: Sequence[Put]) -> set[Any]:
