@@ -467,12 +467,11 @@ def _check(paper: ReprimandDocument, sent_on: date, *, direct: bool) -> None:
         issued,
         f"văn bản {printed} phải có ngày ban hành",
         code="required-here",
-        path=("document", "date"),
+        expected=("document/date",),
     )
     faults.check(
         issued is None or issued <= sent_on,
         f"văn bản {printed} ban hành sau ngày {'ghi' if direct else 'chuyển'} {viet_day(sent_on)}",
-        path=("document", "date"),
         code="wrong-day",
         maximum=sent_on,
     )

@@ -235,7 +235,7 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
     # Reprimands, conduct, matters
     "ReprimandBatch.forward": [(
         reprimand.batch(), reprimand.forward(CITED, CITED, nil=True),
-        "nil C.3-2; documents/1 C.3-2; documents/0/document/date C.3-2; documents/0 C.3-2; documents/1/document/date C.3-2; "
+        "nil C.3-2; documents/1 C.3-2; documents/0 C.3-2; documents/0 C.3-2; documents/1 C.3-2; "
         "documents/1 C.3-2; documents/1 C.3-2",
     )],
     "ReprimandBatch.withdraw": [(
