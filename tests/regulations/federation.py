@@ -418,7 +418,8 @@ class Federation:
             *((kind, PLACE[kind.trait.about]) for kind in others),
             *drawing.of_proceedings(),
         ):
-            if kind is PaperKind.AWARD_PROPOSAL and when == "before the hearing":
+            is_later = kind in {PaperKind.AWARD_PROPOSAL, PaperKind.DISPUTE_NOTICE}
+            if is_later and when == "before the hearing":
                 continue
             paper = drawing.paper(WantedPaper(kind, about))
             text = in_file(written(paper)) if kind.trait.word else " ".join(_texts(paper))

@@ -108,6 +108,9 @@ def one_by_one(put):
 
 def afterwards(put):
     heads = partial(put, by=HEAD)
+    put("dispute.raise", known.member(Y), kind="NOMINATION", unit=X, level="CITY_MERIT")
+    heads("dispute.escalate", document=PAPER)
+    put("dispute.decide", outcome="ACCEPTED", ballot={"members": 5, "votes_for": 5})
     put("dispute.raise", kind="RANKING", unit=Y)
     heads("dispute.escalate", document=PAPER)
     put(
