@@ -84,7 +84,7 @@ def test_the_readmes_lines_print_what_it_shows(run, record):
     assert "I.2 Trật tự đô thị: 434,50" in run("explain", "2024", "SEN", "I.2", terminal=True)
 
 
-def test_the_example_has_no_serious_finding_no_signal_and_no_assumed_fact(run, record, stand):
+def test_the_example_has_no_serious_finding_no_signal_and_no_assumed_day_of_a_paper(run, record, stand):
     run(*record)
     findings = json.loads(run("findings", "2024", "--json"))["findings"]
     assert [f for f in findings if f["serious"] or "Chưa ghi nhận" not in f["says"]] == []
@@ -98,7 +98,11 @@ def test_the_example_has_no_serious_finding_no_signal_and_no_assumed_fact(run, r
     assert "vì cán bộ, công chức, viên chức của đơn vị bị khởi tố" in run("explain", "2024", "MAI")
     assert "45/UBND-VP: đã áp dụng, trừ 5 điểm" in run("explain", "2024", "CUC")
     events = [stand.ledger.journal.at(n + 1) for n in range(head(stand))]
-    assert [e.says for e in events if getattr(e.facts, "assumed", None)] == []
+    # No paper says since when a party organisation exists.
+    assert {(e.topic, *e.facts.assumed) for e in events if getattr(e.facts, "assumed", None)} == {
+        ("party-organisation.registered.v1", "from_day"),
+        ("party-organisation.unit-covered.v1", "from_day"),
+    }
     assert run(*record).count("đã ghi từ trước") == 6 + 9
     assert head(stand) == len(events)
 
