@@ -84,7 +84,9 @@ def test_the_readmes_lines_print_what_it_shows(run, record):
     assert "I.2 Trật tự đô thị: 434,50" in run("explain", "2024", "SEN", "I.2", terminal=True)
 
 
-def test_the_example_has_no_serious_finding_no_signal_and_no_assumed_day_of_a_paper(run, record, stand):
+def test_the_example_has_no_serious_finding_no_signal_and_no_assumed_day_of_a_paper(
+    run, record, stand
+):
     run(*record)
     findings = json.loads(run("findings", "2024", "--json"))["findings"]
     assert [f for f in findings if f["serious"] or "Chưa ghi nhận" not in f["says"]] == []

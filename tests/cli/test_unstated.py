@@ -233,7 +233,10 @@ def test_a_page_files_a_list_by_its_own_day_and_month(browser, stand):
     ("text", "unstated"),
     [
         (LIST.format("", "", ""), "tháng của đợt, ngày gửi"),
-        (RATINGS.format(""), "xếp loại tính đến ngày nào"),
+        (
+            RATINGS.format(""),
+            "ngày tổ chức đảng bắt đầu tính cho đơn vị, xếp loại tính đến ngày nào",
+        ),
     ],
     ids=["list", "ratings"],
 )

@@ -65,8 +65,12 @@ def test_after_the_right_decision_nothing_is_wrong_and_nothing_waits(stand, coun
 
 def test_a_lost_place_is_told_until_the_council_goes_on_even_with_places_to_spare(stand, council):
     heading = council.read(f"{AT}/awards").main.one("h1").text
-    assert heading == "5 đơn vị đang được xét, chưa trình khen; 2 suy tôn chưa đúng quy định"
+    assert heading == (
+        "5 đơn vị đang được xét, chưa trình khen; 2 suy tôn chưa đúng quy định; "
+        "1 trường hợp còn việc chưa xong"
+    )
     propose(stand, {"TK1": "GK"})
+    assert "còn việc chưa xong" not in council.read(f"{AT}/awards").main.one("h1").text
     assert not any(award.faults for award in rows(stand).values())
     assert "OUTSIDE_PLACES" not in council.client.get(f"/v1{AT}/findings").text
     assert "HOASEN" not in {award.unit for award in before_council(stand.ledger, SEASON)}
