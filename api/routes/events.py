@@ -1,5 +1,6 @@
 """Routes for recorded events, and for what would follow from other decisions."""
 
+from functools import partial
 from time import monotonic
 from typing import Annotated, Any
 
@@ -9,7 +10,7 @@ from pydantic import Field
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, Sees, link_next, marked, reader
+from api.asking import Asked, AskedFor, QueryCut, Sees, link_next, marked, reader
 from api.bodies import Route
 from api.contract import NEXT, READ, errors, headers
 from api.heavy_work import FOLLOWING, STOPPING, following
@@ -19,9 +20,10 @@ from ledger.journal.notifications import POLL_SECONDS
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.questions.inspecting import history as histories
-from ledger.questions.inspecting.event_filter import EventFilter
+from ledger.questions.inspecting.event_filter import EVERY_EVENT, EventFilter
 from ledger.questions.inspecting.history import PAGE_MAX, EventPage, EventWhole
 from ledger.questions.inspecting.topic_schemas import TopicList, topic_list, topic_schema
+from ledger.questions.organising.persons import NOBODY, Seer
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import Supposition, what_if
 
@@ -68,7 +70,7 @@ async def _filter(
     tags=["questions"],
     responses={200: {"headers": headers(**_HEADERS)}, **READ, **errors(409)},
 )
-async def events(  # noqa: PLR0913 — each is a parameter of the address
+async def awaited_events(  # noqa: PLR0913 — each is a parameter of the address
     ledger: Asked,
     response: Response,
     cut: AskedFor,
@@ -97,37 +99,23 @@ async def events(  # noqa: PLR0913 — each is a parameter of the address
     A filter also lets through what voids, restores, respells or erases one of its events.
     Each event's `effect` says which version of a fact begins or ends to count.
     """
-
-    def ask() -> EventPage:
-        given = {"limit": limit, "facts": facts, "to": to, **only._asdict(), **cut._asdict()}
-        return marked(response, histories.events(ledger, after=after, resume=resume, **given))
-
-    if wait and cut.as_of is None:  # nothing is added to the past
-        until = monotonic() + wait
-        with following() as may_wait:
-            while True:
-                async with FOLLOWING.turn():
-                    page = await run_in_threadpool(ask)
-                if page.events or page.next:
-                    break
-                if not may_wait:
-                    response.headers["Retry-After"] = str(_RETRY_SECONDS)
-                if not (may_wait and await _moved(ledger, page.as_of.position, until)):
-                    break
-                if page.resume:
-                    after, resume = 0, page.resume
-    else:
-        page = await run_in_threadpool(ask)
-    if page.resume:
-        response.headers["Ledger-Resume"] = page.resume
-    if page.next is not None:
-        kept = {
-            "as_of": cut.as_of and page.as_of.position, "valid_on": cut.valid_on,
-            **only._asdict(), "facts": facts and "true", "resume": page.resume,
-        }  # fmt: skip
-        asked = {name: value for name, value in kept.items() if value}
-        link_next(response, "/v1/events", after=page.next, limit=limit, **asked)
-    return page
+    ask = partial(events, ledger, response, cut, limit=limit, only=only, facts=facts, to=to)
+    if not wait or cut.as_of is not None:  # nothing is added to the past
+        return await run_in_threadpool(ask, after=after, resume=resume)
+    until = monotonic() + wait
+    with following() as may_wait:
+        while True:
+            async with FOLLOWING.turn():
+                page = await run_in_threadpool(ask, after=after, resume=resume)
+            if page.events or page.next:
+                return page
+            if not may_wait:
+                response.headers["Retry-After"] = str(_RETRY_SECONDS)
+                return page
+            if not await _moved(ledger, page.as_of.position, until):
+                return page
+            if page.resume:
+                after, resume = 0, page.resume
 
 
 async def _moved(ledger: Ledger, head: int, until: float) -> bool:
@@ -140,6 +128,35 @@ async def _moved(ledger: Ledger, head: int, until: float) -> bool:
             if await run_in_threadpool(ledger.kept.head_since, tick) != head:
                 return True
     return False
+
+
+def events(  # noqa: PLR0913 — as the route
+    ledger: Ledger,
+    response: Response,
+    cut: QueryCut,
+    after: int = 0,
+    limit: int = 100,
+    *,
+    only: EventFilter = EVERY_EVENT,
+    resume: str | None = None,
+    facts: bool = False,
+    to: Seer = NOBODY,
+) -> EventPage:
+    """Return a page of events as it is now, and put its headers on the response."""
+    answer = histories.events(
+        ledger, after=after, limit=limit, resume=resume, facts=facts, to=to,
+        **only._asdict(), **cut._asdict(),
+    )  # fmt: skip
+    if answer.resume:
+        response.headers["Ledger-Resume"] = answer.resume
+    if answer.next is not None:
+        kept = {
+            "as_of": None if cut.as_of is None else answer.as_of.position, "valid_on": cut.valid_on,
+            **only._asdict(), "facts": facts and "true", "resume": answer.resume,
+        }  # fmt: skip
+        asked = {name: value for name, value in kept.items() if value}
+        link_next(response, "/v1/events", after=answer.next, limit=limit, **asked)
+    return marked(response, answer)
 
 
 @router.get(

@@ -71,3 +71,6 @@ class EventFilter(NamedTuple):
         if (self.stream or self.stream_prefix) and not is_of_stream:
             return False
         return not self.topic or r.topic in self.topic
+
+
+EVERY_EVENT = EventFilter()
