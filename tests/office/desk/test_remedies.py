@@ -131,6 +131,20 @@ def test_an_upheld_matter_changes_its_fact_or_leaves_a_task_and_its_papers_say_s
 
 
 @each_kind
+def test_a_voided_position_before_the_report_leaves_a_possible_stream(office, kind):
+    case = CASES[kind]
+    made = case.before and case.before(office)
+    cited = {"disputed": made.events[0].position} if case.cites else {}
+    given = {"cluster": "C1", "code": "YK-01", "reason": "Đề nghị xét lại", **case.about, **cited}
+    office.put("dispute.raise", member(case.by), **given, **YEAR)
+    stated = office.put("dispute.state-position", HEAD, statement="Giữ nguyên", **YK)
+    office.put("dispute.escalate", HEAD, reason="Chưa thống nhất", **YK)
+    office.put("event.declare-error", STANDING, position=stated.position, reason="Nhầm")
+    found = findings_of_unit(office.stand.ledger, "2024", A).findings
+    assert "IMPOSSIBLE_STREAM" not in {one.finding for one in found}
+
+
+@each_kind
 def test_the_decision_that_is_drafted_for_signing_says_what_the_recorded_one_says(office, kind):
     report(office, case := CASES[kind])
     ledger, act = office.stand.ledger, "dispute.decide"

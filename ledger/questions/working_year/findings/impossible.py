@@ -67,7 +67,7 @@ def _decided(state: State, step: AnyRecorded, rules: Regulation) -> Event | Ledg
     own = vars(e)
     given = e.asked() | own | dict.fromkeys(e.erasable, "x") | {"rules": rules, "quorate": True}
     given |= {"on": step.on, "seen": own.get("before")}
-    given.setdefault("role", own.get("escalated_by_role"))
+    given["role"] = own.get("escalated_by_role", given.get("role"))  # not the matter's role
     if isinstance(state, Scorecard):
         seen = state.figure(own.get("criterion", ""), Layer.AGREED)
         given |= {"seen": seen, "code": own.get("reprimand_code"), "measured": None}
