@@ -205,18 +205,22 @@ class FactVersions:
             found.append(Revision(later, says, moves_figure=True))
         return found
 
-    def hidden(self, *, with_undone: bool = True, by_unit: bool = False) -> set[int]:
+    def hidden(
+        self, *, with_undone: bool = True, with_taken: bool = False, by_unit: bool = False
+    ) -> set[int]:
         """Return the positions that a history of these events leaves out.
 
         These are events whose replacement is among them, the carried copies of an undone
         correction, and the declarations that did and undid that. With `by_unit`, an event stays if
         it was moved to another unit. Without `with_undone`, an undone correction is hidden whole.
+        With `with_taken`, a step that a late paper took itself stays, with the declarations on it.
         """
         if not any(r.corrects for r in self.events.values()):
             return set()
         declared = [r for r in self.events.values() if type(r.facts) is EnteredInError]
         copies, hidden = _by_replaced(self.events.values()), set[int]()
-        for r in (r for r in declared if r.corrects):
+        kept = _on_taken(declared, copies) if with_taken else set()
+        for r in (r for r in declared if r.corrects and r.position not in kept):
             old, new = self.events.get(r.facts.position), copies.get((r.facts.position, r.act))
             if new is None and r.makes_room:  # the late paper took this step itself
                 hidden |= {r.position, *([] if r.position in self.voiders else [r.facts.position])}
@@ -233,11 +237,11 @@ class FactVersions:
                 is_idle = carried_from(copy) and self.voiders.get(copy.position) != r.position
                 if r.facts.position in hidden or (is_idle and self.undoing(act) and not r.corrects):
                     hidden.add(r.position)
-        return hidden
+        return hidden - kept
 
-    def listed(self, *, with_undone: bool = True) -> list[AnyRecorded]:
+    def listed(self, *, with_undone: bool = True, with_taken: bool = False) -> list[AnyRecorded]:
         """Return the events with each step once, as it reads now and where it first stood."""
-        hidden = self.hidden(with_undone=with_undone)
+        hidden = self.hidden(with_undone=with_undone, with_taken=with_taken)
         shown = (r for r in self.events.values() if r.position not in hidden)
         return sorted(shown, key=attrgetter("order"))
 
@@ -317,6 +321,15 @@ class FactVersions:
     def _undoes_move(self, r: AnyRecorded) -> bool:
         undone = self.undoing([r])
         return bool(undone and undone.replacement and is_moved(undone.fact, undone.replacement))
+
+
+def _on_taken(declared: Iterable[AnyRecorded], copies: Collection[tuple[int, object]]) -> set[int]:
+    """Return a late paper's declarations on the steps that it took itself, and those on them."""
+    found = set[int]()
+    for r in declared:
+        if r.facts.position in found or (r.makes_room and (r.facts.position, r.act) not in copies):
+            found.add(r.position)
+    return found
 
 
 def _documents(recorded: AnyRecorded) -> list[DocumentRef]:

@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from ledger.aggregates.scorecard import CardStage, Layer
+from ledger.aggregates.scorecard import CardStage, Layer, ReviewCompleted, ReviewOpened
 from ledger.audit.signals.query import signals
 from ledger.kernel.refusals import Conflict, Refused, WrongStage
 from ledger.projections.versions import is_inserted
@@ -17,6 +17,7 @@ from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.awarding.outcomes import replayed_year
 from ledger.questions.inspecting.attribution import attribution
+from ledger.questions.inspecting.history import history
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
@@ -141,6 +142,25 @@ def test_the_history_of_outcomes_tells_a_late_paper_as_its_authors_step(office):
     step = year.histories[A].steps[-1]
     assert [r.position for r in step.events] == [own.position]
     assert (step.corrector, step.author) == (None, own.author)
+
+
+@pytest.mark.parametrize(
+    ("papers", "kind"), [([SECOND], ReviewOpened), ([SECOND, SMALL], ReviewCompleted)]
+)
+def test_the_units_history_keeps_a_step_that_a_late_paper_took(office, papers, kind):
+    clerk = typed(office, *papers)
+    [step] = (r for r in clerk.card(A).past if type(r.facts) is kind)
+    assert step.makes_room == (SMALL in papers)  # an earlier late paper has moved it
+
+    def shown():
+        return {entry.position: entry for entry in history(clerk.ledger, "2024", A).entries}
+
+    receipt = clerk.type(REVIEW)
+    declaration = shown()[step.position].voided_by
+    assert shown()[declaration].reason == f"Ghi muộn {REVIEW.cited['printed']}"
+    undo(office, receipt)
+    assert shown()[step.position].voided_by is None
+    assert shown()[declaration].voided_by in shown()
 
 
 def test_a_request_that_names_a_step_finds_its_copy(office):

@@ -316,6 +316,8 @@ def _kind(event: EventView) -> str:
 
 
 def _mark(event: EventView, meetings: MeetingKinds | None) -> Milestone | None:
+    if _kind(event) == "fact.entered-in-error" and event.corrects and event.corrects.late:
+        return None  # a step that a late paper took itself was no mistake
     mark = _MILESTONES.get(_kind(event))
     if mark and meetings and _kind(event) == "meeting.held" and (kind := meetings[event.stream]):
         return mark._replace(label=_MEETINGS.get(kind, mark.label))

@@ -155,7 +155,7 @@ def history_entries(
     known |= {r.position: r for r in ledger.journal.chosen([*figures.keys() - known.keys()])}
     kept = (known[p] for p in figures if p in known and cut.keeps(known[p]))
     versions = FactVersions(kept, ledger.journal)
-    events = versions.listed()
+    events = versions.listed(with_taken=True)
     names = names_of(ledger, events, to)
     stream, entries = Scorecard.stream_id(season, unit), []
     is_corrected = any(r.corrects for r in known.values() if r.stream == stream)
