@@ -11,7 +11,6 @@ from pydantic import ValidationError
 from typer.core import TyperCommand
 
 from ledger.cli.language import is_english
-from ledger.english.descriptions import described
 from ledger.kernel.json_input import in_vietnamese
 
 _CONTEXT: Any = typer.Context.__base__
@@ -85,6 +84,8 @@ def _translating_formatter(context: Any) -> Any:  # noqa: ANN401 — types of th
 
 def put_in_english(command: Any) -> None:  # noqa: ANN401 — the library does not export its type
     """Translate the help of a command, of its parameters and of the commands under it."""
+    from ledger.english.descriptions import described  # noqa: PLC0415 — only English help needs it
+
     for part in (command, *command.params):
         for attribute in ("help", "epilog", "metavar"):
             if text := getattr(part, attribute, None):
