@@ -1,4 +1,4 @@
-"""The commands of the README, and what it shows of their output."""
+"""The commands of the README and of the page that it leads to, and what they show of the output."""
 
 import re
 import subprocess
@@ -7,6 +7,8 @@ from tests.server import CLONE
 
 OF_DEMO, _REST = (CLONE / "README.md").read_text("utf-8").split("## Your own data")
 SECTION = _REST.split("\n## ")[0]
+_COMMANDS = (CLONE / "docs/programmer/commands.md").read_text("utf-8")
+OF_EXAMPLE = _COMMANDS.split("### Asking the example")[1]
 
 
 def expanded(script, folder=CLONE):
@@ -23,7 +25,7 @@ def readme_commands(folder=CLONE):
     return expanded(re.search(r"(?s)```sh\n(.*?)```", SECTION)[1], folder)
 
 
-def readme_sessions(section=SECTION):
+def readme_sessions(section):
     """Return each command that is shown with its output; «…» stands for what is left out."""
     shown = re.findall(r"(?ms)^\$ ([^\n]*)\n(.*?)(?=^\$ |^```)", section)
     return [(expanded(command)[0], printed) for command, printed in shown]

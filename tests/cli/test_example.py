@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 from fastapi.testclient import TestClient
 
-from tests.cli.readme import is_shown, readme_commands, readme_sessions
+from tests.cli.readme import OF_EXAMPLE, is_shown, readme_commands, readme_sessions
 from tests.pages.conftest import application
 from tests.server import CLONE
 
@@ -73,9 +73,9 @@ def test_the_sample_is_the_example(run):
     assert "sổ cái đã có đủ" in run("season", "load", "excel", *AS)
 
 
-def test_the_readmes_lines_print_what_it_shows(run, record):
+def test_the_guides_lines_print_what_it_shows(run, record):
     run(*record)
-    sessions = readme_sessions()
+    sessions = readme_sessions(OF_EXAMPLE)
     assert len(sessions) == 6
     for words, shown in sessions:
         if "--correct" in words:
