@@ -1,12 +1,11 @@
 """The policy matrix: each act with its clause, its path, and who may submit it.
 
-docs/reference/policy.md is generated from it; tests check it for every role and act.
+It is the page docs/reference/policy.md.
 """
 
 from collections.abc import Iterator
-from typing import NamedTuple
 
-from ledger.acts.policy import TABLE, PolicyRow
+from ledger.acts.policy import TABLE
 from ledger.acts.rights import Right
 from ledger.english import english
 from ledger.english.descriptions import described
@@ -35,27 +34,6 @@ Under a regulation that an office issues itself, some acts do not exist or fall 
 
 Everybody who has a role may read. These roles only read: {readers}.
 """
-
-
-class PolicyEntry(NamedTuple):
-    """A row as people read it: `roles` pairs each role with what it must belong to."""
-
-    act: str
-    says: str
-    clause: str | None
-    path: str
-    roles: tuple[tuple[str, str], ...]
-    who: str = ""
-
-
-def matrix() -> tuple[PolicyEntry, ...]:
-    """Return the whole table, sorted by act."""
-    return tuple(_entry(TABLE[act]) for act in sorted(TABLE))
-
-
-def _entry(row: PolicyRow) -> PolicyEntry:
-    roles = tuple((right.viet, right.whose) for right in row.may)
-    return PolicyEntry(row.act, row.says, row.clause, row.path, roles, row.who)
 
 
 def policy_page() -> str:

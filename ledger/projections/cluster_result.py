@@ -28,7 +28,6 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.card_score import NO_SCORE, Score, score_in
 from ledger.projections.eligibility import (
-    NOTHING_SAID,
     SEASON_ITSELF,
     KnownFacts,
     case,
@@ -70,8 +69,6 @@ class MemberResult:
     known: KnownFacts
     award: Award
     card_events: Sequence[AnyRecorded]
-    has_facts: bool
-    """Whether anything but its card bears on its verdicts."""
 
     @cached_property
     def card(self) -> Scorecard:
@@ -363,7 +360,6 @@ def result_of(
             season=season, unit=unit, rules=rules, score=score_in(row) if row else NO_SCORE,
             known=known_of(row, [*facts[SEASON_ITSELF], *facts[unit]]), card_events=events,
             award=Award.folded(award, histories.get(award, ())),
-            has_facts=any(text != NOTHING_SAID for text, _ in facts[unit]),
         )  # fmt: skip
     guided = Guidance.stream_id(season)
     guidance = Guidance.folded(guided, histories.get(guided, ()))

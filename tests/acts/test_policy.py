@@ -7,7 +7,7 @@ import pytest
 
 import ledger.acts  # noqa: F401 — fills the table
 from ledger.acts.act import ACTIONS
-from ledger.acts.matrix import NOTHING_TO_PUT, matrix, policy_page
+from ledger.acts.matrix import NOTHING_TO_PUT, policy_page
 from ledger.acts.policy import TABLE, held, may_read
 from ledger.acts.scope import Scope
 from ledger.aggregates.cluster import (
@@ -19,6 +19,7 @@ from ledger.aggregates.cluster import (
 )
 from ledger.aggregates.role_binding import RoleBinding, RoleGranted
 from ledger.aggregates.season import Season, SeasonOpened
+from ledger.compat.old_policy import matrix
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import NotAllowed, Refused
