@@ -237,7 +237,8 @@ def _excuse_void_steps(ledgers: Sequence[Ledger], rows: Sequence[Any]) -> None:
                 del row["breaks_rules"], row["faults_says"]
         for one in (one for one in (row, *row.get("contradictions", ())) if "serious" in one):
             if Excuse.VOID_STEP.covers((row["unit"], one.get("finding") or one["code"]) in void):
-                del one["serious"], one["says"]
+                for weight in ("serious", "says", "is_unrecorded_step", "is_absence"):
+                    one.pop(weight, None)
 
 
 def _seasons(ledger: Ledger) -> Sequence[Any]:
