@@ -14,6 +14,7 @@ from ledger.acts.scope import resolve
 from ledger.acts.steps import holders
 from ledger.aggregates.body import Body
 from ledger.aggregates.council import Council
+from ledger.aggregates.dispute import Dispute
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
@@ -99,11 +100,20 @@ def entry_of(ledger: Ledger, act: Put, rng: Random) -> Entry | None:
         paper = given["source"] = {"printed": f"Biên bản số {rng.randrange(1, 10**6)}/BB-GT"}
     if role == "COUNCIL" or confirms:
         paper["file"] = sha256(SIGNED).hexdigest()
-    if act.name == "cluster.adjust" and not (act.body.get("documents") or act.body.get("meeting")):
-        given["documents"] = [paper]  # an entry cites its source, so the body's own act must too
+    if _cites_its_source(ledger, act):
+        given["documents"] = [paper]  # so that the body's own act cites it too
     who = clerk.person, clerk.body, clerk.role.value
     entered = replace(act, body=act.body | given, by=who, author=act.by)
     return Entry(entered, paper["printed"], by_own_right)
+
+
+def _cites_its_source(ledger: Ledger, act: Put) -> bool:
+    """Tell whether an entry's source stands in for the documents that an act needs and lacks."""
+    if act.body.get("documents"):
+        return False
+    if act.name == "dispute.settle":
+        return ledger.state(Dispute, act.path["season"], act.path["dispute"]).is_with_council
+    return act.name == "cluster.adjust" and not act.body.get("meeting")
 
 
 def objection(entered: Put, position: int) -> Put:
