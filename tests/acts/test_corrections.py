@@ -385,3 +385,18 @@ def test_a_pledge_is_named_as_staying_when_a_signers_late_admission_is_taken_bac
         "year.adopt-document", HEAD, day, kind="PLEDGE", signers=[A, "MOI"], document=PAPER, **C1
     )
     assert staying(office, admitted) == [pledged.position]
+
+
+@pytest.mark.parametrize("act", ["scorecard.verify", "scorecard.close"])
+def test_a_step_is_named_as_staying_when_the_decision_that_reopened_its_card_is_taken_back(
+    office, act
+):
+    close = {"outcome": "NOT_ASSESSED", "reason": "không xét"}
+    office.agreed(A)
+    office.put("scorecard.close", STANDING, **close, **office.of(A))
+    kept = [{"criterion": "I.2", "points": "120", "seen": "120"}]
+    reopened = office.put(
+        "scorecard.determine", COUNCIL, lines=kept, document=PAPER, reason="xét lại", **office.of(A)
+    )
+    later = office.put(act, STANDING, **(close if act == "scorecard.close" else {}), **office.of(A))
+    assert staying(office, reopened) == [later.position]

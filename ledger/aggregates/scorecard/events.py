@@ -242,6 +242,8 @@ class SelfScoreSubmitted(
 
 
 ON_THE_SELF_SCORE = needs(SelfScoreSubmitted, why="trên điểm tự chấm gửi tại sự kiện số {}")
+_AFTER_A_DECISION = mentions("scorecard.council-score-determined")
+"""The council's decision opens a closed card again."""
 
 
 class SelfScoreMissing(
@@ -785,6 +787,7 @@ class ScoreVerified(
         needs(ScoresAgreed, why="thẩm định kết quả thống nhất tại sự kiện số {}"),
         ON_THE_SELF_SCORE,
         *steps(*follows),
+        _AFTER_A_DECISION,
     )
     goes_by_total = "COUNCIL"
 
@@ -916,7 +919,7 @@ class ScorecardClosed(
     follows = (SelfScoreSubmitted,)
     identity = ()
     sets = (Sets("closure", by_paper=False, is_line=True),)
-    rests_on = ()
+    rests_on = (_AFTER_A_DECISION,)
 
     outcome: ClosedAs
     successor: Successor | None = None
