@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date, timedelta
+from itertools import takewhile
 from random import Random
 
 from ledger.acts.act import ACTIONS
@@ -21,6 +22,16 @@ from tests.season.playing import told
 
 def card_on(ledger: Ledger, season: str, unit: str, day: date | None) -> Scorecard:
     return ledger.state(Scorecard, season, unit, until=Cut(LAST_POSITION, day))
+
+
+def card_before_paper(ledger: Ledger, season: str, unit: str, day: date | None) -> Scorecard:
+    """Return the card that a paper of a day goes by; an undated step is not taken for a later one."""
+    card = ledger.state(Scorecard, season, unit)
+    if day is None:
+        return card
+    kept = [*takewhile(lambda r: not r.dated or r.on <= day, card.past)]
+    kept += (r for r in card.past[len(kept) :] if r.on <= day)
+    return Scorecard.folded(card.stream, kept)
 
 
 def appended(act: Put) -> Put:

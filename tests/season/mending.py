@@ -40,7 +40,7 @@ from ledger.questions.answer import event_view
 from tests.season.clerk import roles_today
 from tests.season.excuses import Excuse
 from tests.season.histories import forgets_nothing, is_watched, weeks_later
-from tests.season.inserting import card_on
+from tests.season.inserting import card_before_paper
 from tests.season.laws import alike, decided, is_computed
 from tests.season.oracle import Put
 from tests.season.playing import renumbered, rewind, told
@@ -359,7 +359,7 @@ def as_seen(ledger: Ledger, act: Put) -> Put:
     for line, name in _places(act.body):
         named = act.path | line if name == "seen" else {}
         if {"season", "unit", "criterion"} <= named.keys():
-            card = card_on(ledger, named["season"], named["unit"], day)
+            card = card_before_paper(ledger, named["season"], named["unit"], day)
             line[name] = card.figure(named["criterion"], Layer.COUNCIL)
     return act
 
