@@ -1,7 +1,4 @@
-"""The policy matrix: each act with its clause, its path, and who may submit it.
-
-It is the page docs/reference/policy.md.
-"""
+"""The page docs/reference/policy.md: each act with its clause, its path, and who may submit it."""
 
 from collections.abc import Iterator
 

@@ -243,7 +243,7 @@ class SelfScoreSubmitted(
 
 ON_THE_SELF_SCORE = needs(SelfScoreSubmitted, why="trên điểm tự chấm gửi tại sự kiện số {}")
 _AFTER_A_DECISION = mentions("scorecard.council-score-determined")
-"""The council's decision opens a closed card again."""
+"""The council's decision may have reopened a closed card, and so made this step possible."""
 
 
 class SelfScoreMissing(
