@@ -127,7 +127,8 @@ def test_a_line_that_the_council_kept_without_naming_it_is_owed_once_the_head_mo
 
 def test_kept_verifiers_refuse_a_bundle_with_an_early_decision_by_its_format(office, tmp_path):
     log = Log(office.stand, tmp_path / "log")
-    kept = {lzma.decompress(path.read_bytes()) for path in TESTS.glob("format_*/verify.py.xz")}
+    kept = {lzma.decompress(path.read_bytes()) for path in TESTS.glob("format_[1-8]/verify.py.xz")}
+    knows_early = lzma.decompress((TESTS / "format_9/verify.py.xz").read_bytes())
 
     def made(unit):
         asked = {"season": "2024", "unit": unit, "reason": "thanh tra"}
@@ -152,6 +153,7 @@ def test_kept_verifiers_refuse_a_bundle_with_an_early_decision_by_its_format(off
     agree(office, office.prepared())
     early, other = made(A), made(UNITS[3])
     assert (ran := checked(early))[0], ran[1]
+    assert (ran := checked(early, knows_early))[0], ran[1]
     assert kept
     for verifier in kept:
         is_sound, says = checked(early, verifier)

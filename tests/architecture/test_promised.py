@@ -1,4 +1,4 @@
-"""Programs written against release 0.2.0, or 0.4.0 to 0.8.0, find everything that it offered.
+"""Programs written against release 0.2.0, or 0.4.0 to 0.9.0, find everything that it offered.
 
 `promised_COMMIT.txt.xz` is what `promised.py` printed for a release; it is never made anew. A
 name that moves gets a line in `ledger/compat/old_names.txt`. New parameters and fields are optional.
@@ -24,6 +24,7 @@ KEPT = {
     "0.6.0": "promised_a4848f1f.txt.xz",
     "0.7.0": "promised_96e5f9f9.txt.xz",
     "0.8.0": "promised_89beb034.txt.xz",
+    "0.9.0": "promised_57c0499f.txt.xz",
 }
 
 
