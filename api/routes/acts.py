@@ -4,9 +4,10 @@ import inspect
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from datetime import datetime
-from functools import cache
+from functools import cache, partial
 from typing import Annotated, Any, Literal
 
+from anyio import from_thread
 from fastapi import APIRouter, Depends, Header, Path, Query
 from fastapi.exceptions import RequestValidationError
 from pydantic import Field, ValidationError
@@ -145,6 +146,7 @@ def _endpoint(action: Action) -> Callable[..., ActAnswer]:
 
     def endpoint(
         ledger: Asked,
+        request: Request,
         response: Response,
         by: Acting,
         idempotency_key: IdempotencyKey,
@@ -169,7 +171,7 @@ def _endpoint(action: Action) -> Callable[..., ActAnswer]:
             response.status_code = 200
         answer = recorded(receipt, ledger.journal.head()[0] if not receipt.events else 0)
         if wait is not None:
-            answer = _waited(ledger, answer)
+            answer = _waited(request, ledger, answer)
         response.headers["Ledger-Position"] = str(answer.position)
         if receipt.events:
             response.headers["ETag"] = etag(_shown(action, path, receipt).version)
@@ -221,16 +223,18 @@ def recorded(receipt: Receipt, head: int) -> ActAnswer:
     )
 
 
-def _waited(ledger: Ledger, answer: ActAnswer) -> ActAnswer:
+def _waited(request: Request, ledger: Ledger, answer: ActAnswer) -> ActAnswer:
     """Return the answer with its proof, once the proof is witnessed or the time is up.
 
     If the log has stopped, the answer says so; the act is recorded and has not failed.
+    A client that hangs up ends the wait, so that another one can have its slot.
     """
+    has_left = partial(from_thread.run, request.is_disconnected)
     with only_waiting() as may_wait:
         seconds = WAIT_SECONDS if may_wait else 0
         with suppress(PromisesBroken):  # the next act is refused over it, and says what to do
             ledger.journal.wait_promised(answer.position, seconds)
-        proof = awaited(ledger, answer.position, seconds)
+        proof = awaited(ledger, answer.position, seconds, has_left=has_left)
     written = None
     if proof.state is Proven.WITNESSED and ledger.log is not None:
         found = ledger.log.proof(answer.position)

@@ -4,19 +4,22 @@ from functools import partial
 from time import monotonic
 from typing import Annotated, Any
 
-from anyio import sleep
+from anyio import move_on_after
 from fastapi import APIRouter, Depends, Path, Query
 from pydantic import Field
 from starlette.concurrency import run_in_threadpool
+from starlette.requests import ClientDisconnect, Request
 from starlette.responses import Response
 
 from api.asking import Asked, AskedFor, QueryCut, Sees, link_next, marked, reader
 from api.bodies import Route
 from api.contract import NEXT, READ, errors, headers
 from api.heavy_work import FOLLOWING, STOPPING, following
+from api.parameters import is_strict
 from api.routes.acts import WAIT_SECONDS
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.notifications import POLL_SECONDS
+from ledger.kernel.refusals import Refused
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.questions.inspecting import history as histories
@@ -71,6 +74,7 @@ async def _filter(
     responses={200: {"headers": headers(**_HEADERS)}, **READ, **errors(409)},
 )
 async def awaited_events(  # noqa: PLR0913 — each is a parameter of the address
+    request: Request,
     ledger: Asked,
     response: Response,
     cut: AskedFor,
@@ -96,9 +100,17 @@ async def awaited_events(  # noqa: PLR0913 — each is a parameter of the addres
     To follow the journal, send each answer's `resume` with the same filters. 409 means that the
     ledger no longer has what was read: read again from the beginning.
 
+    An `after` beyond the journal's end gives an empty page whose `resume` goes on from that end;
+    with `Prefer: handling=strict` it is refused (422).
+
     A filter also lets through what voids, restores, respells or erases one of its events.
     Each event's `effect` says which version of a fact begins or ends to count.
     """
+    # With a token, such a position is a sign of a restore, and the token's check answers 409.
+    if after and resume is None and is_strict(",".join(request.headers.getlist("prefer"))):
+        head, _ = await run_in_threadpool(ledger.journal.head)
+        if after > head:
+            raise Refused(f"sổ cái chưa có sự kiện số {after}, mới đến số {head}", field="after")
     ask = partial(events, ledger, response, cut, limit=limit, only=only, facts=facts, to=to)
     if not wait or cut.as_of is not None:  # nothing is added to the past
         return await run_in_threadpool(ask, after=after, resume=resume)
@@ -112,18 +124,26 @@ async def awaited_events(  # noqa: PLR0913 — each is a parameter of the addres
             if not may_wait:
                 response.headers["Retry-After"] = str(_RETRY_SECONDS)
                 return page
-            if not await _moved(ledger, page.as_of.position, until):
+            if not await _moved(request, ledger, page.as_of.position, until):
                 return page
-            if page.resume:
-                after, resume = 0, page.resume
+            if after > page.as_of.position:
+                # The new events may lie before `after`. This page's token does not skip them.
+                return page
+            after, resume = 0, page.resume
 
 
-async def _moved(ledger: Ledger, head: int, until: float) -> bool:
-    """Wait until the journal has another head; False if the time is up, or the process stops."""
+async def _moved(request: Request, ledger: Ledger, head: int, until: float) -> bool:
+    """Wait until the journal has another head; False if the time is up, or the process stops.
+
+    Raises ClientDisconnect as soon as the reader hangs up, which frees its slot.
+    """
     while (now := monotonic()) < until and not STOPPING.is_set():
         # All readers wake at the same tick, so they share a statement.
         tick = now - now % POLL_SECONDS + POLL_SECONDS
-        await sleep(tick - now)
+        with move_on_after(tick - now):
+            while (await request.receive())["type"] != "http.disconnect":
+                pass
+            raise ClientDisconnect
         async with FOLLOWING.turn():
             if await run_in_threadpool(ledger.kept.head_since, tick) != head:
                 return True

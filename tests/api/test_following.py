@@ -7,7 +7,10 @@ import sys
 import threading
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
+from datetime import timedelta
+from http.client import HTTPConnection
+from urllib.parse import urlencode
 
 import httpx2
 import pytest
@@ -20,7 +23,10 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Act
 from ledger.journal.mapper import Mandate, decode_whole
 from ledger.kernel.events import TOPICS
+from ledger.log.view import LogView
+from ledger.proofs.signing.signatures import verify
 from ledger.public import version_of
+from ledger.questions.inspecting import proof
 from ledger.questions.inspecting.history import events
 from ledger.questions.inspecting.topic_schemas import topic_list, topic_schema
 from ledger.questions.organising.persons import Seer
@@ -34,6 +40,7 @@ CLERK = "p-thuongtruc:TT:STANDING_BODY"
 STREAM, ADJUSTMENT = "scorecard/2024/PX03", "scorecard.criterion-adjusted.v1"
 PAPER = {"printed": "QĐ 9/QĐ-HĐ"}
 PATIENCE = 60
+STRICT = {"Prefer": "handling=strict"}
 
 
 def page(web, query="", person="p-thanhtra"):
@@ -175,17 +182,60 @@ def test_a_token_goes_on_where_its_page_ended_with_the_same_filter(review):
     assert positions(review, f"topic={ADJUSTMENT}&resume={token}&after=0") == [position]
     for query in (f"resume={token}", f"topic={ADJUSTMENT}&resume={token}&after=1"):
         assert review.get(f"/v1/events?{query}").status_code == 422
-    beyond = page(review, f"after={position + 1}")
-    assert (beyond["events"], beyond["resume"]) == ([], None)
+
+
+@pytest.mark.parametrize("wait", [0, 1])
+def test_a_position_beyond_the_end_gives_a_token_that_goes_on_from_the_end(review, wait):
+    beyond = review.get(f"/v1/events?after={review.head + 1}&wait={wait}")
+    token = beyond.json()["resume"]
+    assert (beyond.json()["events"], beyond.headers["Ledger-Resume"]) == ([], token)
+    assert events(review.ledger, after=review.head + 1).resume == token
+    position = adjust(review, "385", "390")
+    assert positions(review, f"resume={token}") == [position]
+
+
+def test_a_strict_reader_is_refused_a_position_beyond_the_end(reviewed):
+    assert reviewed.get(f"/v1/events?after={reviewed.head}", **STRICT).status_code == 200
+    assert reviewed.get(f"/v1/events?after={reviewed.head}&as_of=1", **STRICT).status_code == 200
+    for wait in 0, 20:
+        refused = reviewed.get(f"/v1/events?after={reviewed.head + 1}&wait={wait}", **STRICT)
+        assert refused.status_code == 422
+        assert refused.json()["errors"][0]["pointer"] == "/query/after"
+
+
+def test_a_question_about_the_past_never_sets_a_reader_back(review):
+    tokens = [
+        page(review, f"as_of=1&{start}")["resume"]
+        for start in (f"after={review.head}", f"resume={page(review)['resume']}")
+    ]
+    position = adjust(review, "385", "390")
+    assert [positions(review, f"resume={token}") for token in tokens] == [[position]] * 2
+
+
+@pytest.mark.parametrize("only", [{}, {"topic": ADJUSTMENT}, {"stream": STREAM}])
+def test_a_reader_of_an_earlier_day_learns_of_a_later_erasure(review, only):
+    erased, day = adjust(review, "385", "390"), review.ledger.today()
+    query = urlencode({**only, "valid_on": day, "facts": "true"})
+    token = page(review, query)["resume"]
+    review.ledger.today = lambda: day + timedelta(days=1)
+    adjust(review, "380", "385")
+    order = erase(review, erased)
+    [event] = page(review, f"{query}&resume={token}")["events"]
+    assert (event["position"], event["facts"]["positions"]) == (order, [erased])
+    in_python = events(review.ledger, valid_on=day, resume=token, **only)
+    assert [event.position for event in in_python.events] == [order]
+    assert order not in positions(review, f"{query}&as_of={order - 1}")
 
 
 def test_a_token_of_a_history_that_a_restore_took_away_is_a_conflict(opening):
     with opening() as lost:
         shared = page(lost)["resume"]
         lost.in_review()
-        token = page(lost)["resume"]
+        token, lost_head = page(lost)["resume"], lost.ledger.journal.head()[0]
     with opening() as restored:
         assert restored.get(f"/v1/events?resume={token}&wait=20").status_code == 409
+        linked = f"/v1/events?after={lost_head}&resume={token}"
+        assert restored.get(linked, **STRICT).status_code == 409
         restored.in_review()
         assert restored.get(f"/v1/events?resume={token}").status_code == 409
         assert len(page(restored, f"resume={shared}")["events"]) == 2
@@ -209,7 +259,7 @@ def test_a_page_of_a_thousand_events_with_facts_takes_a_fixed_number_of_statemen
     mistakes("PX02", "385", "1")
     wrongs = [adjust(review, str(n + 1), str(n)) for n in range(1, 5)]
     mistakes("PX03", "5", "6")
-    register = lambda unit: unit.register("Phường", from_day=FIRST)  # noqa: E731
+    register = lambda unit: unit.register("Phường", from_day=FIRST)
     acts = [Act(Unit, f"unit/U{n}", register) for n in range(1000)]
     review.ledger.journal.record(acts, under=Mandate(by=SOMEBODY, on=FIRST))
     for n, position in reversed([*enumerate(wrongs, 1)]):  # these lie beyond the page
@@ -247,9 +297,10 @@ def waiting_readers(web, monkeypatch, many, query):
     """Yield a client of a real server, and the answers of readers that all wait by now."""
     began, moved = threading.Semaphore(0), routes._moved
 
-    async def counted(ledger, head, until):
+    async def counted(*given):
+        *others, until = given
         began.release()
-        return await moved(ledger, head, until + PATIENCE)
+        return await moved(*others, until + PATIENCE)
 
     monkeypatch.setattr(routes, "_moved", counted)
     signed_in = web.bearer("p-thanhtra")
@@ -290,6 +341,52 @@ def test_fifty_waiting_readers_hold_up_no_act_and_all_get_their_event(review, mo
             assert [e["position"] for e in answer.result().json()["events"]] == [
                 made.json()["position"]
             ]
+
+
+@pytest.mark.parametrize("is_one_of_many", [False, True])
+@pytest.mark.parametrize("who", ["reader", "act"])
+def test_whoever_hangs_up_while_waiting_frees_the_slot(
+    review, monkeypatch, tmp_path, who, is_one_of_many
+):
+    began, slot = threading.Event(), threading.BoundedSemaphore(1)
+    moved, share = routes._moved, heavy_work.LedgerShare()
+
+    async def never_timing_out(*given):
+        began.set()
+        return await moved(*given[:-1], given[-1] + PATIENCE)
+
+    def never_witnessed(_, position):
+        began.set()
+        return proof.ProofState(position, proof.Proven.RECORDED)
+
+    async def within_share(scope, receive, send):
+        if scope["type"] == "http":
+            await heavy_work.within_share(share, review.app, scope, receive, send)
+
+    monkeypatch.setattr(heavy_work, "_FOLLOWERS" if who == "reader" else "_WAITERS", slot)
+    monkeypatch.setattr(routes, "_moved", never_timing_out)
+    monkeypatch.setattr("api.routes.acts.WAIT_SECONDS", PATIENCE + 20)
+    monkeypatch.setattr(proof, "_state", never_witnessed)
+    monkeypatch.setattr(review.ledger, "log", LogView(tmp_path, verify))
+    with served(within_share if is_one_of_many else review.app) as address:
+        with closing(HTTPConnection(address.removeprefix("http://"))) as client:
+            headers = review.writing(HEAD, content_type="application/json")
+            if who == "reader":
+                client.request("GET", f"/v1/events?after={review.head}&wait=20", headers=headers)
+            else:
+                path = f"{CARD}/adjustments?wait=witnessed"
+                client.request("POST", path, json.dumps(ADJUSTED), headers)
+            assert began.wait(PATIENCE)
+            assert not slot.acquire(blocking=False)
+        assert slot.acquire(timeout=PATIENCE)
+    assert review.ledger.journal.head()[0] == review.head + (who == "act")
+
+
+def test_a_reader_that_waits_beyond_the_end_misses_nothing_recorded_meanwhile(review, monkeypatch):
+    with waiting_readers(review, monkeypatch, 1, f"after={review.head + 5}") as (_, [answer]):
+        position = adjust(review, "385", "390")
+        empty = answer.result().json()
+    assert (empty["events"], positions(review, f"resume={empty['resume']}")) == ([], [position])
 
 
 def test_a_reader_whose_time_is_up_gets_an_empty_page_and_its_token(reviewed):

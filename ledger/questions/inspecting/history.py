@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from datetime import date
 
 from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed, AwardReviewFlagged
+from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Cut
@@ -89,8 +90,8 @@ class JournalEvent(EventView):
 class EventPage(Answer):
     """Events in order; `next` is the position to go on after, None at the end.
 
-    `resume` is the token with which to go on, now or later. There is none after a position that
-    the journal has not reached.
+    `resume` is the token with which to go on, now or later. After a position that the journal
+    has not reached, it goes on from the journal's end.
     """
 
     events: tuple[JournalEvent, ...]
@@ -218,6 +219,7 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
     """Return the next events after a position or a resume token, at most `limit` (1 to 1000).
 
     One that was declared entered in error by the cut says so, though the declaration comes later.
+    Like such declarations, erasure orders are returned even if they are dated after `valid_on`.
     Refused: a filter or the token does not fit. Conflict: the token is of another history.
     """
     given = (stream, stream_prefix, topic)
@@ -225,9 +227,11 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
     only.check()
     cut, at = ledger.cut(as_of, valid_on)
     subject = subject_of("events", None, None, *map(sorted, only), str(valid_on))
+    # A token lies neither beyond the journal's end, nor before what the reader already has.
+    seen = cut.position if after <= cut.position else min(after, ledger.journal.head()[0])
     with ledger.glancing() as connection:
         # The mark comes first: if the history changes after it, the next request finds out.
-        mark = reached(connection, cut.position, "as_of")
+        mark = reached(connection, seen, "as_of")
         if resume is not None:
             token = ResumeToken.checked(connection, resume, subject)
             if after not in {0, token.after}:
@@ -235,10 +239,11 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
             after = token.after
     limit, journal = min(max(limit, 1), PAGE_MAX), ledger.journal
     found = only.candidates(journal, after, cut.position, limit)
-    end = found[-1].position if len(found) == limit else cut.position
+    end = found[-1].position if len(found) == limit else seen
     versions = FactVersions.around(journal, found, cut)
     versions.read_ahead(journal, found)
-    shown = only.among(journal, [*filter(cut.keeps, found)], versions)
+    kept = [r for r in found if cut.keeps(r) or type(r.facts) is ErasureOrdered]
+    shown = only.among(journal, kept, versions)
     names = names_of(ledger, shown, to) if facts else {}
     return EventPage(
         as_of=cut_view(at),
@@ -253,7 +258,7 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
             for r in shown
         ),
         next=end if end < cut.position else None,
-        resume=str(ResumeToken(subject, end, cut.position, mark)) if after <= end else None,
+        resume=resume if resume and after > end else str(ResumeToken(subject, end, seen, mark)),
     )
 
 

@@ -1,5 +1,6 @@
 """How far the transparency log proves the events shown, in words for people."""
 
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
 from time import monotonic, sleep
@@ -143,13 +144,18 @@ def proof_view(ledger: Ledger, position: int) -> ProofView:
     return _view(ledger, _state(ledger, position))
 
 
-def awaited(ledger: Ledger, position: int, seconds: float) -> ProofView:
-    """Return the proof once the position is witnessed, the log has stopped, or time is up."""
+def awaited(
+    ledger: Ledger, position: int, seconds: float, *, has_left: Callable[[], bool] = lambda: False
+) -> ProofView:
+    """Return the proof once the position is witnessed, the log has stopped, or time is up.
+
+    The wait also ends when `has_left` reports that the client no longer listens.
+    """
     until = monotonic() + seconds
     while True:
         state = _state(ledger, position)
         proven = state.state is Proven.WITNESSED or state.alarm is not None
-        if proven or ledger.log is None or monotonic() >= until:
+        if proven or ledger.log is None or monotonic() >= until or has_left():
             return _view(ledger, state)
         sleep(_POLL_SECONDS)
 
