@@ -4,10 +4,10 @@ Without them a request asks another question, so the answer names them. With the
 `Prefer: handling=strict` (RFC 7240, 4.4) the request is refused instead.
 """
 
-import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import get_origin
 from urllib.parse import quote
+from urllib.request import parse_http_list
 
 from fastapi.dependencies.utils import get_flat_params
 from fastapi.params import Query
@@ -22,16 +22,21 @@ from ledger.kernel.refusals import together
 
 IGNORED = "Ledger-Ignored-Parameters"
 _NAME_SHOWN, _NAMES_SHOWN = 40, 10
-_STRICT = re.compile(r'(?:^|,)\s*handling\s*=\s*"?strict"?\s*(?:[;,]|$)', re.IGNORECASE)
 
 
 def is_strict(prefer: str) -> bool:
     """Tell whether a header Prefer asks to refuse what would be ignored.
 
+    Of several preferences for `handling`, the first counts (RFC 7240, 2).
+
     >>> is_strict('wait=5, handling="strict"'), is_strict("handling=lenient")
     (True, False)
     """
-    return bool(_STRICT.search(prefer))
+    for preference in parse_http_list(prefer.lower()):
+        name, _, value = preference.partition(";")[0].partition("=")
+        if name.strip() == "handling":
+            return value.strip() in {"strict", '"strict"'}
+    return False
 
 
 def naming_ignored(route: BaseRoute, scope: Scope, send: Send) -> Send:

@@ -52,6 +52,28 @@ def test_a_strict_act_with_a_misspelt_parameter_records_nothing(review):
     assert review.done(review.post(address, ADJUSTED, HEAD)).headers[IGNORED] == "wiat"
 
 
+@pytest.mark.parametrize(
+    ("lines", "status"),
+    [
+        (["handling=lenient, handling=strict"], 200),
+        (["handling=lenient", "handling=strict"], 200),
+        (["handling, handling=strict"], 200),
+        (['note="a, handling=strict, b"'], 200),
+        (["wait=1; handling=strict"], 200),
+        (["handling=strict, handling=lenient"], 422),
+        (["wait=1", 'Handling = "strict"; note=1', "handling=lenient"], 422),
+        (['note="a\\", handling=lenient, b",, handling=strict'], 422),
+    ],
+)
+@pytest.mark.parametrize(
+    "address",
+    [f"{CARD}?asof=1", "/v1/feeds/scores?valid_on=2024-12-20&limit=1", "/v1/events?after=9999"],
+)
+def test_the_first_preference_for_handling_counts(reviewed, address, lines, status):
+    headers = [*reviewed.bearer("p-thanhtra").items(), *(("Prefer", line) for line in lines)]
+    assert reviewed.client.get(address, headers=headers).status_code == status
+
+
 @pytest.mark.parametrize(("query", "status"), [("limit=1", 422), ("after=0", 200)])
 def test_a_strict_reader_is_refused_what_a_snapshot_has_no_use_for(reviewed, query, status):
     response = reviewed.get(f"/v1/feeds/scores?valid_on=2024-12-20&{query}", **STRICT)
