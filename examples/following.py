@@ -6,11 +6,15 @@ It prints the totals whenever it has caught up, and waits for more. Kill it at a
 its resume token are stored in one transaction. A total is the plain sum of a card's lines. The
 ledger's differs where it cuts or rescales that sum, or still awaits a reviewer's points; the feed
 `standings` has that figure.
+
+While the service is away it asks again. Any other refusal, such as 423 for a damaged event, stops
+it with the server's message; its copy and its token stay, so it goes on from there when restarted.
 """
 
 import json
 import os
 import sqlite3
+import ssl
 import sys
 import time
 from typing import Any
@@ -24,6 +28,7 @@ TOPICS = [
         "reprimand-applied", "reprimand-reversed", "council-score-determined",
     )
 ]  # fmt: skip
+AWAY = {502, 503, 504}  # 502 and 504 come from a proxy whose service does not answer
 TABLES = """
 create table if not exists bookmark (resume text);
 create table if not exists line (
@@ -56,20 +61,29 @@ address, file = sys.argv[1:]
 db = sqlite3.connect(file)
 db.executescript(TABLES)
 headers = {"Authorization": f"Bearer {os.environ['THIDUA_TOKEN']}", "Prefer": "handling=strict"}
-http = httpx2.Client(base_url=address, headers=headers, timeout=60, trust_env=False)
+trusted = ssl.create_default_context()  # the system's authorities, or those in SSL_CERT_FILE
+http = httpx2.Client(base_url=address, headers=headers, timeout=60, verify=trusted, trust_env=False)
 wait = 0
 while True:
     asked: dict[str, Any] = {"topic": TOPICS, "facts": True, "limit": 1000, "wait": wait}
     asked |= dict(db.execute("select 'resume', resume from bookmark"))
     try:
         answer = http.get("/v1/events", params=asked)
-    except httpx2.TransportError:  # the service is restarting
+    except httpx2.TransportError as error:  # the service is restarting
+        print(f"{error!r}; asking again", file=sys.stderr)
         time.sleep(1)
         continue
-    if answer.status_code == httpx2.codes.CONFLICT:  # the ledger was restored from a backup
+    pause = int(answer.headers.get("Retry-After", 0))
+    if answer.status_code in AWAY:
+        print(f"{answer.status_code}; asking again", file=sys.stderr)
+        pause = max(pause, 1)
+    elif answer.status_code == httpx2.codes.CONFLICT:  # the ledger was restored from a backup
         db.executescript("begin; delete from line; delete from bookmark; commit")
-    elif answer.status_code != httpx2.codes.SERVICE_UNAVAILABLE:
-        page = answer.raise_for_status().json()
+    elif not answer.is_success:
+        is_problem = answer.headers.get("Content-Type", "").startswith("application/problem+json")
+        sys.exit(f"{answer.status_code}: {answer.json()['detail'] if is_problem else answer.text}")
+    else:
+        page = answer.json()
         with db:
             for event in page["events"]:
                 apply(event)
@@ -78,4 +92,4 @@ while True:
             totals = dict(db.execute("select card, printf('%.2f', cents / 100.0) from total"))
             print(json.dumps({"position": page["as_of"]["position"], "totals": totals}), flush=True)
         wait = 0 if page["next"] else 20
-    time.sleep(int(answer.headers.get("Retry-After", 0)))
+    time.sleep(pause)

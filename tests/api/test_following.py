@@ -2,6 +2,7 @@
 
 import json
 import os
+import sqlite3
 import subprocess
 import sys
 import threading
@@ -15,6 +16,7 @@ from urllib.parse import urlencode
 import httpx2
 import pytest
 from jsonschema import Draft202012Validator
+from starlette.responses import HTMLResponse, JSONResponse
 
 from api import heavy_work
 from api.routes import events as routes
@@ -259,7 +261,7 @@ def test_a_page_of_a_thousand_events_with_facts_takes_a_fixed_number_of_statemen
     mistakes("PX02", "385", "1")
     wrongs = [adjust(review, str(n + 1), str(n)) for n in range(1, 5)]
     mistakes("PX03", "5", "6")
-    register = lambda unit: unit.register("Phường", from_day=FIRST)
+    register = lambda unit: unit.register("Phường", from_day=FIRST)  # noqa: E731
     acts = [Act(Unit, f"unit/U{n}", register) for n in range(1000)]
     review.ledger.journal.record(acts, under=Mandate(by=SOMEBODY, on=FIRST))
     for n, position in reversed([*enumerate(wrongs, 1)]):  # these lie beyond the page
@@ -450,6 +452,39 @@ def test_the_example_has_the_ledgers_totals_after_a_correction_a_voiding_and_a_r
         with example(restored, address, file) as agrees:
             agrees("928.50")
         stopping.set()
+
+
+def answering_first(app, answers):
+    """Return an application that gives the answers in a list, while there are any, for `app`."""
+
+    async def answering(scope, receive, send):
+        await (answers.pop(0) if answers and scope["type"] == "http" else app)(scope, receive, send)
+
+    return answering
+
+
+def test_the_example_asks_again_after_a_gateways_timeout(review, tmp_path, monkeypatch):
+    monkeypatch.setattr(routes, "STOPPING", stopping := threading.Event())
+    app = answering_first(review.app, [HTMLResponse("<h1>504 Gateway Time-out</h1>", 504)])
+    with served(app) as address, example(review, address, tmp_path / "totals.db") as agrees:
+        agrees("928.50")
+        stopping.set()
+
+
+def test_the_example_stops_at_a_damaged_event_and_keeps_its_copy(review, tmp_path):
+    file, says = tmp_path / "totals.db", "sự kiện số 25 đã bị sửa"
+    damaged = JSONResponse({"code": "damaged", "detail": says}, 423, {}, "application/problem+json")
+    signed_in = os.environ | {"THIDUA_TOKEN": review.people.token("p-thanhtra")}
+    with served(answering_first(review.app, [review.app, damaged])) as address:
+        command = [sys.executable, "-I", CLONE / "examples/following.py", address, file]
+        ended = subprocess.run(
+            command, env=signed_in, capture_output=True, text=True, timeout=PATIENCE, check=False
+        )
+    assert (ended.returncode, ended.stderr) == (1, f"423: {says}\n")
+    with closing(sqlite3.connect(file)) as copy:
+        assert dict(copy.execute("select * from total")) == {STREAM: 92850}
+        [(token,)] = copy.execute("select resume from bookmark")
+    assert token.split(".")[1] == str(review.head)
 
 
 def test_the_example_drops_lines_that_were_not_sent_again_and_keeps_the_councils_points(
