@@ -50,7 +50,8 @@ _LEAST_SHIFT = 3
 """In half points. Text converted from PDF is often off its line by one or two, unseen."""
 _RIGHT_OF_LETTERHEAD = re.compile(
     r"(.+?) +(CỘNG H(?:ÒA|OÀ) XÃ HỘI .*|ĐẢNG CỘNG SẢN VIỆT NAM|Độc lập ?[-–] ?Tự do.*"
-    r"|(?:[A-ZĐ][a-zà-ỹ]* ?)+, ngày .*20\d\d)"
+    # «à-ỹ» includes Đ, so a repeated word `[A-ZĐ][a-zà-ỹ]*` would take exponential time on «ĐĐĐ…».
+    r"|[A-ZĐ](?:[A-Za-zà-ỹ]| [A-ZĐ])* ?, ngày .*20\d\d)"
 )
 _LETTERHEAD_LINES = 6
 _HAS_ANNEX = "tệp có cả danh sách đơn vị và một bảng khác; mỗi lần gửi chỉ ghi một trong hai"
