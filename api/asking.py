@@ -1,6 +1,5 @@
 """What every route needs of a request: the ledger, the caller, and the point in time."""
 
-import re
 from contextvars import ContextVar
 from datetime import date, datetime
 from hashlib import sha256
@@ -17,6 +16,7 @@ from starlette.responses import Response
 from api.exchange import versions
 from api.problems import NotServed
 from api.sign_in.identity import Caller, Identity
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import NotAllowed
 from ledger.ledger import Ledger

@@ -4,7 +4,6 @@ A key given twice, NaN, or a number in the place of text is refused. So is a for
 """
 
 import json
-import re
 from collections.abc import AsyncIterator, Callable, Coroutine
 from typing import Any
 
@@ -21,6 +20,7 @@ from starlette.types import Message
 from api.characters import must_be_text
 from api.heavy_work import LARGE_BODIES
 from api.problems import NotServed
+from ledger.kernel import patterns as re
 from ledger.kernel.json_input import JsonNumber, faults_of_form, shown, whole_number
 from ledger.kernel.values import position_written
 

@@ -4,13 +4,12 @@ They are refused where a request enters: in its address here, in forms and names
 `api.bodies`, in JSON by the types of `ledger.kernel.values`. HTTP itself allows no NUL in a header.
 """
 
-import re
-
 from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 from api.problems import FieldProblem, NotServed, pointer, problem, respond
+from ledger.kernel import patterns as re
 from ledger.kernel.json_input import shown
 
 UNSTORABLE = re.compile(r"[\x00\ud800-\udfff]")

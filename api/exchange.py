@@ -4,7 +4,6 @@ RFC 9110: HEAD returns the headers of GET without the content (9.3.2). A request
 entity tag gets status 304 without the content (13.1.2). Both are handled here, not in the routes.
 """
 
-import re
 from collections.abc import Container
 from email.utils import parsedate_to_datetime
 from urllib.parse import unquote
@@ -13,6 +12,7 @@ from starlette.datastructures import Headers, MutableHeaders
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from ledger.acts.act import EVERY_VERSION
+from ledger.kernel import patterns as re
 
 _OK, _NOT_MODIFIED, _NOT_ALLOWED = 200, 304, 405
 _TAG = r'(?:W/)?"[!\x23-\x7e\x80-\xff]*"'

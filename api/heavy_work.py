@@ -9,7 +9,6 @@ ledger that hangs or is flooded holds up only itself.
 """
 
 import math
-import re
 from asyncio import get_running_loop
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
@@ -24,6 +23,7 @@ from starlette.routing import Route
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from api.problems import NotServed
+from ledger.kernel import patterns as re
 from ledger.office.desk.uploads import READING_TURN
 
 WAIT_SECONDS = 30

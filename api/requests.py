@@ -5,7 +5,6 @@ the administrator. It begins with the date and the time. These lead to the right
 hundred requests failed for one cause and only one line was written.
 """
 
-import re
 import secrets
 import time
 from datetime import datetime
@@ -26,6 +25,7 @@ from api.problems import RETRY_AFTER_SECONDS, problem, respond
 from api.sign_in.guard import SAFE
 from api.sign_in.keys import KeysAway
 from api.tracebacks import place, written
+from ledger.kernel import patterns as re
 from ledger.kernel.values import VIETNAM
 from ledger.operations.health import ServiceHealth, ServicePart
 
@@ -76,11 +76,12 @@ class Observed:
             await send(message)
 
         try:
-            await self.app(scope, receive, observed)
+            with re.budget():
+                await self.app(scope, receive, observed)
         except ClientDisconnect:
             status = GONE
         except Exception as error:
-            state["failure"], broke = error, True
+            state["failure"], broke = error, bool(status) or not isinstance(error, re.TooSlow)
             if status:  # part of the answer is out: only a broken connection says that it is none
                 raise
             answer = await run_in_threadpool(self._failed, Request(scope), error)
@@ -96,7 +97,9 @@ class Observed:
             self.metrics.answered(scope["method"], route, status or GONE, seconds)
 
     def _failed(self, request: Request, error: Exception) -> Response:
-        """Return the response to a request on which the program failed."""
+        """Return the response to a request on which the program failed or ran out of time."""
+        if isinstance(error, re.TooSlow):  # answered here because any middleware may raise it
+            return respond(request, problem(422, str(error)))
         if self.health and self.health.blamed(error):
             says = "Máy chủ của sổ cái tạm thời không làm được việc này; hãy gửi lại sau ít phút."
             return respond(request, problem(503, says), {"Retry-After": str(RETRY_AFTER_SECONDS)})

@@ -39,7 +39,7 @@ from ledger.questions.organising.directory import names_now
 from ledger.tables.answers import Answers, Preview, answered
 from ledger.tables.candidates import NO, name_asked
 from ledger.tables.faults import FileFault
-from ledger.tables.limits import MEGABYTE, MOST_BYTES
+from ledger.tables.limits import MEGABYTE, MOST_BYTES, reading_in_time
 from ledger.tables.noted import with_notes
 
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
@@ -125,7 +125,8 @@ class FileFlow(ABC):
 
     def _read(self, file: OfficeFile) -> None:
         self.file, self.preview = file, Preview()
-        self.read(answered(file.answers, self.preview))
+        with reading_in_time(file.name):
+            self.read(answered(file.answers, self.preview))
 
     @abstractmethod
     def read(self, answers: Answers) -> None:

@@ -1,12 +1,12 @@
 """The preview of any uploaded table: its grid, what was read, and fields that overrule it."""
 
-import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple, TypeVar
 from urllib.parse import urlencode
 
 from api.desk.forms.sent import Sent
+from ledger.kernel import patterns as re
 from ledger.kernel.values import position_written
 from ledger.office.filling.filled_form import DEFAULT
 from ledger.tables.answers import Preview, answers_in

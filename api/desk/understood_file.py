@@ -1,7 +1,6 @@
 """An uploaded table as it is understood, and the form of an act that it fills."""
 
 import json
-import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -19,6 +18,7 @@ from api.desk.forms.sent import Sent
 from api.desk.forms.sheets import SHEETS, action_for
 from api.desk.forms.slips import action_of
 from api.desk.forms.trying import tried
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.office.desk import forms, shared, uploads

@@ -1,12 +1,12 @@
 """The menu (mục lục) on top of every page: the season's pages, and the desks of whoever reads."""
 
-import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
 from starlette.requests import Request
 
 from api.sign_in.identity import Caller
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import INSPECTING

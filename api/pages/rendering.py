@@ -3,7 +3,6 @@
 All values are escaped, so text that a person wrote can never become markup.
 """
 
-import re
 from collections.abc import Mapping, MutableMapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field
@@ -36,6 +35,7 @@ from ledger.aggregates.reprimand import batch_named
 from ledger.audit.signals.overriding import EFFECT_KINDS
 from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.exports.documents.period_facts import why_no_report
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Unknown

@@ -1,8 +1,9 @@
 """Short names for charts and grids: without what the names of a group have in common."""
 
-import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
+
+from ledger.kernel import patterns as re
 
 _NUMBERED = re.compile(r"(Cụm|Khối) (?:thi đua )?(?:số )?(\d+|[IVX]+)\b(?=$|[,:(]| [-(])")
 _CLUSTER = re.compile(r"(?:Cụm|Khối) (?:thi đua (?:các )?|các )(?:trường (?=[A-ZĐ]))?(.+)")

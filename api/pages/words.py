@@ -1,6 +1,5 @@
 """Names of the codes that templates show, each from the list that declares the codes."""
 
-import re
 from typing import Final
 
 from api.pages.scoring.timeline import gist, paper_number
@@ -14,6 +13,7 @@ from ledger.aggregates.scorecard import (
     SelfScoreMissing,
 )
 from ledger.aggregates.scorecard.stages import CardStage, Layer
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.terms import Conflict
 from ledger.projections.card_score import LAYER_FIELDS

@@ -1,7 +1,5 @@
 """Entering and leaving: what every way of signing in does with the session's cookie."""
 
-import re
-
 from starlette.datastructures import URL
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
@@ -10,6 +8,7 @@ from api.pages.rendering import Page, render
 from api.sign_in.cookies import over_tls, own_cookies
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import COOKIE, LIFE_SECONDS, SECURE_COOKIE, session_id
+from ledger.kernel import patterns as re
 
 CALLBACK = "/sign-in/callback"
 """Where the provider of identities leads back to, after signing in and after signing out."""

@@ -1,6 +1,5 @@
 """The first page of an empty ledger (mở sổ): the office, then its bodies and its first person."""
 
-import re
 from collections.abc import Mapping
 from datetime import timedelta
 from typing import Annotated
@@ -15,6 +14,7 @@ from api.pages.rendering import Page, render
 from api.sign_in.entrance import enter
 from api.sign_in.identity import Identity
 from api.sign_in.passwords import Typed, faults_of
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Conflict, Faults, Refused, Unknown
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger

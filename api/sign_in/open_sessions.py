@@ -3,7 +3,6 @@
 An administrator sees everybody's sessions, and can end each.
 """
 
-import re
 from typing import Annotated
 
 from fastapi import APIRouter, Form
@@ -15,6 +14,7 @@ from api.bodies import Route
 from api.pages.rendering import Page, render
 from api.sign_in.cookies import own_cookies
 from api.sign_in.sessions import session_id
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.office.desk import sessions

@@ -1,10 +1,10 @@
 """Programs with a pass: what it opens, and how it is sent and asked for."""
 
-import re
 from base64 import b64decode
 
 from starlette.requests import Request
 
+from ledger.kernel import patterns as re
 from ledger.office.reading_passes.secret import PREFIX
 
 CHALLENGE = 'Basic realm="thidua"'

@@ -8,7 +8,6 @@ mistake is recalled (NĐ 30/2020 Đ.18.3). Decisions based on the document stay 
 register says what happened to it. Stream: `paper/<season>`.
 """
 
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
@@ -16,6 +15,7 @@ from functools import lru_cache
 from hashlib import sha256
 from typing import Annotated, Literal, NamedTuple, Self
 
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called

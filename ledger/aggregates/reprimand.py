@@ -16,7 +16,6 @@ What it costs now is folded in `ledger.projections.reprimand_account`.
 Stream: `reprimand/<season>/<batch>`, the batch named as `2024-11`, or `2024-11-2` for a second one.
 """
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
@@ -25,6 +24,7 @@ from typing import Annotated, Any, Literal, Self
 from pydantic import Field
 
 from ledger.aggregates.paper import same_numbered
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import name_codes, names_of
 from ledger.kernel.dependence import needs
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText

@@ -7,11 +7,11 @@ achievement, not to that of its decision.
 Stream: `results/<unit>`.
 """
 
-import re
 from dataclasses import dataclass, replace
 from datetime import date
 from typing import Annotated, Literal, NamedTuple, Self
 
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.dependence import mentions
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText

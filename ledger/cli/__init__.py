@@ -19,6 +19,7 @@ from ledger.cli.console import UNKNOWN, complain, refusal_lines
 from ledger.cli.language import expect_known_language, is_english
 from ledger.cli.usage import usage_error
 from ledger.kernel.json_input import field_name, in_vietnamese
+from ledger.kernel.patterns import TooSlow
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.system_errors import given_back, in_words
 from ledger.settings import Settings
@@ -95,7 +96,7 @@ def _why_not_run(error: Exception) -> str | None:
 
     worded = (
         CannotRun, ClockWrong, ServerUnavailable, EditedMigration, KeyUnusable, MerkleError,
-        PromisesBroken,
+        PromisesBroken, TooSlow,
     )  # fmt: skip
     if isinstance(error, worded):
         return str(error)

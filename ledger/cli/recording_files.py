@@ -1,7 +1,6 @@
 """The command that records an office's tables, as the page «Ghi từ tệp» does."""
 
 import json
-import re
 import shlex
 from collections import Counter
 from collections.abc import Sequence
@@ -18,6 +17,7 @@ from ledger.cli.pasting import again_with, pasteable
 from ledger.cli.screen import All, is_brief, wrapped
 from ledger.cli.writing import name_and_value, paper_file, say_receipt
 from ledger.journal.journal import Receipt
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
@@ -26,7 +26,7 @@ from ledger.office.filling.plan import REASON, SEVERAL
 from ledger.office.filling.recognising import HOLDS
 from ledger.office.filling.table_papers import KEEPS
 from ledger.office.filling.whole_file import WholeFile
-from ledger.tables.limits import READ_BYTES
+from ledger.tables.limits import READ_BYTES, reading_in_time
 
 _FIGURE = re.compile(r"[\d.,]+")
 _OF_UNIT = re.compile(r"-[A-Z\d].*")
@@ -96,7 +96,8 @@ def record_command(
             prefix = f"{path}:" if paths[1:] else ""
             say(f"{path}: {HOLDS.get(file.glance.kind, 'chưa rõ là bảng gì')}")
             try:
-                receipt = file.record(ledger, by, signed=signed, dry=dry)
+                with reading_in_time(file.name):
+                    receipt = file.record(ledger, by, signed=signed, dry=dry)
             except LedgerError:
                 _say_reading(file, prefix, options=True)
                 _say_registering(file, who)

@@ -1,6 +1,5 @@
 """Short answers for a terminal: the conclusion, as many rows as fit, and a count of the rest."""
 
-import re
 import sys
 from collections.abc import Sequence
 from shutil import get_terminal_size
@@ -10,6 +9,7 @@ from typing import Annotated, NamedTuple
 import typer
 
 from ledger.cli.console import say
+from ledger.kernel import patterns as re
 from ledger.kernel.terminal import escaped
 from ledger.kernel.values import counted
 

@@ -1,6 +1,5 @@
 """Help pages and usage errors in one language: the library writes English, and we Vietnamese."""
 
-import re
 import sys
 from collections.abc import Sequence
 from contextlib import AbstractContextManager
@@ -11,6 +10,7 @@ from pydantic import ValidationError
 from typer.core import TyperCommand
 
 from ledger.cli.language import is_english
+from ledger.kernel import patterns as re
 from ledger.kernel.json_input import in_vietnamese
 
 _CONTEXT: Any = typer.Context.__base__

@@ -6,11 +6,11 @@ source files are parsed; nothing is imported or run.
 """
 
 import ast
-import re
 from collections.abc import Iterator, Mapping
 from functools import cache
 from pathlib import Path
 
+from ledger.kernel import patterns as re
 from ledger.kernel.topics import clause_about, topics
 
 _ID = re.compile(r"(?<![\w.])[ABC](?:\.(?:[IVX]+|N|\d+|[a-d])\b)+(?:-\d+(?:\+\d+)?)?(?![\w+])")

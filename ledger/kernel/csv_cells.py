@@ -6,7 +6,7 @@ before the sign keeps it text. Where Windows separates lists by semicolons, Exce
 there and at every line break, so the same holds for what follows these.
 """
 
-import re
+from ledger.kernel import patterns as re
 
 _NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?")
 _FORMULA = re.compile(r"((?:^|[;\t\r\n])\s*)(?=[=+\-@＝＋－＠])")

@@ -6,7 +6,6 @@ editors.
 """
 
 import json
-import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache, partial
@@ -15,6 +14,7 @@ from typing import Any, NamedTuple, TypeVar
 from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
 
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import named
 from ledger.kernel.refusals import Fault, FaultCode, Invalid
 from ledger.kernel.values import WholeNumber, with_point

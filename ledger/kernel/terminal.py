@@ -1,6 +1,6 @@
 """Text for a terminal, in which nothing that a user wrote can move, hide or reorder the rest."""
 
-import re
+from ledger.kernel import patterns as re
 
 _CONTROL = re.compile(
     r"(?!\r\n)[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u2069]"

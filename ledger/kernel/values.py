@@ -7,7 +7,6 @@ very often.
 """
 
 import os
-import re
 import unicodedata
 from collections.abc import Callable, Iterable
 from datetime import date, datetime, time
@@ -20,6 +19,7 @@ import pydantic.main
 from pydantic import BaseModel, ConfigDict, Field, GetCoreSchemaHandler, GetJsonSchemaHandler
 from pydantic_core import CoreSchema, PydanticCustomError, core_schema
 
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.fields import EVENT, Called, describe_fields
 from ledger.kernel.refusals import Invalid

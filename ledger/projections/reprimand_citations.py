@@ -6,7 +6,6 @@ adjustment or a decision of the council, also before any batch has brought it. I
 are enough to cite it.
 """
 
-import re
 from collections.abc import Collection, Iterator, Sequence
 from decimal import Decimal
 from functools import lru_cache
@@ -22,6 +21,7 @@ from ledger.aggregates.scorecard import (
     ReprimandReversed,
     SelfScoreSubmitted,
 )
+from ledger.kernel import patterns as re
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.values import DocumentRef, fold_marks
 

@@ -5,7 +5,6 @@ found through the read model of events. Nothing that may have to be erased is he
 found by code and role, never by name.
 """
 
-import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache
 from typing import Any, ClassVar, NamedTuple
@@ -15,6 +14,7 @@ from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.dispute.terms import DisputeKind
 from ledger.aggregates.role_binding import RoleGranted
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.values import fold_marks

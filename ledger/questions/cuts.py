@@ -3,13 +3,13 @@
 Addresses, request bodies and the command line share this parser and its error messages.
 """
 
-import re
 from datetime import date, datetime, time
 from typing import Annotated, Any
 
 from pydantic import AfterValidator, BeforeValidator, WithJsonSchema
 from pydantic_core import PydanticCustomError
 
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import (
     LAST_POSITION,

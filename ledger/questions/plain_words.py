@@ -3,7 +3,6 @@
 Answers and papers keep the codes of regulations, the digests and the titles that fit any cluster.
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
@@ -14,6 +13,7 @@ from operator import attrgetter, itemgetter
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import batch_named
+from ledger.kernel import patterns as re
 from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger

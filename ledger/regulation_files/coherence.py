@@ -3,13 +3,13 @@
 The tables have lost their faulty values, so any key may be missing.
 """
 
-import re
 from calendar import monthrange
 from collections.abc import Collection, Iterator, Mapping
 from decimal import Decimal
 from fractions import Fraction
 from typing import Any
 
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Path
 from ledger.kernel.topics import topics
 from ledger.kernel.values import MOST_POINTS, is_code, viet, viet_day

@@ -1,12 +1,12 @@
 """A start for an office's own file: a copy of an example, a shipped or an issued regulation."""
 
-import re
 import tomllib
 from collections.abc import Mapping
 from functools import cache
 from importlib.resources import files
 from typing import Any
 
+from ledger.kernel import patterns as re
 from ledger.kernel.topics import topics
 from ledger.regulation_files.shapes import SHIPPED_ONLY
 from ledger.regulation_files.writing import to_toml, written

@@ -4,7 +4,6 @@ Pydantic accepts more than a file may hold ("true" in quotation marks, an inexac
 at the first fault of a union. So the models' annotations are followed here.
 """
 
-import re
 from collections.abc import Mapping, Sequence
 from datetime import date
 from decimal import Decimal
@@ -15,6 +14,7 @@ from typing import Annotated, Any, Literal, Union, get_args, get_origin
 from pydantic import BaseModel, ValidationError
 from pydantic.fields import FieldInfo
 
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Invalid, Path
 from ledger.kernel.values import TEXT_LENGTH, line, text, with_point

@@ -4,7 +4,6 @@ A statement is a table's heading or a key with its value. One that cannot be rea
 left out, so that the rest of the file is still checked.
 """
 
-import re
 import tomllib
 import unicodedata
 from collections import Counter
@@ -12,6 +11,7 @@ from collections.abc import Collection, Iterator
 from contextlib import suppress
 from typing import Any, NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Path
 from ledger.regulation_files.flaws import FaultList, TooManyFaultsError, nearest, quoted
 

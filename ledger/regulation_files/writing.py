@@ -1,10 +1,11 @@
 """Write tables as TOML, in the layout of the examples."""
 
 import json
-import re
 from collections.abc import Mapping, Sequence
 from datetime import date
 from decimal import Decimal
+
+from ledger.kernel import patterns as re
 
 _BARE_KEY = re.compile(r"[A-Za-z0-9_-]+")
 

@@ -6,7 +6,6 @@ fields, duplicate keys and numbers instead of text are errors. All errors are re
 each with its line and field.
 """
 
-import re
 from collections.abc import Mapping
 from decimal import Decimal
 from typing import Annotated
@@ -22,6 +21,7 @@ from pydantic import (
 )
 from pydantic_core import PydanticCustomError
 
+from ledger.kernel import patterns as re
 from ledger.kernel.fields import Called
 from ledger.kernel.json_input import (
     WHOLE,

@@ -6,7 +6,6 @@ value is kept beside them as a fraction in text, `"125/3"`. Which formula a leaf
 choice; the formula against the cluster's leader is one found in use elsewhere, not the guidance's.
 """
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from decimal import Decimal
@@ -15,6 +14,7 @@ from typing import Annotated, Literal, NamedTuple, get_args
 
 from pydantic import Field
 
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import NUMBER, Called
 from ledger.kernel.refusals import OutOfRange, Refused

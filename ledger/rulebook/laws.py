@@ -1,12 +1,12 @@
 """The full citation of a law that a regulation names without its date, from `laws.toml`."""
 
-import re
 import tomllib
 from datetime import date
 from functools import cache
 from importlib.resources import files
 from typing import Any
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import fold_marks
 from ledger.rulebook.regulation import Regulation
 

@@ -6,12 +6,12 @@ belongs to a season; terms of one season never overlap, terms of two may; a term
 keeps its season's matters, a term that was ended keeps nothing.
 """
 
-import re
 from collections.abc import Collection
 from dataclasses import dataclass, field
 from datetime import date
 from typing import Annotated, Literal, NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused

@@ -4,7 +4,6 @@ Readers get text without surrounding spaces, never an empty one, or a number or 
 keeps it. They raise `BadCell`, or `Unclear` where the content has two meanings.
 """
 
-import re
 import sys
 import unicodedata
 from collections.abc import Callable, Mapping
@@ -12,6 +11,7 @@ from datetime import date, datetime
 from decimal import Decimal
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import MOST_POINTS, code, text
 from ledger.tables.answers import NOTHING_ANSWERED, Answers

@@ -3,7 +3,6 @@
 An amount that could belong to several documents, or to another matter, is given to none.
 """
 
-import re
 import unicodedata
 from bisect import bisect_left
 from collections import defaultdict
@@ -14,6 +13,7 @@ from functools import cache, lru_cache
 from itertools import pairwise
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import fold_marks
 
 _NUMBER = re.compile(

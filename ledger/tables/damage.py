@@ -4,9 +4,9 @@ Such text is never recorded: it is refused with the cause and the way to save th
 So is a cell that shows an error in place of a value.
 """
 
-import re
 import unicodedata
 
+from ledger.kernel import patterns as re
 from ledger.tables.syllables import is_syllable, marked_words
 
 SAVE_RIGHTLY = "lưu lại từ tệp gốc thành «CSV UTF-8» hoặc sổ tính .xlsx"

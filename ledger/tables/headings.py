@@ -1,11 +1,11 @@
 """Find a table by its headings (tiêu đề cột), wherever it stands on a sheet."""
 
-import re
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
 from string import ascii_lowercase
 from typing import Literal, NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.tables.cells import words
 from ledger.tables.grids import IGNORED
 from ledger.tables.sheets import Cell, Sheet, SheetRow, letters

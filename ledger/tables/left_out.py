@@ -1,8 +1,8 @@
 """Name what a reader does not take (phần bỏ qua): sheets, columns and rows, with the reason."""
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 
+from ledger.kernel import patterns as re
 from ledger.tables.candidates import NO, FileReading, at_header, choose, column_of, remark
 from ledger.tables.cells import words
 from ledger.tables.faults import shown

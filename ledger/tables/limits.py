@@ -1,7 +1,10 @@
 """How large a file may be (giới hạn của tệp): far more than a season needs, and safe to read."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 
+from ledger.kernel import patterns
 from ledger.tables.sheets import UnreadableFile
 
 MEGABYTE = 2**20
@@ -70,6 +73,25 @@ def check_unpacked(size: int) -> None:
     if size > MOST_UNPACKED:
         says = f"giải nén ra hơn {MOST_UNPACKED // MEGABYTE} MB, có thể là tệp hỏng"
         raise UnreadableFile(says, "lưu lại bằng Excel hoặc LibreOffice, chỉ giữ trang cần nạp")
+
+
+@contextmanager
+def reading_in_time(file: str = "") -> Iterator[None]:
+    """Limit the time of the patterns that read a file. UnreadableFile: they took too long.
+
+    Within a request, all files share its budget. Give `file` unless the caller adds the name.
+    """
+    try:
+        with patterns.budget(share=True):
+            yield
+    except patterns.TooSlow as slow:
+        named = f"«{file}»: " if file else ""
+        beginning = " ".join(slow.text[:40].split())
+        says = (
+            f"{named}đọc quá lâu nên đã dừng ở đoạn «{beginning}…»; hãy rút ngắn hoặc xóa những "
+            "đoạn rất dài, lặp đi lặp lại như vậy trong tệp, rồi thử lại"
+        )
+        raise UnreadableFile(says) from None
 
 
 def _dotted(number: int) -> str:

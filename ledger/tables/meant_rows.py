@@ -4,10 +4,10 @@ A table or a column of another year, and rows that are struck out or hidden, are
 one is open its rows are read, so that their other errors are found too.
 """
 
-import re
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 
+from ledger.kernel import patterns as re
 from ledger.tables.candidates import NO, YES, FileReading, at_header, choose, column_of, remark
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault, shown

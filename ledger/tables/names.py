@@ -4,12 +4,13 @@ An exact name wins. Text without any marks matches if only one unit fits. Anythi
 a suggestion. Case, signs, the form of Unicode and the place of a tone (Hoà, Hòa) do not matter.
 """
 
-import re
 import unicodedata
 from collections.abc import Callable, Iterable, Mapping
 from difflib import get_close_matches
 from functools import lru_cache
 from typing import NamedTuple
+
+from ledger.kernel import patterns as re
 
 _TONE = re.compile("[\u0300\u0301\u0303\u0309\u0323]")
 _MARK = re.compile("[\u0300-\u036f]")

@@ -1,10 +1,10 @@
 """Note marks (dấu chú thích): a raised or lowered sign is never a digit of the figure beside it."""
 
-import re
 from collections.abc import Iterable
 from dataclasses import replace
 from itertools import groupby
 
+from ledger.kernel import patterns as re
 from ledger.tables.sheets import Sheets, letters
 
 _RAISED, _LOWERED = "⁰¹²³⁴⁵⁶⁷⁸⁹⁽⁾", "₀₁₂₃₄₅₆₇₈₉₍₎"

@@ -5,7 +5,6 @@ with the same cells. The faults of any other file are listed in a workbook of th
 """
 
 import io
-import re
 import warnings
 from collections import defaultdict
 from collections.abc import Container, Iterable, Sequence
@@ -20,6 +19,7 @@ from openpyxl.comments import Comment
 from openpyxl.styles import Alignment, Font, PatternFill
 from openpyxl.utils.datetime import to_excel
 
+from ledger.kernel import patterns as re
 from ledger.tables.faults import FileFault
 from ledger.tables.limits import MEGABYTE
 from ledger.tables.opening import WORKBOOKS, open_sheets

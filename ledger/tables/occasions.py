@@ -4,11 +4,11 @@ Campaigns have any name. So besides some telling words, every merit that is not 
 words of a year's end is a reason to ask.
 """
 
-import re
 from collections.abc import Iterable, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.tables.headings import plain
 
 _NAMED = r"chuyen de|dot xuat|dot thi dua|thi dua (?:cao diem|dac biet)|theo dot"

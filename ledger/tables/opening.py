@@ -1,8 +1,7 @@
 """Open a file by its content, because names often lie: a workbook may be named `.csv`."""
 
-import re
-
-from ledger.tables.limits import MOST_ROWS, check_size
+from ledger.kernel import patterns as re
+from ledger.tables.limits import MOST_ROWS, check_size, reading_in_time
 from ledger.tables.note_marks import without_note_marks
 from ledger.tables.sheets import Sheets, UnreadableFile
 from ledger.tables.text_files import read_text
@@ -28,8 +27,13 @@ def open_sheets(file: str, raw: bytes, *, most_rows: int = MOST_ROWS) -> Sheets:
     together; titles and headers count too.
     """
     check_size(raw)
+    with reading_in_time():
+        return without_note_marks(_read(file, raw, most_rows))
+
+
+def _read(file: str, raw: bytes, most_rows: int) -> Sheets:
     if raw.startswith(WORKBOOKS):
-        return without_note_marks(read_workbook(file, raw, most_rows))
+        return read_workbook(file, raw, most_rows)
     if raw.startswith(b"%PDF"):
         accepts = "xin tệp Word hoặc Excel gốc ở nơi soạn văn bản, hoặc gõ lại bảng vào tệp mẫu"
         raise UnreadableFile("là tệp PDF, không phải bảng tính", accepts)
@@ -39,4 +43,4 @@ def open_sheets(file: str, raw: bytes, *, most_rows: int = MOST_ROWS) -> Sheets:
     if _WEB_PAGE.match(raw):
         says = "là trang web hoặc XML, dù tên tệp có thể là .xls"
         raise UnreadableFile(says, "mở bằng Excel rồi lưu lại thành .xlsx")
-    return without_note_marks(read_text(file, raw, most_rows))
+    return read_text(file, raw, most_rows)

@@ -4,12 +4,12 @@ A ruling is an answer like any other. Its key is that of its sheet, followed by 
 row (`11`) or a cell (`D11`). The file itself is never changed.
 """
 
-import re
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import reduce
 from hashlib import sha256
 
+from ledger.kernel import patterns as re
 from ledger.tables.answers import Answers, Preview
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault, shown

@@ -1,12 +1,12 @@
 """Read what a paper says around its table (phần đầu văn bản): whose it is, and of which day."""
 
-import re
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from itertools import takewhile
 from typing import NamedTuple
 from unicodedata import normalize
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import printed_day
 from ledger.tables.cells import typed_day, words
 from ledger.tables.headings import LOOKED_AT, Header, is_figure, plain

@@ -1,8 +1,8 @@
 """Tell a person's data in a cell, so that it is not recorded (ADR 14)."""
 
-import re
 from unicodedata import normalize
 
+from ledger.kernel import patterns as re
 from ledger.tables.names import is_collective
 
 _ADDRESS = "ông|bà|đồng chí|đ/c"

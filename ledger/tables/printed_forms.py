@@ -12,13 +12,13 @@ Our own form has a hidden sheet named `thidua`. Column A has a name and column B
 `level` in column A, then the criterion's code, the level's words, and its key as in `measured`.
 """
 
-import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
+from ledger.kernel import patterns as re
 from ledger.kernel.values import viet
 from ledger.tables.candidates import NO, YES, at_header, choose, with_chosen_columns
 from ledger.tables.cells import words

@@ -1,9 +1,9 @@
 """Printed sums (dòng tổng, dòng nhóm) are never recorded: they check the lines that were read."""
 
-import re
 from decimal import Decimal
 from functools import lru_cache
 
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import viet
 from ledger.tables.answers import Answers

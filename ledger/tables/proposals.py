@@ -4,11 +4,11 @@ Collectives are read by name. Persons are outside this ledger; they are listed a
 Every other row is a heading, an error, or named as passed over.
 """
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.rulebook.regulation import AWARDS
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import (

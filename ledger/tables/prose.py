@@ -6,11 +6,11 @@ A list is the units of a cluster, or those that get one rating, award or reprima
 the usual headings, so the usual reader takes it. What may be a row, but is not read, is a warning.
 """
 
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import viet_day
 from ledger.tables import prose_clauses as clauses
 from ledger.tables.faults import shown

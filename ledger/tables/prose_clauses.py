@@ -1,9 +1,9 @@
 """The clauses by which a paper puts units in a cluster, or rates, rewards or blames them."""
 
-import re
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.tables.names import units_mentioned
 from ledger.tables.prose_names import LEADING, is_name, shared_kind
 

@@ -3,9 +3,10 @@
 A name that is cut wrongly is no unit's, so the reader of its table asks about it.
 """
 
-import re
 from collections.abc import Sequence
 from typing import NamedTuple
+
+from ledger.kernel import patterns as re
 
 LEADING = r"(?:(?:cụm|khối) (?:trưởng|phó)|(?:trưởng|phó) (?:cụm|khối))"
 _LEVELS = (

@@ -4,10 +4,10 @@ A unit may have a column of its own for them. Mostly one column serves all, and 
 units: «MN Hoa Sen: nộp muộn; TH Kim Đồng: bị phê bình».
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
+from ledger.kernel import patterns as re
 from ledger.tables.cells import words
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import is_figure, plain

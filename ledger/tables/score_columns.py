@@ -5,13 +5,13 @@ score, and if its figures differ from the maxima and agree with the printed sums
 confirms it, unless its heading says «tự chấm» and a page shows the warning before the form.
 """
 
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
+from ledger.kernel import patterns as re
 from ledger.kernel.values import viet
 from ledger.rulebook.scale import Summing
 from ledger.tables.arithmetic import Equation, Summand, ask_about_sums

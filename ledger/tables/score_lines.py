@@ -3,13 +3,13 @@
 Rows of groups and totals may stand between the lines. They are compared, never recorded.
 """
 
-import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from functools import cache
 
 from ledger.aggregates.criteria import Criterion
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Invalid
 from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import unit_answered, with_chosen_columns

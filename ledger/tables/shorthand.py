@@ -1,8 +1,8 @@
 """How offices write «as above», «none» and several things in one cell (lối viết tắt)."""
 
-import re
 from unicodedata import normalize
 
+from ledger.kernel import patterns as re
 from ledger.tables.sheets import Cell
 
 _DITTO = re.compile(

@@ -1,7 +1,8 @@
 """Tell Vietnamese words (âm tiết) from letters that a wrong code page or font made of them."""
 
-import re
 import unicodedata
+
+from ledger.kernel import patterns as re
 
 _ONSET = r"(?:ngh|ng|nh|kh|gh|gi|ch|ph|th|tr|qu|[bcdđghklmnprstvx])?"
 _RIMES = """

@@ -7,7 +7,6 @@ A kind that fills a form reads only the cells that it needs, so a signature is n
 unreadable cells, so that later checks report no error twice.
 """
 
-import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -18,6 +17,7 @@ from itertools import pairwise
 from typing import Any, NamedTuple
 from unicodedata import normalize
 
+from ledger.kernel import patterns as re
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import (
     choose,

@@ -1,10 +1,10 @@
 """Read text files of rows (CSV, TSV, «Unicode text») as offices and their programs save them."""
 
 import csv
-import re
 from collections import Counter
 from collections.abc import Iterator
 
+from ledger.kernel import patterns as re
 from ledger.tables.damage import CONVERT, from_tcvn3, from_vni
 from ledger.tables.limits import MOST_ROWS, Counting, check_cells
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, UnreadableFile

@@ -4,10 +4,10 @@ The usual summary (bảng tổng hợp) has criteria down, and a column for each
 also stand above several columns, such as «Tự chấm» and «Thẩm định», or below.
 """
 
-import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.tables.candidates import (
     NO,
     FileReading,

@@ -8,7 +8,6 @@ table of data gets one from the lists in its prose.
 
 import io
 import posixpath
-import re
 import time
 import zipfile
 import zlib
@@ -20,6 +19,7 @@ from unicodedata import normalize
 from xml.etree.ElementTree import Element, SubElement, TreeBuilder
 from xml.parsers.expat import ExpatError, ParserCreate
 
+from ledger.kernel import patterns as re
 from ledger.tables.headings import is_figure, is_foot, is_number, is_stationery, plain
 from ledger.tables.limits import MEGABYTE, Counting, check_sheets
 from ledger.tables.note_marks import joined_runs

@@ -5,7 +5,6 @@ The library runs in a process of its own with a cap on memory and time.
 
 import io
 import json
-import re
 import subprocess
 import sys
 import threading
@@ -17,6 +16,7 @@ from datetime import date, datetime, time
 from pathlib import Path
 from typing import IO, Any
 
+from ledger.kernel import patterns as re
 from ledger.tables.limits import (
     MEGABYTE,
     MOST_BYTES,

@@ -12,6 +12,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.kernel import patterns
 from ledger.office.desk import sessions
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.calendar import duties_of_cluster, findings_of_season
@@ -79,6 +80,19 @@ def test_papers_that_are_sent_again_are_not_recorded_again(run, stand, tmp_path)
     assert run("record", *PAPERS, *AS).count("đã ghi từ trước") == 4
     saved_again = [changed(tmp_path, paper, "\n", "\r\n") for paper in PAPERS]
     assert run("record", *saved_again, *AS).count("sổ đã có cả") == 4
+    assert stored(stand) == before
+
+
+@pytest.mark.parametrize("words", [("record", *AS), ("check",)], ids=lambda words: words[0])
+def test_a_file_that_spends_its_budget_is_refused_by_name(run, stand, tmp_path, monkeypatch, words):
+    file = changed(tmp_path, PAPERS[0], "Chậm giải quyết hồ sơ", "a " * 60_000)
+    before = stored(stand)
+    monkeypatch.setattr(patterns, "ALLOWANCE_PER_CALL", 0.002)
+    monkeypatch.setattr(patterns, "ALLOWANCE_PER_CHARACTER", 0)
+    monkeypatch.setattr(patterns, "BUDGET_SECONDS", 0)
+    said = " ".join(run(*words, file, status=1 if "record" in words else 2).split())
+    assert "reprimands.csv" in said
+    assert "đọc quá lâu nên đã dừng ở đoạn «a a a" in said
     assert stored(stand) == before
 
 

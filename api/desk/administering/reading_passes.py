@@ -1,6 +1,5 @@
 """The pages on passes: the administrator's of all, and each person's of those that act as them."""
 
-import re
 from collections.abc import Callable
 from functools import partial
 from typing import Annotated
@@ -18,6 +17,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.administering.report_sharing import shares_reports
 from ledger.acts.submitting import put
 from ledger.aggregates.reading_pass import LastDay, PassName, PassNumber
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.values import Value, viet_day

@@ -1,11 +1,11 @@
 """The form of the roll call (điểm danh): a row a person, from which `meeting.hold` is filled in."""
 
-import re
 from collections.abc import Iterator, Mapping
 from itertools import count
 from typing import NamedTuple
 
 from ledger.aggregates.meeting.terms import member_called, member_code
+from ledger.kernel import patterns as re
 from ledger.ledger import Ledger
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Typed

@@ -1,12 +1,12 @@
 """The paper of an uploaded file on pages: the form that cites it, and its signed copy."""
 
-import re
 from collections.abc import Collection, Mapping
 
 from api.desk.forms.sent import Sent
 from api.desk.forms.sheets import SHEETS
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS
+from ledger.kernel import patterns as re
 from ledger.kernel.fields import plain
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.ledger import Ledger

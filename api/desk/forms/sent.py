@@ -4,7 +4,6 @@ The names of the desk's own fields begin with `_`, so that no field of an act ca
 """
 
 import json
-import re
 from collections.abc import Mapping
 from pathlib import PurePath
 from typing import Annotated, NamedTuple, TypeVar
@@ -16,6 +15,7 @@ from starlette.requests import Request
 
 from api.bodies import LimitedRequest, strict_json
 from api.problems import NotServed
+from ledger.kernel import patterns as re
 from ledger.kernel.json_input import in_vietnamese
 from ledger.office.desk.filled import body_of, names_of_faults
 from ledger.office.desk.form_fields import Filled

@@ -1,6 +1,5 @@
 """The sheet for self-scoring (tự chấm điểm): one row a criterion, with what the ledger knows."""
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
@@ -18,6 +17,7 @@ from api.routes.workbooks import given_form
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import Criterion
 from ledger.exports.workbooks.self_score_form import TypedLine, self_score_form
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import Code, typed_points, with_point
 from ledger.ledger import Ledger

@@ -1,6 +1,5 @@
 """The page on which an office types once how its papers begin and end."""
 
-import re
 from dataclasses import replace
 
 from starlette.requests import Request
@@ -11,6 +10,7 @@ from api.desk.forms.sent import SentForm, read_as
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.exports.documents.office import OfficeSettings
+from ledger.kernel import patterns as re
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.office.desk import letterheads

@@ -1,6 +1,5 @@
 """Pages of the list of events: what is asked stands in the address, so every state is a link."""
 
-import re
 from calendar import monthrange
 from collections.abc import Mapping
 from datetime import date
@@ -16,6 +15,7 @@ from api.downloads import download
 from api.pages.rendering import CutAsked, Page, PageCut, address, render
 from ledger.exports.workbooks.events import sheet_of_events
 from ledger.exports.workbooks.sheet import CSV, XLSX, Tab, csv_text, workbook
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.kernel.json_input import in_vietnamese
 from ledger.kernel.refusals import Invalid

@@ -5,7 +5,6 @@ event, a document, more rows, or a table of records.
 """
 
 import json
-import re
 from collections.abc import Iterator, Mapping
 from datetime import date
 from decimal import Decimal
@@ -17,6 +16,7 @@ from pydantic.fields import FieldInfo
 from ledger.aggregates.award.wording import EventOnAwards
 from ledger.aggregates.reprimand import batch_named
 from ledger.audit.evidence.glossary import OPEN_NAMES
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import TOPICS, Event, viet_stream
 from ledger.kernel.fields import (

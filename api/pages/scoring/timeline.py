@@ -3,7 +3,6 @@
 Routine events are counted.
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from datetime import date
@@ -12,6 +11,7 @@ from typing import NamedTuple
 
 from api.pages.scoring.moves import Move, events_of, moves_of
 from ledger.aggregates.meeting import MeetingKind
+from ledger.kernel import patterns as re
 from ledger.questions.answer import EventView
 from ledger.questions.inspecting.history import HistoryEntry
 from ledger.questions.scoring.explanation import Explanation, TotalStep

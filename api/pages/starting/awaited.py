@@ -1,6 +1,5 @@
 """What waits for others (đang chờ nơi khác), and where the clerk enters their papers."""
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
@@ -15,6 +14,7 @@ from api.pages.starting.tasks import page_of_debt
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import is_open
 from ledger.aggregates.scorecard import CardStage
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices

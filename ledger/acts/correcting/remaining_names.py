@@ -3,7 +3,6 @@
 Both are searched by their content, so a new kind of event or paper needs nothing here.
 """
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
 from time import monotonic
@@ -13,6 +12,7 @@ from ledger.acts.policy import TABLE
 from ledger.acts.scope import scope_of
 from ledger.aggregates.name_register import NameRegister
 from ledger.journal.file_texts import texts_of
+from ledger.kernel import patterns as re
 from ledger.kernel.values import fold_marks
 from ledger.ledger import Ledger
 from ledger.questions.inspecting.document import file_citations

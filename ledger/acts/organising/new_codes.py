@@ -1,10 +1,10 @@
 """Codes that the ledger makes (mã do sổ đặt): of things from their names, of persons at random."""
 
-import re
 from collections.abc import Iterable
 from secrets import token_hex
 
 from ledger.acts.lookups import CODED
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import CITY
 from ledger.kernel.values import fold_marks
 from ledger.ledger import Ledger

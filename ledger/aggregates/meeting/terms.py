@@ -1,11 +1,11 @@
 """Terms of meetings: the codes of their events and requests, and what each field is called."""
 
-import re
 from enum import StrEnum
 from typing import Annotated, Literal
 
 from pydantic import Field
 
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.terms import UnitCode

@@ -1,6 +1,5 @@
 """POSTDATED: an act cites a paper that is dated after it, in its field or else in its title."""
 
-import re
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
@@ -14,6 +13,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_STAKE, STAKES, SignalKind, SignalView
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.values import DocumentRef, fold_marks, printed_day, viet_day

@@ -4,7 +4,6 @@ An erasable part may be missing only if an order recorded in the journal names i
 """
 
 import json
-import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from datetime import date, datetime
@@ -17,6 +16,7 @@ from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.audit.verification.finding import ERASED, UNREADABLE, Discrepancy
 from ledger.journal.canonical import all_canonical, canonical, no_float, read_canonical
 from ledger.journal.mapper import UPCASTERS, commitment, decode
+from ledger.kernel import patterns as re
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.folding import EVERYTHING
 from ledger.proofs.signing.entry import instant

@@ -1,12 +1,12 @@
 """What the papers that end a year share: the names of bodies, and the form of a decision."""
 
-import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ledger.exports.documents.legal_basis import committee_basis, legal_basis
 from ledger.exports.documents.office import Letterhead, day_in_words
 from ledger.exports.documents.parts import Annex, Centred, Closing, Paragraph, Part, PrintedPaper
+from ledger.kernel import patterns as re
 from ledger.questions.awarding.proceedings import Proceedings
 from ledger.questions.organising.directory import NamesView, short_name
 from ledger.rulebook.regulation import Regulation

@@ -1,12 +1,11 @@
 """The folder for a cluster's meeting (bộ hồ sơ họp): all its papers in one file."""
 
-import re
-
 from ledger.audit.evidence.zip import packed
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.printing import printed
 from ledger.exports.documents.word import written
+from ledger.kernel import patterns as re
 from ledger.kernel.values import fold_marks
 
 ZIP = "application/zip"

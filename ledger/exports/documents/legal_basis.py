@@ -1,10 +1,10 @@
 """The legal basis (căn cứ) of a paper: the season's regulation, and what that one rests on."""
 
-import re
 from dataclasses import replace
 from datetime import date
 
 from ledger.exports.documents.parts import Paragraph, Part, PrintedPaper
+from ledger.kernel import patterns as re
 from ledger.rulebook.construction import SourcePaper
 from ledger.rulebook.laws import full_citation
 from ledger.rulebook.regulation import Regulation

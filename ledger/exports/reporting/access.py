@@ -1,6 +1,5 @@
 """The database roles of schema `reports`: one for each ledger that writes, and those who read."""
 
-import re
 from contextlib import closing, suppress
 from hashlib import sha256
 from typing import Any
@@ -14,6 +13,7 @@ from ledger.journal.server.connecting import connect
 from ledger.journal.server.passwords import new_password
 from ledger.journal.server.programs import MendFirst
 from ledger.journal.server.roles import elsewhere, exists, make_role, serving
+from ledger.kernel import patterns as re
 
 NO_OWNER = "cần THIDUA_REPORTS_OWNER_URL: địa chỉ của chủ cơ sở dữ liệu báo cáo"
 _NAME_BYTES = 63

@@ -1,6 +1,5 @@
 """Pinning (ghim): a snapshot is taken from the ledger, at the position that a page showed."""
 
-import re
 from datetime import date
 from typing import NamedTuple
 from zlib import crc32
@@ -9,6 +8,7 @@ from pydantic import TypeAdapter
 
 from ledger.audit.signals.query import signals
 from ledger.audit.signals.view import SignalKind, SignalView
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import position_written, viet_day
 from ledger.ledger import Ledger

@@ -4,7 +4,6 @@ A vote and the council's roll take their session's day rather than their paper's
 The API has no such rule: there an act without a day is today's.
 """
 
-import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
@@ -14,6 +13,7 @@ from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.kernel import patterns as re
 from ledger.kernel.fields import plain
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, viet_day

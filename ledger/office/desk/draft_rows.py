@@ -5,10 +5,10 @@ change of criteria or members may give one number to different rows, so rows are
 page is saved.
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Mapping
 
+from ledger.kernel import patterns as re
 from ledger.office.desk.forms import Typed
 
 Subject = tuple[tuple[str, str], ...]

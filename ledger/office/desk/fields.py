@@ -4,7 +4,6 @@ A field's name is its path in the body, such as `lines.0.points`, so what was ty
 refuses and what the page shows meet at the same name.
 """
 
-import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
@@ -19,6 +18,7 @@ from pydantic.fields import FieldInfo
 from ledger.acts.awarding.party import RatedUnit
 from ledger.acts.needed import Needed, NeededWhen
 from ledger.acts.organising.new_codes import person_code
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.fields import (
     EVENT,

@@ -1,6 +1,5 @@
 """What was typed into a form, as the body of an act or another record."""
 
-import re
 from collections.abc import Iterable, Iterator
 from datetime import date
 from decimal import Decimal
@@ -11,6 +10,7 @@ from pydantic.fields import FieldInfo
 
 from ledger.acts.correcting.requests import Known, row_model, typed_into
 from ledger.aggregates.scorecard import SelfScored
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.fields import NUMBER, blank_counts, marks_of, plain, words_of
 from ledger.kernel.refusals import Path

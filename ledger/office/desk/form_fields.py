@@ -1,11 +1,11 @@
 """The fields of a form, and what was typed into them by a person or from a file."""
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.office.desk.choices import ChoiceGroup
 from ledger.office.desk.uploads import Upload
 

@@ -4,7 +4,7 @@ The same texts describe fields in OpenAPI and on the command line, where they st
 and must name the field.
 """
 
-import re
+from ledger.kernel import patterns as re
 
 _CLAUSE_ENDS = re.compile(r"[.;](?: |$)|, (?=ghi |nếu )")
 _EMPTY = frozenset({"của", "việc", "này", "các", "những", "từng", "là", "mã", "tóm", "tắt"})

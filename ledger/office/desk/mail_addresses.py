@@ -1,6 +1,6 @@
 """Mail addresses (địa chỉ thư): which texts every mail server takes as one."""
 
-import re
+from ledger.kernel import patterns as re
 
 LONGEST, LOCAL_PART_LONGEST = 254, 64
 

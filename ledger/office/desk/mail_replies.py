@@ -5,9 +5,10 @@ Gmail's daily quota has the 550 of an unknown mailbox. So the enhanced status (R
 words are read too. A refusal that is wrongly laid to the sender only delays letters.
 """
 
-import re
 import smtplib
 from enum import Enum, auto
+
+from ledger.kernel import patterns as re
 
 SHOWN_LENGTH = 300
 

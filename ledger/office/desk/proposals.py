@@ -1,6 +1,5 @@
 """Proposals (điền sẵn): what the desk fills into a new form, because the ledger knows it."""
 
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
@@ -22,6 +21,7 @@ from ledger.aggregates.criteria import Criterion
 from ledger.aggregates.guidance import DossierItem, Quota
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import Addressee, LineNote, SelfScored
+from ledger.kernel import patterns as re
 from ledger.kernel.fields import NEW_CODE, marks_of, names_something, plain
 from ledger.kernel.values import viet_day
 from ledger.office.desk.choices import Choices

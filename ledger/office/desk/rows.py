@@ -3,9 +3,9 @@
 They post the whole form like every button, so they work without a script and lose nothing.
 """
 
-import re
 from collections.abc import Sequence
 
+from ledger.kernel import patterns as re
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed
 

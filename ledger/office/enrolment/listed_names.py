@@ -3,9 +3,9 @@
 Commas, line breaks and brackets are also parts of names, so what is not certain is asked.
 """
 
-import re
 from collections.abc import Callable, Mapping, Sequence
 
+from ledger.kernel import patterns as re
 from ledger.tables.faults import shown
 from ledger.tables.headings import plain
 from ledger.tables.prose_names import LEADING

@@ -4,7 +4,6 @@ Only a new person is invited. An address that a list gives for somebody whom the
 changes nothing, because whoever reads that mailbox could take the account over.
 """
 
-import re
 import secrets
 from collections.abc import Collection, Sequence
 from dataclasses import replace
@@ -23,6 +22,7 @@ from ledger.journal.accounts import IssuerAccount
 from ledger.journal.journal import Act, Mandate
 from ledger.journal.names import all_named
 from ledger.journal.statements import Write
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Event, State
 from ledger.kernel.refusals import Faults, Invalid, Refused

@@ -5,13 +5,13 @@ its units. «Khối trưởng» stands in a column, among the notes, or beside t
 deputies have columns of their own.
 """
 
-import re
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
 from ledger.exports.workbooks.sheet import Tab, TabColumn, workbook
+from ledger.kernel import patterns as re
 from ledger.office.desk.local_accounts import is_email
 from ledger.office.enrolment.listed_names import (
     OUT,

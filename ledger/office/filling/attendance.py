@@ -1,11 +1,11 @@
 """Who came to a cluster's meeting (thành phần dự họp) and who chaired it, by its minutes."""
 
-import re
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
 from ledger.aggregates.meeting.terms import NO_ATTENDANCE
+from ledger.kernel import patterns as re
 from ledger.kernel.values import printed_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import FormField

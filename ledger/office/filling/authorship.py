@@ -1,9 +1,9 @@
 """Whose act a file is (người ban hành): by its letterhead; and whose a listed paper is."""
 
-import re
 from collections.abc import Collection, Mapping
 
 from ledger.aggregates.body import BodyKind
+from ledger.kernel import patterns as re
 from ledger.office.desk.choices import Choices
 from ledger.questions.organising.issuers import is_namesake, issuer_among, issuer_initials
 from ledger.tables.candidates import NO, YES, choose

@@ -1,6 +1,5 @@
 """Read the scores in a file as one card for each unit, for self-scores and for reviews."""
 
-import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -9,6 +8,7 @@ from decimal import Decimal
 from itertools import filterfalse, product
 from string import digits
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
 from ledger.rulebook.formulas import Lookup, PassFail

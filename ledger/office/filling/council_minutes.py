@@ -1,9 +1,9 @@
 """What the council's minutes (biên bản họp Hội đồng) say in prose: day, attendance and votes."""
 
-import re
 from collections.abc import Iterable, Sequence
 from datetime import date
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import printed_day
 from ledger.tables.headings import plain
 from ledger.tables.names import units_mentioned

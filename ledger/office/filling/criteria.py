@@ -4,12 +4,12 @@ What the table does not say follows from its numbers and headings, or is asked o
 with a default. In the form, each row can still be changed.
 """
 
-import re
 from collections.abc import Iterator, Mapping
 from decimal import Decimal
 from typing import Any
 
 from ledger.aggregates.criteria import VIET_REWARDED, Criterion, LeafType
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import typed_points, viet
 from ledger.office.desk.choices import Choices

@@ -3,7 +3,6 @@
 A review and a verification ask the same: on which line a paper was deducted, and by how much.
 """
 
-import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -11,6 +10,7 @@ from decimal import Decimal
 from functools import partial
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import numbers_cited, viet, viet_whole
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.cards import ReadLine

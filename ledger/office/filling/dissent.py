@@ -1,10 +1,10 @@
 """Find in a cluster's minutes the units that do not agree (không nhất trí), and ask about each."""
 
-import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from decimal import Decimal
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.filled_form import FilledForm

@@ -1,9 +1,9 @@
 """What a list of reprimands says of its forwarding (chuyển văn bản)."""
 
-import re
 from collections.abc import Sequence
 from datetime import date
 
+from ledger.kernel import patterns as re
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import with_values
 from ledger.office.filling.authorship import is_of_another

@@ -53,7 +53,7 @@ from ledger.questions.organising.season_names import season_names
 from ledger.questions.supposing.foreseen import units_concerned
 from ledger.questions.working_year.turns import council_ballots
 from ledger.tables.cells import words
-from ledger.tables.limits import MOST_ROWS_SHOWN
+from ledger.tables.limits import MOST_ROWS_SHOWN, reading_in_time
 from ledger.tables.names import unit_named, units_mentioned
 from ledger.tables.opening import open_sheets
 from ledger.tables.printed_forms import MARKS
@@ -115,7 +115,9 @@ def drop_files(ledger: Ledger, by: Actor, files: Iterable[tuple[str, bytes]]) ->
             glance = FileGlance(fault=sheets, digest=digest if is_paper else "")
         else:  # a bundle has distinct names, and one issue of our own form
             alike = namesakes[name], repr([sheet.rows for sheet in _marks(sheets)])
-            glance = glance_at(sheets, drops.setdefault(alike, new_id()))._replace(digest=digest)
+            with reading_in_time(name):
+                glance = glance_at(sheets, drops.setdefault(alike, new_id()))
+            glance = glance._replace(digest=digest)
         waiting.add(glance.digest)
         kept, said = content if glance.digest else b"", {GLANCE: glance.written}
         keep_file(ledger, by=by, act="", place={}, name=name, content=kept, answers=said)

@@ -1,10 +1,10 @@
 """What the words of a paper without a table suggest for its form; the clerk checks it."""
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from textwrap import shorten
 
 from ledger.acts.scoring.verification import VERIFY
+from ledger.kernel import patterns as re
 from ledger.office.desk.choices import Choices
 from ledger.office.filling import reprimands
 from ledger.office.filling.cards import line_of

@@ -5,13 +5,13 @@ presets the answers of the minutes' form. A list is names joined by separators o
 in its sentence gets no award, so the form asks about it.
 """
 
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from textwrap import shorten
 from typing import NamedTuple
 from unicodedata import normalize
 
+from ledger.kernel import patterns as re
 from ledger.tables.cells import words
 from ledger.tables.headings import plain
 from ledger.tables.names import is_collective, unit_named, units_mentioned

@@ -1,10 +1,10 @@
 """Fill in a ballot, proposals or decisions on awards from the list in their paper."""
 
-import re
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 
 from ledger.aggregates.season import Season
+from ledger.kernel import patterns as re
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN, Filled
 from ledger.office.desk.forms import Typed, with_values

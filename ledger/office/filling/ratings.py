@@ -5,12 +5,12 @@ heading above its organisations. Some have two blocks of columns,
 the organisation's own rating and the superior's: a person then says which is to be recorded.
 """
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
+from ledger.kernel import patterns as re
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Typed, with_values

@@ -1,11 +1,11 @@
 """Tell what a file is (nhận dạng tệp) from its headings and title, without asking the ledger."""
 
 import json
-import re
 from collections.abc import Sequence
 from datetime import date
 from typing import NamedTuple, Self
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import printed_day
 from ledger.office.enrolment.unit_list import UNIT_LIST
 from ledger.office.filling import (

@@ -1,8 +1,8 @@
 """Take back what a file has put into a shared draft, before it or another fills that draft."""
 
 import json
-import re
 
+from ledger.kernel import patterns as re
 from ledger.office.desk.forms import Typed
 
 _ROW = re.compile(r"\w+\.\d+\.")

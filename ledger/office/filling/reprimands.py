@@ -1,6 +1,5 @@
 """Fill in a month's documents of criticism and reminder (văn bản phê bình, nhắc nhở)."""
 
-import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -9,6 +8,7 @@ from functools import partial
 from typing import NamedTuple
 
 from ledger.aggregates.paper import paper_marks, same_paper
+from ledger.kernel import patterns as re
 from ledger.kernel.values import DocumentRef, fold_marks, viet_day
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.form_fields import GIVEN

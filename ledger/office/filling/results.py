@@ -4,7 +4,6 @@ The column of a result says of which kind it is. Rows about persons are left out
 their numbers only (ADR 14).
 """
 
-import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from datetime import date
@@ -14,6 +13,7 @@ from pydantic import ValidationError
 
 from ledger.acts.awarding.results import DecidedInSeason
 from ledger.aggregates.results import ResultKind
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.office.desk.choices import Choices

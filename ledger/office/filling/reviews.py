@@ -1,6 +1,5 @@
 """Fill in a cluster's review (rà soát điểm) from its table: every step that the table shows."""
 
-import re
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from decimal import Decimal
@@ -14,6 +13,7 @@ from ledger.acts.correcting.requests import Known
 from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import LOCKED, TAKES, Layer
 from ledger.exports.workbooks.sheet import Tab, TabColumn
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger

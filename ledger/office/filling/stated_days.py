@@ -1,9 +1,9 @@
 """Days that only some kinds of papers state: when a list was sent, and as of when it rates."""
 
-import re
 from collections.abc import Sequence
 from datetime import date
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import printed_day, viet_day
 from ledger.office.desk.days import DAY
 from ledger.office.filling.filled_form import FilledForm

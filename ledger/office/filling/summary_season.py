@@ -4,7 +4,6 @@ Each step asks for what table and ledger lack, and goes on without the answer wh
 pass gives the whole form, and a pass with all answers gives the acts.
 """
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
@@ -31,6 +30,7 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import Season
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown

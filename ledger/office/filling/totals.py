@@ -1,10 +1,10 @@
 """Read a table that has a total for each unit, and find the criterion of a total that differs."""
 
-import re
 from collections.abc import Collection, Iterator, Mapping
 from decimal import Decimal
 
 from ledger.aggregates.scorecard import Layer
+from ledger.kernel import patterns as re
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.cards import ReadCard, ReadLine, line_of

@@ -1,7 +1,6 @@
 """An office's table as it is understood, for the page «Ghi từ tệp» and for `thidua record`."""
 
 import json
-import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
@@ -11,6 +10,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.organising.new_codes import code_from_name
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.season import Season
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.office.desk import uploads

@@ -1,6 +1,5 @@
 """Fill in a verification (thẩm định) from its table, which has lines or only totals."""
 
-import re
 from collections.abc import Mapping
 from copy import deepcopy
 from dataclasses import replace
@@ -11,6 +10,7 @@ from ledger.acts.scoring.verification import VERIFY
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard
 from ledger.aggregates.scorecard.stages import only_council_changes
 from ledger.exports.workbooks.sheet import Tab
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices

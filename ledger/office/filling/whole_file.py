@@ -48,6 +48,7 @@ from ledger.questions.scoring.standings import standings_in
 from ledger.questions.supposing.foreseen import before_and_after, totals_moved
 from ledger.tables.answers import Preview, answered
 from ledger.tables.candidates import YES
+from ledger.tables.limits import reading_in_time
 from ledger.tables.overruling import rulings_said
 from ledger.tables.questions import CHOICE, QUESTIONS
 
@@ -78,7 +79,8 @@ class WholeFile(UnderstoodTable):
         if isinstance(sheets := sheets_or_fault(name, content), str):
             raise Invalid(sheets)
         self.name, self._content, self._answers, self.sheets = name, content, answers, sheets
-        glance = glance_at(sheets, "")
+        with reading_in_time(name):
+            glance = glance_at(sheets, "")
         kind = answers.get(_KIND, glance.kind)
         chosen = {part: answers[part] for part in _PLACE if part in answers}
         self.glance = glance._replace(kind=kind if kind in _KINDS else "", chosen=chosen)

@@ -1,6 +1,5 @@
 """The secret of a pass: made here, shown once, and recognised by its hash."""
 
-import re
 import secrets
 from datetime import date, timedelta
 from hashlib import sha256
@@ -13,6 +12,7 @@ from ledger.acts.submitting import put
 from ledger.aggregates.reading_pass import STREAM, PassIssued, ReadingPasses
 from ledger.journal.journal import Mandate
 from ledger.journal.server.replication import UNCONFIRMED
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Recorded
 from ledger.kernel.refusals import NotAllowed, Refused

@@ -1,11 +1,11 @@
 """Citations (viện dẫn): the clause that «Điều 7 khoản 2» means, and a letter split into clauses."""
 
-import re
 import unicodedata
 from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import fold_marks
 
 _NUMBER = r"\d+(?:\.\d+)*"
@@ -244,12 +244,12 @@ class _Splitter:
         return None
 
     def _begin(self, depth: int, mark: re.Match[str]) -> None:
-        word, number = self._levels[depth][0], mark["n"]
+        (word, pattern), number = self._levels[depth], mark["n"]
         above = {n: one for n, one in self._open.items() if n < depth}
-        if mark.re is _SUBPARAGRAPH and above.get(depth - 1) != ("khoản", number.split(".")[0]):
+        if pattern is _SUBPARAGRAPH and above.get(depth - 1) != ("khoản", number.split(".")[0]):
             word = "khoản"
             above.pop(depth - 1, None)
-        elif mark.re is _POINT and above.get(depth - 1, ("",))[0] == word:
+        elif pattern is _POINT and above.get(depth - 1, ("",))[0] == word:
             word = "tiết"
         self._open = above | {depth: (word, number)}
         self._last = {n: one for n, one in self._last.items() if n < depth} | {depth: number}

@@ -8,12 +8,12 @@
 An entry that names an award, a grade or a condition holds the name of its row, such as `awards.7`.
 """
 
-import re
 import tomllib
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Self
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import fold_marks
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.rows import ADD, DROP

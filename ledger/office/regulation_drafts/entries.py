@@ -1,6 +1,5 @@
 """Entries: the fields of the regulation form, and how each is typed and stands in the file."""
 
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
@@ -8,6 +7,7 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import Any, Literal
 
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import TYPED_DAY, text, typed_points, viet_day, with_point
 

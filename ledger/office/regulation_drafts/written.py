@@ -1,10 +1,10 @@
 """Write a draft as a regulation's file, have it checked, and put each fault at its field."""
 
-import re
 from collections.abc import Mapping
 from functools import cached_property
 from typing import Any
 
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import fold_marks
 from ledger.office.regulation_drafts.citations import clause_id, is_below

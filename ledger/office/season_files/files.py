@@ -5,7 +5,6 @@ units' self-scores. Reading checks each cell alone; `ledger.office.season_files.
 the files with each other and with the ledger.
 """
 
-import re
 import tomllib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -24,6 +23,7 @@ from ledger.aggregates.criteria import Criterion, Treatment
 from ledger.aggregates.criteria.criteria import scale_of
 from ledger.aggregates.scorecard.stages import SCORERS as SCORERS_NAMED
 from ledger.aggregates.unit import UnitKind
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.system_errors import why
@@ -259,6 +259,7 @@ class FoundFiles(NamedTuple):
         """Return `season.toml` with its errors."""
         return _season(self.contents[0])
 
+    @re.budget(share=True)
     def read(
         self, answers: Answers = NOTHING_ANSWERED, rules: Regulation | None = None
     ) -> SeasonFiles:

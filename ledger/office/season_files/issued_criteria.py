@@ -5,7 +5,6 @@ scores it. The tree follows from the numbers, bonuses and deductions from the he
 The maxima of groups and the printed total check the rows below them.
 """
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from decimal import Decimal
 from functools import wraps
@@ -13,6 +12,7 @@ from typing import Any, NamedTuple
 
 from ledger.aggregates.criteria import LeafType, RewardedFact
 from ledger.aggregates.scorecard.stages import SCORERS
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import MOST_POINTS, viet
 from ledger.office.season_files.numbering import Numbering

@@ -3,9 +3,9 @@
 I, 1, a give `I.1.a`. A way of numbering that is not in use above a row begins a level below it.
 """
 
-import re
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.tables.headings import RowNumber
 
 _STYLES = {

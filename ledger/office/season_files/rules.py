@@ -3,10 +3,10 @@
 The notation is described in `ledger.rulebook.notation`.
 """
 
-import re
 from collections.abc import Callable, Sequence
 from typing import Any
 
+from ledger.kernel import patterns as re
 from ledger.rulebook.formulas import (
     Band,
     Counted,

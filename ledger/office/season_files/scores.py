@@ -6,7 +6,6 @@ rule, the file gives the achieved result. Points next to it must equal those com
 the whole load, because other scorecards may change them.
 """
 
-import re
 from collections.abc import Container, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from datetime import date
@@ -21,6 +20,7 @@ from ledger.aggregates.scorecard import (
     SelfScored,
     SelfScoreSubmitted,
 )
+from ledger.kernel import patterns as re
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about

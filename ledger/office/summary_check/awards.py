@@ -1,6 +1,5 @@
 """Compare the awards that a summary proposes with its totals, and with rules if there are any."""
 
-import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
@@ -9,6 +8,7 @@ from functools import cache
 from hashlib import sha256
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Invalid
 from ledger.office.summary_check.findings import (
     CellFindingKind,

@@ -13,7 +13,7 @@ from ledger.rulebook.regulation import Regulation
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.damage import no_value
 from ledger.tables.faults import FaultyFiles, FileFault, shown
-from ledger.tables.limits import MOST_ROWS_SHOWN
+from ledger.tables.limits import MOST_ROWS_SHOWN, reading_in_time
 from ledger.tables.names import bare_name, spelling
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
@@ -40,14 +40,17 @@ def check_files(
     faults = []
     for name, raw in files:
         try:
-            sheets = overruled(open_sheets(name, raw, most_rows=MOST_ROWS_SHOWN), answers)
+            with reading_in_time():
+                sheets = overruled(open_sheets(name, raw, most_rows=MOST_ROWS_SHOWN), answers)
+                summary = whole_summary(sheets, answers, freely=True)
         except UnreadableFile as bad:
             faults.append(FileFault(name, bad.line, "", bad.says, accepts=bad.accepts))
             continue
-        if not ((summary := whole_summary(sheets, answers, freely=True)) and summary.rows):
+        if not (summary and summary.rows):
             faults.append(FileFault(name, 0, "", NO_SUMMARY, accepts=_NEEDED))
             continue
-        checked = check_summary(name, summary, rules, answers)
+        with reading_in_time(name):
+            checked = check_summary(name, summary, rules, answers)
         own = {bare_name(row.unit) for row in summary.rows}
         if earlier := [one for one, its in zip(results, units, strict=True) if _alike(own, its)]:
             check_changes(checked, earlier[-1])

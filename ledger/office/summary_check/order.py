@@ -4,7 +4,6 @@ Offices rank by cluster or as a whole, and number ties as 1, 1, 3 or 1, 1, 2. Th
 most rows is taken, and is told.
 """
 
-import re
 from bisect import bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Mapping, Sequence
@@ -14,6 +13,7 @@ from functools import partial
 from itertools import pairwise, product
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.office.summary_check.findings import A_GUESS, CheckedSummary, RelationGrounds, exactly
 from ledger.office.summary_check.sums import own_total, total_of
 from ledger.rulebook.placing import ranks_of

@@ -1,10 +1,10 @@
 """The criteria and points that scorecards take from a summary."""
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 
 from ledger.aggregates.criteria import Criterion
+from ledger.kernel import patterns as re
 from ledger.office.summary_check.sums import Term, additions, totals_in
 from ledger.rulebook.leaf import Leaf
 from ledger.tables.cells import BadCell, points

@@ -1,6 +1,5 @@
 """Whom verdicts trust: three roots named by fingerprint, and what an administrator adds."""
 
-import re
 from base64 import b64decode
 from collections.abc import Iterable
 from contextlib import suppress
@@ -12,6 +11,7 @@ from asn1crypto import cms, core, crl, keys, pkcs12
 from asn1crypto.x509 import Certificate
 from cryptography import x509
 
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Refused
 from ledger.proofs.paper_signatures.report import TrustStore
 

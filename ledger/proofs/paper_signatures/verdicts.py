@@ -1,12 +1,12 @@
 """The verdict on a file's signatures (kết quả kiểm tra chữ ký số), in an official's words."""
 
-import re
 from collections.abc import Iterator
 from datetime import date
 from hashlib import sha256
 
 from pydantic import AwareDatetime
 
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.values import VIETNAM, Value, viet_day
 from ledger.proofs.paper_signatures.report import (

@@ -5,7 +5,6 @@ the journal up to the position before the report, and compared by its SHA-256. I
 procedure are those of the cluster's year, up to the position and day that they name.
 """
 
-import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date
 from hashlib import sha256
@@ -51,6 +50,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import movements
 from ledger.journal.journal import Cut
 from ledger.journal.mapper import canonical
+from ledger.kernel import patterns as re
 from ledger.kernel.events import AnyRecorded, Event, Recorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef

@@ -1,6 +1,5 @@
 """Query: what has these words in its name or number, whatever kind of thing it is?"""
 
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import takewhile
@@ -11,6 +10,7 @@ from psycopg import Connection
 
 from ledger.journal.journal import Cut
 from ledger.journal.names import persons_named
+from ledger.kernel import patterns as re
 from ledger.kernel.events import STREAMS
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import fold_marks, position_written

@@ -1,6 +1,5 @@
 """Queries on the signatures of stored files, by today's certificates whatever the point in time."""
 
-import re
 from collections.abc import Collection, Iterable
 from datetime import date
 from functools import partial
@@ -9,6 +8,7 @@ from typing import Literal, NamedTuple
 from psycopg.errors import UndefinedTable
 
 from ledger.journal.journal import PAGE, Cut
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_day

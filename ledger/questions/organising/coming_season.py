@@ -1,6 +1,5 @@
 """Query: what the next season (năm sau) takes over from this one, unless somebody changes it."""
 
-import re
 from collections.abc import Iterator, Mapping
 from datetime import date, timedelta
 from itertools import chain, count
@@ -11,6 +10,7 @@ from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.kernel import patterns as re
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import unknown_season

@@ -1,6 +1,5 @@
 """Queries: the seasons and clusters, the people with their roles, and the name behind each code."""
 
-import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from datetime import date
@@ -16,6 +15,7 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.journal.reads import all_under, note
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import CITY, PASS_IN_USE, Actor, Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value, viet_day

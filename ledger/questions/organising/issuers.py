@@ -3,10 +3,10 @@
 This is a reading, not a fact: whoever records by it must show it and let it be changed.
 """
 
-import re
 from collections.abc import Iterable, Mapping, Sequence
 from unicodedata import combining, normalize
 
+from ledger.kernel import patterns as re
 from ledger.kernel.values import fold_marks, printed_number
 
 _KIND = 3

@@ -1,6 +1,5 @@
 """Query: what are the people who hold roles (cán bộ) called, and who may see that (ADR 14)?"""
 
-import re
 from collections import defaultdict
 from collections.abc import Mapping
 from datetime import date
@@ -8,6 +7,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.names import persons_in_conduct
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.kernel.values import on_one_line
 from ledger.ledger import Ledger

@@ -5,13 +5,13 @@ row: a later event may have moved a row out of the part that was read.
 """
 
 import json
-import re
 from hashlib import sha256
 from typing import Any, NamedTuple, Self
 
 from psycopg import Connection
 
 from ledger.journal.history_marks import mark_at, same_history
+from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Conflict, Refused
 from ledger.kernel.values import LAST_POSITION
 

@@ -5,7 +5,6 @@ who acted in what role, the document, the clause, and the event that caused it. 
 the card's statement, and the steps of the total are those postings by event and line.
 """
 
-import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -43,6 +42,7 @@ from ledger.aggregates.scorecard.movements import lines_set, movements
 from ledger.aggregates.scorecard.statement import POSTING_KINDS, Posting, PostingKind, statement
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
+from ledger.kernel import patterns as re
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, DocumentRef, Points

@@ -4,7 +4,6 @@ It has no rules of its own. It asks for the findings and the award register twic
 it is and of the journal with those events, and returns what is new.
 """
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
@@ -19,6 +18,7 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.aggregates.year import ClusterYear
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel import patterns as re
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger

@@ -1,6 +1,5 @@
 """Tell what each column of a summary (bảng tổng hợp) has: a total, a group, a rank, an award."""
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -9,6 +8,7 @@ from itertools import pairwise
 from typing import Literal, NamedTuple, get_args
 from unicodedata import normalize
 
+from ledger.kernel import patterns as re
 from ledger.tables.answers import Answers
 from ledger.tables.candidates import column_of
 from ledger.tables.cells import BadCell, points, words

@@ -1,10 +1,10 @@
 """Tell from the cells of a summary what its headings leave open: units, ranks, the decimal mark."""
 
-import re
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 from statistics import median
 
+from ledger.kernel import patterns as re
 from ledger.tables.cells import words
 from ledger.tables.headings import LOOKED_AT, is_figure
 from ledger.tables.sheets import Sheet

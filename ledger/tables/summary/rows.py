@@ -4,7 +4,6 @@ Its figures are sums of groups, so they can never be the points of another table
 A cell with a figure that is not read is named, with the reason.
 """
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -12,6 +11,7 @@ from decimal import Decimal
 from statistics import mean
 from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import NO, YES, choose, column_of, with_chosen_columns
 from ledger.tables.cells import BadCell, any_figure, points, words

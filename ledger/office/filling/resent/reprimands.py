@@ -1,6 +1,5 @@
 """A list of reprimands that is sent again. A row is one document, in whichever batch it stands."""
 
-import re
 from collections import defaultdict, deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import date
@@ -17,6 +16,7 @@ from ledger.aggregates.reprimand import (
     batch_named,
 )
 from ledger.aggregates.scorecard import Scorecard
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.values import PRINTED_SUBJECT, DocumentRef

@@ -1,11 +1,11 @@
 """What a feed declares. OpenAPI, the docs, typed files and schema `reports` are made from it."""
 
-import re
 from collections.abc import Callable, Mapping
 from typing import Any, Literal, NamedTuple, get_args
 
 from psycopg import Connection
 
+from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood

@@ -1,8 +1,8 @@
 """Columns that several feeds have, and what their codes are called under a regulation."""
 
-import re
 from typing import Any
 
+from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.questions.reporting.feed_definitions.declaration import FeedColumn, Naming, number, text
 from ledger.rulebook.regulation import Regulation
