@@ -81,8 +81,8 @@ tables: setup ## read 2,250 generated tables and check 500 summaries (xlsx, docx
 
 bench: setup ## count statements, rows and calls against bench/counts.toml, and compare times with an earlier release
 	test -d $(AGAINST) || git clone -q --no-checkout . $(AGAINST)
-	git -C $(AGAINST) cat-file -e 96e5f9f9 || git -C $(AGAINST) fetch -q
-	git -C $(AGAINST) checkout -q 96e5f9f9
+	git -C $(AGAINST) cat-file -e 57c0499f || git -C $(AGAINST) fetch -q
+	git -C $(AGAINST) checkout -q 57c0499f
 	$(MAKE) -C $(AGAINST) setup
 	$(PYTHON) -m bench --against $(AGAINST)
 

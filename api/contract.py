@@ -209,5 +209,6 @@ def _complete(operation: dict[str, Any], *, freely: bool) -> None:
     if freely:
         operation["security"] = []
     else:
+        responses["423"] = in_english(errors(423)[423])
         operation["security"] = [{"bearer": []}, {"session": []}]
         responses["401"] = in_english(errors(401)[401])

@@ -39,11 +39,13 @@ from api.sign_in.keys import OLD_KEYS
 from api.switchboard.application import Switchboard, limits_of
 from api.workers import Reported, Workers, handed_over, taken_socket
 from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.server.replication import waits_limited
 from ledger.kernel.system_errors import why
 from ledger.ledger import Ledger
 from ledger.log.running import Running
 from ledger.office.desk.delivery import Delivering
+from ledger.operations.background_verification import BackgroundVerification
 from ledger.operations.bootstrap import (
     Addresses,
     CannotRun,
@@ -241,7 +243,7 @@ def serve(
 ) -> int:
     """Serve the configured ledger until a signal stops it; return the exit status.
 
-    Nothing is served before `fill` was called and the quick check finds the ledger sound, nor
+    Nothing is served before `fill` was called and the last events were verified, nor
     without the application's key, nor over an address that can rewrite the journal, nor where the
     ledger is behind what was signed or witnessed of it; a regulation shipped with another text than
     a season adopted is told and served all the same. Told to stop while it starts, it stops as
@@ -297,7 +299,9 @@ def _serve(
     ):
         log, ledger, health = served.check(where, fill), served.ledger, served.health
         bound = settings.model_copy(update={"port": made.getsockname()[1]})  # PORT may be 0
-        greeting = greet(ledger).replace(settings.address, bound.address)
+        greeting = ""
+        with contextlib.suppress(Damaged):
+            greeting = greet(ledger).replace(settings.address, bound.address)
         mail = mail._replace(address=bound.address) if mail else None
         made.listen()
         reports = _reports(settings, where, ledger, health)
@@ -320,6 +324,7 @@ def _serve(
             shared_counters(settings.data) if further else contextlib.nullcontext(),
             Delivering(ledger, mail, unsent) if mail else contextlib.nullcontext(),
             reports or contextlib.nullcontext(),
+            BackgroundVerification(lambda: [(settings, where.owner)]),
             Workers(further, worker, handed, made, incidents) as workers,
         ):
             first = _First(settings, made, incidents, workers, count_down)
@@ -347,10 +352,19 @@ def _serve_many(settings: Settings, worker: Sequence[str], stopped: Callable[[],
         with (
             app,
             reporting_to(app.incidents),
+            BackgroundVerification(partial(_listed_ledgers, register)),
             Workers(further, worker, handed, made, app.incidents) as workers,
         ):
             greeting = f"{len(register.names())} sổ trong {register.directory}"
             _First(settings, made, app.incidents, workers, count_down).run(app, greeting, stopped)
+
+
+def _listed_ledgers(register: Register) -> Iterator[tuple[Settings, str]]:
+    """Yield the settings and the owner's address of each ledger whose listing can be read."""
+    for name in register.names():
+        with contextlib.suppress(CannotRun):
+            settings = register.settings_of(name)
+            yield settings, str(settings.database_url)
 
 
 class _First(NamedTuple):

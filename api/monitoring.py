@@ -22,6 +22,7 @@ from api.sign_in.identity import Caller, Identity, NotLinked
 from api.sign_in.keys import KeysAway
 from api.sign_in.sessions import session_id
 from api.sign_in.tokens import Unauthenticated
+from ledger.journal.checked_reads import Damaged
 from ledger.ledger import DATABASE_AWAY
 from ledger.questions.organising.accounts import administers
 
@@ -93,7 +94,7 @@ def may_see_parts(request: Request) -> bool:
     try:
         caller = caller_on_open_path(request)
         return caller is not None and administers(ledger_of(request), caller.person)
-    except DATABASE_AWAY:
+    except (Damaged, *DATABASE_AWAY):
         return False
 
 

@@ -4,6 +4,7 @@ The single service, its workers and the service of many ledgers all open a ledge
 """
 
 from collections.abc import Callable
+from contextlib import suppress
 from urllib.parse import urlsplit
 
 from fastapi import FastAPI
@@ -15,11 +16,15 @@ from api.sign_in.identity import Identity, identity
 from api.sign_in.keys import KeysAway
 from api.tracebacks import written
 from ledger.acts.administering.log import begin_by_itself
-from ledger.audit.verification import check_ledger
+from ledger.audit.evidence.findings import TAMPERED
+from ledger.audit.verification import Request
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.migrations import EditedMigration
 from ledger.journal.server.postgres import MendFirst, ServerUnavailable
+from ledger.journal.verdict import WHAT_TO_DO
 from ledger.kernel.system_errors import given_back, in_words
 from ledger.ledger import DATABASE_AWAY, Ledger
+from ledger.log.guard import LastEntryDiffers
 from ledger.log.running import RunningLog
 from ledger.office.desk import delivery, person_choice
 from ledger.office.desk.delivery import Mail, MailUnusable
@@ -38,6 +43,7 @@ from ledger.operations.bootstrap import (
     refuse_owner,
     warn,
 )
+from ledger.operations.bootstrap.verdicts import Verification, verify_and_note
 from ledger.operations.health import ServiceHealth, ServicePart
 from ledger.operations.hosting.publishing import published_for
 from ledger.proofs.merkle.reading import MerkleError
@@ -91,7 +97,8 @@ class ServedLedger:
     def check(self, where: Addresses, fill: Fill) -> RunningLog | None:
         """Refuse a ledger that must not be served; return its log, unless that runs elsewhere.
 
-        `fill` is called once the ledger may record, and before it is found sound.
+        `fill` is called once the ledger may record, and before its last events are verified.
+        Tampering does not stop the service: it goes into the verdict, and reads refuse it.
         """
         settings, ledger, keys = self.settings, self.ledger, self._keys
         refuse_lost(where.owner, keys, settings)
@@ -100,24 +107,35 @@ class ServedLedger:
         if (log := open_log(settings, where.service, keys)) is None:
             warn(_NO_LOG)
         else:
-            log.refuse_behind(where.service)  # a ledger that is behind records nothing
+            try:
+                log.refuse_behind(where.service)  # a ledger that is behind records nothing
+            except LastEntryDiffers:
+                if not self._verify_last_events(where).tampering:
+                    raise
         if settings.database_url is None and (begun := begin_by_itself(ledger)):
             warn(begun.events[0].facts.words())
-        fill(where, ledger)
-        findings = check_ledger(where.owner, keys.known_apps(), quick=True)
+        with suppress(Damaged):  # it is in the verdict now, and all else is served
+            fill(where, ledger)
+        findings = self._verify_last_events(where).result.findings
         says = "\n".join(f"{f.check}: {f.where}: {f.says}" for f in findings)
-        if any(finding.stops for finding in findings):
+        if ledger.journal.wants_entries() or any(f.stops and f.code != TAMPERED for f in findings):
             raise CannotServe(says)
         if says:
             warn(says)
         if (settings.issuer or settings.public_url) and not settings.demo:
             person_choice.end(ledger)
-        if warning := self.people.warning(ledger):
-            warn(warning)
+        with suppress(Damaged):
+            if warning := self.people.warning(ledger):
+                warn(warning)
         self.checked(has_log=log is not None)
         if log is not None:
             self.health.log_starts_now()
         return log
+
+    def _verify_last_events(self, where: Addresses) -> Verification:
+        apps = self._keys.known_apps()
+        quick = Request(conninfo=where.owner, apps=apps, quick=True, every_form=True, processes=0)
+        return verify_and_note(self.settings, quick)
 
     def checked(self, *, has_log: bool) -> None:
         """Get ready to serve a ledger that has passed `check`, here or in another process."""
@@ -179,6 +197,8 @@ def why_not_opened(error: Exception, settings: Settings) -> tuple[int, str]:
     """Return the exit status for an error of opening, and its words without secrets."""
     if isinstance(error, _TO_MEND):
         return MEND_FIRST, settings.without_secrets(str(error))
+    if isinstance(error, Damaged):
+        return MEND_FIRST, f"{error}; {WHAT_TO_DO}"
     if isinstance(error, PermissionError):
         return MEND_FIRST, f"chưa chạy được: {in_words(error)}{given_back(error, settings.data)}"
     if isinstance(error, (ServerUnavailable, *DATABASE_AWAY, OSError)):

@@ -17,7 +17,6 @@ from starlette.routing import BaseRoute
 from starlette.types import Message, Scope, Send
 
 from api.problems import FieldProblem, NotServed, pointer
-from ledger.kernel import patterns as re
 from ledger.kernel.fields import plain
 from ledger.kernel.refusals import together
 

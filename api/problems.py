@@ -117,6 +117,7 @@ KINDS: Mapping[int, ProblemKind] = {
     413: ProblemKind("too-large", "Nội dung quá lớn"),
     415: ProblemKind("unsupported-media-type", "Loại nội dung không được nhận"),
     422: ProblemKind("invalid", "Yêu cầu không hợp lệ"),
+    423: ProblemKind("damaged", "Sổ có dữ liệu đã bị sửa"),
     500: ProblemKind("internal", "Sổ cái gặp lỗi"),
     503: ProblemKind("unavailable", "Sổ cái tạm thời không phục vụ được"),
 }

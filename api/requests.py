@@ -25,11 +25,14 @@ from api.problems import RETRY_AFTER_SECONDS, problem, respond
 from api.sign_in.guard import SAFE
 from api.sign_in.keys import KeysAway
 from api.tracebacks import place, written
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel import patterns as re
 from ledger.kernel.values import VIETNAM
+from ledger.ledger import Ledger
 from ledger.operations.health import ServiceHealth, ServicePart
 
 HEADER = "X-Request-ID"
+VERIFICATION = "Ledger-Verification"
 _GIVEN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{7,63}")
 _LETTERS = "23456789abcdefghjkmnpqrstuvwxyz"
 """Letters and digits that sound different when read out."""
@@ -46,6 +49,12 @@ def new_id() -> str:
 @lru_cache(maxsize=4)
 def _second(at: int) -> str:
     return f"{datetime.fromtimestamp(at, VIETNAM):%m%d-%H%M%S}"
+
+
+def _verdict_code(scope: Scope) -> str | None:
+    """Return the ledger's verdict as the guard has read it; the event loop must not read files."""
+    ledger: Ledger = scope["app"].state.ledger
+    return ledger.checked.verdicts.last.code
 
 
 class Observed:
@@ -72,7 +81,10 @@ class Observed:
             nonlocal status
             if message["type"] == "http.response.start":
                 status = message["status"]
-                MutableHeaders(scope=message).setdefault(HEADER, id)
+                headers = MutableHeaders(scope=message)
+                headers.setdefault(HEADER, id)
+                if state.get("caller") and (code := _verdict_code(scope)):
+                    headers[VERIFICATION] = code
             await send(message)
 
         try:
@@ -81,7 +93,8 @@ class Observed:
         except ClientDisconnect:
             status = GONE
         except Exception as error:
-            state["failure"], broke = error, bool(status) or not isinstance(error, re.TooSlow)
+            is_refusal = isinstance(error, re.TooSlow | Damaged)
+            state["failure"], broke = error, bool(status) or not is_refusal
             if status:  # part of the answer is out: only a broken connection says that it is none
                 raise
             answer = await run_in_threadpool(self._failed, Request(scope), error)
@@ -97,9 +110,11 @@ class Observed:
             self.metrics.answered(scope["method"], route, status or GONE, seconds)
 
     def _failed(self, request: Request, error: Exception) -> Response:
-        """Return the response to a request on which the program failed or ran out of time."""
-        if isinstance(error, re.TooSlow):  # answered here because any middleware may raise it
+        """Return the response to a failure, or to a refusal that any middleware may raise."""
+        if isinstance(error, re.TooSlow):
             return respond(request, problem(422, str(error)))
+        if isinstance(error, Damaged):  # no 409, on which a follower would drop its true copy
+            return respond(request, problem(423, str(error)))
         if self.health and self.health.blamed(error):
             says = "Máy chủ của sổ cái tạm thời không làm được việc này; hãy gửi lại sau ít phút."
             return respond(request, problem(503, says), {"Retry-After": str(RETRY_AFTER_SECONDS)})

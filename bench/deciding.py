@@ -37,6 +37,11 @@ def on_long_stream(stage: Stage) -> Steps:
     return _on_new_cards(stage, partial(_singly, lines=1), 1, STREAM)
 
 
+def on_known_stream(stage: Stage) -> Steps:
+    """Do the same on a stream that this process has read before."""
+    return _on_new_cards(stage, partial(_singly, lines=1), 1, STREAM, is_known=True)
+
+
 def many_lines(stage: Stage) -> Steps:
     """Adjust every line of a cluster's cards in one act."""
     return _on_new_cards(stage, _at_once, CLUSTER_OF, _OPENING)
@@ -56,7 +61,12 @@ def stock_get_and_save(stage: Stage) -> Steps:
 
 
 def _on_new_cards(
-    stage: Stage, act: Callable[[Journal, Sequence[str], Random], None], cards: int, events: int
+    stage: Stage,
+    act: Callable[[Journal, Sequence[str], Random], None],
+    cards: int,
+    events: int,
+    *,
+    is_known: bool = False,
 ) -> Steps:
     rng = seeded()
     with (
@@ -67,6 +77,9 @@ def _on_new_cards(
         for turn in count():
             streams = [f"scorecard/{SEASON}/T{turn:03d}-{n:02d}" for n in range(cards)]
             in_order(owner, (life_in_review(stream, "C01", events, rng) for stream in streams))
+            if is_known:
+                for stream in streams:
+                    Scorecard.folded(stream, ours.histories([stream])[stream])
             yield partial(act, ours, streams, rng)
 
 

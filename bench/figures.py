@@ -63,6 +63,7 @@ DEFAULT = {
         deciding.on_long_stream,
         [Reference("get + save của thư viện", deciding.stock_get_and_save, 1.4)],
     ),
+    "act-on-known-stream": Figure(deciding.on_known_stream, []),
     "act-of-many-lines": Figure(
         deciding.many_lines,
         [Reference("ghi từng dòng", deciding.line_by_line, 1 / 15, 1 / CLUSTER_OF)],

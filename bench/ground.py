@@ -14,6 +14,7 @@ from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from psycopg.sql import SQL, Identifier
 
 from api.main import COLLECTING
+from bench import read_check
 from bench.signing import KEYS
 from ledger.journal.entries import SignedEntries
 from ledger.journal.journal import Journal
@@ -90,6 +91,8 @@ def another(on: Ground, name: str = "ledger", *, like: str = "") -> Iterator[Gro
     template = str(conninfo_to_dict(like or on.owner)["dbname"])
     directory = on.directory / name
     directory.mkdir()
+    if like:  # the copy is only compared with this log, and never adds to it
+        (directory / "log").symlink_to(on.directory / template / "log")
     with psycopg.connect(on.owner, dbname="postgres", autocommit=True) as server:
         server.execute(
             SQL("create database {} template {}").format(Identifier(name), Identifier(template))
@@ -117,7 +120,9 @@ def journal(of: Ground) -> Iterator[Journal]:
     """
     promised = SignedEntries(KEYS.app, Promises(of.directory / "promises"))
     step = ReadModelsInStep(PROJECTIONS)
-    recorder = LedgerRecorder(LedgerDatastore(of.service), step, promised)
+    recorder = LedgerRecorder(
+        LedgerDatastore(of.service), step, promised, **read_check.arguments(of.directory)
+    )
     with collecting_rarely(), contextlib.closing(recorder):
         yield Journal(recorder)
 

@@ -17,6 +17,7 @@ from psycopg.rows import TupleRow
 
 from bench.counting import Steps
 from bench.invented.honest import SEASON
+from bench.read_check import with_log
 from bench.signing import KEYS
 from bench.stage import HISTORY, Invented, Stage, forget_events
 from ledger.journal.mapper import decode, decode_whole
@@ -88,7 +89,7 @@ def asking(question: Callable[[Asked], None], stage: Stage) -> Steps:
     """Ask about one cluster after the other, with no event in memory."""
     with (
         stage.copy(stage.history.owner) as on,
-        closing(open_ledger(on.service, KEYS)) as ledger,
+        closing(with_log(open_ledger(on.service, KEYS), on.directory)) as ledger,
         psycopg.connect(on.service, autocommit=True) as bare,
     ):
         for n, year in cycle(product(range(1, HISTORY.clusters + 1), HISTORY.years)):

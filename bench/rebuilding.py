@@ -12,7 +12,7 @@ from itertools import count
 
 import psycopg
 
-from bench import stock
+from bench import read_check, stock
 from bench.counting import Program, Steps
 from bench.deciding import STREAM, stock_card
 from bench.ground import Ground
@@ -30,7 +30,7 @@ def in_process(stage: Stage) -> Steps:
     """Rebuild without the start of a program, which would outweigh a short history."""
     with stage.copy(stage.history.owner) as on:
         while True:
-            yield Rebuild(on.owner, PROJECTIONS).run
+            yield Rebuild(on.owner, PROJECTIONS, **read_check.arguments(on.directory)).run
 
 
 def as_program(stage: Stage) -> Steps:

@@ -8,14 +8,15 @@ from random import Random
 from typing import Literal
 
 import psycopg
+from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
-from bench import office, season
+from bench import office, read_check, season
 from bench.ground import Ground, another
 from bench.history import settle, store
 from bench.invented.ledgers import InventedLedgers
 from bench.office import Size
 from bench.signing import KEY
-from ledger.journal.event_rows import decode_known, last_position
+from ledger.journal.event_rows import last_position
 from ledger.kernel.events import _FOLDED
 from ledger.log.beginning import begin, witness_file
 from ledger.log.entry_checks import Trust
@@ -58,6 +59,9 @@ class Stage:
         """Return the address of a ledger of `InventedLedgers`, to be copied."""
         ledger, address = getattr(self._invented, which)
         ledger.close()
+        directory = self._on.directory / str(conninfo_to_dict(address)["dbname"])
+        if not (directory / "log").exists():
+            publish(Ground(directory, make_conninfo(self._on.owner, dbname=directory.name)))
         return str(address)
 
     @cached_property
@@ -76,7 +80,7 @@ class Stage:
 
 def forget_events() -> None:
     """Empty this process's caches of decoded events and folded states."""
-    decode_known.cache_clear()
+    read_check.forget_events()
     _FOLDED.clear()
 
 
@@ -100,6 +104,11 @@ def fill(on: Ground, size: Size) -> None:
             store(owner, office.season(size, year, rng), rng)
     Rebuild(on.owner, PROJECTIONS).run()
     settle(on.owner)
+    publish(on)
+
+
+def publish(on: Ground) -> None:
+    """Give a ledger a log in its directory, and have all its events witnessed."""
     log, witness = SigningKey.new(KEY.origin), SigningKey.new("bench.test/w", COSIGNATURE)
     directory = on.directory / "log"
     signer = Signer(directory / "signer", log)

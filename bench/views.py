@@ -19,6 +19,7 @@ from bench.counting import Steps
 from bench.ground import Ground
 from bench.invented.honest import SEASON, rosters
 from bench.invented.playing import claim, determine
+from bench.read_check import with_log
 from bench.season import STANDING
 from bench.signing import KEYS
 from bench.stage import CLUSTERS, Invented, Stage
@@ -63,7 +64,7 @@ def application(on: Ground, today: date) -> Iterator[tuple[Ledger, TestClient]]:
     """
     promises = Promises(on.directory / "promises")
     with closing(open_ledger(on.service, KEYS, promises=promises)) as ledger:
-        ledger.today = lambda: today
+        with_log(ledger, on.directory).today = lambda: today
         app = create_app(ledger, believed(Settings(THIDUA_DATA=on.directory)))
         with closing(TestClient(app, "http://127.0.0.1", client=("127.0.0.1", 1))) as client:
             yield ledger, client

@@ -15,6 +15,7 @@ from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.journal import document_files
 from ledger.journal.application import LedgerApplication, bound
 from ledger.journal.certificates import Certificates
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.clock import Clocks
 from ledger.journal.event_rows import MOMENT
 from ledger.journal.history_marks import OfThisHistory
@@ -79,12 +80,20 @@ class Ledger:
         self.regulations = Regulations(self.journal, recorder.history)
         self.kept = Kept(recorder)
         self.certificates = Certificates(recorder, certificates)
-        self.today = today
+        self.today, self.checked = today, recorder.checked
         self.clock, self.sets_back = recorder.clock, False
         self.log = log
         self._recorder, self._named = recorder, named
         self._expected: frozenset[str] = frozenset()
         self._read = OfThisHistory[_Read](recorder.history)
+
+    def expect_verified(self) -> None:
+        """Raise Damaged while the ledger has failed a check that nobody has dealt with.
+
+        This is for feeds and generated files, which leave the ledger without a warning on them.
+        """
+        if (verdict := self.checked.verdicts.read()).failures:
+            raise Damaged(f"{verdict.warning}, nên sổ tạm ngừng xuất số liệu và văn bản")
 
     def latest_day(self) -> date:
         """Return today's date by the later of two clocks, the service's and the database's.
@@ -257,6 +266,7 @@ class Ledger:
             found = document_files.file_content(connection, address)
         if found is None:
             raise Unknown(f"không có tệp {address}")
+        self.checked.expect_file(address, found[1])
         return found
 
     def expecting(self, files: Iterable[str]) -> Self:

@@ -20,6 +20,7 @@ from ledger.audit.signals.query import signals
 from ledger.audit.verification import VerificationResult, verify_ledger
 from ledger.journal.application import LedgerApplication
 from ledger.journal.batches import Batch, BatchProjection, BatchRunner, BatchView
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.clock import ClockWrong
 from ledger.journal.journal import Receipt
 from ledger.journal.notifications import HistoryChanged
@@ -42,6 +43,8 @@ from ledger.office.desk.papers import with_outdated
 from ledger.office.season_files.founding import init
 from ledger.operations import bootstrap
 from ledger.operations.bootstrap.opening import addresses, configured
+from ledger.operations.bootstrap.read_check import configured_read_check
+from ledger.operations.bootstrap.verdicts import verify_and_note
 from ledger.operations.bootstrap.verification_request import verification_request
 from ledger.proofs.signing.keys import KeyUnusable
 from ledger.questions.awarding.award_register import award_register
@@ -77,6 +80,7 @@ __all__ = [
     "CannotRun",
     "ClockWrong",
     "Conflict",
+    "Damaged",
     "FactVersion",
     "HistoryChanged",
     "Invalid",
@@ -205,8 +209,9 @@ def application_of(ledger: Ledger, *, whole: bool = False) -> type[LedgerApplica
 
 def rebuild(settings: Settings | None = None) -> int:
     """Rebuild the read models from the events, as `thidua rebuild` does; return the position."""
-    with addresses(settings or Settings(), there=True) as where:
-        return bootstrap.rebuild(where.owner, [])
+    settings = settings or Settings()
+    with addresses(settings, there=True) as where:
+        return bootstrap.rebuild(where.owner, [], checked=configured_read_check(settings))
 
 
 def sign_log(settings: Settings | None = None) -> bool:
@@ -226,5 +231,6 @@ def verify(settings: Settings | None = None, *, policy: Path | None = None) -> V
     `policy` is a file that says whose signatures to trust; without it the log's own policy counts.
     """
     settings = settings or Settings()
-    with addresses(settings, there=True) as where:
-        return verify_ledger(verification_request(settings, where.owner, policy))
+    with addresses(settings, there=True, despite_damage=True) as where:
+        request = verification_request(settings, where.owner, policy)
+        return verify_ledger(request) if policy else verify_and_note(settings, request).result

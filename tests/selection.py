@@ -12,7 +12,7 @@ MISSION = frozenset(
     for line in (TESTS / "mission.txt").read_text("utf-8").splitlines()
     if line and not line.startswith("#")
 )
-SLOW_FOLDERS = {"attacks", "backup", "format_1", "verification"}
+SLOW_FOLDERS = {"attacks", "backup", "forgery", "format_1", "verification"}
 """Their tests each tamper with a whole ledger, or restore one."""
 QUICK_IN_SLOW_FOLDERS = {"test_archive.py", "test_checksums.py", "test_replaying.py"}
 WALKS = TESTS / "season" / "test_season.py"

@@ -187,6 +187,8 @@ async def _cut(
 _ERRORS = 400
 """The first status code of HTTP that says that something went wrong."""
 
+_ERROR_PAGES = ("problem.html", "stored_event.html")
+
 CutAsked = Annotated[PageCut, Depends(_cut)]
 
 
@@ -198,7 +200,7 @@ def render(
     The page of an error has a short menu: the database may be the very thing that failed.
     """
     caller: Caller | None = getattr(request.state, "caller", None)
-    failed = status >= _ERRORS and template == "problem.html"  # not a form with faults in it
+    failed = status >= _ERRORS and template in _ERROR_PAGES  # not a form with faults in it
     menu, to_do = menu_of_error(status, caller), list[Offer]()
     answer = given.get("answer")
     card = answer if isinstance(answer, Explanation) else None
@@ -229,6 +231,7 @@ def render(
         proof=proof,
         offers=to_do,
         invented=invented,
+        ledger_warning=caller and request.app.state.ledger.checked.verdicts.last.warning,
         day_in_use=None if template.startswith("guide/") else request.app.state.ledger.today(),
         tour=strip(request, template, given) if invented and caller else None,
         **given,

@@ -159,6 +159,9 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     live: Annotated[
         bool, Query(description="Bỏ các dòng đã xóa; không dùng khi đọc tiếp.")
     ] = False,
+    unverified: Annotated[
+        bool, Query(description="Vẫn lấy số liệu khi sổ không qua kiểm chứng.")
+    ] = False,
     sent: Annotated[QueryParams | None, Depends(_sent)] = None,
     prefer: Annotated[list[str] | None, Header(include_in_schema=False)] = None,
 ) -> Response:
@@ -167,14 +170,16 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     A page that is the last for now has no next; later changes are asked for with its `resume`.
     What is gone comes with its key and `deleted`. The pages of a cut that was asked for are all
     of it. 409 means that the ledger no longer has what was read: read again from the beginning.
+    423 means that the ledger has failed a check: keep what was read, and wait for its repair.
 
     `findings`, `overrides`, `results` and `quotas` are whole snapshots, and so is a feed with
     `valid_on`.
     The rows of `scores` have the schema `ScoresFeedRow`, and so on; `x-rows` lists them.
     """
     asked = FeedRequest(
-        feed.value, season, cluster, as_of, valid_on, after or None, resume, cursor, limit, live
-    )
+        feed.value, season, cluster, as_of, valid_on, after or None, resume, cursor, limit, live,
+        unverified,
+    )  # fmt: skip
     ignored = _ignored(sent or QueryParams(), asked, strict=is_strict(",".join(prefer or ())))
     form = _form(format, accept, comma=decimal == "comma")
     if form.media_type != JSON and limit is None and cursor is None:
@@ -190,6 +195,7 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
                 "as_of": None if as_of is None else page.as_of.position,
                 "format": format, "decimal": decimal, "season": season, "cluster": cluster,
                 "resume": page.resume, "live": "true" if live else None,
+                "unverified": "true" if unverified else None,
             }  # fmt: skip
             query = {name: value for name, value in kept.items() if value is not None}
             link_next(response, f"/v1/feeds/{feed.value}", **query)

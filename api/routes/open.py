@@ -43,6 +43,8 @@ class Readiness(Health):
     """The service works. `unwell` names failed parts, for callers who may see them."""
 
     unwell: tuple[Unwell, ...] | None = None
+    unchecked: tuple[Unwell, ...] | None = None
+    """The checks of reads that are impossible on this host: `signatures`, `stream_ends`."""
 
 
 class NotReady(Problem):
@@ -68,11 +70,13 @@ def readyz(request: Request, ledger: Asked) -> Readiness | Response:
     if health is None:
         ledger.journal.head()
     parts = health.known() if health else {}
-    unwell = None
-    if parts and may_see_parts(request):
-        unwell = tuple(Unwell(part=part.code, says=part.value) for part in parts)
+    reasons = health.unchecked if health else {}
+    unwell = unchecked = None
+    if (parts or reasons) and may_see_parts(request):
+        unwell = tuple(Unwell(part=part.code, says=part.value) for part in parts) or None
+        unchecked = tuple(Unwell(part=code, says=says) for code, says in reasons.items()) or None
     if not any(part.needed for part in parts):
-        return Readiness(unwell=unwell)
+        return Readiness(unwell=unwell, unchecked=unchecked)
     names = ": " + ", ".join(one.says for one in unwell) if unwell else ""
     says = f"Sổ cái đang bận, chưa phục vụ được{names}. Nguyên nhân ở đầu ra lỗi của dịch vụ."
     given = NotReady(**problem(503, says).model_dump(exclude_none=True), unwell=unwell)

@@ -13,6 +13,7 @@ from api.routes.workbooks import declared_workbook
 from ledger.exports.workbooks.sheet import XLSX
 from ledger.exports.workbooks.unit_years import years_workbook
 from ledger.kernel.values import Code
+from ledger.ledger import Ledger
 from ledger.questions.awarding.unit_years import YearsOfUnit, unit_years
 from ledger.questions.organising import leadership as leaderships
 from ledger.questions.organising import lineage as lineages
@@ -102,11 +103,12 @@ def years_of_unit(ledger: Asked, response: Response, unit: Unit, cut: AskedFor) 
 )
 def years_in_workbook(ledger: Asked, unit: Unit, cut: AskedFor) -> Response:
     """Return a unit's results year by year as a workbook."""
-    return given_years(unit_years(ledger, unit, **cut._asdict()))
+    return given_years(ledger, unit_years(ledger, unit, **cut._asdict()))
 
 
-def given_years(answer: YearsOfUnit) -> Response:
+def given_years(ledger: Ledger, answer: YearsOfUnit) -> Response:
     """Return a unit's years as a file that is named after the unit."""
+    ledger.expect_verified()
     name = f"thanh-tich-cac-nam-{answer.unit}.xlsx"
     return download(years_workbook(answer), XLSX, name, answer.as_of)
 

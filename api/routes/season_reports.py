@@ -58,6 +58,8 @@ def one_report(
         expect_csv(format)
     answer = season_report(ledger, season, report.value, **cut._asdict())
     name, at = f"bao-cao-{season}-{answer.report}.{form}", answer.as_of
+    if form != "json":
+        ledger.expect_verified()
     if form == "csv":
         return download(report_csv(answer.report, answer.rows, comma=comma), CSV, name, at)
     if form == "xlsx":

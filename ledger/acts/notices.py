@@ -21,6 +21,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import is_early, lines_set
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.season import Season, SeasonOpened
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
@@ -54,6 +55,13 @@ _OF_CLUSTER = {CriterionScored, CriterionAdjusted, ReprimandApplied, ReprimandRe
 
 def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     """Return the notices on the events of one act, which are stored or only rehearsed."""
+    try:
+        return _notices(ledger, events)
+    except Damaged as damage:  # the act may be recorded already, so it must not seem refused
+        return [f"chưa xét được ảnh hưởng của việc này, vì {damage}"]
+
+
+def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     are_stored = not isinstance(ledger.journal, Judging)
 
     @cache

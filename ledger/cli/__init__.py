@@ -86,9 +86,11 @@ def _fail(*reasons: str) -> NoReturn:
 def _why_not_run(error: Exception) -> str | None:
     """Return what kept a command from running; None if the error is a fault of the program."""
     # These load the whole ledger, which not every command needs.
+    from ledger.journal.checked_reads import Damaged  # noqa: PLC0415
     from ledger.journal.clock import ClockWrong  # noqa: PLC0415
     from ledger.journal.migrations import EditedMigration  # noqa: PLC0415
     from ledger.journal.server.embedded import ServerUnavailable  # noqa: PLC0415
+    from ledger.journal.verdict import WHAT_TO_DO  # noqa: PLC0415
     from ledger.ledger import DATABASE_AWAY  # noqa: PLC0415
     from ledger.operations.bootstrap import CannotRun, KeyUnusable  # noqa: PLC0415
     from ledger.proofs.merkle.reading import MerkleError  # noqa: PLC0415
@@ -98,6 +100,8 @@ def _why_not_run(error: Exception) -> str | None:
         CannotRun, ClockWrong, ServerUnavailable, EditedMigration, KeyUnusable, MerkleError,
         PromisesBroken, TooSlow,
     )  # fmt: skip
+    if isinstance(error, Damaged):
+        return f"{_with_notes(error)}; {WHAT_TO_DO}"
     if isinstance(error, worded):
         return str(error)
     if isinstance(error, DATABASE_AWAY):

@@ -5,7 +5,7 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager, nullcontext, suppress
-from datetime import datetime
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Annotated, BinaryIO
 
@@ -22,6 +22,7 @@ from ledger.cli.restore_dialogue import (
     next_command,
 )
 from ledger.journal.server.closing import close, reopen
+from ledger.journal.verdict import WHAT_TO_DO
 from ledger.kernel.durable import Differs, write_once
 from ledger.kernel.system_errors import is_there, why
 from ledger.kernel.values import viet_moment
@@ -56,6 +57,7 @@ from ledger.operations.bootstrap import (
 )
 from ledger.operations.bootstrap.keys import keys_on_trial
 from ledger.operations.bootstrap.log import missing_events
+from ledger.operations.bootstrap.verdicts import NotVerified, verify_unattended
 from ledger.operations.database_checks import recorded
 from ledger.operations.hosting.listing import LISTING
 from ledger.operations.hosting.outcomes import note_outcome
@@ -155,8 +157,12 @@ def _to_settle(settings: Settings) -> Iterator[str]:
 def back_up(
     settings: Settings, file: Path, *, move: bool = False, replace: bool = False
 ) -> tuple[Summary, Written]:
-    """Write a ledger's backup, and note that for its administrator and its operator."""
-    keys = keyring(settings)
+    """Write a ledger's backup, and note that for its administrator and its operator.
+
+    The ledger is verified first. Unless it passes, no file is replaced, since that may be the last
+    true copy: the backup is written beside it, and then CannotRun is raised.
+    """
+    keys, wanted = keyring(settings), file
     with owned(settings, there=True) as owner:
         if missing := missing_events(settings, owner):
             warn(f"CHÚ Ý: cơ sở dữ liệu đang thiếu {missing}")
@@ -165,6 +171,9 @@ def back_up(
                     f"không thay {file}: tệp đó có đến sự kiện số {held}, mà sổ đang thiếu "
                     f"{missing}. Hãy phục hồi từ tệp đó, hoặc sao lưu vào nơi khác"
                 )
+        doubt, is_tampered = _verify(settings, owner)
+        if doubt and replace and file.is_file():
+            file = file.with_name(f"{file.name}.unverified-{datetime.now(UTC):%Y%m%dT%H%M%S}")
         if folder := settings.certificates:
             with closing(open_ledger(owner, None, pool=1, certificates=folder)) as ledger:
                 ledger.certificates.copy_folder()
@@ -176,12 +185,28 @@ def back_up(
                 keys=_signing(settings, owner, keys),
                 last=move,
             )
+        if file != wanted or (is_tampered and not move):
+            kept = f"không thay {wanted}, mà " if file != wanted else ""
+            raise CannotRun(
+                f"{doubt}. Vì vậy {kept}đã ghi {file} làm chứng cứ. Đừng xóa bản sao lưu cũ nào"
+            )
+        if doubt:
+            warn(f"CHÚ Ý: {doubt}")
         try:
             note_backup(owner, summary)
         except psycopg.Error:  # as on a standby; the backup itself is good
             warn("cơ sở dữ liệu không cho ghi, nên trang đầu không biết có bản sao lưu này")
     note_outcome(settings.data, "backup", f"{done.size} byte", good=True)
     return summary, done
+
+
+def _verify(settings: Settings, owner: str) -> tuple[str | None, bool]:
+    """Return why a ledger is not known to be sound, if so, and whether tampering was found."""
+    try:
+        is_sound = verify_unattended(settings, owner)
+    except NotVerified as reason:
+        return f"chưa kiểm chứng được sổ trước khi sao lưu: {reason}", False
+    return (None, False) if is_sound else (f"sổ không qua kiểm chứng; {WHAT_TO_DO}", True)
 
 
 def _events_in(file: Path) -> int:
@@ -227,7 +252,7 @@ def restore_from(
 
     `asks`: somebody is at a terminal, so after a loss the command asks and does what is left.
     """
-    with _read(file) as opened, ExitStack() as held:
+    with open_backup(file) as opened, ExitStack() as held:
         backup = checked(opened)
         summary = backup.summary
         migrations_of(summary)
@@ -463,7 +488,7 @@ def _written(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
 
 
 @contextmanager
-def _read(file: Path) -> Iterator[BinaryIO]:
+def open_backup(file: Path) -> Iterator[BinaryIO]:
     """Yield a backup; if it comes through a pipe, it is stored first and checked to its end."""
     if file == PIPE:
         with tempfile.TemporaryFile(prefix="thidua-") as kept:

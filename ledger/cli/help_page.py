@@ -24,7 +24,8 @@ GROUPS = {
         " calendar-address"
     ),
     "Người vận hành": (
-        "init account person role backup restore reopen migrate rebuild keys log witness signer"
+        "init account person role backup restore reopen repair migrate rebuild"
+        " keys log witness signer"
         " reading-pass acting-pass reports erasure ledgers"
     ),
     "Người lập trình": "act feed token",

@@ -7,7 +7,6 @@ from typing import Annotated
 import typer
 
 from ledger.audit.evidence.findings import ERASED, SOUND, VERDICTS
-from ledger.audit.verification import verify_ledger
 from ledger.cli.backups import Complete, back_up
 from ledger.cli.console import expect_writable, say
 from ledger.cli.each_ledger import (
@@ -24,6 +23,7 @@ from ledger.cli.verifying import note_verdict
 from ledger.kernel import durable
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import addresses, log_view
+from ledger.operations.bootstrap.verdicts import verify_and_note
 from ledger.operations.bootstrap.verification_request import verification_request
 from ledger.operations.database_checks import recorded
 from ledger.operations.health import ServicePart
@@ -72,8 +72,8 @@ def verify_command(names: Names = None) -> None:
     """Kiểm chứng các sổ; sai lệch của một sổ xem bằng «thidua --ledger TÊN verify»."""
 
     def verify(settings: Settings) -> tuple[bool, str]:
-        with addresses(settings, there=True) as where:
-            result = verify_ledger(verification_request(settings, where.owner))
+        with addresses(settings, there=True, despite_damage=True) as where:
+            result = verify_and_note(settings, verification_request(settings, where.owner)).result
         note_verdict(settings, result)
         good, says = result.code in {SOUND, ERASED}, VERDICTS[result.code]
         if good and (waiting := result.events - log_view(settings).size()) > 0:

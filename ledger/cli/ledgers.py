@@ -24,6 +24,7 @@ from ledger.exports.reporting.access import NO_OWNER
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import Appointment
 from ledger.operations.bootstrap import ensure_read_models, keyring, owned, upgrade
+from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.first_start.address import new_address
 from ledger.operations.hosting.adding import add_ledger
 from ledger.operations.hosting.inheriting import shared_secrets
@@ -106,7 +107,8 @@ def migrate_command(names: Names = None) -> None:
     def migrate(settings: Settings) -> tuple[bool, str]:
         with owned(settings, there=True) as owner:
             ran = upgrade(owner, settings)
-            ensure_read_models(owner)  # or the ledger's first visitor would wait for it
+            # Or the ledger's first visitor would wait for it.
+            ensure_read_models(owner, configured_read_check(settings))
         return True, f"đã chạy {', '.join(ran)}" if ran else "đã ở cấu trúc mới nhất"
 
     with existing_register() as opened:

@@ -237,7 +237,11 @@ def _answering(settings: Settings) -> LogView:
 def _seen(settings: Settings, view: LogView, shown: set[str]) -> Iterator[dict[str, str]]:
     """Return problems that the log could not report itself, or because it is not running."""
     address = settings.app_url or settings.database_url or running_at(settings.data)
-    for part, cause in LedgerHealth(settings, address).faults().items():
+    health = LedgerHealth(settings, address)
+    faults = health.faults()
+    for reason in health.unchecked.values():
+        say(f"khi đọc sổ: {reason}")
+    for part, cause in faults.items():
         code, says = _CODES.get(part, part.name), f"{part.value}: {cause}"
         if part is ServicePart.DISK and full_disk(settings.log_home, ROOM_BYTES):
             code, says = "DISK_FULL", f"{cause}. {TROUBLES['DISK_FULL']}"

@@ -43,6 +43,7 @@ _MODULES = {
     "ledgers": "ledgers",
     "reports": "reports",
     "backups": "backup restore reopen",
+    "repairing": "repair",
     "verifying": "verify",
     "keys": "keys",
     "log": "log",

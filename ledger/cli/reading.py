@@ -460,6 +460,9 @@ def feed_command(  # noqa: PLR0913 — each is an option
         typer.Option(help="comma: CSV có dấu phẩy thập phân và dấu chấm phẩy."),
     ] = "point",
     live: Annotated[bool, typer.Option("--live", help="Bỏ các dòng đã xóa.")] = False,
+    unverified: Annotated[
+        bool, typer.Option("--unverified", help="Vẫn lấy số liệu khi sổ không qua kiểm chứng.")
+    ] = False,
 ) -> None:
     """Các dòng của một bảng đọc đã thay đổi sau một vị trí."""
     comma = decimal == "comma"
@@ -470,7 +473,7 @@ def feed_command(  # noqa: PLR0913 — each is an option
         resume = content_of(resume_file).decode(errors="replace").strip()
     asked = FeedRequest(
         name, season, cluster, moment(as_of), day(valid_on), after or None, resume, cursor, limit,
-        live,
+        live, unverified,
     )  # fmt: skip
     with opened() as ledger:
         if limit is None and cursor is None and not json:

@@ -6,7 +6,9 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import say
+from ledger.journal.verdict import VerdictFile
 from ledger.operations.bootstrap import addresses, rebuild
+from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.projections.rebuilding import Progress
 from ledger.projections.shipped import PROJECTIONS
 from ledger.settings import Settings
@@ -24,6 +26,12 @@ def rebuild_command(
             metavar="[TÊN]…", help=f"Bảng đọc: {', '.join(p.name for p in PROJECTIONS)}."
         ),
     ] = None,
+    without_damaged: Annotated[
+        bool,
+        typer.Option(
+            "--without-damaged", help="Cách cuối cùng: bỏ qua các chuỗi sự kiện đã bị sửa."
+        ),
+    ] = False,
 ) -> None:
     """Dựng lại các bảng đọc từ sự kiện, trong khi mọi người vẫn làm việc."""
     known = {p.name for p in PROJECTIONS}
@@ -31,10 +39,16 @@ def rebuild_command(
         raise typer.BadParameter(
             f"không có bảng đọc {', '.join(strange)}; có: {', '.join(sorted(known))}"
         )
-    with addresses(Settings(), there=True) as where:
-        position = rebuild(where.owner, list(names or []), _report)
+    settings = Settings()
+    with addresses(settings, there=True, despite_damage=True) as where:
+        position = rebuild(
+            where.owner, list(names or []), _report,
+            checked=configured_read_check(settings), without_damaged=without_damaged,
+        )  # fmt: skip
     say("", err=True)
     say(f"đã dựng lại đến sự kiện số {position}")
+    if warning := VerdictFile(settings.log_home).read().warning:
+        say(f"CHÚ Ý: {warning}; chạy «thidua verify» để xem lại", err=True)
 
 
 def _report(progress: Progress) -> None:

@@ -15,7 +15,7 @@ from ledger.exports.reporting import access
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.exports.reporting.layout import extend
 from ledger.journal.server.addresses import address_for
-from ledger.operations.bootstrap import CannotRun, addresses, keyring, open_ledger
+from ledger.operations.bootstrap import CannotRun, addresses, keyring, log_view, open_ledger
 from ledger.operations.bootstrap.reports import report_keeper
 from ledger.settings import Settings
 
@@ -47,7 +47,11 @@ def run_command(
     settings = Settings()
     with (
         addresses(settings, there=True) as where,
-        closing(open_ledger(where.service, None, pool=3, named_by=keyring(settings))) as ledger,
+        closing(
+            open_ledger(
+                where.service, None, pool=3, log=log_view(settings), named_by=keyring(settings)
+            )
+        ) as ledger,
         closing(report_keeper(settings, where, ledger)) as keeper,
     ):
         if refill or not follow:

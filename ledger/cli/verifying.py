@@ -25,10 +25,12 @@ from ledger.cli.in_english.verdicts import verification_said
 from ledger.cli.language import is_english
 from ledger.cli.screen import All, is_brief, show
 from ledger.journal.server.embedded import ServerUnavailable
+from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
 from ledger.kernel.durable import replace
 from ledger.kernel.system_errors import in_words
 from ledger.kernel.values import counted
 from ledger.operations.bootstrap import addresses, keyring
+from ledger.operations.bootstrap.verdicts import verify_and_note
 from ledger.operations.bootstrap.verification_request import verification_request
 from ledger.operations.hosting.outcomes import note_outcome
 from ledger.settings import Settings
@@ -55,6 +57,11 @@ Json = Annotated[
 ]
 EVERY_SECONDS = 0.5
 _EXAMPLES = 2
+_STILL_FAILED = f"Sổ ngừng xuất số liệu cho đến khi qua một lần kiểm chứng toàn bộ; {WHAT_TO_DO}"
+_STILL_FAILED_IN_ENGLISH = (
+    "Feeds and documents are refused until a full verification passes; see "
+    "docs/operator/incidents.md"
+)
 
 
 def register(app: typer.Typer) -> None:
@@ -89,16 +96,16 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
         expect_writable(save)
     settings = Settings()
     try:
-        with addresses(settings, there=True) as where:
+        with addresses(settings, there=True, despite_damage=True) as where:
             if quick:
                 apps = keyring(settings).known_apps()
                 request = Request(conninfo=where.owner, apps=apps, quick=True, every_form=True)
-                found = verify_ledger(request)
+                found = verify_and_note(settings, request).result
             else:
                 request = verification_request(
                     settings, where.owner, policy, pin, since, signatures=not no_signatures
                 )
-                found = verify_ledger(request, _Progress(quiet=json))
+                found = _verify(settings, request, is_own=not (policy or pin), quiet=json)
     except (psycopg.Error, ServerUnavailable, OSError) as error:
         says = in_words(error) if isinstance(error, OSError) else error
         failed = (
@@ -114,9 +121,21 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
         _show(found)
     else:
         _say(found, json=json)
+    if VerdictFile(settings.log_home).read().failures and not json:
+        complain(_STILL_FAILED_IN_ENGLISH if is_english() else _STILL_FAILED)
     if save and found.newest and found.code in {SOUND, ERASED}:
         replace(save, found.newest.bytes())
     raise typer.Exit(found.code)
+
+
+def _verify(
+    settings: Settings, request: Request, *, is_own: bool, quiet: bool
+) -> VerificationResult:
+    """Verify. Only the ledger's own policy gives a verdict: a wrong one fails any ledger."""
+    progress = _Progress(quiet=quiet)
+    if is_own:
+        return verify_and_note(settings, request, progress).result
+    return verify_ledger(request, progress)
 
 
 def note_verdict(settings: Settings, result: VerificationResult) -> None:

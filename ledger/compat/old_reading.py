@@ -1,17 +1,44 @@
-"""Methods of the cache and of a card's rows that only programs for earlier releases call."""
+"""Ways of reading events, the cache and a card's rows that only earlier programs use."""
 
-from collections.abc import Callable, Collection, Hashable
+from collections.abc import Callable, Collection, Hashable, Sequence
 from decimal import Decimal
-from typing import TypeVar
+from functools import lru_cache
+from typing import Any, TypeVar
+
+from psycopg import Connection
+from psycopg.rows import tuple_row
 
 from ledger.aggregates.scorecard import Layer
+from ledger.journal.event_rows import Row
 from ledger.journal.kept import Kept
+from ledger.journal.mapper import decode, with_erasable
 from ledger.journal.reads import all_under, note
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.projections.scores import SCORE, CardDraft
 
 T = TypeVar("T")
 FIGURE = SCORE.names[SCORE.key :].index("figure")
+_ERASED_BY = (
+    "select position, min(ordered) from ledger.erasures where position = any(%s) group by position"
+)
+
+decode_known = lru_cache(maxsize=16_384)(decode)
+"""`decode` with a cache. Like `decoded`, it does not check that an event is the signed one."""
+
+
+def decoded(connection: Connection[Any], rows: Sequence[Row], *, whole: bool) -> list[AnyRecorded]:
+    """Return rows as events; an erased one has the position of the order that erased it."""
+    if not whole:
+        return [decode_known(topic, state) for topic, state, *_ in rows]
+    found = [with_erasable(decode_known(*row[:2]), row[2]) for row in rows]
+    if not (gone := [r.position for r in found if r.erased]):
+        return found
+    orders: dict[int, int] = dict(
+        connection.cursor(row_factory=tuple_row).execute(_ERASED_BY, (gone,))
+    )
+    return [
+        r.model_copy(update={"erased_by": orders.get(r.position)}) if r.erased else r for r in found
+    ]
 
 
 class OldKept(Kept):

@@ -10,6 +10,7 @@ import time
 from abc import abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from functools import partial
 from threading import Event, Lock, Thread
 from typing import Any, NamedTuple, Self
 
@@ -245,7 +246,8 @@ class BatchRunner:
     def _step(self) -> tuple[int, int] | None:
         """Process one batch; return its last position and the journal's, or None if not elected."""
         view, application = self.projection.view, self.application
-        log, journal = application.name, application.recorder.datastore
+        log, recorder = application.name, application.recorder
+        read_page = partial(page_after, recorder.datastore, recorder.checked)
         with self._one_at_a_time, self._transaction() as cursor:
             if not view.elected(cursor, log):
                 return None
@@ -259,12 +261,12 @@ class BatchRunner:
             if view.moved and not start.position:  # its statements may still reach the old rows
                 self._clear(cursor)
             try:
-                page = page_after(journal, start, self.projection.topics, self._size)
+                page = read_page(start, self.projection.topics, self._size)
             except HistoryChanged:
                 if not self._clear(cursor):
                     raise
                 start = Bookmark()
-                page = page_after(journal, start, self.projection.topics, self._size)
+                page = read_page(start, self.projection.topics, self._size)
             end = page.end
             if end.position > start.position:
                 decoded: Callable[..., Any] = application.mapper.to_domain_event

@@ -124,7 +124,10 @@ class Certificates:
         """Return a file that is stored or waits in a form; nothing if there is none."""
         with self._recorder.reading(()) as connection:
             asked = f"select body from {_PDFS} where sha256 = %s limit 1"
-            return b"".join(body for (body,) in connection.execute(asked, (file,), binary=True))
+            row = connection.execute(asked, (file,), binary=True).fetchone()
+        if row:
+            self._recorder.checked.expect_file(file, row[0])
+        return row[0] if row else b""
 
     def _cached(self, files: list[str], version: str) -> dict[str, PdfReport | None]:
         with self._recorder.reading(_READS) as connection:

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection, Cursor
 
 from ledger.aggregates.log import STREAM, AppKeyRecovered
+from ledger.journal.checked_reads import CheckedReads
 from ledger.journal.known_keys import KeysMoved, KeyUnknown, KnownSigner, signer
 from ledger.journal.mapper import Stored
 from ledger.journal.statements import Write, columns, inserted
@@ -174,6 +175,22 @@ class SignedEntries:
         else:
             cursor.execute(_LOOK_AT_MANY, (list(before), last), prepare=True)
 
+    def expect_genuine_ends(
+        self,
+        cursor: Cursor[Row],
+        before: Mapping[str, Sequence[AnyRecorded]],
+        checked: CheckedReads,
+    ) -> None:
+        """Check what `look` has read, before new entries link to it. Raises Damaged."""
+        if cursor.pgresult is None:
+            return
+        for stream, key, leaf, entry, begun, _ in cursor.fetchall():
+            if begun and (history := before[stream]):
+                checked.expect_link(cursor.connection, history[-1], entry, leaf, key)
+            elif key and not cursor.connection.execute(_HAS_EVENTS, (stream,)).fetchone():
+                checked.refuse_missing(stream, 1)  # only a stream that had events has a key
+        cursor.scroll(0, "absolute")
+
     def made(self, cursor: Cursor[Row], rows: Sequence[Stored]) -> Made:
         """Return the entries of events about to be written, using what `look` has read.
 
@@ -184,7 +201,7 @@ class SignedEntries:
         links: dict[str, ChainEnd] = {}
         new: list[tuple[str, bytes]] = []
         found = cursor.fetchall()
-        for stream, key, leaf, begun, _ in found:
+        for stream, key, leaf, _, begun, _ in found:
             if not begun and rows[0].position > 1:
                 raise EntriesNotBegun
             if key is None:
@@ -235,6 +252,7 @@ _UNKNOWN = -1
 _LOOK = (
     "select s.stream, (select k.key from ledger.stream_keys k where k.stream = s.stream),"
     " (select e.leaf from ledger.entries e where e.position = s.last),"
+    " (select e.entry from ledger.entries e where e.position = s.last),"
     " exists (select from ledger.entries where position = 1),"
     " (select coalesce(max(originator_version), 0) from ledger.events"
     f" where originator_id = '{STREAM}')"
@@ -244,6 +262,7 @@ _LOOK = (
 # time, as it cannot know the length of the lists, and planning takes longer than the lookup.
 _LOOK_AT_ONE = _LOOK.format("(select %b::text, %b::bigint)")
 _LOOK_AT_MANY = _LOOK.format("unnest(%b::text[], %b::bigint[])")
+_HAS_EVENTS = "select 1 from ledger.events where originator_id = %s limit 1"
 _INTO_ENTRIES = "insert into ledger.entries (position, entry, leaf) "
 _ENTRY = _INTO_ENTRIES + "values (%b, %b, %b)"
 _ENTRIES = _INTO_ENTRIES + "select * from unnest(%b::bigint[], %b::bytea[], %b::bytea[])"

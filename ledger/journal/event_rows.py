@@ -1,42 +1,36 @@
-"""SQL statements that select events, and the decoding of their rows.
+"""SQL statements that select stored events; `CheckedReads` turns their rows into events.
 
-Callers append their own conditions, with values as parameters. An event whose erasable part was
-erased is returned with the position of the erasure order.
+Callers append their own conditions, with values as parameters.
 """
 
-from collections.abc import Sequence
-from functools import cache, lru_cache
+from functools import cache
 from typing import Any
 
 from psycopg import Connection
 from psycopg.rows import tuple_row
 
-from ledger.journal.mapper import decode, with_erasable
-from ledger.kernel.events import AnyRecorded
-
 Row = tuple[Any, ...]
-
-decode_known = lru_cache(maxsize=16_384)(decode)
-"""`decode`, remembering events by their stored bytes: an act reads the same streams several times.
-
-It has room for a season of 600 units, so that a page on all of them decodes only what is new.
-Only for answers and decisions: verification decodes everything itself. Erasable parts are not in
-these bytes and never remembered.
-"""
 
 FEW = 2
 """Up to this many streams are passed as single parameters; more are passed as a list."""
 
-PLAIN = "select topic, state from ledger.events e "
+COLUMNS = "topic, state, originator_id, notification_id"
+"""Stream and position are signed within the state. They are selected to be compared with it."""
+_COLUMNS_WITH_TEXT = "topic, state, x.body, x.salt, originator_id, notification_id"
+SALT_AND_ENTRY = (
+    "salt, coalesce((select entry from ledger.entries where position = notification_id limit 1),"
+    " (select ''::bytea from ledger.entries limit 1))"
+)
+"""The entry is empty if it is missing, and null if the ledger has no entries at all."""
+
+PLAIN = f"select {COLUMNS} from ledger.events e "
 EACH = (
-    "select originator_id, topic, state from ledger.events where originator_id = any(%s)"
-    " and notification_id <= %s order by originator_id, originator_version"
+    PLAIN + "where originator_id = any(%s) and notification_id <= %s"
+    " order by originator_id, originator_version"
 )
 _WITH_ERASABLE = "left join ledger.erasable x on x.position = e.notification_id "
-WHOLE = "select topic, state, x.body from ledger.events e " + _WITH_ERASABLE
-_ERASED_BY = (
-    "select position, min(ordered) from ledger.erasures where position = any(%s) group by position"
-)
+WHOLE = f"select {_COLUMNS_WITH_TEXT} from ledger.events e {_WITH_ERASABLE}"
+WITH_ENTRIES = f"select {COLUMNS}, {SALT_AND_ENTRY} from ledger.events "
 BEGINNING = "timestamptz '2000-01-01T00:00:00Z'"
 """The time for position 0, before the first event."""
 MOMENT = (
@@ -50,10 +44,21 @@ The time in `ledger.head` may be later and is not used: so one position always h
 # Every row begins with the last position and the time of the given one, even if it has no event.
 _UP_TO = (
     "select h.position, coalesce((select recorded_at from ledger.events"
-    " where notification_id = coalesce(%s::bigint, h.position)), {beginning}), topic, state{body}"
+    " where notification_id = coalesce(%s::bigint, h.position)), {beginning}), {columns}"
     " from ledger.head h left join ledger.events e on originator_id {among}"
     " and notification_id <= coalesce(%s::bigint, 9223372036854775807)"
     " {join}order by originator_id, originator_version"
+)
+# Steps through the index from stream to stream, so a stream without its version 1 is listed too.
+_FIRST_EVENT = (
+    "select originator_id, notification_id from ledger.events where originator_id {}"
+    " and originator_id < %(end)s order by originator_id, originator_version limit 1"
+)
+_STREAMS = (
+    f"with recursive firsts as (({_FIRST_EVENT.format('>= %(prefix)s')}) union all"
+    f" select n.* from firsts f, lateral ({_FIRST_EVENT.format('> f.originator_id')}) n)"
+    " select originator_id from firsts"
+    " where notification_id <= coalesce(%(until)s, notification_id) order by originator_id"
 )
 
 
@@ -71,22 +76,14 @@ def up_to(*, whole: bool, few: int) -> str:
     """
     return _UP_TO.format(
         beginning=BEGINNING,
-        body=", x.body" if whole else "",
+        columns=_COLUMNS_WITH_TEXT if whole else COLUMNS,
         join=_WITH_ERASABLE if whole else "",
         among=f"in ({', '.join(['%s'] * few)})" if few else "= any(%s)",
     )
 
 
-def decoded(connection: Connection[Any], rows: Sequence[Row], *, whole: bool) -> list[AnyRecorded]:
-    """Return rows as events; an erased one has the position of the order that erased it."""
-    if not whole:
-        return [decode_known(topic, state) for topic, state in rows]
-    found = [with_erasable(decode_known(topic, state), erasable) for topic, state, erasable in rows]
-    if not (gone := [r.position for r in found if r.erased]):
-        return found
-    orders: dict[int, int] = dict(
-        connection.cursor(row_factory=tuple_row).execute(_ERASED_BY, (gone,))
-    )
-    return [
-        r.model_copy(update={"erased_by": orders.get(r.position)}) if r.erased else r for r in found
-    ]
+def stream_ids(connection: Connection[Any], prefix: str, until: int | None) -> tuple[str, ...]:
+    """Return in order the ids of the streams with a prefix that had begun by a position."""
+    params = {"prefix": prefix, "end": prefix + "\uffff", "until": until}
+    rows = connection.cursor(row_factory=tuple_row).execute(_STREAMS, params).fetchall()
+    return tuple(row[0] for row in rows)

@@ -91,7 +91,7 @@ class Kept:
         """Keep nothing yet."""
         self._recorder = recorder
         self._lock = Lock()
-        self._looked = 0.0
+        self._looked, self._verdict_length = 0.0, 0
         self._cache = _Cache(-1, -1, (-1, None))
 
     def look(self, since: float | None = None) -> None:
@@ -104,6 +104,10 @@ class Kept:
             self.go_on()
             return
         looked, recorder = monotonic(), self._recorder
+        # A repair changes answers without an event, and always extends the verdict.
+        if (length := recorder.checked.verdicts.read().length) != self._verdict_length:
+            self._verdict_length = length
+            recorder.history_changed()
         with recorder.reading(()) as connection:
             history, seen = recorder.history(), self._cache
             known, mark = seen.head

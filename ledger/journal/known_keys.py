@@ -24,6 +24,7 @@ _BEGUN = (
     " from ledger.keys_announced k"
 )
 _LAST = f"select {_SIGNER} from ledger.entries order by position desc limit 1"
+_SIGNERS = f"select distinct {_SIGNER} from ledger.entries"
 _EVER = f"select exists (select from ledger.entries where {_SIGNER} = %s)"
 
 
@@ -90,6 +91,11 @@ def has_signed(connection: Connection[Any], k: str) -> bool:
     """Say whether the key with this id has signed any entry."""
     cursor = connection.cursor(row_factory=tuple_row)
     return cursor.execute(_EVER, (k,)).fetchone() == (True,)
+
+
+def signers(connection: Connection[Any]) -> set[str]:
+    """Return the ids of the keys that entries name as their signers."""
+    return {k for (k,) in connection.cursor(row_factory=tuple_row).execute(_SIGNERS)}
 
 
 def refuses_new(connection: Connection[Any], kept: Collection[str]) -> str | None:

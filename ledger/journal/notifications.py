@@ -13,8 +13,10 @@ from eventsourcing.persistence import InterfaceError, Notification, OperationalE
 from eventsourcing.postgres import PostgresApplicationRecorder, PostgresDatastore
 from psycopg.rows import tuple_row
 
+from ledger.journal.checked_reads import CheckedReads
+from ledger.journal.event_rows import PLAIN
 from ledger.journal.history_marks import mark_at, same_history
-from ledger.journal.mapper import UPCASTERS, decode
+from ledger.journal.mapper import UPCASTERS
 from ledger.journal.server.connecting import expect_primary
 from ledger.kernel.events import TOPICS
 
@@ -26,8 +28,7 @@ PAGE = 1_000
 
 _HEAD = "select position from ledger.head"
 _PAGE = (
-    "select originator_id, originator_version, topic, state, notification_id from ledger.events"
-    " where notification_id > %s and notification_id <= %s"
+    PLAIN + "where notification_id > %s and notification_id <= %s"
     " and coalesce(topic = any(%s::text[]), true) order by notification_id"
 )
 
@@ -63,11 +64,16 @@ def stored_topics(topics: Sequence[str]) -> list[str] | None:
 
 
 def page_after(
-    datastore: PostgresDatastore, start: Bookmark, topics: Sequence[str] = (), size: int = PAGE
+    datastore: PostgresDatastore,
+    checked: CheckedReads,
+    start: Bookmark,
+    topics: Sequence[str] = (),
+    size: int = PAGE,
 ) -> NotificationPage:
     """Return the events of some topics, or all, among the next positions.
 
-    HistoryChanged: the bookmark is not of this journal's history.
+    HistoryChanged: the bookmark is not of this journal's history. Damaged: one of the wanted
+    events was changed, or any event of the page was deleted.
     """
     stored = stored_topics(topics)
     with datastore.get_connection() as connection:  # one server, and so one history
@@ -77,6 +83,7 @@ def page_after(
             start.mark and not same_history(connection, start.position, start.mark)
         ):
             expect_primary(connection)
+            checked.expect_genuine_at(connection, start.position)
             raise HistoryChanged(
                 f"sự kiện số {start.position} đã đọc trước đây không còn trong sổ này (sổ đã được "
                 "khôi phục hoặc là một sổ khác); hãy đọc lại từ đầu"
@@ -85,21 +92,30 @@ def page_after(
             return NotificationPage([], start, head)
         upto = min(head, start.position + size)
         end = Bookmark(upto, mark_at(connection, upto))
-        found = [
-            Notification(*row) for row in cursor.execute(_PAGE, (start.position, upto, stored))
-        ]
-    if topics:  # which topic an old event gets is only known when it is upcast
-        found = [n for n in found if n.topic in topics or decode(n.topic, n.state).topic in topics]
+        rows = cursor.execute(_PAGE, (start.position, upto, stored)).fetchall()
+        events = checked.events(connection, rows)
+        if len(rows) < upto - start.position:
+            checked.expect_no_gaps(connection, start.position + 1, upto)
+    found = [
+        Notification(event.stream, event.version, topic, state, event.position)
+        for (topic, state, _, _), event in zip(rows, events, strict=True)
+        if not topics or event.topic in topics  # an old event's topic is known once it is upcast
+    ]
     return NotificationPage(found, end, head)
 
 
 def notifications_after(
-    datastore: PostgresDatastore, after: int, stop: int, topics: Sequence[str], size: int
+    datastore: PostgresDatastore,
+    checked: CheckedReads,
+    after: int,
+    stop: int,
+    topics: Sequence[str],
+    size: int,
 ) -> Iterator[Notification]:
     """Yield the events after one position and up to another that the journal has."""
     at = Bookmark(after)
     while at.position < stop:
-        found, at, _ = page_after(datastore, at, topics, min(size, stop - at.position))
+        found, at, _ = page_after(datastore, checked, at, topics, min(size, stop - at.position))
         yield from found
 
 
@@ -110,12 +126,16 @@ class JournalSubscription(Subscription[PostgresApplicationRecorder]):
     """
 
     def __init__(
-        self, recorder: PostgresApplicationRecorder, gt: int | None, topics: Sequence[str]
+        self,
+        recorder: PostgresApplicationRecorder,
+        checked: CheckedReads,
+        gt: int | None,
+        topics: Sequence[str],
     ) -> None:
         """Take the recorder, the last position that was read, and the topics; none means all."""
         super().__init__(recorder, gt, topics)
         stored_topics(topics)
-        self._at = Bookmark(gt or 0)
+        self._checked, self._at = checked, Bookmark(gt or 0)
         self._unread: deque[Notification] = deque()
         self._stopping = Event()
 
@@ -137,7 +157,7 @@ class JournalSubscription(Subscription[PostgresApplicationRecorder]):
         """Read a page, and say whether the journal had further positions."""
         datastore, before = self._recorder.datastore, self._at.position
         try:
-            found, self._at, _ = page_after(datastore, self._at, self._topics)
+            found, self._at, _ = page_after(datastore, self._checked, self._at, self._topics)
         except (OperationalError, InterfaceError):
             if datastore.pool.closed:
                 raise

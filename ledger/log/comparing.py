@@ -18,6 +18,7 @@ from ledger.log.restored import restored
 from ledger.log.signer import SignerRefuses, SignerStateLost, last_signed
 from ledger.log.succession import directories, first_of, promise_file_of
 from ledger.log.view import LogView
+from ledger.log.vouching import Vouching
 from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError
 from ledger.proofs.merkle.tiles import WIDTH
 from ledger.proofs.signing.promises import LOST, PromisesLost, newest_promises
@@ -63,6 +64,9 @@ def expect_history(connection: Connection[Any], view: LogView, *, at_home: bool)
             sizes.append(size := published.checkpoint.size)
             n, within = divmod(size - 1, WIDTH)
             leaves.append((size, view.tile(0, n, within + 1)[-HASH_BYTES:], "ký"))
+            # An earlier entry that differs from the log's is a forgery, and no other history.
+            logged = Vouching(view, tuple).logged_leaf
+            leaves = [one for one in leaves if one[0] >= size or logged(one[0]) != one[1]]
             sizes.append(last_signed(view.directory / "signer", published.checkpoint.origin).size)
 
     positions = [position for position, _, _ in leaves]

@@ -17,6 +17,7 @@ from psycopg.rows import TupleRow
 from ledger.journal.event_rows import last_position
 from ledger.journal.log_history import successors
 from ledger.journal.server.connecting import expect_primary
+from ledger.journal.verdict import WHAT_TO_DO
 from ledger.kernel.system_errors import is_there
 from ledger.log.advice import ALARMS
 from ledger.log.alarm import Alarm, CannotRun
@@ -33,8 +34,6 @@ from ledger.proofs.merkle.proofs import root_from_tiles
 from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError, ProofError
 from ledger.proofs.merkle.tiles import WIDTH, TileReader
 from ledger.proofs.signing.promises import last_promised
-
-_SAMPLES = 64
 
 
 class LedgerBehind(CannotRun):
@@ -76,6 +75,10 @@ class Keepers(NamedTuple):
         for name, kept in self.witnesses(policy_of(self.view)).kept(self.origin, note).items():
             found[f"nhân chứng {name}"] = KnownTree(kept.size, kept.root)
         return found
+
+
+class LastEntryDiffers(LedgerBehind):
+    """The ledger is long enough, but has another history, or its last entry was tampered with."""
 
 
 class DiskError(OSError):
@@ -171,11 +174,12 @@ def _compare(
             raise _behind(f"nhật ký đã tích hợp {integrated} sự kiện, sổ chỉ có {head}")
         try:
             _refuse_others(known, integrated, read)
-            other = next(_others(connection, integrated, read), None)
+            is_same = not integrated or _has_last_leaf(connection, integrated, read)
         except ProofError:
             return  # tiles are missing: the log reports that, and cannot publish
-        if other:
-            raise _behind(f"mục số {other} trong sổ không còn là mục đã tích hợp")
+        if not is_same:
+            finding = _behind(f"mục số {integrated} trong sổ không còn là mục đã tích hợp")
+            raise LastEntryDiffers(f"{finding}. Nếu «thidua verify» báo sổ bị sửa: {WHAT_TO_DO}")
 
 
 def _refuse_others(known: Mapping[str, KnownTree], integrated: int, read: TileReader) -> None:
@@ -185,19 +189,14 @@ def _refuse_others(known: Mapping[str, KnownTree], integrated: int, read: TileRe
             raise _behind(f"{who} giữ gốc khác của cây {said.size} sự kiện")
 
 
-def _others(connection: Connection[TupleRow], size: int, read: TileReader) -> Iterator[int]:
-    """Yield the sampled positions whose entry in the database is not the leaf of the tree."""
-    step = max(size // _SAMPLES, 1)
-    positions = sorted({*range(size, 0, -step), *range(max(size - _SAMPLES, 0) + 1, size + 1)})
-    rows = connection.execute(
-        "select position, coalesce(leaf, '') from ledger.entries where position = any(%s)",
-        (positions,),
-    )
-    leaves = {position: bytes(leaf) for position, leaf in rows}
-    for position in positions:
-        n, within = divmod(position - 1, WIDTH)
-        if read(0, n, within + 1)[-HASH_BYTES:] != leaves.get(position):
-            yield position
+def _has_last_leaf(connection: Connection[TupleRow], size: int, read: TileReader) -> bool:
+    """Return whether the database has the tree's last leaf, and so the same history.
+
+    An earlier entry that differs then is a forgery, which reads refuse and `thidua repair` mends.
+    """
+    n, within = divmod(size - 1, WIDTH)
+    row = connection.execute("select leaf from ledger.entries where position = %s", (size,))
+    return row.fetchone() == (read(0, n, within + 1)[-HASH_BYTES:],)
 
 
 def _behind(finding: str) -> LedgerBehind:

@@ -16,9 +16,11 @@ from typing import Any, TypeVar
 
 import psycopg
 
+from ledger.journal.checked_reads import CheckedReads
 from ledger.journal.clock import ClockWatch, ClockWrong
 from ledger.journal.server.replication import is_not_replicated
 from ledger.journal.server.standbys import missing_standby
+from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
 from ledger.kernel.patience import within
 from ledger.kernel.system_errors import NO_ROOM, is_there
 from ledger.kernel.values import VIETNAM
@@ -27,6 +29,7 @@ from ledger.log.alarm import CannotRun
 from ledger.log.comparing import expect_history
 from ledger.operations import probes
 from ledger.operations.bootstrap import keyring, log_view, promise_file
+from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.failed_acts import failed_act, forget_failed_act, note_failed_act, size_of
 from ledger.operations.troubles import lost_database, trouble_of
 from ledger.proofs.signing.keys import APP, Keyring, KeyUnusable
@@ -67,6 +70,7 @@ class ServicePart(Enum):
     STANDBY = "máy dự phòng đồng bộ"
     ACTS = "việc ghi"
     CLOCK = "đồng hồ"
+    VERIFICATION = "kiểm chứng"
 
     @property
     def code(self) -> str:
@@ -112,11 +116,14 @@ class LedgerHealth:
         """
         self._settings, self._service, self._shared = settings, service or "", shared
         self._found: Faults = {}
+        self.unchecked: dict[str, str] = {}
+        """The checks of reads that are impossible on this host, as `faults` last found them."""
         self._clock = ClockWatch()
         self._began, self._is_away = -float("inf"), False
         self.checks: dict[ServicePart, Check] = {
             ServicePart.PROMISES: lambda: probes.why_promises_closed(promise_file(settings)),
             ServicePart.KEYS: self._keys,
+            ServicePart.VERIFICATION: self._verdict,
             ServicePart.LOG: lambda: probes.log_trouble(log_view(settings), 0),
         }
         """The checks that come after those of disk and database."""
@@ -166,6 +173,7 @@ class LedgerHealth:
             }
             if not found[ServicePart.HISTORY]:
                 found |= self._credentials(connection)
+                self.unchecked = self._read_check().outside.unchecked(connection)
             if (says := failed_act(promises)) is not None and not found[ServicePart.STANDBY]:
                 found |= (refused := _rehearsed(connection, self._service)) or {
                     ServicePart.ACTS: says
@@ -173,6 +181,13 @@ class LedgerHealth:
                 if not (refused or says):
                     forget_failed_act(promises)
         return {part: cause for part, cause in found.items() if cause}
+
+    def _read_check(self) -> CheckedReads:
+        return configured_read_check(self._settings)
+
+    def _verdict(self) -> str | None:
+        warning = VerdictFile(self._settings.log_home).read().warning
+        return warning and f"{warning}; {WHAT_TO_DO}"
 
     def _credentials(self, connection: psycopg.Connection[Any]) -> dict[ServicePart, str | None]:
         """Try the key and the login that the service would use; `connection` may be the owner's."""
@@ -342,6 +357,9 @@ class ServiceHealth(LedgerHealth):
 
     def _compare(self, connection: psycopg.Connection[Any]) -> None:
         self._promises.compare(connection, again=True)
+
+    def _read_check(self) -> CheckedReads:
+        return self._ledger.checked
 
     def _credentials(self, _: psycopg.Connection[Any]) -> dict[ServicePart, str | None]:
         return {}  # the pool has logged in as the service, and `_keys` compares the key

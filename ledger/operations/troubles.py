@@ -4,10 +4,12 @@ import re
 
 import psycopg
 
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.clock import ClockWrong
 from ledger.journal.migrations import EditedMigration
 from ledger.journal.server.connecting import cause
 from ledger.journal.server.programs import ServerUnavailable
+from ledger.journal.verdict import WHAT_TO_DO
 from ledger.kernel.system_errors import in_words
 from ledger.log.alarm import CannotRun
 from ledger.proofs.merkle.reading import MerkleError
@@ -41,6 +43,8 @@ def trouble_of(error: Exception) -> str:
         says = lost
     elif isinstance(error, _FOR_OPERATORS):
         says = str(error)
+    elif isinstance(error, Damaged):  # its own message names a unit
+        says = f"sổ có dữ liệu đã bị sửa; {WHAT_TO_DO}"
     elif isinstance(error, OSError):
         says = in_words(error)
     elif isinstance(error, psycopg.Error):

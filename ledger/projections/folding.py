@@ -1,6 +1,6 @@
 """Bulk folding: worker processes fold ranges of streams into rows and write them by COPY.
 
-A worker holds the rows of one stream at a time, however long the journal is. The stream ids are
+A worker holds the rows of a few streams at a time, however long the journal is. The stream ids are
 divided into spans with about the same number of events. A worker that has finished a span takes the
 next one.
 """
@@ -10,16 +10,17 @@ import os
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from itertools import pairwise
+from functools import partial
+from itertools import chain, pairwise
 from typing import Any, NamedTuple, Self
 
 from psycopg import Connection
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL
 
-from ledger.journal.mapper import decode
+from ledger.journal.checked_reads import CheckedReads, Histories
+from ledger.journal.event_rows import WITH_ENTRIES
 from ledger.journal.server.connecting import connect
-from ledger.kernel.events import AnyRecorded
 from ledger.projections.projection import Projection, RowBuilder, Rows, Table, in_memory, kind_of
 from ledger.projections.row_text import CSV, as_csv, supported
 from ledger.projections.tables import SHADOW, TableSet
@@ -157,32 +158,31 @@ class _Copy:
         self._waiting, self._rows = [], 0
 
 
+ReadHistories = Callable[[Connection[Any], Iterable[TupleRow]], Histories]
+"""Turns rows into the histories of their streams, as `CheckedReads.histories` does."""
+
+
 def streams_of(
-    connection: Connection[TupleRow], kinds: Sequence[str], upto: int, span: StreamSpan
-) -> Iterator[tuple[str, list[AnyRecorded]]]:
-    """Return the streams of some kinds with their events up to a position, one stream at a time.
+    connection: Connection[TupleRow],
+    kinds: Sequence[str],
+    upto: int,
+    span: StreamSpan,
+    read: ReadHistories | None = None,
+) -> Histories:
+    """Return the streams of some kinds with their events up to a position, a few at a time.
 
     The connection must be in a transaction, which the cursor lives in.
     """
-    connection.execute("set local enable_sort = off")
+    connection.execute("set local enable_sort = off; set local jit = off")
     with connection.cursor(name="streams", binary=True) as cursor:
         cursor.execute(
-            "select originator_id, topic, state from ledger.events"
-            " where originator_id > %s and originator_id <= %s and notification_id <= %s"
-            " and split_part(originator_id, '/', 1) = any(%s)"
+            WITH_ENTRIES + "where originator_id > %s and originator_id <= %s"
+            " and notification_id <= %s and split_part(originator_id, '/', 1) = any(%s)"
             " order by originator_id, originator_version",
             (*span, upto, list(kinds)),
         )
-        stream, history = "", list[AnyRecorded]()
-        while rows := cursor.fetchmany(FETCH):
-            for of, topic, state in rows:
-                if of != stream:
-                    if history:
-                        yield stream, history
-                    stream, history = of, []
-                history.append(decode(topic, state))
-        if history:
-            yield stream, history
+        rows = chain.from_iterable(iter(partial(cursor.fetchmany, FETCH), []))
+        yield from (read or CheckedReads().histories)(connection, rows)
 
 
 def fold_spans(
@@ -192,6 +192,7 @@ def fold_spans(
     upto: int,
     spans: Iterable[StreamSpan],
     done: Callable[[int], None],
+    read: ReadHistories | None = None,
 ) -> None:
     """Fold spans of streams into tables; `done` is called with the number of events folded."""
     drafts: dict[str, list[type[RowBuilder]]] = defaultdict(list)
@@ -201,7 +202,7 @@ def fold_spans(
     folded = 0
     with _collector_off():
         for span in spans:
-            for stream, history in streams_of(reading, list(drafts), upto, span):
+            for stream, history in streams_of(reading, list(drafts), upto, span, read):
                 for kind_of_draft in drafts[kind_of(stream)]:
                     rows = in_memory(kind_of_draft, stream, history)
                     for table in kind_of_draft.tables:
@@ -220,6 +221,7 @@ def fold_into_shadows(
     upto: int,
     spans: Iterable[StreamSpan],
     done: Callable[[int], None],
+    read: ReadHistories | None = None,
 ) -> None:
     """Fold spans of streams into the shadow tables, over two connections of its own."""
     with (
@@ -229,7 +231,8 @@ def fold_into_shadows(
         # Nothing counts before the swap, whose own commit makes durable all that came before it.
         writing.execute("set synchronous_commit = off")
         tables = [t for p in projections for t in p.tables]
-        fold_spans(reading, Copies(writing, tables, SHADOW), projections, upto, spans, done)
+        copies = Copies(writing, tables, SHADOW)
+        fold_spans(reading, copies, projections, upto, spans, done, read)
 
 
 @contextmanager

@@ -4,20 +4,18 @@ Each row depends on the events of one stream only. So the live tables are right 
 later events. The other streams are folded in memory up to that point in time.
 """
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import date
 from functools import lru_cache
-from itertools import groupby
-from operator import itemgetter
 from typing import Any, NamedTuple
 
 from psycopg import Connection
 
 from ledger.aggregates.season import Season
+from ledger.journal.checked_reads import CheckedReads, Histories
+from ledger.journal.event_rows import WITH_ENTRIES
 from ledger.journal.journal import Cut
-from ledger.journal.mapper import decode
 from ledger.journal.statements import columns
-from ledger.kernel.events import AnyRecorded
 from ledger.projections.directory import DIRECTORY, SEASON
 from ledger.projections.projection import Projection, Rows, Table, in_memory, kind_of
 from ledger.projections.tables import SCHEMA
@@ -75,6 +73,7 @@ def stood(
     tables: Collection[str],
     upto: int,
     valid_on: date | None = None,
+    checked: CheckedReads | None = None,
 ) -> Stood:
     """Return the tables as of a position, on a connection with a fixed snapshot.
 
@@ -91,7 +90,8 @@ def stood(
         if shapes.keys() & {t.name for t in draft.tables}
     ]
     rows: dict[str, list[Sequence[Any]]] = {name: [] for name in shapes}
-    for stream, known in _moved(connection, {kind for kind, _ in drafts}, params):
+    kinds = {kind for kind, _ in drafts}
+    for stream, known in _moved(connection, checked or CheckedReads(), kinds, params):
         history = known if kind_of(stream) in DIRECTORY.drafts else [*filter(keeps, known)]
         for kind, draft in drafts:
             if kind == kind_of(stream):
@@ -117,20 +117,24 @@ def _end_on(day: date, season: Season, rows: Rows) -> None:
 
 
 def _moved(
-    connection: Connection[Any], kinds: Collection[str], params: Mapping[str, Any]
-) -> Iterator[tuple[str, list[AnyRecorded]]]:
+    connection: Connection[Any],
+    checked: CheckedReads,
+    kinds: Collection[str],
+    params: Mapping[str, Any],
+) -> Histories:
     """Return the streams that have moved, each with its events up to the position."""
+    # A stream whose later events were deleted would not seem to have moved.
+    checked.expect_no_gaps(connection, params["upto"] + 1, on_damage=checked.raise_unless_lost)
     with connection.cursor(name="moved", binary=True) as cursor:
         cursor.itersize = _FETCH
         cursor.execute(
-            "select originator_id, topic, state from ledger.events"  # noqa: S608 — our own text
-            f" where notification_id <= %(upto)s and originator_id in (select * from ({_MOVED}) m"
+            f"{WITH_ENTRIES} where notification_id <= %(upto)s"  # noqa: S608 — our own text
+            f" and originator_id in (select * from ({_MOVED}) m"
             "  where split_part(originator_id, '/', 1) = any(%(kinds)s))"
             " order by originator_id, originator_version",
             {**params, "kinds": list(kinds)},
         )
-        for stream, found in groupby(cursor, key=itemgetter(0)):
-            yield stream, [decode(topic, state) for _, topic, state in found]
+        yield from checked.histories(connection, cursor)
 
 
 def _clause(table: Table, rows: Sequence[Sequence[Any]]) -> tuple[str, dict[str, Any]]:

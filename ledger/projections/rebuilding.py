@@ -6,13 +6,13 @@ were recorded during the rebuild.
 """
 
 import multiprocessing
+import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass
-from itertools import groupby
-from operator import itemgetter
+from dataclasses import dataclass, field
+from functools import partial
 from typing import NamedTuple
 
 import psycopg
@@ -20,10 +20,10 @@ from psycopg import Connection, Cursor
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL, Identifier
 
-from ledger.journal.event_rows import last_position
-from ledger.journal.mapper import decode
+from ledger.journal.checked_reads import CheckedReads, Damaged
+from ledger.journal.damage_scan import damaged_events, in_one_message
+from ledger.journal.event_rows import WITH_ENTRIES, last_position
 from ledger.journal.server.connecting import connect
-from ledger.kernel.events import AnyRecorded
 from ledger.projections.folding import Spans, divided, estimated, fold_into_shadows
 from ledger.projections.projection import Projection, Table
 from ledger.projections.tables import (
@@ -87,16 +87,39 @@ class Rebuild:
     conninfo: str
     projections: Sequence[Projection]
     workers: int = 2
+    checked: CheckedReads = field(default_factory=CheckedReads)
+    without_damaged: bool = False
+    """Leave damaged streams out. Otherwise only those are left out whose loss was accepted."""
 
     def run(self, report: Report = lambda _: None) -> int:
         """Rebuild the read models and put them in place; return their position.
 
-        ViewsInTheWay: somebody's views cannot move to the new tables; the live ones stay.
+        The live tables stay if this raises Damaged, which names all damaged streams, or
+        ViewsInTheWay: somebody's views cannot move to the new tables.
         """
+        try:
+            return self._run(report)
+        except (Damaged, RuntimeError):  # the latter is all that is known of a helper's failure
+            with connect(self.conninfo) as owner:
+                damages = damaged_events(self.checked, owner)
+            if not (damages := [*filter(self._stops, damages)]):
+                raise
+            says = f"chưa dựng lại được bảng đọc, vì {in_one_message(damages)}"
+            raise Damaged(says) from None
+
+    def _stops(self, damage: Damaged) -> bool:
+        return not (self.without_damaged or damage.subject in self.checked.verdicts.read().losses)
+
+    def _on_damage(self, damage: Damaged) -> None:
+        if self._stops(damage):
+            raise damage
+
+    def _run(self, report: Report) -> int:
         tables = all_tables(self.projections)
         with connect(self.conninfo, autocommit=True) as owner, replacing(owner, tables):
             owner.execute("select pg_advisory_lock(%s)", (_LOCK,))
             upto = last_position(owner)
+            self.checked.expect_no_gaps(owner, on_damage=self._on_damage)
             with owner.transaction():
                 for table in tables:
                     owner.execute(SQL("drop table if exists {}").format(SHADOW.of(table)))
@@ -123,7 +146,8 @@ class Rebuild:
         with Spans(divided(owner, upto, many)) as spans, ExitStack() as stack:
 
             def work(done: Callable[[int], None]) -> None:
-                fold_into_shadows(self.conninfo, self.projections, upto, spans, done)
+                read = partial(self.checked.histories, on_damage=self._on_damage)
+                fold_into_shadows(self.conninfo, self.projections, upto, spans, done, read)
 
             others = [stack.enter_context(helper(work)) for _ in range(helpers)]
 
@@ -147,20 +171,19 @@ class Rebuild:
 
     def _catch_up(self, cursor: Cursor[TupleRow], upto: int, head: int) -> None:
         """Apply the events of (upto, head] to the shadow tables."""
-        cursor.execute(
-            "select originator_id, topic, state, notification_id > %s from ledger.events"
-            " where notification_id <= %s and originator_id in"
+        connection = cursor.connection
+        self.checked.expect_no_gaps(connection, upto + 1, head, self._on_damage)
+        rows = cursor.execute(
+            WITH_ENTRIES + "where notification_id <= %s and originator_id in"  # noqa: S608 — our own text
             " (select originator_id from ledger.events where notification_id > %s)"
             " order by originator_id, originator_version",
-            (upto, head, upto),
-        )
+            (head, upto),
+        ).fetchall()
         step = ReadModelsInStep(self.projections)
         difference = Difference()
-        for stream, rows in groupby(cursor.fetchall(), key=itemgetter(0)):
-            before: list[AnyRecorded] = []
-            fresh: list[AnyRecorded] = []
-            for _, topic, state, new in rows:
-                (fresh if new else before).append(decode(topic, bytes(state)))
+        for stream, history in self.checked.histories(connection, rows, self._on_damage):
+            before = [event for event in history if event.position <= upto]
+            fresh = history[len(before) :]
             step.compare(stream, before, fresh, difference)
         difference.write(cursor, place=SHADOW)
 
@@ -215,13 +238,19 @@ class Helper:
         """
         context = multiprocessing.get_context("fork")
         self._folded = context.RawValue("q", 0)
-        self.process = context.Process(target=work, args=(self._done,), daemon=True)
+        self.process = context.Process(target=self._run, args=(work,), daemon=True)
         self.process.start()
 
     @property
     def folded(self) -> int:
         """Return how many events it has folded."""
         return int(self._folded.value)
+
+    def _run(self, work: Callable[[Callable[[int], None]], None]) -> None:
+        try:
+            work(self._done)
+        except Damaged:
+            sys.exit(1)  # without a traceback: the first process reports the damage
 
     def _done(self, events: int) -> None:
         self._folded.value += events

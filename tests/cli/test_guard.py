@@ -81,7 +81,7 @@ NOTHING_RECORDED = {
     *READING, "assess", "awards", "backup", "calendar", "check", "compare-criteria", "complaint", "consistency",
     "dispute", "double-effect", "eligibility", "erasure reapply", "feed", "findings",
     "hearing-file", "keys new", "keys prepare", "keys show", "leadership", "lineage", "log rebuild", "log run",
-    "log move-here", "log status", "migrate", "outcomes", "person list", "acting-pass list", "reading-pass list", "rebuild", "reopen", "reprimands", "restore", "season sample", "signals", "signatures", "signer", "standings",
+    "log move-here", "log status", "migrate", "outcomes", "person list", "acting-pass list", "reading-pass list", "rebuild", "reopen", "repair", "reprimands", "restore", "season sample", "signals", "signatures", "signer", "standings",
     "token", "verify", "what-if", "witness", "year", "reports admit", "reports reader", "reports run",
     "ledgers reports", "ledgers witness", "log release-witness", "reports dismiss",
 }  # fmt: skip

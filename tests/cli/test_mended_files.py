@@ -11,6 +11,7 @@ from zlib import crc32
 import pytest
 
 from bench.calls import counting
+from ledger.kernel import patterns
 from ledger.kernel.refusals import Invalid, NotAllowed, Refused
 from ledger.office.desk import shared
 from ledger.office.filling import KINDS, self_scores
@@ -169,7 +170,7 @@ def test_a_file_in_any_other_spelling_is_the_same_file(stand):
 
 def test_every_form_of_a_day_that_a_cell_may_have_is_among_the_spellings():
     days = [written(form, date(2024, 5, 21)) for form, _ in DAYS]
-    forms = [one for one in vars(cells).values() if isinstance(one, re.Pattern)]
+    forms = [one for one in vars(cells).values() if isinstance(one, patterns.Pattern)]
     dated = [form for form in forms if "{1,2}" in form.pattern and form is not cells._OF]
     assert len(dated) >= 4
     assert [form for form in dated if not any(map(form.fullmatch, days))] == []

@@ -43,14 +43,14 @@ SIGNATURES = {
     "reprimands": "ledger, season, *, cluster=None, unit=None, as_of=None, valid_on=None",
     "events": "ledger, *, after=0, limit=100, as_of=None, valid_on=None, stream=(), stream_prefix=(), topic=(), resume=None, facts=False",
     "event": f"ledger, position, {AT}",
-    "feed": "ledger, name, *, after=0, limit=1000, cursor=None, as_of=None, season=None, cluster=None",
+    "feed": "ledger, name, *, after=0, limit=1000, cursor=None, as_of=None, season=None, cluster=None, unverified=False",
     "search": "ledger, asked, *, as_of=None",
     "what_if": "ledger, scenario",
     "application_of": "ledger, *, whole=False",
     "version_of": "ledger, event",
 }
 CLASSES = {
-    "Actor", "BundleFindings", "CannotRun", "Conflict", "Invalid", "Ledger", "LedgerError", "NotAllowed", "Receipt",
+    "Actor", "BundleFindings", "CannotRun", "Conflict", "Damaged", "Invalid", "Ledger", "LedgerError", "NotAllowed", "Receipt",
     "Refused", "Role", "Scenario", "Settings", "Stale", "Unknown", "VerificationResult", "VerifierInput",
     "ClockWrong", "KeyUnusable", "ServerUnavailable", "Batch", "BatchProjection", "BatchRunner", "BatchView", "HistoryChanged",
     "LedgerApplication", "Recorded", "FactVersion",

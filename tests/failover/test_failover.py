@@ -129,6 +129,7 @@ def the_primary_freezes_and_wakes(province):
 def no_loss_was_told(province):
     assert [ALARM in host.said() for host in province.hosts] == [False, False]
     assert not (province.log / "alarms.jsonl").exists()
+    assert not (province.log.parent / "verdicts.jsonl").exists()
 
 
 def each_host_dies(province):
@@ -243,6 +244,8 @@ def acts_are_lost_under_asynchronous_mode(province):
     tell(f"both hosts told the loss {time.monotonic() - died:.1f} s after the primary's death")
     assert province.head() == replicated
     assert max(province.roots) == replicated + 5
+    assert first.thidua("verify")[0] == 4
+    assert not (province.log.parent / "verdicts.jsonl").exists()  # a loss is no forgery
     one_history_was_signed(province)
 
 

@@ -17,6 +17,7 @@ from psycopg.conninfo import conninfo_to_dict
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
 from ledger.journal import mapper, notifications
+from ledger.journal.checked_reads import CheckedReads
 from ledger.journal.notifications import HistoryChanged
 from ledger.kernel.events import TOPICS, Chronicle
 from tests.journal.putting import CARD, UNDER, adjust, open_review, rename, submit
@@ -156,7 +157,7 @@ def test_the_librarys_own_runner_processes_each_event_once_across_a_restart(stan
 def test_the_library_has_the_private_names_that_we_use():
     """A new release of the library may change them without notice."""
     assert vars(Subscription).keys() >= {"__enter__", "__exit__", "stop"}
-    subscription = notifications.JournalSubscription("recorder", 7, (RENAMED,))
+    subscription = notifications.JournalSubscription("recorder", CheckedReads(), 7, (RENAMED,))
     assert (subscription._recorder, subscription._topics) == ("recorder", (RENAMED,))
     tracking = inspect.signature(PostgresTrackingRecorder._insert_tracking)
     assert list(tracking.parameters) == ["self", "curs", "tracking"]

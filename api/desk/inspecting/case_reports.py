@@ -97,6 +97,7 @@ def report_archive(ledger: Asked, person: CaseReader, case: str) -> Response:
 
 
 def _paper(ledger: Ledger, file: CaseFile, person: str, notes: tuple[str, ...]) -> PrintedPaper:
+    ledger.expect_verified()
     return report_paper(ledger, file, inspecting_as(ledger, person)[0].body, notes)
 
 

@@ -211,6 +211,7 @@ def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
 def events_as_workbook(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return all events that an address asks for as a spreadsheet."""
     sheet, at = _sheet(request, ledger, season, cut)
+    ledger.expect_verified()
     return download(workbook([sheet], at), XLSX, f"cac-viec-da-ghi-{season}.xlsx", at)
 
 
@@ -218,6 +219,7 @@ def events_as_workbook(request: Request, ledger: Asked, season: Code, cut: CutAs
 def events_as_csv(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
     """Return all events that an address asks for as CSV."""
     sheet, at = _sheet(request, ledger, season, cut)
+    ledger.expect_verified()
     return download(csv_text(sheet), CSV, f"cac-viec-da-ghi-{season}.csv", at)
 
 

@@ -1,5 +1,6 @@
 """Pages of one event, with all its facts, and of one clause of the regulation."""
 
+from http import HTTPStatus
 from typing import Annotated
 
 from fastapi import Path, Query
@@ -9,22 +10,24 @@ from starlette.responses import Response
 from api.asking import Asked, Sees, caller_of, ledger_of, page_router
 from api.pages.inspecting.facts import SHOWN_APART, event_of
 from api.pages.offers import desk_to_object
-from api.pages.rendering import CutAsked, Page, render
+from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.scoring.units import raising
 from ledger.acts.overrulings import overruled_with
 from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.audit.evidence.glossary import OPEN_NAMES
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventView
-from ledger.questions.inspecting.entry import entry
+from ledger.questions.inspecting.entry import entry, raw_event
 from ledger.questions.inspecting.history import event, units_concerned
 from ledger.questions.organising.clauses import ClauseView, rules_of_clause
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.directory import names_over_time
+from ledger.questions.organising.persons import Seer
 from ledger.rulebook.regulation import DEFAULT, Coverage, coverage, readings_of
 
 router = page_router()
@@ -40,7 +43,23 @@ def event_page(
     cut: CutAsked,
     to: Sees,
 ) -> Response:
-    """Return one event with all its facts, and its neighbours in the stream."""
+    """Return one event with all its facts, and its neighbours in the stream.
+
+    If that needs damaged data, an inspector still gets the stored text, labelled as signed or not.
+    """
+    try:
+        return _event_page(request, ledger, position, cut, to)
+    except Damaged as damage:
+        if (stored := raw_event(ledger, position)) is None:
+            raise
+        page = Page(f"Sự kiện số {position}")
+        given = {"stored": stored, "damage": str(damage)}
+        return render(request, "stored_event.html", page, status=HTTPStatus.LOCKED, **given)
+
+
+def _event_page(
+    request: Request, ledger: Ledger, position: int, cut: PageCut, to: Seer
+) -> Response:
     answer = event(ledger, position, **cut._asdict(), to=to)
     happened = answer.event
     title = f"Sự kiện số {position}"

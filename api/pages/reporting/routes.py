@@ -88,6 +88,7 @@ def reports_workbook(ledger: Asked, season: Code, cut: CutAsked) -> Response:
     basis = ReportBasis(ledger, season, *cut)
     at = basis.answer.as_of
     book = workbook([report_sheet(name, kind.rows(basis)) for name, kind in REPORTS.items()], at)
+    ledger.expect_verified()
     return download(book, XLSX, f"bao-cao-{season}.xlsx", at)
 
 
@@ -101,6 +102,7 @@ def chart_file(ledger: Asked, season: Code, report: ReportName, cut: CutAsked) -
         answer=reports.basis.answer,
     )
     name = f"bao-cao-{season}-{report.value}.svg"
+    ledger.expect_verified()
     return download(picture.encode(), "image/svg+xml", name, reports.basis.answer.as_of)
 
 

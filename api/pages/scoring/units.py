@@ -26,6 +26,7 @@ from api.pages.scoring.unit_course import (
 )
 from api.pages.scrutiny.matter_rows import UnitMatters, unit_matters
 from ledger.aggregates.scorecard import Scorecard
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Unknown
@@ -151,12 +152,14 @@ def scorecard_page(
     given = {at for line in drawn.values() for _, at, _ in line.cells if at}
     course = course_of(ledger, whole, cut)
     inspects = bool(inspecting_as(ledger, caller_of(request).person))
-    result, matters = ledger.kept.cached(
-        ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
-        partial(_result_and_matters, ledger, explained, cut, inspects=inspects),
-        at=explained.as_of.position,
-        source=(explained.as_of.position, inspects and ledger.certificates.version()),
-    )
+    result = matters = None
+    with suppress(Damaged):  # they depend on the other units too
+        result, matters = ledger.kept.cached(
+            ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
+            partial(_result_and_matters, ledger, explained, cut, inspects=inspects),
+            at=explained.as_of.position,
+            source=(explained.as_of.position, inspects and ledger.certificates.version()),
+        )
     own = _own_desk(request, ledger, whole, course) if cut == (None, None) else None
     forms = own and (own.disagreeing, own.explaining, own.replies)
     around = (course._replace(rank=None), whole.papers, whole.charged, forms)

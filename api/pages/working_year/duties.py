@@ -79,4 +79,5 @@ def duties_as_workbook(
     answer = answer.model_copy(update={"duties": duties, "disputes": disputes})
     names = names_in_season(ledger, season, **cut._asdict())
     sheet = sheet_of_duties(answer, names, ledger.regulations.by_id(answer.regulation))
+    ledger.expect_verified()
     return download(workbook([sheet], answer.as_of), XLSX, f"viec-muon-{season}.xlsx", answer.as_of)

@@ -42,10 +42,19 @@ _LAYERS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "co
 def ends(ledger: Ledger, streams: Sequence[str]) -> list[StreamHead]:
     """Return the last event of each stream; streams without events are left out.
 
-    Refused: the events have no entries yet, so nothing could be proven.
+    Refused: the events have no entries yet, so nothing could be proven. Damaged: one of the streams
+    is damaged, or any event was deleted, which may have been the only one of such a stream.
     """
+    checked = ledger.checked
     with ledger.reading() as connection:
-        found = heads(connection, streams)
+        found, keys = heads(connection, streams), stream_keys(connection, streams)
+    histories = ledger.journal.histories(streams, whole=True)
+    with ledger.glancing() as connection:
+        checked.expect_no_gaps(connection, on_damage=checked.raise_unless_lost)
+        for stream, last in found.items():
+            if last.entry is not None or last.leaf is not None:
+                event = histories[stream][: last.version][-1]
+                checked.expect_link(connection, event, last.entry, last.leaf, keys.get(stream))
     stream_ends = []
     for stream in sorted(found):
         last = found[stream]
@@ -91,6 +100,9 @@ def bundle(ledger: Ledger, position: int) -> bytes:
         rows = [*{row.position: row for row in (*rows, *orders.values())}.values()]
         keys = stream_keys(connection, {row.stream for row in rows})
     rows.sort(key=lambda row: row.position)
+    # These reads refuse a forged or missing event, which the outsider would only find later.
+    ledger.journal.histories(whole, Cut(position))
+    ledger.journal.chosen([*single, *(row.position for row in rows)])
     erased = {position: orders[position].position for position in sorted(orders)}
     if facts.without_reasons:
         rows = [row._replace(erasable=None, erasable_salt=None) for row in rows]

@@ -1,16 +1,22 @@
 """The read models compared with a fold of all events."""
 
-from collections.abc import Callable, Container, Iterator, Sequence
+from collections.abc import Callable, Collection, Container, Iterable, Iterator, Sequence
+from functools import partial
+from itertools import groupby
+from operator import itemgetter
 
 from psycopg import Connection
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL, Composed, Identifier
 
 from ledger.audit.verification.finding import Discrepancy
+from ledger.journal.checked_reads import Histories
+from ledger.journal.mapper import decode
+from ledger.journal.server.connecting import only_reads
 from ledger.projections.folding import EVERYTHING, Copies, fold_spans
 from ledger.projections.projection import Table
 from ledger.projections.shipped import PROJECTIONS
-from ledger.projections.tables import FRESH, LIVE, all_tables
+from ledger.projections.tables import FRESH, LIVE, all_tables, stale
 
 
 def count_rows(
@@ -68,7 +74,23 @@ def compare_rows(
     return findings, (row[0] if row else 0) - (found[0][1] if found else 0)
 
 
-def check_read_models(connection: Connection[TupleRow], head: int) -> Iterator[Discrepancy]:
+def can_compare(connection: Connection[TupleRow]) -> bool:
+    """Return whether the read models can be compared: not on a standby, nor another release's."""
+    return not (only_reads(connection) or stale(connection, PROJECTIONS))
+
+
+def as_stored(
+    lost: Collection[str], _connection: Connection[TupleRow], rows: Iterable[TupleRow]
+) -> Histories:
+    """Yield the histories of streams unchecked: the verifier reports forgeries, and goes on."""
+    for stream, stream_rows in groupby(rows, itemgetter(2)):
+        if stream not in lost:
+            yield stream, [decode(*row[:2]) for row in stream_rows]
+
+
+def check_read_models(
+    connection: Connection[TupleRow], head: int, lost: Collection[str] = ()
+) -> Iterator[Discrepancy]:
     """Fold all events and find every kind of difference, also rows that no event gives.
 
     Rolls the connection's transaction back.
@@ -78,7 +100,9 @@ def check_read_models(connection: Connection[TupleRow], head: int) -> Iterator[D
         connection.execute(SQL("create table {} (like {})").format(FRESH.of(table), LIVE.of(table)))
     no_progress: Callable[[int], None] = lambda _: None  # noqa: E731 — typed
     copies = Copies(connection, tables, FRESH)
-    fold_spans(connection, copies, PROJECTIONS, head, [EVERYTHING], no_progress)
+    fold_spans(
+        connection, copies, PROJECTIONS, head, [EVERYTHING], no_progress, partial(as_stored, lost)
+    )
     for table in tables:
         keys = SQL(", ").join(map(Identifier, table.keys))
         difference = SQL(

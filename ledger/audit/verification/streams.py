@@ -6,7 +6,7 @@ write to `Marks` what the checks in the order of positions need later.
 
 import gc
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from functools import partial
@@ -26,10 +26,10 @@ from ledger.audit.verification.entries import SignedRow, Verify, wrong_with
 from ledger.audit.verification.finding import SIGNED, UNREADABLE, Discrepancy
 from ledger.audit.verification.forked import Worker
 from ledger.audit.verification.marks import NO_COMMAND, Marks, command_mark
-from ledger.audit.verification.read_models import compare_rows
+from ledger.audit.verification.read_models import as_stored, can_compare, compare_rows
 from ledger.audit.verification.replaying import replay
 from ledger.audit.verification.rows import check_part, read_row, read_sound_rows
-from ledger.journal.server.connecting import connect, only_reads
+from ledger.journal.server.connecting import connect
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.folding import EVERYTHING, Copies, Spans, StreamSpan, divided, fold_spans
 from ledger.projections.projection import RowBuilder, Rows, Table, in_memory, kind_of
@@ -86,6 +86,8 @@ _LAST_BEFORE = (
     " min(originator_version) - 1 from ledger.events where notification_id > %s group by 1)"
 )
 """The last entry that each stream of the tail has before it."""
+EXCUSED = b"excused"
+"""Takes the place of a public key that is missing, if its signatures are to be accepted."""
 _NO_LEAF = bytes(HASH_BYTES)
 _ROOM = "set temp_buffers = '128MB'"  # a million events give some 150 MB of rows
 _IN_PILES = (
@@ -194,6 +196,8 @@ class Pass:
     """Whether events with a valid signature are checked for canonical JSON, too."""
     tail: bool = False
     """Whether only rows and entries after the starting position are checked, not whole streams."""
+    lost: Collection[str] = ()
+    """Streams that are not replayed or folded, since their loss was accepted."""
 
     @property
     def signed_form(self) -> bool:
@@ -233,7 +237,7 @@ class Pass:
 
     def _summed(self, connection: Connection[TupleRow]) -> tuple[Table, ...]:
         """Return the tables to compare by checksum, which needs the rows of all streams."""
-        whole = not (self.tail or self.marks.after or only_reads(connection))
+        whole = not (self.tail or self.marks.after) and can_compare(connection)
         return all_tables(SUMMED) if whole else ()
 
     def _fold_again(
@@ -246,7 +250,8 @@ class Pass:
             del found.sums[table.name]
         with self._comparing(connection, tables, found) as copies:
             upto = self.marks.upto
-            fold_spans(connection, copies, projections, upto, [EVERYTHING], lambda _: None)
+            read = partial(as_stored, self.lost)
+            fold_spans(connection, copies, projections, upto, [EVERYTHING], lambda _: None, read)
 
     @contextmanager
     def _comparing(
@@ -308,7 +313,7 @@ class Pass:
                 connection.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
                 connection.execute(SQL("set transaction snapshot {}").format(snapshot))
                 connection.execute(_ROOM)
-                if self.tail or only_reads(connection):
+                if self.tail or not can_compare(connection):
                     self._read(connection, spans, Uncompared(), found, report)
                     return found
                 found.sums = {table.name: 0 for table in self._summed(connection)}
@@ -338,6 +343,11 @@ class Pass:
         for span in spans:
             batches = self._rows(connection, span)
             for stream, (*rows,) in groupby(chain.from_iterable(batches), _stream_of):
+                if stream in self.lost:
+                    # Its unreadable events must not keep the other streams from being compared.
+                    self._stream(stream, rows, of_lost := Found())
+                    found.add([finding._replace(check=SIGNED) for finding in of_lost.findings])
+                    continue
                 history = self._sound_stream(rows) or self._stream(stream, rows, found)
                 read += len(history or ())
                 report(read)
@@ -401,7 +411,10 @@ class Pass:
 
     @property
     def _verify(self) -> Verify:
-        return self.verify or _accept
+        verify = self.verify or _accept
+        if all(public != EXCUSED for public, _ in self.keys.values()):
+            return verify
+        return lambda public, message, sig: public == EXCUSED or verify(public, message, sig)
 
     def _sound_stream(self, rows: Sequence[_Checked]) -> list[AnyRecorded] | None:
         """Mark and return the events of a stream without faults; else None, and mark nothing.

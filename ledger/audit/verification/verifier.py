@@ -26,7 +26,7 @@ can be verified while events are recorded.
 """
 
 import os
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -78,7 +78,7 @@ from ledger.audit.verification.kept_checkpoints import (
 from ledger.audit.verification.marks import Marks
 from ledger.audit.verification.order import check_clock, check_order, clock_steps
 from ledger.audit.verification.persons import check_accounts, check_names
-from ledger.audit.verification.read_models import check_read_models, count_rows
+from ledger.audit.verification.read_models import can_compare, check_read_models, count_rows
 from ledger.audit.verification.regulations import check_regulations, taken_over
 from ledger.audit.verification.rows import (
     check_columns,
@@ -87,7 +87,7 @@ from ledger.audit.verification.rows import (
     orders_of,
     what_is_erased,
 )
-from ledger.audit.verification.streams import CONTENT_ERRORS, Found, Pass
+from ledger.audit.verification.streams import CONTENT_ERRORS, EXCUSED, Found, Pass
 from ledger.audit.verification.tree import KeptTree, Published, check_tree
 from ledger.journal.event_rows import last_position
 from ledger.journal.mapper import decode
@@ -110,6 +110,10 @@ BEGAN = "việc bắt đầu ký mục"
 UNCOMPARED = (
     "máy chủ PostgreSQL chỉ cho đọc nên bảng đọc chưa được so với sự kiện; muốn so thì chạy lệnh "
     "này trên máy chủ chính"
+)
+NOT_REBUILT = (
+    "bảng đọc do một phiên bản khác của chương trình lập nên chưa được so với sự kiện; hãy chạy "
+    "«thidua rebuild»"
 )
 
 Report = Callable[[int, int], None]
@@ -141,6 +145,10 @@ class Request:
     """Whether events must be canonical JSON even where the application's signature is valid."""
     quick: bool = False
     """Whether only the order, the commands, the regulations and the last events are checked."""
+    excused_keys: Collection[str] = ()
+    """Ids of keys whose signatures are accepted unchecked if their public key is missing."""
+    lost: Collection[str] = ()
+    """Streams whose loss was accepted: their rows are checked, but they are in no read model."""
     processes: int = field(default_factory=lambda: os.cpu_count() or 1)
     """How many worker processes read a long ledger; 0: this process reads it."""
 
@@ -284,12 +292,14 @@ class _Snapshot:
         self.reading = Pass(
             request.conninfo,
             self.marks,
-            known_keys(self.trust, request.apps),
+            dict.fromkeys(request.excused_keys, (EXCUSED, ""))
+            | known_keys(self.trust, request.apps),
             request.verify_fn if request.signatures else None,
             self.orders,
             begun=self.without_entry is None or self.without_entry[0] < self.without_entry[1],
             every_form=request.every_form,
             tail=request.quick,
+            lost=request.lost,
         )
 
     def _last_position(self) -> int:
@@ -351,11 +361,14 @@ class _Snapshot:
         published = None
         if self.request.view and trusted_tree and marks.after <= trusted_tree.size <= marks.upto:
             published = Published(self.request.view, trusted_tree.size, marks.after)
+        # Without all public keys, the announcements that say whose turn it is cannot be followed.
+        lacks_keys = not self.trust.apps.keys() >= {*self.request.excused_keys}
         signed = [
             *strays(connection),
             *(
                 (f"vị trí {position}", says)
                 for position, says in out_of_turn(connection, self.trust, marks.after)
+                if not lacks_keys
             ),
         ]
         whole = not self.request.quick
@@ -419,7 +432,7 @@ class _Snapshot:
         yield from check_bundles(connection, marks.after)
         yield from check_names(connection)
         yield from check_accounts(connection)
-        if not only_reads(connection):
+        if can_compare(connection):
             yield from self._check_surplus_rows(found)
 
     def _check_surplus_rows(self, found: Found) -> Iterator[Discrepancy]:
@@ -435,15 +448,16 @@ class _Snapshot:
                 where = f"{name}, từ vị trí {self.marks.after + 1}"
                 yield Discrepancy("read models", where, says)
             return
-        for finding in check_read_models(self.connection, self.marks.upto):
+        for finding in check_read_models(self.connection, self.marks.upto, self.request.lost):
             if finding.where not in known:
                 yield finding
 
     def _remarks(self) -> list[str]:
         """Return what every verification of this ledger says, sound or not."""
-        standby = [UNCOMPARED] if only_reads(self.connection) else []
+        why = UNCOMPARED if only_reads(self.connection) else NOT_REBUILT
+        uncompared = [] if can_compare(self.connection) else [why]
         recorded = [*recovered_keys(self.connection), *taken_over(self.connection)]
-        return [*self.kept.remarks, *recorded, *standby]
+        return [*self.kept.remarks, *recorded, *uncompared]
 
     def _newest(self) -> Note | None:
         """Return the newest trusted checkpoint, if the ledger has all its events."""

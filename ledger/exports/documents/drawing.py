@@ -124,6 +124,7 @@ class Drawing:
 
         It cites the laws of its own day; while that is open, those of the point in time.
         """
+        self._ledger.expect_verified()
         day = typed.date or self.valid_on or self.at.astimezone(VIETNAM).date()
         return with_laws_dated(self.content(wanted, typed), day)
 

@@ -57,6 +57,8 @@ class FeedRequest(NamedTuple):
     limit: int | None = None
     live: bool = False
     """Leave out deleted rows."""
+    unverified: bool = False
+    """Give rows although the ledger has failed a check."""
 
     @property
     def shape(self) -> Feed:
@@ -70,7 +72,7 @@ class FeedRequest(NamedTuple):
         """Return the names of the parameters that this feed takes."""
         day = ("valid_on",) if self.name in {*_SNAPSHOTS, *BY_DAY} else ()
         parts = () if self.name in _SNAPSHOTS else FOLLOWING
-        return ("season", "cluster", "as_of", *day, *parts, "live")
+        return ("season", "cluster", "as_of", *day, *parts, "live", "unverified")
 
     @property
     def is_snapshot(self) -> bool:
@@ -87,7 +89,7 @@ def read_page(ledger: Ledger, asked: FeedRequest) -> FeedPage:
     """Return a page with its resume token; a snapshot is one page.
 
     Unknown: no such feed, season or cluster. Refused: a parameter does not fit. Conflict: what the
-    reader has read is not, or no longer, this ledger's history.
+    reader has read is not, or no longer, this ledger's history. Damaged: as by `feed`.
     """
     if asked.is_snapshot:
         with read_whole(ledger, asked) as whole:
@@ -96,12 +98,13 @@ def read_page(ledger: Ledger, asked: FeedRequest) -> FeedPage:
     after, cursor = _start(ledger, asked)
     page = feed(
         ledger, asked.name, after=after, limit=asked.limit or LIMIT, cursor=cursor,
-        as_of=asked.as_of, season=asked.season, cluster=asked.cluster,
+        as_of=asked.as_of, season=asked.season, cluster=asked.cluster, unverified=True,
     )  # fmt: skip
     token = _token(ledger, asked, page.as_of.position)
     if page.next is not None:
         # More rows may have the last row's position, so all is read only up to the one before.
-        token = token._replace(after=int(page.rows[-1]["position"] or 1) - 1, cursor=page.next)
+        last = int(page.rows[-1]["position"] or 1) if page.rows else after + 1
+        token = token._replace(after=last - 1, cursor=page.next)
     rows = tuple(row for row in page.rows if not (asked.live and row["deleted"]))
     return page.model_copy(update={"rows": rows, "resume": str(token)})
 
@@ -139,7 +142,7 @@ def resume_after(ledger: Ledger, asked: FeedRequest, position: int) -> str | Non
 
 def _token(ledger: Ledger, asked: FeedRequest, position: int) -> ResumeToken:
     with ledger.glancing() as connection:
-        mark = reached(connection, position, "as_of")
+        mark = reached(ledger, connection, position, "as_of")
     return ResumeToken(_subject(asked), position, position, mark)
 
 
@@ -154,6 +157,8 @@ def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
     says = "khi đọc tiếp thì bỏ live, để biết dòng nào đã bị xóa"
     faults.check(not (asked.live and follows), says, field="live")
     faults.refuse()
+    if not asked.unverified:
+        ledger.expect_verified()
     if asked.is_snapshot:
         return 0, None
     if asked.resume is None:
@@ -161,7 +166,7 @@ def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
     if asked.after is not None and asked.cursor is None:  # a link has both, and a cursor prevails
         raise Refused("chỉ dùng một trong hai: after hoặc resume", field="after")
     with ledger.glancing() as connection:
-        token = ResumeToken.checked(connection, asked.resume, _subject(asked))
+        token = ResumeToken.checked(ledger, connection, asked.resume, _subject(asked))
     return token.after, token.cursor if asked.cursor is None else asked.cursor
 
 

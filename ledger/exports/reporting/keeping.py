@@ -11,6 +11,7 @@ from psycopg.rows import DictRow
 from ledger.exports.reporting.layout import SCHEMA, extend
 from ledger.exports.reporting.projection import ReportsProjection
 from ledger.journal.batches import BatchRunner, BatchView
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.server.connecting import cause, only_reads, reason
 from ledger.journal.server.programs import MendFirst
 from ledger.ledger import DATABASE_AWAY, Ledger
@@ -93,6 +94,8 @@ class ReportKeeper:
 
     def explained(self, error: Exception) -> str:
         """Return an error of a batch in one line, without details that may quote rows."""
+        if isinstance(error, Damaged):
+            return "đang tạm dừng chép sang reports, vì sổ không qua kiểm chứng"
         failed = error.__cause__ if isinstance(error.__cause__, psycopg.Error) else error
         if not isinstance(failed, psycopg.Error):
             return f"lỗi của chương trình: {type(error).__name__}"

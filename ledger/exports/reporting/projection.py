@@ -104,6 +104,7 @@ class ReportsProjection(BatchProjection):
 
     def process_batch(self, cursor: Cursor[DictRow], batch: Batch) -> Bookmark:
         """Write the rows that moved since the last batch; return the position that they show."""
+        self._ledger.expect_verified()
         tables = self._tables(cursor)
         with self._ledger.reading() as connection:
             head = head_of(connection)

@@ -91,6 +91,7 @@ def cluster_results(
 def _results(
     ledger: Ledger, season: str, cluster: str | None, as_of: Moment, valid_on: date | None
 ) -> Results:
+    ledger.expect_verified()
     register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
     at = register.as_of.position
     clusters = [cluster] if cluster is not None else _clusters(ledger, season, at)

@@ -16,6 +16,7 @@ from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import Letterhead, OfficeSettings, Particulars
 from ledger.exports.documents.parts import PrintedPaper
 from ledger.exports.documents.printing import PDF, printed
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
@@ -320,11 +321,14 @@ def with_outdated(ledger: Ledger, body: BaseModel, receipt: Receipt) -> Receipt:
     """
     files = files_named(body)
     before = receipt.events[0].position - 1 if receipt.events else None
-    found = outdated_among(ledger, files, as_of=before) if files else []
+    try:
+        found = outdated_among(ledger, files, as_of=before) if files else []
+        departing = departures(ledger, body, receipt.events)
+    except Damaged as damage:  # the act is recorded already
+        found, departing = [], [f"chưa so được văn bản với sổ, vì {damage}"]
     notices = (
         f"sau khi lập «{paper}», sổ đã có thay đổi làm nội dung văn bản khác đi" for paper in found
     )
-    departing = departures(ledger, body, receipt.events)
     return receipt._replace(notices=(*receipt.notices, *notices, *departing))
 
 

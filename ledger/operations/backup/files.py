@@ -1,4 +1,4 @@
-"""Back up the ledger's files: its log, its journal of promises and its public keys.
+"""Back up the ledger's files: its log, journal of promises, verdict and public keys.
 
 They are read before the database, which only grows. So the log in a backup never has more events
 than the ledger, even if people and the log continue working meanwhile.
@@ -17,6 +17,7 @@ from itertools import chain
 from pathlib import Path, PurePosixPath
 from typing import IO
 
+from ledger.journal import verdict
 from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 
@@ -41,7 +42,8 @@ def packed(data: Path, keys: Path) -> Iterator[bytes]:
         if file not in taken:
             taken.add(file)
             yield from _packed(file, str(file.relative_to(data)))
-    yield from _packed(data / "promises", "promises")
+    for name in "promises", verdict.FILE_NAME:
+        yield from _packed(data / name, name)
     for file in sorted(keys.glob("*.vkey")):
         yield from _packed(file, f"keys/{file.name}")
     yield bytes(2 * _BLOCK)

@@ -10,6 +10,7 @@ import shutil
 from contextlib import suppress
 from pathlib import Path
 
+from ledger.journal import verdict
 from ledger.kernel.durable import make_directory
 from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
@@ -50,7 +51,7 @@ def place_files(draft: Path, place: LedgerPlace) -> bool:
     home = place.log_home
     make_directory(home)
     there = is_there(home / "log")
-    for name in ("promises", "log"):
+    for name in ("promises", verdict.FILE_NAME, "log"):
         if is_there(draft / name) and not is_there(home / name):
             whole = draft / name
             if home != place.data:  # perhaps another file system, where a move is not one step

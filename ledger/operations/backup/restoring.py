@@ -9,7 +9,6 @@ import shutil
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
-from pathlib import Path
 from typing import Any, BinaryIO, NamedTuple
 
 from psycopg import Connection, DataError, IntegrityError
@@ -27,15 +26,15 @@ from ledger.log.restored import Restored, mark
 from ledger.operations.backup.archive import BackupPart, Summary, parts, read_summary
 from ledger.operations.backup.dump import dump_parts, dump_signers, is_dump, read_dump_summary
 from ledger.operations.backup.files import unpack
+from ledger.operations.backup.interrupted import draft_of, holds_ledger
 from ledger.operations.backup.placing import place_files, refuse_older_log
-from ledger.operations.backup.tables import SCHEMA, SCHEMAS, SPELLING, DumpedTable, root, tables
+from ledger.operations.backup.tables import SCHEMAS, SPELLING, DumpedTable, root, tables
 from ledger.operations.backup.taking import FILES, LedgerPlace
 from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.reading import base64_of
 from ledger.proofs.merkle.tree import EMPTY_ROOT
 
 _PATIENCE_SECONDS = 3
-_HOLDING = ("events", "commands", "files", "names")
 _SEQUENCES = """
     select a.attname, pg_get_serial_sequence(%s, a.attname) from pg_attribute a
      where a.attrelid = %s::regclass and a.attnum > 0 and not a.attisdropped
@@ -116,31 +115,11 @@ def migrations_of(summary: Summary) -> list[Migration]:
 def refuse_occupied(owner: str) -> None:
     """Refuse a database that contains any part of a ledger; other contents do not matter."""
     with connect(owner) as connection:
-        if _holds(connection):
+        if holds_ledger(connection):
             raise CannotRun(
                 "cơ sở dữ liệu này đã có một sổ: chỉ phục hồi vào cơ sở dữ liệu trống, không bao "
                 "giờ đè lên sổ đã có. Chưa ghi gì; hãy tạo cơ sở dữ liệu khác rồi chạy lại"
             )
-
-
-def draft_of(data: Path) -> Path:
-    """Return the directory where a restore unpacks files; it exists until the restore ends."""
-    return data / "restoring"
-
-
-def refuse_half_restored(owner: str, data: Path) -> None:
-    """Refuse an interrupted restore, which looks like a new ledger. CannotRun."""
-    if is_there(draft_of(data)):
-        with connect(owner) as connection:
-            if not _holds(connection):
-                raise CannotRun(HALF_RESTORED.format(draft_of(data)))
-
-
-HALF_RESTORED = (
-    "phục hồi chưa xong: «thidua restore» đã dừng giữa chừng, và ở đây chưa có sự kiện nào của sổ. "
-    "Hãy chạy lại «thidua restore TỆP» với cùng bản sao lưu. Chỉ khi muốn bỏ việc phục hồi và bắt "
-    "đầu một sổ mới mới xóa thư mục {}"
-)
 
 
 def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Report) -> RestoreResult:
@@ -166,7 +145,7 @@ def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Repor
             else:
                 schema, _, name = part.name.partition(".")
                 loading.load(DumpedTable(name, part.columns, schema), data)
-        copy = _expect_whole(connection, backup.summary)
+        copy = _expect_whole(connection, backup)
         loading.end()
         erased = erase_again(connection)
         has_passes = connection.execute(_IN_STREAM, (reading_pass.STREAM,)).rowcount > 0
@@ -248,15 +227,6 @@ def _damaged(table: str, how: str | None) -> CannotRun:
     )
 
 
-def _holds(connection: Connection[Any]) -> bool:
-    found = {table.name for table in tables(connection) if table.schema == SCHEMA}
-    return any(
-        connection.execute(SQL("select from {} limit 1").format(Identifier(SCHEMA, name))).rowcount
-        for name in _HOLDING
-        if name in found
-    )
-
-
 def _clear_empty(owner: str) -> None:
     """Drop the tables of an empty ledger, as the backup's may belong to another release."""
     with connect(owner) as connection:
@@ -264,7 +234,7 @@ def _clear_empty(owner: str) -> None:
             return
         _await_others_gone(connection)
         connection.execute("lock table ledger.head in access exclusive mode")
-        if _holds(connection):
+        if holds_ledger(connection):
             raise CannotRun("có người vừa ghi vào sổ này: chưa phục hồi gì")
         if views := [name for (name,) in connection.execute(_VIEWS)]:
             raise CannotRun(
@@ -289,13 +259,19 @@ def _await_others_gone(connection: Connection[Any]) -> None:
         connection.execute("select pg_stat_clear_snapshot()")
 
 
-def _expect_whole(connection: Connection[Any], summary: Summary) -> Restored:
-    """Check that all events and entries of the backup are there; return the last position."""
+def _expect_whole(connection: Connection[Any], backup: Backup) -> Restored:
+    """Check that all events and entries of the backup are there; return the last position.
+
+    A backup of a ledger from which events were deleted has fewer events than positions.
+    """
+    summary = backup.summary
+    rows = {} if backup.is_dump else {part.name: part.rows for part in summary.parts}
+    events = rows.get("ledger.events", summary.position)
     counted = connection.execute(
         "select position, (select count(*) from ledger.events) from ledger.head"
     )
     found = root(connection)
-    if counted.fetchone() != (summary.position, summary.position) or (
+    if counted.fetchone() != (summary.position, events) or (
         summary.root not in {None, base64_of(found)}
     ):
         raise CannotRun(

@@ -1,13 +1,14 @@
 """Find and migrate the ledger's database at the start, and build missing read models."""
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext, suppress
 
 import psycopg
 from psycopg.conninfo import conninfo_to_dict
 
 from ledger.exports.reporting.access import shared_readers
 from ledger.exports.reporting.layout import extend
+from ledger.journal.checked_reads import CheckedReads, Damaged
 from ledger.journal.event_rows import last_position
 from ledger.journal.migrations import APP_ROLE, migrate, unfinished
 from ledger.journal.server.addresses import for_role
@@ -15,10 +16,12 @@ from ledger.journal.server.connecting import connect, look, only_reads
 from ledger.journal.server.logins import PasswordUnknown, Service, renew_password, service_login
 from ledger.journal.server.postgres import ServerUnavailable, database, no_connection
 from ledger.journal.server.roles import elsewhere, role_of, serving
+from ledger.journal.verdict import WHAT_TO_DO
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import appointed_at
-from ledger.operations.backup.restoring import refuse_half_restored
+from ledger.operations.backup.interrupted import refuse_half_restored
 from ledger.operations.bootstrap.log import log_view, missing_events, warn
+from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.database_checks import (
     refuse_leftover,
     refuse_many,
@@ -75,10 +78,11 @@ def refuse_missing_owner(settings: Settings) -> None:
         )
 
 
-def prepare(owner: str, settings: Settings) -> str:
+def prepare(owner: str, settings: Settings, *, despite_damage: bool = False) -> str:
     """Migrate a database and its read models; return the service's address.
 
-    A standby is used unchanged. ServerUnavailable: it belongs to another release.
+    A standby is used unchanged. ServerUnavailable: it belongs to another release. Damaged: the
+    read models must be rebuilt, and cannot be. With `despite_damage` they then stay as they are.
     """
     service = _service(owner, settings)
     with connect(owner) as connection:
@@ -87,7 +91,8 @@ def prepare(owner: str, settings: Settings) -> str:
                 raise ServerUnavailable(ONLY_READS)
             return service.address
     migrate(owner, role=service.role, password=_password_of(service))
-    ensure_read_models(owner)
+    with suppress(Damaged) if despite_damage else nullcontext():
+        ensure_read_models(owner, configured_read_check(settings))
     _extend_reports(owner, settings)
     if settings.app_url:
         with _as_given():
@@ -158,6 +163,8 @@ def prepare_restored(owner: str, settings: Settings) -> str | None:
             prepare(owner, settings)
     except ServerUnavailable as reason:
         return str(reason)
+    except Damaged as damage:
+        return f"{damage}; {WHAT_TO_DO}"
     return None
 
 
@@ -206,7 +213,7 @@ def _as_given() -> Iterator[None]:
         raise no_connection("THIDUA_APP_URL", error) from error
 
 
-def ensure_read_models(owner: str) -> None:
+def ensure_read_models(owner: str, checked: CheckedReads | None = None) -> None:
     """Build the read models that are missing or outdated, from the recorded events.
 
     They are outdated if another version of the program filled them. The rebuild is announced.
@@ -216,7 +223,7 @@ def ensure_read_models(owner: str) -> None:
         events = last_position(connection)
     if missing and events:
         warn(REBUILT.format(names=", ".join(missing), events=events))
-        rebuild(owner, missing)
+        rebuild(owner, missing, checked=checked)
 
 
 REBUILT = (
@@ -225,9 +232,18 @@ REBUILT = (
 )
 
 
-def rebuild(owner: str, names: list[str], report: Report = lambda _: None) -> int:
-    """Rebuild read models over the owner's address; all of them if none is named."""
-    return Rebuild(owner, projections(names)).run(report)
+def rebuild(
+    owner: str,
+    names: list[str],
+    report: Report = lambda _: None,
+    *,
+    checked: CheckedReads | None = None,
+    without_damaged: bool = False,
+) -> int:
+    """Rebuild read models over the owner's address; all if none is named. See `Rebuild`."""
+    checked = checked or CheckedReads()
+    work = Rebuild(owner, projections(names), checked=checked, without_damaged=without_damaged)
+    return work.run(report)
 
 
 class TooPowerful(Exception):

@@ -16,13 +16,11 @@ from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import APP_LINE
 from ledger.operations.bootstrap.database import owned
-from ledger.operations.database_checks import refuse_many
+from ledger.operations.bootstrap.log import keyring
 from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.keys import (
     APP,
-    LOG,
-    WITNESS,
     KeyMissing,
     Keyring,
     KeyUnusable,
@@ -31,17 +29,6 @@ from ledger.settings import Settings
 
 _MADE_HERE = "keys-made-here"
 """The file in a data directory that names the application's key, if the program made it unasked."""
-
-
-def keyring(settings: Settings) -> Keyring:
-    """Return the places of the keys."""
-    refuse_many(settings)
-    given = {APP: settings.app_key, LOG: settings.log_key, WITNESS: settings.witness_key}
-    return Keyring(
-        settings.keys or settings.data / "keys",
-        {which: text for which, text in given.items() if text is not None},
-        settings.origin,
-    )
 
 
 def make_keys(owner: str, keys: Keyring) -> list[Path]:

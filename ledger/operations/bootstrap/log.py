@@ -40,13 +40,24 @@ from ledger.log.witness import Witness
 from ledger.operations.database_checks import refuse_many
 from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.reading import MerkleError
-from ledger.proofs.signing.keys import LOG, WITNESS, Keyring, SigningKey, origin_of
+from ledger.proofs.signing.keys import APP, LOG, WITNESS, Keyring, SigningKey, origin_of
 from ledger.proofs.signing.promises import PromiseReader, Promises, PromisesBroken, last_promised
 from ledger.proofs.signing.signatures import verify
 from ledger.settings import Settings
 
 MOMENT_SECONDS = 1.0
 """How long a command that records waits for a remote witness or signer."""
+
+
+def keyring(settings: Settings) -> Keyring:
+    """Return the places of the keys."""
+    refuse_many(settings)
+    given = {APP: settings.app_key, LOG: settings.log_key, WITNESS: settings.witness_key}
+    return Keyring(
+        settings.keys or settings.data / "keys",
+        {which: text for which, text in given.items() if text is not None},
+        settings.origin,
+    )
 
 
 def log_view(settings: Settings) -> LogView:

@@ -10,14 +10,23 @@ from shlex import quote
 
 from ledger.journal.entries import SignedEntries
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
+from ledger.journal.verdict import WHAT_TO_DO
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
 from ledger.log.view import LogView
 from ledger.operations.bootstrap.database import owned, prepare
-from ledger.operations.bootstrap.keys import keyring, make_trial_keys, note_public_keys, settle_key
-from ledger.operations.bootstrap.log import log_view, promises, refuse_behind, settle_log, warn
+from ledger.operations.bootstrap.keys import make_trial_keys, note_public_keys, settle_key
+from ledger.operations.bootstrap.log import (
+    keyring,
+    log_view,
+    promises,
+    refuse_behind,
+    settle_log,
+    warn,
+)
+from ledger.operations.bootstrap.read_check import read_check
 from ledger.operations.database_checks import refuse_another
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.writing import ReadModelsInStep
@@ -47,11 +56,13 @@ class Addresses:
 
 
 @contextmanager
-def addresses(settings: Settings, *, there: bool = False) -> Iterator[Addresses]:
+def addresses(
+    settings: Settings, *, there: bool = False, despite_damage: bool = False
+) -> Iterator[Addresses]:
     """Yield the addresses of a migrated database: the configured one, or the embedded one.
 
     `there`: the ledger must exist already; none is created. CannotRun: it does not exist, or
-    DATABASE_URL is missing or names another ledger's database.
+    DATABASE_URL is missing or names another ledger's database. `despite_damage`: as for `prepare`.
 
     With the embedded database, and in a demo, a ledger without entries gets its keys here. Lost
     keys are never created again, but recorded events can be read and verified without them.
@@ -59,7 +70,7 @@ def addresses(settings: Settings, *, there: bool = False) -> Iterator[Addresses]
     _name_other_ledgers(settings)
     with owned(settings, there=there) as owner:
         refuse_another(settings, owner)
-        where = Addresses(owner, prepare(owner, settings))
+        where = Addresses(owner, prepare(owner, settings, despite_damage=despite_damage))
         settle_log(settings, owner)
         settle_key(owner, keyring(settings))
         if settings.database_url is None or settings.demo:
@@ -94,8 +105,9 @@ def open_ledger(  # noqa: PLR0913 — each is optional and named
     Without `keys` the ledger is read-only. `recovers`: a key that the ledger does not know may
     announce itself, over the owner's address. `former`: the key may be one that was replaced after
     the point to which the ledger was restored. `named_by`: the public keys that name a ledger
-    without `keys`.
+    without `keys`. Reads are checked against the log and the public keys, as far as they are given.
     """
+    naming = keys or named_by
     recorder = LedgerRecorder(
         LedgerDatastore(service, size=pool),
         ReadModelsInStep(PROJECTIONS),
@@ -106,8 +118,8 @@ def open_ledger(  # noqa: PLR0913 — each is optional and named
             recovers=recovers,
             former=former,
         ),
+        read_check(log, naming),
     )
-    naming = keys or named_by
     named = partial(_name, naming) if naming else None
     return Ledger(recorder, today, log, named=named, certificates=certificates)
 
@@ -147,6 +159,8 @@ def configured(
             certificates=settings.certificates,
         )
         with closing(ledger):
+            if warning := ledger.checked.verdicts.read().warning:
+                warn(f"CHÚ Ý: {warning}; {WHAT_TO_DO}")
             yield ledger
 
 

@@ -6,8 +6,7 @@ from typing import ParamSpec, TypeVar
 
 from ledger.audit.evidence.checkpoint_checks import trust_of
 from ledger.audit.verification import Request
-from ledger.operations.bootstrap.keys import keyring
-from ledger.operations.bootstrap.log import log_view, promise_file
+from ledger.operations.bootstrap.log import keyring, log_view, promise_file
 from ledger.proofs.merkle.note import Note
 from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.signatures import verify

@@ -14,7 +14,7 @@ So one regular expression is the whole grammar, and it accepts exactly one form 
 import hmac
 import re
 from binascii import Error as NotBase64
-from binascii import a2b_base64, b2a_base64
+from binascii import a2b_base64, a2b_hex, b2a_base64
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
@@ -46,6 +46,9 @@ _SIG = slice(-_SIGNED_END + len(',"sig":"'), -_END - len('"'))
 _LINK = slice(-_SIGNED_END - len('"') - _BASE64_HASH, -_SIGNED_END - len('"'))
 _KEY_BEGIN = len('{"at":"YYYY-MM-DDThh:mm:ss.ffffffZ","c":"","k":"') + _BASE64_HASH
 _KEY = slice(_KEY_BEGIN, _KEY_BEGIN + 8)
+_COMMITMENT_AT = len('{"at":"YYYY-MM-DDThh:mm:ss.ffffffZ","c":"')
+_OID = slice(_KEY.stop + len('","oid":"'), _KEY.stop + len('","oid":"') + 2 * HASH_BYTES)
+_VERSION_AT = _OID.stop + len('","ov":')
 KEY_AT, KEY_DIGITS = _KEY_BEGIN, 8
 """The place and the length of the signing key's id in an entry."""
 
@@ -159,6 +162,19 @@ def signature_if_made(
     if not 1 <= ov <= _VERSION_MAX or (p is None) != (ov == 1):
         return None  # built like an entry, but from values that no entry has
     return k, beginning + b',"v":1}', sig
+
+
+def commits_to(data: bytes, salt: bytes, state: bytes) -> bool:
+    """Return whether an entry has the commitment to an event's stored bytes, without parsing it."""
+    return data.startswith(b2a_base64(committed(salt, state), newline=False), _COMMITMENT_AT)
+
+
+def place_in_stream(data: bytes) -> tuple[bytes, int]:
+    """Return an entry's `oid` and `ov` without parsing the rest; empty and 0 if it is malformed."""
+    try:
+        return a2b_hex(data[_OID]), int(data[_VERSION_AT:].partition(b",")[0])
+    except ValueError:
+        return b"", 0
 
 
 def leaf_linked(data: bytes) -> bytes:

@@ -258,9 +258,10 @@ def _known(
 ) -> tuple[Mapping[str, KnownFacts], "_Around"]:
     """Return the facts of those units that have any: stored for the present, folded for the past.
 
-    Folding the present too would be many times slower (ADR 3).
+    Folding the present too would be many times slower (ADR 3). It is done only while the ledger
+    has a verdict, because the stored facts may then be forged or left out.
     """
-    if as_of is None and valid_on is None:
+    if as_of is None and valid_on is None and not ledger.checked.verdicts.read().code:
         with ledger.glancing() as connection:
             now = known_now(connection, season, units)
         around = _Around(ledger, season, AsOf(now.position, now.recorded_at), None)

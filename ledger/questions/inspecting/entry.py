@@ -1,6 +1,7 @@
 """Query: the stored bytes of an event, and the events that it is related to."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from datetime import date
 from typing import NamedTuple
 
@@ -11,6 +12,8 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.events import ON_THE_SELF_SCORE
 from ledger.aggregates.year import ClusterYear
+from ledger.journal.checked_reads import Damaged
+from ledger.journal.event_rows import PLAIN
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.fields import EVENT, STREAM, fields_with
@@ -27,6 +30,7 @@ _STEPS: Mapping[type[Event], type[Event]] = {
     AwardDecided: AwardProposed,
 }
 """The step before, on the way to an award."""
+_AT = PLAIN + "where notification_id = %s"
 _KINDS = frozenset({"award", "criteria", "dispute", "meeting", "reprimand"})
 
 
@@ -87,6 +91,24 @@ def entry(
         rests_on=_related(ledger, before, cut),
         followed_by=_related(ledger, after, cut),
     )
+
+
+class RawEvent(NamedTuple):
+    """The stored text of an event; `says` is its sentence, or None if it is not what was signed."""
+
+    text: str
+    says: str | None
+
+
+def raw_event(ledger: Ledger, position: int) -> RawEvent | None:
+    """Return what is stored at a position, even if it is forged; None if nothing is."""
+    with ledger.glancing() as connection:
+        if not (rows := connection.execute(_AT, (position,)).fetchall()):
+            return None
+        says = None
+        with suppress(Damaged):
+            says = ledger.checked.events(connection, rows)[0].facts.words()
+    return RawEvent((rows[0][1] or b"").decode(errors="replace"), says)
 
 
 def _before(ledger: Ledger, recorded: AnyRecorded, needed: Iterable[int]) -> list[AnyRecorded]:

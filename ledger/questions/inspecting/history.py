@@ -231,9 +231,9 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
     seen = cut.position if after <= cut.position else min(after, ledger.journal.head()[0])
     with ledger.glancing() as connection:
         # The mark comes first: if the history changes after it, the next request finds out.
-        mark = reached(connection, seen, "as_of")
+        mark = reached(ledger, connection, seen, "as_of")
         if resume is not None:
-            token = ResumeToken.checked(connection, resume, subject)
+            token = ResumeToken.checked(ledger, connection, resume, subject)
             if after not in {0, token.after}:
                 raise Refused("chỉ dùng một trong hai: after hoặc resume", field="after")
             after = token.after

@@ -14,6 +14,7 @@ from ledger.journal.history_marks import mark_at, same_history
 from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Conflict, Refused
 from ledger.kernel.values import LAST_POSITION
+from ledger.ledger import Ledger
 
 _WRITTEN = re.compile(
     r"([0-9a-f]{8})\.([0-9]{1,19})\.([0-9]{1,19})\.((?:[0-9a-f]{64})?)(?:\.([\w-]+))?", re.ASCII
@@ -38,7 +39,7 @@ class ResumeToken(NamedTuple):
         return f"{text}.{self.cursor}" if self.cursor else text
 
     @classmethod
-    def checked(cls, connection: Connection[Any], text: str, subject: str) -> Self:
+    def checked(cls, ledger: Ledger, connection: Connection[Any], text: str, subject: str) -> Self:
         """Return the token that a reader sent.
 
         Refused: it is none, or one of another subject. Conflict: it is of another history.
@@ -51,6 +52,7 @@ class ResumeToken(NamedTuple):
             says = "mã đọc tiếp này là của luồng khác, hoặc của năm thi đua, cụm, khối, bộ lọc khác"
             raise Refused(f"{says}; hãy hỏi như lần trước, hoặc bỏ mã", field="resume")
         if not same_history(connection, token.seen, token.mark):
+            ledger.checked.expect_genuine_at(connection, token.seen)
             says = f"sổ cái không còn sự kiện số {token.seen} như lần đọc trước"
             raise Conflict(f"{says}: {_AGAIN}", field="resume")
         return token
@@ -61,9 +63,10 @@ def subject_of(name: str, season: str | None, cluster: str | None, *more: object
     return sha256(json.dumps([name, season, cluster, *more]).encode()).hexdigest()[:8]
 
 
-def reached(connection: Connection[Any], position: int, field: str) -> bytes:
+def reached(ledger: Ledger, connection: Connection[Any], position: int, field: str) -> bytes:
     """Return the mark of a position that a reader has read up to. Conflict: beyond the head."""
     mark = mark_at(connection, max(position, 0))
     if mark is None:
+        ledger.checked.expect_present(connection, [position])
         raise Conflict(f"sổ cái chưa có sự kiện số {position}: {_AGAIN}", field=field)
     return mark

@@ -20,6 +20,7 @@ from psycopg import Connection, Cursor
 from psycopg.rows import dict_row
 from psycopg.sql import SQL, Identifier
 
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.journal import Cut
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import LAST_POSITION
@@ -84,7 +85,7 @@ class WholeFeed(NamedTuple):
     rows: Iterator[FeedRow]
 
 
-def feed(
+def feed(  # noqa: PLR0913 — all but two are optional
     ledger: Ledger,
     name: str,
     *,
@@ -94,6 +95,7 @@ def feed(
     as_of: Moment = None,
     season: str | None = None,
     cluster: str | None = None,
+    unverified: bool = False,
 ) -> FeedPage:
     """Return the next rows of a feed after a position, or after a page's `next`, as of a cut.
 
@@ -101,12 +103,15 @@ def feed(
 
     Unknown: there is no such feed, season or cluster. Refused: `cursor` is not one that this feed
     gave out, or the cut lies beyond the head. Conflict: `after` or `cursor` lies beyond the head.
+    Damaged: a row needs a forged event, or the ledger has failed a check and `unverified` is false.
     """
     shape = shape_of(name)
+    if not unverified:
+        ledger.expect_verified()
     limit = min(max(limit, 1), LIMIT_MAX)
     begun, key = _read(cursor, shape) if cursor is not None else (after, [])
     with _selecting(ledger, shape, as_of, season, cluster) as (connection, among, at):
-        reached(connection, begun, "after" if cursor is None else "cursor")
+        reached(ledger, connection, begun, "after" if cursor is None else "cursor")
         with connection.cursor(row_factory=dict_row) as selected:
             _select(selected, shape, among, begun, key, limit + 1)
             rows = selected.fetchall()
@@ -115,7 +120,7 @@ def feed(
         as_of=cut_view(at),
         feed=name,
         rows=tuple(shown),
-        next=_written(shape, shown[-1]) if len(rows) > limit else None,
+        next=_written(shape, rows[limit - 1]) if len(rows) > limit else None,
     )
 
 
@@ -134,11 +139,11 @@ def whole_feed(
 
     A few rows are in memory at a time. A connection is held until this ends, so whoever reads at
     the speed of a client keeps the rows elsewhere first. Unknown and Refused: as by `feed`.
-    Only the feeds in `BY_DAY` know `valid_on`.
+    Only the feeds in `BY_DAY` know `valid_on`. The caller asks `ledger.expect_verified` first.
     """
     shape = shape_of(name)
     with _selecting(ledger, shape, as_of, season, cluster, valid_on) as (connection, among, at):
-        reached(connection, after, "after")
+        reached(ledger, connection, after, "after")
         with closing(_each(ledger, connection, shape, among, after)) as rows:
             yield WholeFeed(at, shape.columns, rows)
 
@@ -178,7 +183,10 @@ def _selecting(
     with ledger.reading() as connection:
         _must_know(connection, "season", season, "năm thi đua")
         _must_know(connection, "cluster", cluster, "cụm, khối")
-        among = stood(connection, PROJECTIONS, shape.tables, at.position, valid_on) if at else NOW
+        among = NOW
+        if at:
+            tables = shape.tables
+            among = stood(connection, PROJECTIONS, tables, at.position, valid_on, ledger.checked)
         at = at or head_of(connection)
         only = {"only_season": season, "only_cluster": cluster}
         asked = {"head": at.position, "valid_on": valid_on, **only}
@@ -199,7 +207,10 @@ def _must_know(connection: Connection[Any], kind: str, code: str | None, called:
 
 
 def _ruled(ledger: Ledger, shape: Feed, cut: Cut | None) -> dict[str, Any]:
-    return of_regulations(ledger, cut) if "eligibility_fact" in shape.tables else {}
+    """Return the parameters of a feed's query that come from outside the read models."""
+    verdict = ledger.checked.verdicts.read()
+    regulations = of_regulations(ledger, cut) if "eligibility_fact" in shape.tables else {}
+    return {"damaged": [*verdict.failures, *verdict.losses], **regulations}
 
 
 def _select(
@@ -243,8 +254,7 @@ def _finished(
     ledger: Ledger, connection: Connection[Any], shape: Feed, rows: list[Selected], among: Stood
 ) -> list[FeedRow]:
     """Return selected rows with all columns; one that is deleted, or of another cluster, empty."""
-    if shape.fill and rows:
-        shape.fill(ledger, connection, rows, among)
+    rows = _filled(ledger, connection, shape, rows, among)
     cluster = among.params["only_cluster"]
     namings = shape.namings
     written = [column.name for column in shape.declared if column.type in {"decimal", "date"}]
@@ -263,6 +273,22 @@ def _finished(
                 row[name] = value.isoformat() if isinstance(value, date) else f"{value:.2f}"
         finished.append(dict(zip(shape.columns, values(row), strict=True)))
     return finished
+
+
+def _filled(
+    ledger: Ledger, connection: Connection[Any], shape: Feed, rows: list[Selected], among: Stood
+) -> list[Selected]:
+    """Return rows with the columns that come from events, without those that need a lost stream."""
+    if not (shape.fill and rows):
+        return rows
+    filled = [dict(row) for row in rows] if among.params["damaged"] else rows
+    try:
+        shape.fill(ledger, connection, filled, among)
+    except Damaged as damage:
+        ledger.checked.raise_unless_lost(damage)
+        halves = (rows[: len(rows) // 2], rows[len(rows) // 2 :]) if rows[1:] else ()
+        return [row for half in halves for row in _filled(ledger, connection, shape, half, among)]
+    return filled
 
 
 def _written(shape: Feed, row: FeedRow) -> str:

@@ -2,7 +2,6 @@
 
 # ruff: noqa: S608 — our own text
 
-from collections import defaultdict
 from typing import Any
 
 from psycopg import Connection
@@ -10,8 +9,7 @@ from psycopg import Connection
 from ledger.aggregates.award import AwardBallotRecorded, Voters
 from ledger.aggregates.dispute import CouncilBallotRecorded, CouncilDecisionIssued
 from ledger.aggregates.meeting import Meeting
-from ledger.journal.mapper import decode
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import standing
 from ledger.ledger import Ledger
 from ledger.projections.past import Stood
 from ledger.questions.reporting.feed_definitions import surroundings as sql
@@ -34,23 +32,20 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     document_number,
     name_of,
 )
+from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
 from ledger.rulebook.regulation import Regulation
 
 _TOPICS = tuple(
     e.topic for e in (AwardBallotRecorded, CouncilBallotRecorded, CouncilDecisionIssued)
 )
-_STORED = """select originator_id, topic, state from ledger.events
-  where originator_id = any(%s) and notification_id <= %s order by notification_id"""
 
 
 def _add_counts(
-    _ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
     """Add what the events say; a void one, and a decision without a count, say nothing."""
-    histories: dict[str, list[AnyRecorded]] = defaultdict(list)
-    asked = [*{row["stream"] for row in rows}], among.params["head"]
-    for stream, topic, state in connection.execute(_STORED, asked, binary=True):
-        histories[stream].append(decode(topic, state))
+    streams = [*{row["stream"] for row in rows}]
+    histories = reckoning_on(ledger, connection, among).histories(streams, undated=True)
     valid = {r.position: r for history in histories.values() for r in standing(history)}
     for row in rows:
         row.update(members=None, level=None, present=None)

@@ -32,7 +32,7 @@ from ledger.aggregates.scorecard.movements import (
 )
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.season import Season
-from ledger.journal.mapper import decode
+from ledger.journal.event_rows import COLUMNS
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, standing
@@ -77,14 +77,14 @@ _EARLY = f"""
     and topic = '{CouncilScoreDetermined.topic}' and position('"early":true' in state) > 0"""
 """Those of some cards on which an early decision may hide later changes."""
 _STORED = f"""
-  select topic, state, notification_id from ledger.events where notification_id = any(%s)
+  select {COLUMNS} from ledger.events where notification_id = any(%s)
   union all select e.* from unnest(%s::text[], %s::int8[]) w (stream, first), lateral (
-    select topic, state, notification_id from ledger.events
+    select {COLUMNS} from ledger.events
     where originator_id = w.stream and notification_id <= %s and originator_version >= coalesce((
       select max(originator_version) from ledger.events
       where originator_id = w.stream and topic = '{_SUBMITTED}' and notification_id < w.first
     ), 0) offset 0
-  ) e order by 3"""
+  ) e order by notification_id"""
 """Single events, and cards from the last self-score before a position; it begins a card anew."""
 _TOPICS = ", ".join(f"'{topic}'" for topic in SETTING_TOPICS)
 _CARD = "'scorecard/' || p.season || '/' || p.unit"
@@ -135,12 +135,15 @@ def _add_changes(
         first[row["stream"]] = min(row["event"], first.get(row["stream"], row["event"]))
     single = {row["event"] for row in rows if row["stream"] not in first}
     asked = [*single], [*first], [*first.values()], among.params["head"]
-    stored = connection.execute(_STORED, asked, binary=True, prepare=False)
+    stored = connection.execute(_STORED, asked, binary=True, prepare=False).fetchall()
+    loaded = ledger.checked.events(connection, stored)
+    ledger.checked.expect_undeleted(connection, [*{row["stream"] for row in rows}])
+    missing = {row["event"] for row in rows} - {event.position for event in loaded}
+    ledger.checked.expect_present(connection, missing)
     changes: list[Change] = []
     histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in first}
-    for topic, state, position in stored:
-        recorded = decode(topic, state)
-        if position in single:
+    for recorded in loaded:
+        if recorded.position in single:
             changes += [(recorded, move, NOTHING) for move in lines_set(recorded.facts)]
         else:
             histories[recorded.stream].append(recorded)

@@ -96,6 +96,8 @@ SCORES = declare(
 
 _RANKED = f"""
   select season, cluster, unit, case when ranks_by is not null and left_on is null
+        and not exists (select from {{at}}member l where l.cluster = ranked.cluster
+          and 'scorecard/' || ranked.season || '/' || l.unit = any(%(damaged)s::text[]))
       then rank() over (partition by season, cluster, left_on is null
         order by ranks_by desc nulls last) end as rank,
     stage, self, review, agreed, council, figure, layer, lacking, left_on, uncut, out_of, grade,

@@ -9,8 +9,9 @@ from typing import Any, cast
 
 from psycopg import Connection
 
+from ledger.journal.checked_reads import CheckedReads, beside
+from ledger.journal.event_rows import PLAIN, stream_ids
 from ledger.journal.journal import Cut, Journal
-from ledger.journal.mapper import decode
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
@@ -20,38 +21,44 @@ from ledger.projections.past import Stood
 def reckoning_on(ledger: Ledger, connection: Connection[Any], among: Stood) -> Reckoning:
     """Return the events up to a feed's point in time, always without their erasable parts."""
     cut = Cut(among.params["head"], among.params["valid_on"])
-    return Reckoning(cast("Journal", _Snapshot(connection, cut.position)), ledger.regulations, cut)
+    snapshot = _Snapshot(connection, ledger.checked, cut.position)
+    return Reckoning(cast("Journal", snapshot), ledger.regulations, cut)
 
 
 class _Snapshot:
     """The methods of `Journal` that a reckoning calls."""
 
-    def __init__(self, connection: Connection[Any], head: int) -> None:
-        self._connection, self._head = connection, head
+    def __init__(self, connection: Connection[Any], checked: CheckedReads, head: int) -> None:
+        self._connection, self._checked, self._head = connection, checked, head
 
     def streams(self, prefix: str, _until: Cut) -> tuple[str, ...]:
-        query = """select originator_id from ledger.events where originator_version = 1
-          and originator_id >= %s and originator_id < %s and notification_id <= %s order by 1"""
-        rows = self._connection.execute(query, (prefix, f"{prefix[:-1]}0", self._head))
-        return tuple(stream for (stream,) in rows)
+        return stream_ids(self._connection, prefix, self._head)
 
     def histories(
         self, streams: Sequence[str], _until: Cut, **_: bool
     ) -> dict[str, tuple[AnyRecorded, ...]]:
         histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in streams}
-        for recorded in self._events("originator_id", streams):
+        events = self._events("originator_id", streams)
+        self._checked.expect_complete(self._connection, events)
+        for recorded in events:
             histories[recorded.stream].append(recorded)
         return {stream: tuple(history) for stream, history in histories.items()}
 
     def chosen(self, positions: Sequence[int]) -> list[AnyRecorded]:
-        return self._events("notification_id", positions)
+        events = self._events("notification_id", positions)
+        missing = {*positions} - {event.position for event in events}
+        self._checked.expect_present(self._connection, missing)
+        return events
 
     def with_its_act(self, recorded: AnyRecorded) -> list[AnyRecorded]:
         together = self._events("recorded_at", [recorded.recorded_at])
-        return [other for other in together if other.act == recorded.act]
+        act = [other for other in together if other.act == recorded.act]
+        self._checked.expect_present(self._connection, beside(act))
+        return act
 
     def _events(self, column: str, values: Sequence[object]) -> list[AnyRecorded]:
-        query = f"""select topic, state from ledger.events
-          where {column} = any(%s) and notification_id <= %s order by notification_id"""  # noqa: S608 — our own text
+        query = (
+            f"{PLAIN}where {column} = any(%s) and notification_id <= %s order by notification_id"
+        )
         rows = self._connection.execute(query, ([*values], self._head), binary=True, prepare=False)
-        return [decode(topic, state) for topic, state in rows]
+        return self._checked.events(self._connection, rows.fetchall())

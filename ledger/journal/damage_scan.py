@@ -1,0 +1,57 @@
+"""Find all damage that a read would refuse, for commands that must report or mend all of it."""
+
+from typing import Any
+
+from psycopg import Connection
+
+from ledger.journal.checked_reads import BATCH_EVENTS, CheckedReads, Damaged
+from ledger.journal.event_rows import WHOLE, WITH_ENTRIES
+
+_CHANGED_FILES = "select sha256, body from ledger.files where sha256 <> encode(sha256(body), 'hex')"
+_LISTED = 10
+
+
+def damaged_events(checked: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
+    """Return the damaged streams and the missing events. The connection is in a transaction."""
+    damages: list[Damaged] = []
+    with connection.cursor(name="scan", binary=True) as cursor:
+        cursor.itersize = BATCH_EVENTS
+        cursor.execute(WITH_ENTRIES + "order by originator_id, originator_version")
+        for _ in checked.histories(connection, cursor, damages.append):
+            pass
+    checked.expect_no_gaps(connection, on_damage=damages.append)
+    return damages
+
+
+def all_damage(checked: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
+    """Return the same, and the damaged erasable texts and files; each subject comes once."""
+    damages = damaged_events(checked, connection)
+    streams = [damage.subject for damage in damages]
+    with connection.cursor(name="scan", binary=True) as cursor:
+        cursor.execute(WHOLE + "where originator_id <> all(%s)", (streams,))
+        while rows := cursor.fetchmany(BATCH_EVENTS):
+            if _damage_in_texts(checked, connection, rows):
+                for row in rows:
+                    damages += _damage_in_texts(checked, connection, [row])
+    for address, content in connection.execute(_CHANGED_FILES, binary=True).fetchall():
+        try:
+            checked.expect_file(address, content)
+        except Damaged as damage:
+            damages.append(damage)
+    return [*{damage.subject: damage for damage in damages}.values()]
+
+
+def in_one_message(damages: list[Damaged]) -> str:
+    """Return the first damages and the number of the others, in Vietnamese."""
+    more = [f"và {len(damages) - _LISTED} chỗ nữa"] if damages[_LISTED:] else []
+    return "; ".join([*map(str, damages[:_LISTED]), *more])
+
+
+def _damage_in_texts(
+    checked: CheckedReads, connection: Connection[Any], rows: list[Any]
+) -> list[Damaged]:
+    try:
+        checked.events_with_texts(connection, rows)
+    except Damaged as damage:
+        return [damage]
+    return []

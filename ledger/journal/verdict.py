@@ -1,0 +1,138 @@
+"""Remember that a ledger failed a check, until a later full verification passes (ADR 77).
+
+The verdict is a file beside the journal of promises, because whoever forged an event could also
+delete a verdict in the database. The file only grows, one JSON object a line, so it is its own
+history. The current verdict is a fold of its lines.
+"""
+
+import fcntl
+import os
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from datetime import UTC, datetime
+from functools import partial
+from pathlib import Path
+from typing import Literal, NamedTuple
+
+from pydantic import AwareDatetime, BaseModel, Field, ValidationError
+
+from ledger.kernel.values import viet_moment
+
+FILE_NAME = "verdicts.jsonl"
+WHAT_TO_DO = "xem docs/operator/incidents.md, mục «Khi sổ bị sửa»"
+
+
+class VerdictLine(BaseModel, frozen=True):
+    """A line of the file: a failed check, an accepted loss, or a verification that passed."""
+
+    at: AwareDatetime = Field(default_factory=partial(datetime.now, UTC))
+    kind: Literal["failed", "accepted", "passed"]
+    subject: str = ""
+    """What failed: a stream, a position, a file's hash, or a finding of the verifier."""
+    says: str = ""
+    clears: int = 0
+    """Failures before this byte of the file are over. It is the length when the check began."""
+    losses: tuple[str, ...] = ()
+    """The subjects that the operator has accepted as lost, from this line on."""
+    findings: tuple[str, ...] = ()
+    """The verifier's findings that follow from those losses."""
+
+
+class LedgerVerdict(NamedTuple):
+    """What is known to be wrong with a ledger. `LedgerVerdict()` is that of a sound one."""
+
+    failures: Mapping[str, VerdictLine] = {}
+    """The failures that are neither repaired nor accepted, by subject, the oldest first."""
+    losses: frozenset[str] = frozenset()
+    findings: frozenset[str] = frozenset()
+    length: int = 0
+    """How many bytes of the file were read."""
+
+    @property
+    def code(self) -> str | None:
+        """Return the verdict for programs; None if nothing is wrong."""
+        return "failed" if self.failures else "loss-accepted" if self.losses else None
+
+    @property
+    def warning(self) -> str | None:
+        """Return the warning for people, which quotes nothing of the ledger; None if sound."""
+        if first := next(iter(self.failures.values()), None):
+            return f"sổ không qua kiểm chứng từ {viet_moment(first.at)}: có dữ liệu đã bị sửa"
+        if self.losses:
+            return "sổ có dữ liệu đã bị sửa và không lấy lại được, nên số liệu có thể thiếu"
+        return None
+
+
+class VerdictFile:
+    """Reads and extends the verdict of one ledger; any number of processes may do so."""
+
+    def __init__(self, directory: Path | None = None) -> None:
+        """Take the directory of the log and the promises. Without one, nothing is remembered."""
+        self.path = directory / FILE_NAME if directory else None
+        self.last = LedgerVerdict()
+        """The result of the latest `read`, for callers that must not wait for a disk."""
+        self._stamp: tuple[int, int] | None = None
+
+    def read(self) -> LedgerVerdict:
+        """Return the current verdict. The file is parsed again only if it has changed."""
+        if self.path is None:
+            return self.last
+        try:
+            status = self.path.stat()
+            if (stamp := (status.st_size, status.st_mtime_ns)) != self._stamp:
+                self.last, self._stamp = _folded(self.path.read_bytes()), stamp
+        except FileNotFoundError:
+            self.last, self._stamp = LedgerVerdict(), None
+        except OSError:
+            pass  # the health report names a broken disk; the last verdict stays
+        return self.last
+
+    def note_failures(self, failures: Iterable[tuple[str, str]]) -> None:
+        """Add failures, each as its subject and its message, unless they are known already."""
+        verdict = self.read()
+        known = {*verdict.failures, *verdict.losses, *verdict.findings}
+        lines = [
+            VerdictLine(kind="failed", subject=subject, says=says)
+            for subject, says in dict(failures).items()
+            if subject not in known
+        ]
+        with suppress(OSError):  # a reader who may not write here is refused all the same
+            self.append(*lines)
+
+    def append(self, *lines: VerdictLine) -> None:
+        """Add lines, which are on disk when this returns. Raises OSError."""
+        if self.path is None or not lines:
+            return
+        with self.path.open("ab") as file:
+            fcntl.lockf(file, fcntl.LOCK_EX)  # appending is not atomic on NFS
+            for line in lines:
+                text = line.model_dump_json(include={"at", *line.model_fields_set})
+                file.write(f"{text}\n".encode())
+            file.flush()
+            os.fsync(file.fileno())
+            # The service must be able to extend a file that root's command has created.
+            with suppress(OSError):
+                directory = self.path.parent.stat()
+                os.fchown(file.fileno(), directory.st_uid, directory.st_gid)
+        self.read()
+
+
+def _folded(content: bytes) -> LedgerVerdict:
+    """Return the verdict after all complete lines; a line that cannot be read is a failure."""
+    failures: dict[int, VerdictLine] = {}
+    offset, ruling = 0, VerdictLine(kind="passed")
+    for text in content.split(b"\n")[:-1]:
+        try:
+            line = VerdictLine.model_validate_json(text)
+        except ValidationError:
+            line = VerdictLine(kind="failed", subject=FILE_NAME, says="có dòng không đọc được")
+        if line.kind == "failed":
+            failures[offset] = line
+        else:
+            failures = {at: failure for at, failure in failures.items() if at >= line.clears}
+            ruling = line
+        offset += len(text) + 1
+    losses, findings = frozenset(ruling.losses), frozenset(ruling.findings)
+    accepted = losses | findings
+    still_open = {line.subject: line for line in failures.values() if line.subject not in accepted}
+    return LedgerVerdict(still_open, losses, findings, offset)

@@ -1,0 +1,205 @@
+"""Confirm stored entries by what the database's owner cannot change: the log and the public keys.
+
+A host may lack either. Then some checks are impossible, which is never taken for a forgery: the
+read is served, and the health report says what was not checked (ADR 77).
+"""
+
+import sqlite3
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import closing, suppress
+from typing import Any
+
+from psycopg import Connection
+from psycopg.rows import tuple_row
+
+from ledger.journal.checked_reads import OutsideEvidence
+from ledger.journal.log_history import successors
+from ledger.log.announced import with_announced
+from ledger.log.entry_checks import Trust
+from ledger.log.succession import directories, first_of, name_of
+from ledger.log.tree_state import growing_file
+from ledger.log.view import LogView
+from ledger.proofs.merkle.keys import VerifierKey
+from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError
+from ledger.proofs.merkle.tiles import WIDTH
+from ledger.proofs.merkle.tree import leaf_hash
+from ledger.proofs.signing.entry import Entry
+from ledger.proofs.signing.keys import KeyUnusable, origin_of
+from ledger.proofs.signing.signatures import verify
+
+CACHED_TILES = 1_024
+LOCK_SECONDS = 1.0
+"""How long a reader waits while the integrator commits."""
+
+_STREAM_END = "select version, size from streams, tree where oid = ?"
+_ENTRY = "select entry from ledger.entries where position = %s"
+_SAMPLES = (
+    "select position, entry from ledger.entries where position = any(%s)"
+    " or position = (select max(position) from ledger.entries)"
+)
+
+
+class Vouching(OutsideEvidence):
+    """An entry is genuine if the log has its leaf at that position, or a trusted key signed it."""
+
+    def __init__(self, log: LogView | None, apps: Callable[[], Sequence[VerifierKey]]) -> None:
+        """Take the log, if this host has it, and what reads the application's public keys."""
+        self._log, self._apps = log, apps
+        self._trust, self._origins = Trust("", {}), dict[str, str]()
+        self._tiles: dict[int, bytes] = {}
+        self._ends: tuple[object, dict[bytes, tuple[int, int]]] = None, {}
+        """The state of the integrator's file, and what was looked up in that state."""
+        self._unchecked_position = 0
+        self._is_log_outdated = False
+
+    def vouches(self, connection: Connection[Any], position: int, entry: bytes) -> bool | None:
+        """Return whether the entry at a position is genuine; None if that cannot be checked."""
+        leaf = leaf_hash(entry)
+        if (logged := self.logged_leaf(position)) == leaf:
+            return True
+        if logged and self._has_history_of_log(connection):
+            return False
+        # A signed entry may differ from the log's: the ledger was restored, and has gone on.
+        is_signed = self._is_signed(connection, position, entry)
+        if is_signed is None and logged and self.is_current(connection):
+            return self.logged_leaf(position) == leaf
+        if is_signed is None:
+            self._unchecked_position = position
+        return is_signed
+
+    def logged_leaf(self, position: int) -> bytes | None:
+        """Return the leaf that the log has published for a position; None if it has none."""
+        n, within = divmod(position - 1, WIDTH)
+        end = (within + 1) * HASH_BYTES
+        tile = self._tiles.get(n, b"")
+        if len(tile) < end and self._log and 0 < position <= (size := self._size()):
+            # Partial tiles are written only for checkpoints, so the last leaves may be in none.
+            for width in min(size - n * WIDTH, WIDTH), within + 1:
+                with suppress(OSError, MerkleError):
+                    tile = self._log.tile(0, n, width)
+                    break
+            if len(self._tiles) >= CACHED_TILES:
+                self._tiles.clear()
+            self._tiles[n] = tile
+        return tile[end - HASH_BYTES : end] if len(tile) >= end else None
+
+    def has_entries(self) -> bool:
+        """Return whether the log has any entry."""
+        return self._size() > 0
+
+    def stream_ends(self, oids: Collection[bytes]) -> Mapping[bytes, tuple[int, int]]:
+        """Return for streams, by their ids in entries, the log's last version and its size.
+
+        The result is empty if the integrator's file cannot be read.
+        """
+        try:
+            return self._read_ends(oids) if oids else {}
+        except (OSError, sqlite3.Error):
+            return {}
+
+    def is_current(self, connection: Connection[Any]) -> bool:
+        """Return whether the log here is the one that the ledger now writes to.
+
+        It is not after `thidua log succeed`. If the successor is on this host, it is read from now.
+        """
+        if self._log is None:
+            return False
+        try:
+            origin = next((begun.origin for begun in reversed(successors(connection))), None)
+        except (ValueError, LookupError):  # a damaged event begins no log
+            origin = None
+        directory = self._log.directory
+        if (newest := directories(first_of(directory))[-1]) != directory:
+            self._log, self._tiles = LogView(newest, verify), {}
+        self._is_log_outdated = origin not in {None, name_of(newest)}
+        return newest == directory and not self._is_log_outdated
+
+    def unchecked(self, connection: Connection[Any]) -> dict[str, str]:
+        """Return the checks that are impossible on this host, by code, with the reason."""
+        positions = [self._size() + 1, self._unchecked_position]
+        cursor = connection.cursor(row_factory=tuple_row, binary=True)
+        samples = cursor.execute(_SAMPLES, (positions,)).fetchall()
+        if not samples:
+            has_events = cursor.execute("select from ledger.events limit 1").rowcount
+            return {"signatures": _UNSIGNED} if has_events else {}
+        reasons = {}
+        if any(self.vouches(connection, *sample) is None for sample in samples):
+            reasons["signatures"] = _KEY_MISSING
+        has_ends = False
+        with suppress(OSError, sqlite3.Error):
+            has_ends = bool(self._read_ends([b""]))
+        if not has_ends or self._is_log_outdated:
+            reasons["stream_ends"] = _LOG_MISSING
+        return reasons
+
+    def _has_history_of_log(self, connection: Connection[Any]) -> bool:
+        """Return whether the database has the log's last entry, which no other history has."""
+        size, cursor = self._size(), connection.cursor(row_factory=tuple_row, binary=True)
+        row = cursor.execute(_ENTRY, (size,)).fetchone()
+        return bool(row and leaf_hash(row[0] or b"") == self.logged_leaf(size))
+
+    def _size(self) -> int:
+        with suppress(OSError, ValueError):  # the log reports its own damaged files
+            return self._log.integrated() if self._log else 0
+        return 0
+
+    def _read_ends(self, oids: Collection[bytes]) -> dict[bytes, tuple[int, int]]:
+        """Look streams up in the integrator's file; a result is reused until the file changes."""
+        if self._log is None:
+            return {}
+        file = growing_file(self._log.directory)
+        status = file.stat()
+        stamp, (cached_stamp, ends) = (status.st_ino, status.st_mtime_ns), self._ends
+        if stamp != cached_stamp:
+            self._ends = stamp, (ends := {})
+        if unread := [oid for oid in oids if oid not in ends]:
+            address = f"{file.absolute().as_uri()}?mode=ro"
+            with closing(sqlite3.connect(address, LOCK_SECONDS, uri=True)) as state:
+                state.execute("begin")
+                for oid in unread:
+                    ends[oid] = state.execute(_STREAM_END, (oid,)).fetchone() or (0, 0)
+        return {oid: ends[oid] for oid in oids}
+
+    def _is_signed(self, connection: Connection[Any], position: int, data: bytes) -> bool | None:
+        """Return whether the right key signed an entry; None if this host lacks that key."""
+        try:
+            entry = Entry.parse(data)
+        except MerkleError:
+            return False
+        trust = self._trust
+        if entry.k not in trust.apps or not trust.may(entry.k, position):
+            self._trust = trust = self._read_trust(connection)  # a key may have been replaced
+        key_due = next((r.k for r in reversed(trust.reigns) if r.first <= position), None)
+        if entry.k not in trust.apps:
+            return False if key_due in trust.apps else None
+        # A host with only the newest key cannot follow the announcements, which then lack that key.
+        if not trust.may(entry.k, position) and any(r.k == entry.k for r in trust.reigns):
+            return False
+        message = Entry.message_of(self._origins.get(entry.k, trust.origin), data)
+        return verify(trust.apps[entry.k], message, entry.sig)
+
+    def _read_trust(self, connection: Connection[Any]) -> Trust:
+        """Return the public keys on this host, and those that they have announced."""
+        apps: Sequence[VerifierKey] = ()
+        with suppress(KeyUnusable, OSError, MerkleError):
+            apps = self._apps()
+        if not apps:
+            return Trust("", {})
+        self._origins = {key.key_id.hex(): origin_of(key) for key in apps}
+        trust = Trust(origin_of(apps[0]), {key.key_id.hex(): key.public for key in apps})
+        usual, connection.row_factory = connection.row_factory, tuple_row
+        try:
+            return with_announced(connection, trust)
+        finally:
+            connection.row_factory = usual
+
+
+_UNSIGNED = "chưa đối chiếu sự kiện nào, vì sổ chưa có mục ký («thidua log begin»)"
+_KEY_MISSING = (
+    "có sự kiện chưa đối chiếu được chữ ký, vì thư mục khóa của máy này thiếu khóa công khai "
+    "(app*.vkey) đã ký sự kiện đó"
+)
+_LOG_MISSING = (
+    "chưa đối chiếu được các sự kiện cuối của mỗi chuỗi có bị xóa không, vì máy này không đọc được "
+    "nhật ký hiện tại của sổ"
+)

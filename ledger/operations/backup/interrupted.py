@@ -1,0 +1,44 @@
+"""Recognise a restore that was interrupted. Every command asks, so this loads little else."""
+
+from pathlib import Path
+from typing import Any
+
+from psycopg import Connection
+from psycopg.sql import SQL, Identifier
+
+from ledger.journal.server.connecting import connect
+from ledger.kernel.system_errors import is_there
+from ledger.log.alarm import CannotRun
+from ledger.operations.backup.tables import SCHEMA, tables
+
+_HOLDING = ("events", "commands", "files", "names")
+
+
+def draft_of(data: Path) -> Path:
+    """Return the directory where a restore unpacks files; it exists until the restore ends."""
+    return data / "restoring"
+
+
+def refuse_half_restored(owner: str, data: Path) -> None:
+    """Refuse an interrupted restore, which looks like a new ledger. CannotRun."""
+    if is_there(draft_of(data)):
+        with connect(owner) as connection:
+            if not holds_ledger(connection):
+                raise CannotRun(HALF_RESTORED.format(draft_of(data)))
+
+
+HALF_RESTORED = (
+    "phục hồi chưa xong: «thidua restore» đã dừng giữa chừng, và ở đây chưa có sự kiện nào của sổ. "
+    "Hãy chạy lại «thidua restore TỆP» với cùng bản sao lưu. Chỉ khi muốn bỏ việc phục hồi và bắt "
+    "đầu một sổ mới mới xóa thư mục {}"
+)
+
+
+def holds_ledger(connection: Connection[Any]) -> bool:
+    """Return whether a database has any event, command, file or name of a ledger."""
+    found = {table.name for table in tables(connection) if table.schema == SCHEMA}
+    return any(
+        connection.execute(SQL("select from {} limit 1").format(Identifier(SCHEMA, name))).rowcount
+        for name in _HOLDING
+        if name in found
+    )

@@ -1,0 +1,21 @@
+"""Give the check of reads what lies outside the database: log, public keys and verdict."""
+
+from ledger.journal.checked_reads import CheckedReads
+from ledger.journal.verdict import VerdictFile
+from ledger.log.succession import first_of
+from ledger.log.view import LogView
+from ledger.log.vouching import Vouching
+from ledger.operations.bootstrap.log import keyring, log_view
+from ledger.proofs.signing.keys import Keyring
+from ledger.settings import Settings
+
+
+def read_check(log: LogView | None, keys: Keyring | None) -> CheckedReads:
+    """Return the check for a host with this log and these keys; without a log it has no verdict."""
+    verdicts = VerdictFile(first_of(log.directory).parent if log else None)
+    return CheckedReads(Vouching(log, keys.known_apps if keys else tuple), verdicts)
+
+
+def configured_read_check(settings: Settings) -> CheckedReads:
+    """Return the check for the ledger that the settings name."""
+    return read_check(log_view(settings), keyring(settings))

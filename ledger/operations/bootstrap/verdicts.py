@@ -1,0 +1,129 @@
+"""Verify a ledger against its own keys and log, and keep the result as its verdict (ADR 77)."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+import psycopg
+
+from ledger.audit.evidence.findings import FORKED, TAMPERED
+from ledger.audit.verification import Discrepancy, Request, VerificationResult, verify_ledger
+from ledger.audit.verification.finding import SIGNED, TIMES
+from ledger.audit.verification.verifier import NOT_REBUILT, UNCOMPARED, Report
+from ledger.journal.checked_reads import CheckedReads
+from ledger.journal.damage_scan import all_damage
+from ledger.journal.known_keys import signers
+from ledger.journal.migrations import EditedMigration, unfinished
+from ledger.journal.server.connecting import connect
+from ledger.journal.verdict import VerdictLine
+from ledger.operations.bootstrap.read_check import configured_read_check
+from ledger.operations.bootstrap.verification_request import verification_request
+from ledger.operations.troubles import trouble_of
+from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.signing.keys import KeyUnusable
+from ledger.settings import Settings
+
+_NOT_ABOUT_DATA = {TIMES, "tiles", "promises"}
+"""Checks that fail for a wrong clock or a damaged file of the log, while the events are sound."""
+
+
+class Verification(NamedTuple):
+    """A verification's result, and what of it shows that stored data was changed."""
+
+    result: VerificationResult
+    tampering: dict[str, Discrepancy]
+    """By their subject in the verdict, without those that follow from accepted losses."""
+
+
+class NotVerified(Exception):  # noqa: N818 — an answer to the operator
+    """A verification could not be run; the message says why, in Vietnamese."""
+
+
+def verify_and_note(
+    settings: Settings, request: Request, report: Report = lambda *_: None
+) -> Verification:
+    """Verify, and add tampering to the verdict. A full verification that finds none clears it.
+
+    The request must trust the ledger's own keys and policy: with somebody else's, a sound ledger
+    fails too. Raises like `verify_ledger`.
+    """
+    checked = configured_read_check(settings)
+    before = checked.verdicts.read()
+    is_full = request.signatures and not (request.quick or request.since)
+    # A lost stream may have been repaired since; it is then verified like any other.
+    damaged = _scan(checked, request.conninfo) if is_full and before.losses else None
+    losses = before.losses if damaged is None else before.losses & damaged.keys()
+    request = replace(request, lost=losses)
+    result = judged = verify_ledger(request, report)
+    findings = _tampering(result.findings)
+    if findings.keys() - before.findings:
+        damaged = damaged or _scan(checked, request.conninfo)
+        judged = _despite_missing_keys(request, result)
+        findings = _tampering(judged.findings)
+    tampering = {
+        subject: finding
+        for subject, finding in ((damaged or {}) | findings).items()
+        if subject not in before.findings | before.losses
+    }
+    checked.verdicts.note_failures((subject, f.says) for subject, f in tampering.items())
+    is_conclusive = judged.events and not {UNCOMPARED, NOT_REBUILT} & {*judged.remarks}
+    has_passed = is_full and is_conclusive and judged.code != FORKED and not tampering
+    if has_passed and (before.failures or losses != before.losses):
+        passed = VerdictLine(
+            kind="passed", clears=before.length, losses=(*sorted(losses),), findings=(*findings,)
+        )
+        checked.verdicts.append(passed)
+    return Verification(result, tampering)
+
+
+def verify_unattended(settings: Settings, owner: str, *, in_background: bool = False) -> bool:
+    """Verify fully, and return whether the verdict is free of failures. Raises NotVerified.
+
+    This is for backups and the background, which take the database as it is, without migrating.
+    """
+    try:
+        with connect(owner) as connection:
+            if unfinished(connection):
+                raise NotVerified("cơ sở dữ liệu chưa được nâng cấp («thidua migrate»)")
+        request = verification_request(settings, owner)
+        request = replace(request, processes=0) if in_background else request
+        result, tampering = verify_and_note(settings, request)
+    except (psycopg.Error, OSError, MerkleError, KeyUnusable, EditedMigration) as error:
+        raise NotVerified(settings.without_secrets(trouble_of(error))) from error
+    if in_background and NOT_REBUILT in result.remarks:  # a backup has no read models
+        raise NotVerified(NOT_REBUILT)
+    return not (tampering or configured_read_check(settings).verdicts.read().failures)
+
+
+def _tampering(findings: Sequence[Discrepancy]) -> dict[str, Discrepancy]:
+    return {
+        f"{finding.check}: {finding.where}": finding
+        for finding in findings
+        if finding.code == TAMPERED and finding.check not in _NOT_ABOUT_DATA
+    }
+
+
+def _scan(checked: CheckedReads, owner: str) -> dict[str, Discrepancy]:
+    """Return what reads refuse, by the names under which it is repaired or accepted as lost."""
+    try:
+        with connect(owner) as connection:
+            damages = all_damage(checked, connection)
+    except (psycopg.ProgrammingError, psycopg.DataError, TypeError, ValueError, LookupError):
+        return {}  # the tables themselves were changed, which the verifier has reported
+    return {one.subject: Discrepancy(SIGNED, one.subject, str(one)) for one in damages}
+
+
+def _despite_missing_keys(request: Request, result: VerificationResult) -> VerificationResult:
+    """Return the result without the findings that only a missing public key causes.
+
+    An entry by a stranger's key is not overlooked: `_scan` tells it from one by a missing key.
+    """
+    if not any(finding.check == SIGNED for finding in result.findings):
+        return result
+    with connect(request.conninfo) as connection:
+        key_ids = signers(connection)
+    if not key_ids:  # the ledger is from before entries were signed
+        return replace(result, findings=[f for f in result.findings if f.check != SIGNED])
+    if key_ids <= {key.key_id.hex() for key in request.apps}:
+        return result
+    return verify_ledger(replace(request, excused_keys=key_ids))

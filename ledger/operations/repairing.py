@@ -1,0 +1,268 @@
+"""Put signed bytes back from a backup, or accept that they are lost (ADR 77).
+
+This is the only code that writes over rows of the journal. It trusts the backup no more than the
+database: a row is put back only if it passes the check of reads, in the transaction that writes it.
+"""
+
+import json
+from collections.abc import Collection, Sequence
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from psycopg import Connection, DataError, IntegrityError
+
+from ledger.journal.checked_reads import CheckedReads, Damaged
+from ledger.journal.damage_scan import all_damage, damaged_events
+from ledger.journal.erasure import erase_again
+from ledger.journal.event_rows import WHOLE, WITH_ENTRIES
+from ledger.journal.server.connecting import connect
+from ledger.journal.verdict import VerdictLine
+from ledger.kernel import durable
+from ledger.log.alarm import CannotRun
+from ledger.operations.backup.restoring import Backup
+from ledger.operations.backup.tables import SPELLING, DumpedTable
+from ledger.operations.bootstrap import rebuild
+from ledger.operations.bootstrap.read_check import configured_read_check
+from ledger.operations.bootstrap.verdicts import verify_and_note
+from ledger.operations.bootstrap.verification_request import verification_request
+from ledger.proofs.merkle.tree import leaf_hash
+from ledger.settings import Settings
+
+# ruff: noqa: S608 — statements are put together from the names below; no value is ever in them
+
+_KEYS = {
+    "events": "notification_id",
+    "entries": "position",
+    "stream_keys": "stream",
+    "erasable": "position",
+    "files": "sha256",
+    "commands": "person, id",
+}
+"""The tables that are repaired, with the columns that identify a row."""
+_NEVER_ACCEPTED = {"read models", "names", "accounts"}
+"""Findings of these checks can be mended without a backup, and may give somebody a role."""
+
+_OUT_OF_SCOPE = """
+    delete from pg_temp.events where notification_id > (select position from ledger.head);
+    delete from pg_temp.entries where position > (select position from ledger.head);
+    delete from pg_temp.erasable where position > (select position from ledger.head);
+    delete from pg_temp.stream_keys where stream not in (select originator_id from pg_temp.events);
+    delete from pg_temp.commands where (person, id) in (select person, id from ledger.commands);
+"""
+"""Events beyond the head are for `thidua restore`. Commands are not signed, so none is replaced."""
+_POSITIONS = """
+    select notification_id from pg_temp.events union select position from pg_temp.entries
+    union select notification_id from ledger.events join pg_temp.stream_keys
+             on stream = originator_id and originator_version = 1
+"""
+_COLUMNS = """
+    select recorded_at, on_day, originator_version, entry, leaf, key from ledger.events
+      left join ledger.entries on position = notification_id
+      left join ledger.stream_keys on stream = originator_id
+     where notification_id = any(%s) order by notification_id
+"""
+_UNNAMED_FILES = """
+    delete from pg_temp.files f where sha256 not in (select sha256 from ledger.files)
+       and not exists (select from ledger.commands where file = f.sha256)
+       and not exists (select from desk.papers p where f.sha256 in (p.sha256, p.signed))
+       and not exists (select from ledger.events where position(f.sha256::bytea in state) > 0)
+"""
+
+
+class Repair(NamedTuple):
+    """What a repair did, and what it could not do."""
+
+    restored: dict[str, int]
+    """How many rows were put back, by table."""
+    evidence: Path | None
+    """The file with the rows that were displaced; None if nothing was put back."""
+    remaining: list[Damaged]
+
+
+def repair(settings: Settings, owner: str, backup: Backup) -> Repair:
+    """Put back the rows that differ from a backup's, all or none. Later events stay.
+
+    CannotRun: a differing row of the backup is not the signed one. Nothing was changed.
+    """
+    checked = configured_read_check(settings)
+    trial = CheckedReads(checked.outside)  # a bad backup must not give the ledger a verdict
+    evidence = None
+    with connect(owner) as connection:
+        connection.execute(SPELLING.format("off"))
+        try:
+            _load(connection, backup)
+            displaced = _put_back(connection, trial)
+        except (Damaged, IntegrityError, DataError) as fault:
+            why = fault if isinstance(fault, Damaged) else "có dòng không khớp với sổ"
+            raise CannotRun(
+                f"không dùng được bản sao lưu này: trong đó {why}. Có thể nó đã bị sửa, hoặc là "
+                "của một sổ khác. Chưa thay đổi gì; hãy thử bản khác"
+            ) from None
+        restored = {
+            table: count
+            for table in _KEYS
+            if (count := connection.execute(f"select from pg_temp.{table}").rowcount)
+        }
+        if restored:
+            now = f"{datetime.now(UTC):%Y%m%dT%H%M%S.%f}"
+            evidence = settings.log_home / f"repair-{now}.jsonl"
+            durable.place(evidence, "".join(displaced).encode(), mode=0o600)
+            # Read models and caches may hold the forgery, so only a verification ends this.
+            checked.verdicts.note_failures([(evidence.name, f"đã chép lại: {restored}")])
+        connection.commit()
+        return Repair(restored, evidence, all_damage(checked, connection))
+
+
+def accept_losses(
+    settings: Settings, owner: str, subjects: Collection[str], reason: str
+) -> list[str]:
+    """Accept that damaged data has no true copy, and rebuild the read models without it.
+
+    Returns the verifier's findings that are accepted with it. CannotRun: the subjects are not
+    exactly those that are damaged now and not yet accepted.
+    """
+    checked = configured_read_check(settings)
+    with connect(owner) as connection:
+        damaged = {damage.subject for damage in all_damage(checked, connection)}
+    new = damaged - checked.verdicts.read().losses
+    if not (damaged and new <= {*subjects} <= damaged):
+        names = ", ".join(sorted(new)) or "không có"
+        raise CannotRun(f"phải nêu đúng và đủ những chỗ đang hỏng: {names}. Chưa thay đổi gì")
+    losses = tuple(sorted(damaged))
+    checked.verdicts.note_failures([("read models", "chưa dựng lại sau khi chấp nhận mất")])
+    # Written first, so that the rebuild and the verification leave these streams out.
+    checked.verdicts.append(VerdictLine(kind="accepted", says=reason, losses=losses))
+    rebuild(owner, [], checked=checked)
+    request = verification_request(settings, owner)
+    tampering = verify_and_note(settings, request).tampering
+    findings = {
+        subject: finding
+        for subject, finding in tampering.items()
+        if finding.check not in _NEVER_ACCEPTED and subject != finding.where  # or damaged since
+    }
+    line = VerdictLine(kind="accepted", says=reason, losses=losses, findings=tuple(findings))
+    checked.verdicts.append(line)
+    verify_and_note(settings, request)  # clears the failures from before the rebuild
+    return [f"{subject}: {finding.says}" for subject, finding in findings.items()]
+
+
+def _load(connection: Connection[Any], backup: Backup) -> None:
+    """Copy the backup's rows into temporary tables, and keep those that differ from the live ones.
+
+    This takes the append lock, which is held until the commit.
+    """
+    for table in _KEYS:
+        connection.execute(f"create temporary table {table} (like ledger.{table})")
+    for part, data in backup.parts():
+        schema, _, table = part.name.partition(".")
+        if schema == "ledger" and table in _KEYS:
+            statement = DumpedTable(table, part.columns, "pg_temp").copy("from stdin")
+            with connection.cursor() as cursor, cursor.copy(statement) as copy:
+                for piece in data:
+                    copy.write(piece)
+    connection.execute("select from ledger.head for update")
+    connection.execute(_OUT_OF_SCOPE)
+    for table in "events", "entries", "stream_keys", "erasable", "files":
+        key, row = _KEYS[table], "{}.body" if table == "files" else "{}.*"
+        connection.execute(
+            f"delete from pg_temp.{table} old using ledger.{table} live"
+            f" where live.{key} = old.{key}"
+            f" and ({row.format('live')}) is not distinct from ({row.format('old')})"
+        )
+
+
+def _put_back(connection: Connection[Any], trial: CheckedReads) -> list[str]:
+    """Replace the differing rows and check them; return the displaced ones as lines of JSON."""
+    positions = sorted(position for (position,) in connection.execute(_POSITIONS))
+    _expect_better_entries(connection, trial)
+    connection.execute(
+        "delete from pg_temp.commands where not exists"
+        " (select from pg_temp.events where notification_id between first and last)"
+    )
+    for table in _KEYS:
+        connection.execute(f"alter table ledger.{table} disable trigger user")
+    displaced = [
+        line
+        for table in ("events", "entries", "stream_keys", "commands")
+        for line in _replace(connection, table)
+    ]
+    _expect_signed(connection, trial, positions)
+
+    connection.execute(
+        "delete from pg_temp.erasable where position in (select position from ledger.erasures)"
+    )
+    is_sound = not damaged_events(trial, connection)
+    if not is_sound:  # a damaged event may be the order that erased a text
+        connection.execute(
+            "delete from pg_temp.erasable where position not in"
+            " (select position from ledger.erasable)"
+        )
+    displaced += _replace(connection, "erasable")
+    texts = WHOLE + "where notification_id in (select position from pg_temp.erasable)"
+    rows = connection.execute(texts, binary=True).fetchall()
+    bound = [event for event in trial.events_with_texts(connection, rows) if event.commitment]
+    if len(bound) != connection.execute("select from pg_temp.erasable").rowcount:
+        raise Damaged("có phần lời không thuộc sự kiện nào")
+
+    connection.execute(_UNNAMED_FILES)
+    for address, content in connection.execute("select sha256, body from pg_temp.files"):
+        trial.expect_file(address, content)
+    displaced += _replace(connection, "files")
+    for table in _KEYS:
+        connection.execute(f"alter table ledger.{table} enable trigger user")
+    if is_sound:  # an erasure order may be among the events that are back
+        erase_again(connection)
+    return displaced
+
+
+def _expect_better_entries(connection: Connection[Any], trial: CheckedReads) -> None:
+    """Check that each entry of the backup is confirmed, and does not displace a confirmed one.
+
+    Both are signed if the backup is of a history that was given up after a restore.
+    """
+    outside = trial.outside
+    entries = (
+        "select position, old.entry, live.entry from pg_temp.entries old left join ledger.entries"
+        " live using (position) where old.entry is distinct from live.entry"
+    )
+    for position, old, live in connection.execute(entries, binary=True).fetchall():
+        if outside.logged_leaf(position) == leaf_hash(old) and outside.is_current(connection):
+            continue
+        is_confirmed = outside.vouches(connection, position, old)
+        if not is_confirmed or (live and outside.vouches(connection, position, live)):
+            raise Damaged(f"mục ký số {position} không được nhật ký hay khóa ở máy này xác nhận")
+
+
+def _expect_signed(
+    connection: Connection[Any], trial: CheckedReads, positions: Sequence[int]
+) -> None:
+    """Check the events at these positions as a read does, and their other columns too."""
+    query = WITH_ENTRIES + "where notification_id = any(%s) order by notification_id"
+    events = trial.check(connection, connection.execute(query, (positions,)).fetchall())
+    rows = connection.execute(_COLUMNS, (positions,)).fetchall()
+    if len(events) != len(positions):
+        raise Damaged("có mục ký không thuộc sự kiện nào")
+    for event, (*columns, entry, leaf, key) in zip(events, rows, strict=True):
+        trial.expect_link(connection, event, entry, leaf, key)
+        if columns != [event.recorded_at, event.on, event.version]:
+            raise Damaged(f"sự kiện số {event.position} không đúng như đã ký")
+
+
+def _replace(connection: Connection[Any], table: str) -> list[str]:
+    """Write a temporary table's rows over the live ones; return those as lines of JSON."""
+    key = _KEYS[table]
+    differing = f"({key}) in (select {key} from pg_temp.{table})"
+    if table == "events":  # an event that was moved to another position still holds its version
+        differing += " or state in (select state from pg_temp.events)"
+    # The evidence must hold no text that may have to be erased later.
+    row = "jsonb_build_object('position', position, 'sha256', encode(sha256(body), 'hex'))"
+    row = row if table == "erasable" else "to_jsonb(live)"
+    rows = connection.execute(f"select {row} from ledger.{table} live where {differing}").fetchall()
+    insert = f"insert into ledger.{table} select * from pg_temp.{table}"
+    if table == "files":  # other tables refer to its rows
+        insert += " on conflict (sha256) do update set body = excluded.body"
+    else:
+        connection.execute(f"delete from ledger.{table} where {differing}")
+    connection.execute(insert)
+    return [json.dumps({"table": table, "row": row}) + "\n" for (row,) in rows]
