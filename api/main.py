@@ -352,19 +352,11 @@ def _serve_many(settings: Settings, worker: Sequence[str], stopped: Callable[[],
         with (
             app,
             reporting_to(app.incidents),
-            BackgroundVerification(partial(_listed_ledgers, register)),
+            BackgroundVerification(app.ledgers.prepared),
             Workers(further, worker, handed, made, app.incidents) as workers,
         ):
             greeting = f"{len(register.names())} sổ trong {register.directory}"
             _First(settings, made, app.incidents, workers, count_down).run(app, greeting, stopped)
-
-
-def _listed_ledgers(register: Register) -> Iterator[tuple[Settings, str]]:
-    """Yield the settings and the owner's address of each ledger whose listing can be read."""
-    for name in register.names():
-        with contextlib.suppress(CannotRun):
-            settings = register.settings_of(name)
-            yield settings, str(settings.database_url)
 
 
 class _First(NamedTuple):

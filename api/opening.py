@@ -117,7 +117,7 @@ class ServedLedger:
         with suppress(Damaged):  # it is in the verdict now, and all else is served
             fill(where, ledger)
         findings = self._verify_last_events(where).result.findings
-        says = "\n".join(f"{f.check}: {f.where}: {f.says}" for f in findings)
+        says = "\n".join(f"{f.check}: {f.where}: {f.says}" for f in findings[:_FINDINGS_SHOWN])
         if ledger.journal.wants_entries() or any(f.stops and f.code != TAMPERED for f in findings):
             raise CannotServe(says)
         if says:
@@ -166,6 +166,7 @@ class ServedLedger:
         self.ledger.close()
 
 
+_FINDINGS_SHOWN = 20
 _NO_LOG = (
     "Nhật ký minh bạch không chạy tại đây: không có khóa của nhật ký (THIDUA_LOG_KEY, "
     "«thidua keys new log») và không có THIDUA_SIGNER"

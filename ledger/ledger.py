@@ -92,8 +92,8 @@ class Ledger:
 
         This is for feeds and generated files, which leave the ledger without a warning on them.
         """
-        if (verdict := self.checked.verdicts.read()).failures:
-            raise Damaged(f"{verdict.warning}, nên sổ tạm ngừng xuất số liệu và văn bản")
+        if self.checked.verdicts.read().failures:
+            raise Damaged("sổ không qua kiểm chứng, nên tạm ngừng xuất số liệu và văn bản")
 
     def latest_day(self) -> date:
         """Return today's date by the later of two clocks, the service's and the database's.

@@ -6,7 +6,14 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-OPERATING = {"first_answer", "head", "hold_key", "wait_promised", "wait_replicated"}
+OPERATING = {
+    "first_answer",
+    "head",
+    "hold_key",
+    "wait_promised",
+    "wait_replicated",
+    "wants_entries",
+}
 """What api/ may do with the journal. It may not hand the journal on."""
 ALWAYS = {"execute", "folded", "glancing", "histories", "of_kinds", "states_of", "with_its_act"}
 OF_A_READER = {"below", "chosen", "issued", "reading", "state", "states", "streams"}

@@ -4,10 +4,12 @@ All values are escaped, so text that a person wrote can never become markup.
 """
 
 from collections.abc import Mapping, MutableMapping
+from contextlib import suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime
 from functools import cached_property, lru_cache
+from http import HTTPStatus
 from threading import RLock
 from typing import Annotated, Any, NamedTuple, cast
 from urllib.parse import quote, urlencode
@@ -35,6 +37,7 @@ from ledger.aggregates.reprimand import batch_named
 from ledger.audit.signals.overriding import EFFECT_KINDS
 from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.exports.documents.period_facts import why_no_report
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import EnteredInError
@@ -200,12 +203,17 @@ def render(
     The page of an error has a short menu: the database may be the very thing that failed.
     """
     caller: Caller | None = getattr(request.state, "caller", None)
+    ledger: Ledger = request.app.state.ledger
     failed = status >= _ERRORS and template in _ERROR_PAGES  # not a form with faults in it
     menu, to_do = menu_of_error(status, caller), list[Offer]()
     answer = given.get("answer")
     card = answer if isinstance(answer, Explanation) else None
+    is_refused_as_damaged = status == HTTPStatus.LOCKED  # such a page says so itself
     if not failed:
         menu, to_do = _for_reader(request, caller) if caller else (None, [])
+    elif is_refused_as_damaged and caller:
+        with suppress(Damaged):
+            menu = menu_of(request, at_work(ledger, caller.person, ledger.today()))
     cut = getattr(answer, "as_of", None)
     position = cut.position if isinstance(cut, CutView) else None
     proof = card.proof if card else None
@@ -231,7 +239,9 @@ def render(
         proof=proof,
         offers=to_do,
         invented=invented,
-        ledger_warning=caller and request.app.state.ledger.checked.verdicts.last.warning,
+        ledger_warning=caller
+        and not is_refused_as_damaged
+        and ledger.checked.verdicts.last.warning,
         day_in_use=None if template.startswith("guide/") else request.app.state.ledger.today(),
         tour=strip(request, template, given) if invented and caller else None,
         **given,

@@ -137,6 +137,12 @@ class OpenLedgers:
         with self._lock:
             return sorted(name for name, slot in self._slots.items() if slot.app)
 
+    def prepared(self) -> list[tuple[Settings, str]]:
+        """Return the settings and the owner's address of each ledger that has been checked."""
+        with self._lock:
+            checked = [slot.checked for slot in self._slots.values()]
+        return [(ledger.settings, ledger.where.owner) for ledger in checked if ledger]
+
     def faults(self) -> dict[str, str]:
         """Return why ledgers could not be opened, by the names of their incidents."""
         with self._lock:

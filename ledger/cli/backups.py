@@ -12,6 +12,7 @@ from typing import Annotated, BinaryIO
 import psycopg
 import typer
 
+from ledger.audit.evidence.findings import FORKED
 from ledger.cli.console import expect_writable, say
 from ledger.cli.restore_dialogue import (
     AFTER_LOSS,
@@ -22,7 +23,7 @@ from ledger.cli.restore_dialogue import (
     next_command,
 )
 from ledger.journal.server.closing import close, reopen
-from ledger.journal.verdict import WHAT_TO_DO
+from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
 from ledger.kernel.durable import Differs, write_once
 from ledger.kernel.system_errors import is_there, why
 from ledger.kernel.values import viet_moment
@@ -203,10 +204,14 @@ def back_up(
 def _verify(settings: Settings, owner: str) -> tuple[str | None, bool]:
     """Return why a ledger is not known to be sound, if so, and whether tampering was found."""
     try:
-        is_sound = verify_unattended(settings, owner)
+        result, tampering = verify_unattended(settings, owner)
     except NotVerified as reason:
         return f"chưa kiểm chứng được sổ trước khi sao lưu: {reason}", False
-    return (None, False) if is_sound else (f"sổ không qua kiểm chứng; {WHAT_TO_DO}", True)
+    if tampering or VerdictFile(settings.log_home).read().failures:
+        return f"sổ không qua kiểm chứng; {WHAT_TO_DO}", True
+    if result.code == FORKED and not missing_events(settings, owner):  # the caller tells of those
+        return "sổ không còn là lịch sử mà nhật ký đã ký; xem «thidua verify»", False
+    return None, False
 
 
 def _events_in(file: Path) -> int:

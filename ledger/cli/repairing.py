@@ -59,12 +59,17 @@ def repair_command(
 
 def _repair(settings: Settings, owner: str, file: Path) -> None:
     with open_backup(file) as opened:
-        restored, evidence, remaining = repair(settings, owner, checked(opened))
+        restored, evidence, withheld, remaining = repair(settings, owner, checked(opened))
     if restored:
         say(f"Đã chép lại: {', '.join(f'{n} {_ROWS[table]}' for table, n in restored.items())}.")
         say(f"Các dòng bị thay được giữ làm chứng cứ trong {evidence}")
     else:
         say("Bản sao lưu này không có gì để chép lại.")
+    if withheld:
+        say(
+            f"Chưa chép lại {withheld} phần lời, vì sự kiện còn hỏng hoặc thiếu có thể là lệnh xóa "
+            "chúng theo luật. Hãy giữ bản sao lưu này, và chạy lại khi các sự kiện đã đủ và đúng."
+        )
     losses = VerdictFile(settings.log_home).read().losses
     for damage in remaining:
         say(f"{'Đã chấp nhận mất' if damage.subject in losses else 'Còn hỏng'}: {damage}")

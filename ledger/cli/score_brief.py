@@ -7,6 +7,7 @@ from ledger.aggregates.award.terms import Authority
 from ledger.cli.event_lines import layer_said, why_erased
 from ledger.cli.screen import ShortAnswer
 from ledger.exports.documents.result_statement import result_sentences
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import signed, viet, viet_day
@@ -45,7 +46,7 @@ def short_explanation(
         papers = reprimands(
             ledger, answer.season, unit=answer.unit, as_of=cut, valid_on=valid
         ).papers
-    except Unknown:  # the season's opening is void, but the card can still be read
+    except (Unknown, Damaged):  # a void opening or a damaged batch; the card can still be read
         papers = ()
     if of_criterion:
         code = answer.lines[0].criterion
@@ -54,9 +55,8 @@ def short_explanation(
         listed = (f"· {paper.document.printed}: {paper.standing}" for paper in papers)
         foot[:0] = ["Văn bản phê bình, nhắc nhở:", *listed]
     if not of_criterion:
-        said = result_sentences(ledger, result_on_card(ledger, answer), names)
         head += [
-            *(f"{lead} {text}" for lead, text in said.items()),
+            *_result_said(ledger, answer, names),
             answer.parts.says if answer.parts else "",
             answer.scale.says if answer.scale else "",
         ]
@@ -90,6 +90,14 @@ def short_explanation(
     return ShortAnswer(
         [f"{line.criterion} {line.name}: {points} (tối đa {viet(line.max)})", *head], rows, foot
     )
+
+
+def _result_said(ledger: Ledger, answer: Explanation, names: NamesView) -> list[str]:
+    try:
+        said = result_sentences(ledger, result_on_card(ledger, answer), names)
+    except Damaged:
+        return ["Chưa nêu được thứ hạng và kết quả, vì có dữ liệu liên quan đã bị sửa."]
+    return [f"{lead} {text}" for lead, text in said.items()]
 
 
 def _posting_said(row: PostingView, source: str) -> str:

@@ -8,8 +8,9 @@ from typing import Annotated
 import psycopg
 import typer
 
-from ledger.audit.evidence.findings import ERASED, GRAVEST_FIRST, SOUND, VERDICTS
+from ledger.audit.evidence.findings import ERASED, GRAVEST_FIRST, SOUND, TAMPERED, VERDICTS
 from ledger.audit.verification import Request, VerificationResult, verify_ledger
+from ledger.audit.verification.finding import SIGNED
 from ledger.cli.console import complain, expect_writable, say
 from ledger.cli.evidence import (
     Bundle,
@@ -133,9 +134,13 @@ def _verify(
 ) -> VerificationResult:
     """Verify. Only the ledger's own policy gives a verdict: a wrong one fails any ledger."""
     progress = _Progress(quiet=quiet)
-    if is_own:
-        return verify_and_note(settings, request, progress).result
-    return verify_ledger(request, progress)
+    if not is_own:
+        return verify_ledger(request, progress)
+    result, tampering = verify_and_note(settings, request, progress)
+    is_unexplained = not (tampering or VerdictFile(settings.log_home).read().code)
+    if is_unexplained and any(f.check == SIGNED and f.code == TAMPERED for f in result.findings):
+        complain("CHÚ Ý: có thể máy này chỉ thiếu khóa công khai (các tệp app*.vkey)")
+    return result
 
 
 def note_verdict(settings: Settings, result: VerificationResult) -> None:

@@ -7,6 +7,7 @@ only if something outside the database confirms it: the log, or a public key.
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from fnmatch import fnmatchcase
 from functools import lru_cache, partial
 from hashlib import sha256
 from itertools import groupby, starmap
@@ -17,9 +18,9 @@ from psycopg import Connection
 from psycopg.rows import tuple_row
 
 from ledger.aggregates.erasure_register import ErasureOrdered
-from ledger.journal.event_rows import PLAIN, SALT_AND_ENTRY, WITH_ENTRIES, Row
+from ledger.journal.event_rows import PLAIN, SALT_AND_ENTRY, WITH_ENTRIES, Row, stream_ids
 from ledger.journal.mapper import Stored, commitment, decode, with_erasable
-from ledger.journal.verdict import VerdictFile
+from ledger.journal.verdict import DELETED, VerdictFile
 from ledger.kernel.events import AnyRecorded, viet_stream
 from ledger.kernel.values import LAST_POSITION
 from ledger.proofs.merkle.tree import leaf_hash
@@ -71,7 +72,11 @@ class Damaged(Exception):
     """
 
     def __init__(self, says: str, subject: str = "", position: int | None = None) -> None:
-        """Take the message, the name under which the loss can be accepted, and the event."""
+        """Take the message, the name under which the loss can be accepted, and the event.
+
+        That name is a stream, a missing position, `text/` and a position, `deleted/` and a stream,
+        or a file's SHA-256.
+        """
         super().__init__(says)
         self.subject, self.position = subject, position
 
@@ -101,7 +106,7 @@ class OutsideEvidence:
         return {}
 
     def is_current(self, _connection: Connection[Any]) -> bool:
-        """Return whether `stream_ends` came from the log that the ledger now writes to."""
+        """Return whether the log here has this ledger's history."""
         return False
 
     def unchecked(self, _connection: Connection[Any]) -> dict[str, str]:
@@ -130,6 +135,7 @@ class CheckedReads:
     ) -> None:
         """Without `outside`, events are only compared with the entries in the database."""
         self.outside, self.verdicts = outside or OutsideEvidence(), verdicts or VerdictFile()
+        self.verdicts.read()
         # An event that is genuine in one ledger is a forgery in another.
         self._slot = partial(_cache_slot, object())
         self._accepted: dict[str, bytes] = {}
@@ -195,10 +201,31 @@ class CheckedReads:
             events.append(event)
         return events[::-1]
 
-    def expect_complete(self, connection: Connection[Any], events: Iterable[AnyRecorded]) -> None:
-        """Check that streams lack no event; `events` are their first ones, each stream in order."""
-        for damage in self._truncated(connection, self._last_versions(events)):
+    def expect_complete(
+        self,
+        connection: Connection[Any],
+        events: Iterable[AnyRecorded],
+        wanted: Collection[str] = (),
+    ) -> None:
+        """Check that streams lack no event; `events` are their first ones, each stream in order.
+
+        `wanted` are the streams that were asked for, or patterns such as `conduct/2024/*`. A stream
+        without any event looks like a new one, unless the verdict knows that it was deleted.
+        """
+        versions = self._last_versions(events)
+        for stream in self.verdicts.last.deleted_streams:
+            if stream not in versions and any(fnmatchcase(stream, name) for name in wanted):
+                self.refuse_deleted(stream)
+        for damage in self._truncated(connection, versions):
             raise damage
+
+    def stream_ids(
+        self, connection: Connection[Any], prefix: str, until: int | None
+    ) -> tuple[str, ...]:
+        """Return in order the streams with a prefix, also deleted ones, so that loading fails."""
+        deleted = [name for name in self.verdicts.last.deleted_streams if name.startswith(prefix)]
+        listed = stream_ids(connection, prefix, until)
+        return tuple(sorted({*listed, *deleted})) if deleted else listed
 
     def histories(
         self, connection: Connection[Any], rows: Iterable[Row], on_damage: OnDamage | None = None
@@ -324,9 +351,13 @@ class CheckedReads:
         self.verdicts.note_failures([(subject, says)])
         raise Damaged(says, subject, position)
 
-    def refuse_missing(self, stream: str, version: int) -> NoReturn:
+    def _refuse_missing(self, stream: str, version: int) -> NoReturn:
         """Note and raise that a stream lacks the event with a version."""
         self.refuse(f"sự kiện thứ {version} của {_named(stream)} đã bị xóa khỏi sổ", stream)
+
+    def refuse_deleted(self, stream: str) -> NoReturn:
+        """Note and raise that a stream has no event left."""
+        self.refuse(f"mọi sự kiện của {_named(stream)} đã bị xóa khỏi sổ", DELETED + stream)
 
     def _refuse_event(self, stream: str, position: int) -> NoReturn:
         says = f"sự kiện số {position} ({_named(stream)}) không đúng như đã ký"
@@ -334,7 +365,7 @@ class CheckedReads:
 
     def _refuse_text(self, event: AnyRecorded, how: str) -> NoReturn:
         says = f"phần lời của sự kiện số {event.position} ({_named(event.stream)}) {how}"
-        self.refuse(says, str(event.position), event.position)
+        self.refuse(says, f"text/{event.position}", event.position)
 
     def _accepts(
         self, connection: Connection[Any], stream: str, position: int, entry: bytes
@@ -351,7 +382,7 @@ class CheckedReads:
         for event in events:
             version = versions[event.stream] = versions.get(event.stream, 0) + 1
             if event.version != version:
-                self.refuse_missing(event.stream, version)
+                self._refuse_missing(event.stream, version)
         return versions
 
     def _truncated(self, connection: Connection[Any], versions: Mapping[str, int]) -> list[Damaged]:
@@ -361,31 +392,41 @@ class CheckedReads:
         """
         accepted = self._accepted
         streams = {place_in_stream(accepted[s])[0]: s for s in versions if s in accepted}
-        log_sizes = {
-            streams[oid]: size
-            for oid, (version, size) in self.outside.stream_ends(streams).items()
+        longer = {
+            streams[oid]: oid
+            for oid, (version, _) in self.outside.stream_ends(streams).items()
             if version > versions[streams[oid]]
         }
-        if not log_sizes:
+        if not longer:
             return []
-        wanted = [versions[stream] + 1 for stream in log_sizes]
-        rows = _select(connection, _NEXT_EVENTS, [*log_sizes], wanted)
+        rows = _select(connection, _NEXT_EVENTS, [*longer], [versions[s] + 1 for s in longer])
         with suppress(Damaged):  # one query for all; the loop finds which one is damaged
             self.events(connection, [row[:4] for row in rows if row[3] is not None])
         damages = []
         for topic, state, stream, position, head in rows:
+            wanted = versions[stream] + 1
             try:
                 if position is None:
-                    # A standby, a snapshot or a restored copy is behind the log, and not truncated.
-                    if head >= log_sizes[stream] and self.outside.is_current(connection):
-                        self.refuse_missing(stream, versions[stream] + 1)
+                    is_missing = self._is_deleted(connection, longer[stream], wanted, head)
                 else:
                     [following] = self.events(connection, [(topic, state, stream, position)])
-                    if following.version != versions[stream] + 1:
-                        self.refuse_missing(stream, versions[stream] + 1)
+                    is_missing = following.version != wanted
+                if is_missing:
+                    self._refuse_missing(stream, wanted)
             except Damaged as damage:
                 damages.append(damage)
         return damages
+
+    def _is_deleted(self, connection: Connection[Any], oid: bytes, version: int, head: int) -> bool:
+        """Return whether an event that is in the log and not in the database was deleted.
+
+        A standby, a snapshot or a restored copy is merely behind the log, and then has no gap.
+        """
+        if not self.outside.is_current(connection):
+            return False
+        last_version, size = self.outside.stream_ends([oid]).get(oid, (0, 0))  # it may be a new log
+        is_behind = head < size and not _select(connection, _GAPS, 1, head)
+        return last_version >= version and not is_behind
 
 
 def beside(events: Iterable[AnyRecorded]) -> set[int]:
@@ -412,3 +453,19 @@ def _named(stream: str) -> str:
     with suppress(IndexError, AttributeError):
         return viet_stream(stream)
     return ascii(stream)
+
+
+def sound_histories(
+    load: Callable[[list[str]], Mapping[str, Sequence[AnyRecorded]]], streams: Sequence[str]
+) -> tuple[Mapping[str, Sequence[AnyRecorded]], dict[str, Damaged]]:
+    """Return the histories of streams; a damaged one is empty, and its damage is returned."""
+    damages: dict[str, Damaged] = {}
+    while True:
+        try:
+            histories = load([stream for stream in streams if stream not in damages])
+        except Damaged as damage:
+            if (stream := damage.subject.removeprefix(DELETED)) in damages or stream not in streams:
+                raise
+            damages[stream] = damage
+        else:
+            return {**histories, **dict.fromkeys(damages, ())}, damages

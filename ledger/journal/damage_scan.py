@@ -5,9 +5,10 @@ from typing import Any
 from psycopg import Connection
 
 from ledger.journal.checked_reads import BATCH_EVENTS, CheckedReads, Damaged
-from ledger.journal.event_rows import WHOLE, WITH_ENTRIES
+from ledger.journal.event_rows import WHOLE, WITH_ENTRIES, stream_ids
 
 _CHANGED_FILES = "select sha256, body from ledger.files where sha256 <> encode(sha256(body), 'hex')"
+_FOLDED_STREAMS = "select distinct stream from reading.event"
 _LISTED = 10
 
 
@@ -19,8 +20,14 @@ def damaged_events(checked: CheckedReads, connection: Connection[Any]) -> list[D
         cursor.execute(WITH_ENTRIES + "order by originator_id, originator_version")
         for _ in checked.histories(connection, cursor, damages.append):
             pass
-    checked.expect_no_gaps(connection, on_damage=damages.append)
-    return damages
+    gaps: list[Damaged] = []
+    checked.expect_no_gaps(connection, on_damage=gaps.append)
+    for stream in _deleted_streams(checked, connection) if gaps else ():
+        try:
+            checked.refuse_deleted(stream)
+        except Damaged as damage:
+            damages.append(damage)
+    return damages + gaps
 
 
 def all_damage(checked: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
@@ -45,6 +52,17 @@ def in_one_message(damages: list[Damaged]) -> str:
     """Return the first damages and the number of the others, in Vietnamese."""
     more = [f"và {len(damages) - _LISTED} chỗ nữa"] if damages[_LISTED:] else []
     return "; ".join([*map(str, damages[:_LISTED]), *more])
+
+
+def _deleted_streams(checked: CheckedReads, connection: Connection[Any]) -> list[str]:
+    """Return the streams without events of which a trace is left: a key, or a read-model row."""
+    traces = {*checked.verdicts.read().deleted_streams}
+    traces.update(
+        stream for (stream,) in connection.execute("select stream from ledger.stream_keys")
+    )
+    if connection.execute("select where to_regclass('reading.event') is not null").rowcount:
+        traces.update(stream for (stream,) in connection.execute(_FOLDED_STREAMS))
+    return sorted(traces.difference(stream_ids(connection, "", None)))
 
 
 def _damage_in_texts(

@@ -188,7 +188,7 @@ class SignedEntries:
             if begun and (history := before[stream]):
                 checked.expect_link(cursor.connection, history[-1], entry, leaf, key)
             elif key and not cursor.connection.execute(_HAS_EVENTS, (stream,)).fetchone():
-                checked.refuse_missing(stream, 1)  # only a stream that had events has a key
+                checked.refuse_deleted(stream)  # only a stream that had events has a key
         cursor.scroll(0, "absolute")
 
     def made(self, cursor: Cursor[Row], rows: Sequence[Stored]) -> Made:
@@ -208,7 +208,8 @@ class SignedEntries:
                 new.append((stream, secrets.token_bytes(HASH_BYTES)))
             links[stream] = ChainEnd(new[-1][1] if key is None else bytes(key), leaf)
         signs = self._expect_known(found[0][-1], rows)
-        return Made(self.chained(links, rows, signs), new)
+        written = {row.stream for row in rows}  # an act may have decided on no event
+        return Made(self.chained(links, rows, signs), [one for one in new if one[0] in written])
 
     def older(self, pages: Iterable[Sequence[Stored]]) -> Iterator[Made]:
         """Yield the entries of all events from the first on, in pages."""

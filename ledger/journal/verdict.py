@@ -19,6 +19,8 @@ from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 from ledger.kernel.values import viet_moment
 
 FILE_NAME = "verdicts.jsonl"
+DELETED = "deleted/"
+"""Begins the subject of a stream that has no event left."""
 WHAT_TO_DO = "xem docs/operator/incidents.md, mục «Khi sổ bị sửa»"
 
 
@@ -28,10 +30,12 @@ class VerdictLine(BaseModel, frozen=True):
     at: AwareDatetime = Field(default_factory=partial(datetime.now, UTC))
     kind: Literal["failed", "accepted", "passed"]
     subject: str = ""
-    """What failed: a stream, a position, a file's hash, or a finding of the verifier."""
+    """What failed: the subject of a `Damaged`, or a finding of the verifier."""
     says: str = ""
     clears: int = 0
     """Failures before this byte of the file are over. It is the length when the check began."""
+    began: AwareDatetime | None = None
+    """When the verification began. A slow one may report damage that was repaired meanwhile."""
     losses: tuple[str, ...] = ()
     """The subjects that the operator has accepted as lost, from this line on."""
     findings: tuple[str, ...] = ()
@@ -45,6 +49,8 @@ class LedgerVerdict(NamedTuple):
     """The failures that are neither repaired nor accepted, by subject, the oldest first."""
     losses: frozenset[str] = frozenset()
     findings: frozenset[str] = frozenset()
+    repaired_at: int = 0
+    """The offset of the last line that cleared failures: rows may have changed without an event."""
     length: int = 0
     """How many bytes of the file were read."""
 
@@ -52,6 +58,12 @@ class LedgerVerdict(NamedTuple):
     def code(self) -> str | None:
         """Return the verdict for programs; None if nothing is wrong."""
         return "failed" if self.failures else "loss-accepted" if self.losses else None
+
+    @property
+    def deleted_streams(self) -> list[str]:
+        """Return the streams that were found to have lost all their events."""
+        subjects = (*self.failures, *self.losses)
+        return [name.removeprefix(DELETED) for name in subjects if name.startswith(DELETED)]
 
     @property
     def warning(self) -> str | None:
@@ -87,12 +99,14 @@ class VerdictFile:
             pass  # the health report names a broken disk; the last verdict stays
         return self.last
 
-    def note_failures(self, failures: Iterable[tuple[str, str]]) -> None:
+    def note_failures(
+        self, failures: Iterable[tuple[str, str]], began: datetime | None = None
+    ) -> None:
         """Add failures, each as its subject and its message, unless they are known already."""
         verdict = self.read()
         known = {*verdict.failures, *verdict.losses, *verdict.findings}
         lines = [
-            VerdictLine(kind="failed", subject=subject, says=says)
+            VerdictLine(kind="failed", subject=subject, says=says, began=began)
             for subject, says in dict(failures).items()
             if subject not in known
         ]
@@ -104,9 +118,11 @@ class VerdictFile:
         if self.path is None or not lines:
             return
         with self.path.open("ab") as file:
-            fcntl.lockf(file, fcntl.LOCK_EX)  # appending is not atomic on NFS
+            fcntl.flock(file, fcntl.LOCK_EX)  # appending is not atomic on NFS
             for line in lines:
-                text = line.model_dump_json(include={"at", *line.model_fields_set})
+                text = line.model_dump_json(
+                    include={"at", *line.model_fields_set}, exclude_none=True
+                )
                 file.write(f"{text}\n".encode())
             file.flush()
             os.fsync(file.fileno())
@@ -117,10 +133,16 @@ class VerdictFile:
         self.read()
 
 
+def _is_over(offset: int, failure: VerdictLine, ruling: VerdictLine) -> bool:
+    """Return whether a failure was found before the check began that a later line reports."""
+    is_older = failure.began and ruling.began and failure.began < ruling.began
+    return offset < ruling.clears or bool(is_older)
+
+
 def _folded(content: bytes) -> LedgerVerdict:
     """Return the verdict after all complete lines; a line that cannot be read is a failure."""
     failures: dict[int, VerdictLine] = {}
-    offset, ruling = 0, VerdictLine(kind="passed")
+    offset, ruling, repaired_at = 0, VerdictLine(kind="passed"), 0
     for text in content.split(b"\n")[:-1]:
         try:
             line = VerdictLine.model_validate_json(text)
@@ -129,10 +151,11 @@ def _folded(content: bytes) -> LedgerVerdict:
         if line.kind == "failed":
             failures[offset] = line
         else:
-            failures = {at: failure for at, failure in failures.items() if at >= line.clears}
-            ruling = line
+            ruling, repaired_at = line, offset
+        if line is ruling or line.began:
+            failures = {at: one for at, one in failures.items() if not _is_over(at, one, ruling)}
         offset += len(text) + 1
     losses, findings = frozenset(ruling.losses), frozenset(ruling.findings)
     accepted = losses | findings
     still_open = {line.subject: line for line in failures.values() if line.subject not in accepted}
-    return LedgerVerdict(still_open, losses, findings, offset)
+    return LedgerVerdict(still_open, losses, findings, repaired_at, offset)

@@ -16,15 +16,16 @@ from ledger.journal.checked_reads import OutsideEvidence
 from ledger.journal.log_history import successors
 from ledger.log.announced import with_announced
 from ledger.log.entry_checks import Trust
-from ledger.log.succession import directories, first_of, name_of
+from ledger.log.succession import directories, first_of, name_of, promise_file_of
 from ledger.log.tree_state import growing_file
 from ledger.log.view import LogView
 from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError
-from ledger.proofs.merkle.tiles import WIDTH
+from ledger.proofs.merkle.tiles import WIDTH, unpack_entries
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import Entry
 from ledger.proofs.signing.keys import KeyUnusable, origin_of
+from ledger.proofs.signing.promises import PromiseReader
 from ledger.proofs.signing.signatures import verify
 
 CACHED_TILES = 1_024
@@ -60,12 +61,16 @@ class Vouching(OutsideEvidence):
         if logged and self._has_history_of_log(connection):
             return False
         # A signed entry may differ from the log's: the ledger was restored, and has gone on.
-        is_signed = self._is_signed(connection, position, entry)
-        if is_signed is None and logged and self.is_current(connection):
-            return self.logged_leaf(position) == leaf
-        if is_signed is None:
-            self._unchecked_position = position
-        return is_signed
+        if (is_signed := self._is_signed(connection, position, entry)) is not None:
+            return is_signed
+        if self.is_current(connection):
+            if logged := self.logged_leaf(position):
+                return logged == leaf
+            # The database alone must not make a stranger's key pass for a missing one.
+            if position > self._size() and self._knows_last_signer():
+                return self._is_promised(position, leaf)
+        self._unchecked_position = position
+        return None
 
     def logged_leaf(self, position: int) -> bytes | None:
         """Return the leaf that the log has published for a position; None if it has none."""
@@ -98,21 +103,20 @@ class Vouching(OutsideEvidence):
             return {}
 
     def is_current(self, connection: Connection[Any]) -> bool:
-        """Return whether the log here is the one that the ledger now writes to.
+        """Return whether the log here has this ledger's history; if so, it counts against it.
 
-        It is not after `thidua log succeed`. If the successor is on this host, it is read from now.
+        An old log has not, after `thidua log succeed`. A successor on this host is read from now.
         """
         if self._log is None:
             return False
-        try:
-            origin = next((begun.origin for begun in reversed(successors(connection))), None)
-        except (ValueError, LookupError):  # a damaged event begins no log
-            origin = None
-        directory = self._log.directory
-        if (newest := directories(first_of(directory))[-1]) != directory:
+        if (newest := directories(first_of(self._log.directory))[-1]) != self._log.directory:
             self._log, self._tiles = LogView(newest, verify), {}
-        self._is_log_outdated = origin not in {None, name_of(newest)}
-        return newest == directory and not self._is_log_outdated
+        origin = None
+        with suppress(ValueError, LookupError):  # a damaged event begins no log
+            origin = next((begun.origin for begun in reversed(successors(connection))), None)
+        is_newest = origin in {None, name_of(newest)}
+        self._is_log_outdated = not (is_newest or self._has_history_of_log(connection))
+        return not self._is_log_outdated
 
     def unchecked(self, connection: Connection[Any]) -> dict[str, str]:
         """Return the checks that are impossible on this host, by code, with the reason."""
@@ -137,6 +141,23 @@ class Vouching(OutsideEvidence):
         size, cursor = self._size(), connection.cursor(row_factory=tuple_row, binary=True)
         row = cursor.execute(_ENTRY, (size,)).fetchone()
         return bool(row and leaf_hash(row[0] or b"") == self.logged_leaf(size))
+
+    def _knows_last_signer(self) -> bool:
+        """Return whether this host has the key that signed the log's last published entry."""
+        with suppress(OSError, MerkleError, IndexError):
+            if self._log and (size := self._log.size()):
+                n, within = divmod(size - 1, WIDTH)
+                entries = unpack_entries(self._log.bundle(n, within + 1) or b"")
+                return Entry.parse(entries[within]).k in self._trust.apps
+        return False
+
+    def _is_promised(self, position: int, leaf: bytes) -> bool:
+        """Return whether the service noted this leaf beside the log when it recorded the event."""
+        with suppress(OSError, MerkleError):
+            if self._log:
+                promises = PromiseReader(promise_file_of(self._log.directory))
+                return (position, leaf) in promises.promised(position - 1)
+        return False
 
     def _size(self) -> int:
         with suppress(OSError, ValueError):  # the log reports its own damaged files

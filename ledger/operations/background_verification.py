@@ -11,11 +11,18 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Iterable
+from functools import cache
 from typing import Self
 
+from ledger.journal.migrations import shipped, unfinished
+from ledger.journal.server.connecting import connect
+from ledger.journal.verdict import VerdictFile
 from ledger.operations.bootstrap import speaking_of, warn
 from ledger.operations.bootstrap.verdicts import NotVerified, verify_unattended
 from ledger.operations.troubles import trouble_of
+from ledger.projections.definition import definition
+from ledger.projections.shipped import PROJECTIONS
+from ledger.projections.tables import stale
 from ledger.settings import Settings
 
 LEAST_REST_SECONDS = 600.0
@@ -24,7 +31,7 @@ REST_FACTOR = 100
 _LOWEST_PRIORITY = 19
 
 Ledgers = Callable[[], Iterable[tuple[Settings, str]]]
-"""Returns the settings and the owner's address of each ledger."""
+"""Returns the settings and the owner's address of each ledger that the service has prepared."""
 
 
 def rest_after(seconds: float) -> float:
@@ -45,6 +52,7 @@ class BackgroundVerification:
         self._thread = threading.Thread(target=self._run, name="verification", daemon=True)
 
     def __enter__(self) -> Self:
+        _release()  # before an upgrade can replace the files
         self._thread.start()
         return self
 
@@ -65,29 +73,46 @@ class BackgroundVerification:
     def run_round(self) -> None:
         """Verify every ledger once, or until the block ends."""
         ledgers = [(settings.model_dump(mode="json"), owner) for settings, owner in self._ledgers()]
-        # The addresses have passwords, so they go through a pipe and not the command line.
-        work: bytes | None = json.dumps(ledgers).encode()
-        command = [sys.executable, "-P", "-m", __name__]
+        command = [sys.executable, "-P", "-m", __name__, _release()]
         with subprocess.Popen(command, stdin=subprocess.PIPE, start_new_session=True) as child:  # noqa: S603 — our own module
-            while child.poll() is None and not self._stopping.is_set():
-                try:
-                    child.communicate(work, timeout=0.5)
-                except subprocess.TimeoutExpired:
-                    work = None
+            if child.stdin:  # the addresses have passwords, so they are not on the command line
+                with child.stdin as pipe:
+                    pipe.write(json.dumps(ledgers).encode())
+            while child.poll() is None and not self._stopping.wait(0.5):
+                pass
             child.kill()
 
 
-def _verify_all() -> None:
+@cache
+def _release() -> str:
+    """Return what identifies the tables that this process's code expects."""
+    return f"{len(shipped())}-{definition()}"
+
+
+def _verify_all(release_of_service: str) -> None:
     os.nice(_LOWEST_PRIORITY)
-    for fields, owner in json.load(sys.stdin):
+    ledgers = json.load(sys.stdin)
+    if release_of_service != _release():
+        warn("chưa tự kiểm chứng được: chương trình đã được thay, hãy khởi động lại dịch vụ")
+        return
+    for fields, owner in ledgers:
         settings = Settings(**fields)
         with speaking_of(settings.data.name):
             try:
-                verify_unattended(settings, owner, in_background=True)
+                _verify(settings, owner)
             except Exception as error:  # noqa: BLE001 — one ledger must not stop the others
                 cause = error if isinstance(error, NotVerified) else trouble_of(error)
                 warn(settings.without_secrets(f"chưa tự kiểm chứng được: {cause}"))
 
 
+def _verify(settings: Settings, owner: str) -> None:
+    # The service has prepared these tables, and they could not be compared if they seemed outdated.
+    with connect(owner) as connection:
+        if unfinished(connection) or stale(connection, PROJECTIONS):
+            failure = "tables", "cấu trúc của cơ sở dữ liệu đã bị đổi trong lúc dịch vụ chạy"
+            VerdictFile(settings.log_home).note_failures([failure])
+    verify_unattended(settings, owner, in_one_process=True)
+
+
 if __name__ == "__main__":
-    _verify_all()
+    _verify_all(sys.argv[1])

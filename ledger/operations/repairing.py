@@ -1,7 +1,7 @@
 """Put signed bytes back from a backup, or accept that they are lost (ADR 77).
 
 This is the only code that writes over rows of the journal. It trusts the backup no more than the
-database: a row is put back only if it passes the check of reads, in the transaction that writes it.
+database: an event, text or file is put back only if it passes the check of reads.
 """
 
 import json
@@ -12,10 +12,11 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection, DataError, IntegrityError
 
+from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.journal.checked_reads import CheckedReads, Damaged
 from ledger.journal.damage_scan import all_damage, damaged_events
 from ledger.journal.erasure import erase_again
-from ledger.journal.event_rows import WHOLE, WITH_ENTRIES
+from ledger.journal.event_rows import PLAIN, WHOLE, WITH_ENTRIES
 from ledger.journal.server.connecting import connect
 from ledger.journal.verdict import VerdictLine
 from ledger.kernel import durable
@@ -23,6 +24,7 @@ from ledger.log.alarm import CannotRun
 from ledger.operations.backup.restoring import Backup
 from ledger.operations.backup.tables import SPELLING, DumpedTable
 from ledger.operations.bootstrap import rebuild
+from ledger.operations.bootstrap.log import missing_events
 from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.bootstrap.verdicts import verify_and_note
 from ledger.operations.bootstrap.verification_request import verification_request
@@ -62,6 +64,12 @@ _COLUMNS = """
       left join ledger.stream_keys on stream = originator_id
      where notification_id = any(%s) order by notification_id
 """
+_ERASURE_EVENTS = f"{PLAIN} where topic = '{ErasureOrdered.topic}' order by notification_id"
+_WITHHOLD_TEXTS = """
+    with gone as (delete from pg_temp.erasable
+                   where position not in (select position from ledger.erasable) returning position)
+    select count(*) from gone where position not in (select position from ledger.erasures)
+"""
 _UNNAMED_FILES = """
     delete from pg_temp.files f where sha256 not in (select sha256 from ledger.files)
        and not exists (select from ledger.commands where file = f.sha256)
@@ -77,6 +85,8 @@ class Repair(NamedTuple):
     """How many rows were put back, by table."""
     evidence: Path | None
     """The file with the rows that were displaced; None if nothing was put back."""
+    withheld: int
+    """How many missing texts were not put back, because an erasure order may be missing."""
     remaining: list[Damaged]
 
 
@@ -92,7 +102,8 @@ def repair(settings: Settings, owner: str, backup: Backup) -> Repair:
         connection.execute(SPELLING.format("off"))
         try:
             _load(connection, backup)
-            displaced = _put_back(connection, trial)
+            is_behind = bool(missing_events(settings, owner))
+            displaced, withheld = _put_back(connection, trial, is_behind=is_behind)
         except (Damaged, IntegrityError, DataError) as fault:
             why = fault if isinstance(fault, Damaged) else "có dòng không khớp với sổ"
             raise CannotRun(
@@ -111,7 +122,7 @@ def repair(settings: Settings, owner: str, backup: Backup) -> Repair:
             # Read models and caches may hold the forgery, so only a verification ends this.
             checked.verdicts.note_failures([(evidence.name, f"đã chép lại: {restored}")])
         connection.commit()
-        return Repair(restored, evidence, all_damage(checked, connection))
+        return Repair(restored, evidence, withheld, all_damage(checked, connection))
 
 
 def accept_losses(
@@ -172,8 +183,13 @@ def _load(connection: Connection[Any], backup: Backup) -> None:
         )
 
 
-def _put_back(connection: Connection[Any], trial: CheckedReads) -> list[str]:
-    """Replace the differing rows and check them; return the displaced ones as lines of JSON."""
+def _put_back(
+    connection: Connection[Any], trial: CheckedReads, *, is_behind: bool
+) -> tuple[list[str], int]:
+    """Replace the differing rows and check them; `is_behind`: the ledger lacks its last events.
+
+    Returns the displaced rows as lines of JSON, and `Repair.withheld`.
+    """
     positions = sorted(position for (position,) in connection.execute(_POSITIONS))
     _expect_better_entries(connection, trial)
     connection.execute(
@@ -189,15 +205,13 @@ def _put_back(connection: Connection[Any], trial: CheckedReads) -> list[str]:
     ]
     _expect_signed(connection, trial, positions)
 
-    connection.execute(
-        "delete from pg_temp.erasable where position in (select position from ledger.erasures)"
-    )
-    is_sound = not damaged_events(trial, connection)
-    if not is_sound:  # a damaged event may be the order that erased a text
-        connection.execute(
-            "delete from pg_temp.erasable where position not in"
-            " (select position from ledger.erasable)"
-        )
+    is_sound, withheld = not (is_behind or damaged_events(trial, connection)), 0
+    if is_sound:  # the orders are taken from checked events, as their view can be replaced
+        orders = trial.events(connection, connection.execute(_ERASURE_EVENTS).fetchall())
+        erased = [position for order in orders for position in order.facts.positions]
+        connection.execute("delete from pg_temp.erasable where position = any(%s)", (erased,))
+    else:  # a damaged or missing event may be the order that erased a text
+        [(withheld,)] = connection.execute(_WITHHOLD_TEXTS).fetchall()
     displaced += _replace(connection, "erasable")
     texts = WHOLE + "where notification_id in (select position from pg_temp.erasable)"
     rows = connection.execute(texts, binary=True).fetchall()
@@ -213,7 +227,7 @@ def _put_back(connection: Connection[Any], trial: CheckedReads) -> list[str]:
         connection.execute(f"alter table ledger.{table} enable trigger user")
     if is_sound:  # an erasure order may be among the events that are back
         erase_again(connection)
-    return displaced
+    return displaced, withheld
 
 
 def _expect_better_entries(connection: Connection[Any], trial: CheckedReads) -> None:

@@ -410,13 +410,17 @@ def verdict_for(
 
 def streams_about(journal: Journal, season: str, unit: str, cut: Cut | None = None) -> list[str]:
     """Return the streams that can concern a unit's eligibility in a season."""
+    return [*own_streams(season, unit), *journal.streams(PartyRating.stream_prefix(season), cut)]
+
+
+def own_streams(season: str, unit: str) -> list[str]:
+    """Return the same without the party ratings, whose ids do not name the unit."""
     return [
         Season.stream_id(season),
         Scorecard.stream_id(season, unit),
         Conduct.stream_id(season, unit),
         Matters.stream_id(season, unit),
         grade_stream(season, unit),
-        *journal.streams(PartyRating.stream_prefix(season), cut),
     ]
 
 

@@ -7,6 +7,7 @@ import pytest
 
 from ledger.aggregates.erasure_register import ErasureOrdered, ErasureRegister
 from ledger.audit.verification import Discrepancy, what_is_erased
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.erasure import Erased, reapply
 from ledger.journal.reckoning import reckoned
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
@@ -267,8 +268,8 @@ def test_a_part_that_is_gone_without_an_order_is_found_and_said(told):
     )
     (found,) = check_ledger(office.stand.owner)
     assert found.says == "phần được xóa không còn, mà không có lệnh xóa theo luật"
-    shown = event(office.stand.ledger, position).event
-    assert (shown.erased, shown.erased_by) == (True, None)
+    with pytest.raises(Damaged, match="đã mất mà không có lệnh xóa"):
+        event(office.stand.ledger, position)
     assert erased(office.stand) == []
     at(office.stand, "insert into ledger.erasable values (%s, %s, %s)", *kept)
 

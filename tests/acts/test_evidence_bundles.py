@@ -15,6 +15,7 @@ from ledger.audit.evidence.manifest import WHOLE
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.audit.evidence.zip import unpacked
 from ledger.audit.verification import check_bundles
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.proofs.merkle.reading import MerkleError
 from tests.acts.conftest import (
@@ -275,7 +276,7 @@ def test_what_is_not_witnessed_yet_cannot_be_cut(office, log):
         bundle(office.stand.ledger, made - 1)
 
 
-def test_an_event_edited_in_the_database_is_tampered_in_every_bundle_cut_from_it(office, log):
+def test_an_event_edited_in_the_database_gets_into_no_bundle(office, log):
     scored(office, log)
     made = office.put(MAKE, INSPECTOR, unit=A, **ACT).events[0].position
     log.publish()
@@ -291,10 +292,10 @@ def test_an_event_edited_in_the_database_is_tampered_in_every_bundle_cut_from_it
     with psycopg.connect(office.stand.owner, autocommit=True) as owner:
         owner.execute("set session_replication_role = replica")
         owner.execute(edit.format("75.00"), (position,))
-        found = check(log, bundle(office.stand.ledger, made))
+        with pytest.raises(Damaged, match=f"sự kiện số {position} "):
+            bundle(office.stand.ledger, made)
         owner.execute(edit.replace("73.00", "75.00").format("73.00"), (position,))
-    assert found.code == 1
-    assert f"sự kiện {position}: events/{position:06d}.state: nội dung không khớp" in found.text()
+    assert check(log, bundle(office.stand.ledger, made)).code == 0
 
 
 @pytest.mark.parametrize("who", [HEAD, OFFICE, FEED, member(A)])

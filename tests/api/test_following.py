@@ -22,6 +22,7 @@ from api import heavy_work
 from api.routes import events as routes
 from bench.calls import counting
 from ledger.aggregates.unit import Unit
+from ledger.journal.checked_reads import forget_events
 from ledger.journal.journal import Act
 from ledger.journal.mapper import Mandate, decode_whole
 from ledger.kernel.events import TOPICS
@@ -245,10 +246,13 @@ def test_a_token_of_a_history_that_a_restore_took_away_is_a_conflict(opening):
 
 def test_a_page_of_a_thousand_events_with_facts_takes_a_fixed_number_of_statements(review):
     def statements():
-        counts = Counter()
-        with counting(counts):
-            told = events(review.ledger, limit=1000, facts=True, to=Seer(all_councils=True))
-        return len(told.events), counts["statements"]
+        forget_events()
+        cold, warm = Counter(), Counter()
+        for counts in cold, warm:
+            with counting(counts):
+                told = events(review.ledger, limit=1000, facts=True, to=Seer(all_councils=True))
+        assert cold["statements"] <= warm["statements"] + 5  # a check for each query of events
+        return len(told.events), warm["statements"]
 
     def mistakes(unit, seen, points):
         discipline(review, unit)

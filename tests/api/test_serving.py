@@ -5,6 +5,7 @@ import os
 import signal
 import socket
 import subprocess
+import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -252,11 +253,15 @@ def test_a_ledger_from_before_entries_is_not_served_until_they_begin(stand, tmp_
         owner.execute("insert into ledger.stream_keys table public.keys")
 
 
-def test_a_ledger_that_is_not_whole_is_not_served(stand, tmp_path, capsys):
+def test_a_ledger_that_is_not_whole_is_served_with_a_failed_verdict(stand, tmp_path, capsys):
     stand.journal.decide(Unit, "unit/PX02", rename, under=UNDER)
     head_at(stand, 7)
     where = {"database_url": stand.owner, "app_url": stand.service, "port": 0}
-    assert serve(settings(tmp_path, **where), greet=lambda _: pytest.fail("đã phục vụ")) == 1
+    with pytest.raises(SystemExit, match=r"^failed$"):
+        serve(
+            settings(tmp_path, **where),
+            greet=lambda ledger: sys.exit(ledger.checked.verdicts.read().code),
+        )
     assert "đầu sổ là 7" in capsys.readouterr().err
     head_at(stand, 1)
 

@@ -170,6 +170,8 @@ def test_the_log_runs_by_itself_is_looked_at_and_rebuilt(stand, tmp_path, keys):
     assert answered(data, "log", "status", **where)[1].splitlines() == [
         "đã tích hợp: 0 sự kiện",
         "chưa công bố điểm kiểm nào",
+        "khi đọc sổ: chưa đối chiếu được các sự kiện cuối của mỗi chuỗi có bị xóa không,"
+        " vì máy này không đọc được nhật ký hiện tại của sổ",
     ]
     with started(data, "log", "run", **where):
         until((data / "log" / "public" / "checkpoint").exists)

@@ -4,11 +4,14 @@ The victim is the scorecard of PX07. Its last event, 106, cuts I.1 to 330.00, wi
 file. Event 105 comes before it, and 104 voids 103.
 """
 
+import json
 from collections.abc import Callable
+from dataclasses import replace
 from typing import NamedTuple
 
 import psycopg
 
+from ledger.journal.mapper import canonical
 from ledger.proofs.merkle.reading import base64_of
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import KEY_AT, Entry, committed
@@ -93,11 +96,13 @@ FORGERIES = {
                 (f'{{"reason":"{FORGED_TEXT}"}}'.encode(),),
             )
         ],
-        ("106",),
+        ("text/106",),
         in_events=False,
     ),
     "text deleted": Forgery(
-        lambda _: ["delete from ledger.erasable where position = 106"], ("106",), in_events=False
+        lambda _: ["delete from ledger.erasable where position = 106"],
+        ("text/106",),
+        in_events=False,
     ),
     "file": Forgery(
         lambda _: [
@@ -118,5 +123,39 @@ FORGERIES = {
         in_events=False,
         seen_on_read=False,
     ),
-    "whole stream deleted": Forgery(deleted(64), ("64",), in_events=False, seen_on_read=False),
+    "whole stream deleted": Forgery(
+        deleted(64),
+        ("64", "deleted/party-rating/2024/DB-PX01"),
+        in_events=False,
+        seen_on_read=False,
+    ),
 }
+
+
+def append(owner, like, version, key_id=b"0badc0de", **fields):
+    """Append an event that is made from another, with an entry that has all but a signature."""
+    state, salt, entry = stored(owner, like)
+    with psycopg.connect(owner) as connection:
+        [(position,)] = connection.execute("select position + 1 from ledger.head")
+    event, template = json.loads(state), Entry.parse(entry)
+    event |= {"position": position, "version": version, **fields}
+    state = canonical(event)
+    entry = replace(
+        template, c=committed(salt, state), k=key_id.decode(), ov=version, p=template.leaf
+    ).bytes
+    row = (
+        event["stream"],
+        version,
+        event["topic"],
+        state,
+        position,
+        event["recorded_at"],
+        event["on"],
+        salt,
+    )
+    as_owner(
+        owner,
+        ("insert into ledger.events values (%s, %s, %s, %s, %s, %s, %s, %s)", row),
+        ("insert into ledger.entries values (%s, %s, %s)", (position, entry, leaf_hash(entry))),
+        "update ledger.head set position = position + 1",
+    )

@@ -41,7 +41,9 @@ _MORE = (
     "/v1/seasons/2024/clusters/C1/standings?as_of=106",
     "/seasons/2024/units/PX03/scorecard",
 )
-_PASSING = re.compile(r"<dcterms:\w+ .*?</dcterms:\w+>|DTSTAMP:\w+|_once. value=.\w+")
+_PASSING = re.compile(
+    r'<dcterms:\w+ .*?</dcterms:\w+>|DTSTAMP:\w+|_once. value=.\w+|(?<="resume":")[^"]+|resume=[^"&]+'
+)
 
 
 @cache

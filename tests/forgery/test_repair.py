@@ -6,6 +6,7 @@ import shlex
 
 import pytest
 
+from ledger.exports.reporting.feed_requests import SERVED
 from ledger.public import Damaged, explanation, put
 from tests.acts.conftest import INSPECTOR, STANDING
 from tests.forgery.conftest import SOUND, verdict
@@ -20,6 +21,9 @@ JOURNAL = """select md5(concat(
     (select string_agg(e::text, '' order by position) from ledger.entries e),
     (select string_agg(e::text, '' order by position) from ledger.erasable e),
     (select string_agg(f::text, '' order by sha256) from ledger.files f)))"""
+NO_ERASURES = (
+    "create or replace view ledger.erasures as select 0::int8 as position, 0::int8 as ordered"
+)
 OUTDATED = "comment on table reading.score is 'made by another release'"
 
 
@@ -92,7 +96,7 @@ def test_after_an_accepted_loss_feeds_and_backups_go_on_and_the_warning_stays(
         given = reader.get(address)
         assert given.status in {200, 423}, address
         assert address.startswith("/events/") or not any(mark in given.text for mark in MARKS)
-    for feed in "scores", "standings", "changes", "eligibility", "awards", "units":
+    for feed in SERVED:
         given = reader.get(f"/v1/feeds/{feed}")
         assert (given.status, given.header) == (200, "loss-accepted"), feed
     if forgery.in_events:
@@ -112,6 +116,28 @@ def test_after_an_accepted_loss_feeds_and_backups_go_on_and_the_warning_stays(
     assert thidua(place, "repair", backup)[0] == 0  # a true copy is found after all
     assert [thidua(place, "rebuild")[0], thidua(place, "verify")[0]] == [0, SOUND]
     assert verdict(place).code is None
+
+
+def test_a_unit_whose_rating_is_lost_gets_no_verdict(place, reader, thidua):
+    def judged():
+        rows = json.loads(reader.get("/v1/feeds/eligibility").text)["rows"]
+        return {row["unit"] for row in rows if not row["deleted"]}
+
+    before, forgery = judged(), FORGERIES["whole stream deleted"]
+    forgery.commit(place.owner)
+    assert accept(thidua, place, *forgery.subjects)[0] == 0
+    assert ("PX01" in before, "PX01" in judged()) == (True, False)
+
+
+def test_a_feeds_reader_must_begin_again_after_a_repair(place, reader, thidua, backup):
+    def token():
+        return reader.request("GET", "/v1/feeds/scores").json()["resume"]
+
+    earlier = token()
+    FORGERIES["read-model row"].commit(place.owner)
+    assert [thidua(place, step)[0] for step in ("verify", "rebuild", "verify")] == [1, 0, SOUND]
+    statuses = [reader.get(f"/v1/feeds/scores?resume={one}").status for one in (earlier, token())]
+    assert statuses == [409, 200]
 
 
 @pytest.mark.parametrize("name", ["read-model row", "whole stream deleted"])
@@ -171,16 +197,26 @@ def test_a_dump_repairs_too_and_the_evidence_has_no_erasable_text(place, thidua,
     assert FORGED_TEXT.encode().hex() not in evidence.read_text()
 
 
-@pytest.mark.parametrize("is_order_deleted", [False, True])
-def test_erased_text_never_comes_back(place, reader, thidua, backup, is_order_deleted):
+@pytest.mark.parametrize(
+    ("hiding", "status"),
+    [
+        ([], 0),
+        (deleted(120)(None), 1),
+        ([*deleted(120)(None), "update ledger.head set position = 119"], 1),
+        ([NO_ERASURES], 1),
+    ],
+    ids=["order stands", "order deleted", "head put back", "view replaced"],
+)
+def test_erased_text_never_comes_back(place, reader, thidua, backup, hiding, status):
     order = {
         "positions": [105], "law": "Nghị định 13/2023/NĐ-CP", "document": {"printed": "QĐ 09"},
         "approver": INSPECTOR.model_dump(mode="json"),
     }  # fmt: skip
-    ordered = put(reader.ledger, "erasure.order", {"council": "HD"}, order, by=STANDING).position
-    if is_order_deleted:
-        as_owner(place.owner, *deleted(ordered)(place.owner))
-    assert thidua(place, "repair", backup)[0] == (1 if is_order_deleted else 0)
+    assert (
+        put(reader.ledger, "erasure.order", {"council": "HD"}, order, by=STANDING).position == 120
+    )
+    as_owner(place.owner, *hiding)
+    assert thidua(place, "repair", backup)[0] == status
     assert answer(place.owner, "select count(*) from ledger.erasable where position = 105") == 0
 
 

@@ -1,12 +1,14 @@
 """What a service shows, refuses and reports once its ledger is damaged."""
 
 import ast
+import json
 import shutil
-from datetime import date
+from datetime import UTC, date, datetime
 
 import httpx2
 import pytest
 
+from ledger.aggregates.log import AppKeyRecovered
 from ledger.aggregates.unit import Unit
 from ledger.journal.verdict import VerdictFile, VerdictLine
 from ledger.office.season_files.founding import init
@@ -14,14 +16,25 @@ from ledger.operations.bootstrap import keyring
 from ledger.operations.bootstrap.opening import configured
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import Entry
+from ledger.proofs.signing.keys import AppKey
 from ledger.public import Damaged, explanation, open_ledger, temporary_ledger
 from ledger.settings import Settings
 from tests.acts.conftest import INSPECTOR, actor
 from tests.architecture.parsed import tree_of
-from tests.forgery.conftest import SOUND, verdict
-from tests.forgery.forgeries import FORGERIES, as_owner, deleted, forged_rows, set_state, stored
+from tests.forgery.conftest import SOUND, forget_verdict, verdict
+from tests.forgery.forgeries import (
+    FORGERIES,
+    append,
+    as_owner,
+    deleted,
+    forged_rows,
+    set_state,
+    stored,
+)
 from tests.forgery.reading import WARNING, adjust
+from tests.format_9.conftest import LOG
 from tests.journal.putting import UNDER, rename
+from tests.operations.backup.conftest import answer
 from tests.operations.running import PROGRAM, running
 from tests.server import CLONE
 
@@ -59,6 +72,40 @@ def test_other_units_and_earlier_states_stay_readable(place, reader):
     assert "dẫn đầu" not in page.text
 
 
+@pytest.mark.parametrize("kind", ["scorecard/2024/PX07", "party-rating", "dispute", "award"])
+def test_another_units_figures_and_the_start_page_open_whichever_stream_is_damaged(
+    place, reader, thidua, kind
+):
+    position = answer(
+        place.owner,
+        "select max(notification_id) from ledger.events"
+        f" where originator_id like '{kind}%' and originator_id not like '%PX03'",
+    )
+    as_owner(place.owner, set_state(position, stored(place.owner, position)[0] + b" "))
+    assert thidua(place, "verify")[0] == 1
+    reader.forget()
+    unit = "/seasons/2024/units/PX03"
+    for address in "/", f"{unit}/scorecard", f"{unit}/history", f"/v1{unit}/scorecard/explanation":
+        page = reader.get(address)
+        assert (page.status, page.header) == (200, "failed"), address
+    assert [
+        thidua(place, *language, "explain", "2024", "PX03")[0]
+        for language in ([], ["--lang", "en"])
+    ] == [0, 0]
+
+
+def test_a_slow_verification_does_not_report_what_was_repaired_meanwhile(tmp_path):
+    verdicts, (first, second, third) = (
+        VerdictFile(tmp_path),
+        (datetime(2027, 1, day, tzinfo=UTC) for day in (1, 2, 3)),
+    )
+    verdicts.note_failures([("reported before the pass", "")], first)
+    verdicts.append(VerdictLine(kind="passed", began=second))
+    verdicts.note_failures([("reported after the pass", "")], first)
+    verdicts.note_failures([("found later", "")], third)
+    assert [*verdicts.read().failures] == ["found later"]
+
+
 def test_an_events_page_shows_the_stored_text_labelled_as_signed_or_not(place, reader):
     FORGERIES["event"].commit(place.owner)
     forged, sound = reader.get("/events/106").text, reader.get("/events/105").text
@@ -72,6 +119,35 @@ def test_a_follower_is_never_told_to_drop_its_true_copy(place, reader, name):
     FORGERIES[name].commit(place.owner)
     assert reader.get(f"/v1/events?resume={token}").status == 423
     assert reader.get("/v1/feeds/scores?after=106&unverified=true").status in {200, 423}
+
+
+@pytest.mark.parametrize("is_announced", [False, True])
+def test_an_inserted_event_does_not_pass_for_one_whose_key_is_missing(
+    place, reader, thidua, backup, is_announced
+):
+    stranger = AppKey.new(f"{LOG}/app")
+    if is_announced:
+        facts = json.loads(stored(place.owner, 117)[0])["facts"] | {"app": stranger.vkey}
+        append(place.owner, 117, 2, stranger.k.encode(), topic=AppKeyRecovered.topic, facts=facts)
+    else:
+        as_owner(place.owner, "update ledger.keys_announced set after = 500")
+    append(place.owner, 106, 7, stranger.k.encode())
+    with pytest.raises(Damaged):
+        explanation(reader.ledger, "2024", "PX07")
+    forget_verdict(place)
+    assert thidua(place, "backup", backup, "--replace")[0] == 2
+
+
+def test_a_lowered_head_does_not_hide_a_deleted_event(place, reader):
+    as_owner(place.owner, *deleted(106, 119)(place.owner), "update ledger.head set position = 118")
+    with pytest.raises(Damaged):
+        explanation(reader.ledger, "2024", "PX07")
+
+
+def test_tables_that_seem_outdated_do_not_switch_the_background_verification_off(place):
+    with serving(place, HURRIED) as service:
+        as_owner(place.owner, "comment on table reading.score is 'of another release'")
+        service.until(lambda s: "verification" in unwell(s.address))
 
 
 def test_a_damaged_role_stream_stops_its_holder(place, reader):

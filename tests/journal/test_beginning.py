@@ -48,6 +48,7 @@ def upgraded(postgres):
         ensure_read_models(owner)
         with psycopg.connect(owner) as connection:  # today's writer stands in, and asks this table
             connection.execute("create schema desk; create table desk.clocks (doubt text)")
+            connection.execute("create table ledger.entries (position int8, entry bytea)")
         old = LedgerRecorder(LedgerDatastore(owner), ReadModelsInStep(PROJECTIONS), NoEntries())
         ledger = Ledger(old, lambda: TODAY)
         init(ledger, person=BOSS.person, body=BOSS.body, council="HD", from_day=date(2024, 1, 1))
@@ -60,8 +61,8 @@ def upgraded(postgres):
             ledger.journal.decide(Unit, "unit/PX02", rename, under=UNDER)
         ledger.close()
         with psycopg.connect(owner) as connection:
-            assert connection.execute("select to_regclass('ledger.entries')").fetchone() == (None,)
-            connection.execute("drop schema desk cascade")
+            assert connection.execute("table ledger.entries").fetchall() == []
+            connection.execute("drop schema desk cascade; drop table ledger.entries")
         migrate(owner)
         yield owner, make_conninfo(owner, user="thidua_app")
 

@@ -125,5 +125,6 @@ def roll_back(logged, to: int) -> None:
         logged.stand,
         f"delete from ledger.events where notification_id > {to}",
         f"delete from ledger.entries where position > {to}",
+        "delete from ledger.stream_keys where stream not in (select originator_id from ledger.events)",
         f"update ledger.head set position = {to}",
     )

@@ -276,12 +276,13 @@ def test_a_part_that_is_gone_without_an_order_is_said_to_be_gone(visit, told):
         kept = owner.execute(
             "delete from ledger.erasable where position = 49 returning body, salt"
         ).fetchone()
-    assert "không có lệnh xóa theo luật" in visit.read("/events/49").main.text
-    assert HOSTILE not in visit.read(CARD).main.text
-    assert "84,25" in visit.read(CARD).main.text
-    with psycopg.connect(told.owner) as owner:
-        owner.execute("insert into ledger.erasable values (49, %s, %s)", kept)
-        owner.execute("alter table ledger.erasable enable trigger user")
+    try:
+        for address in "/events/49", CARD:
+            assert "đã mất mà không có lệnh xóa" in visit.read(address, 423).main.text
+    finally:
+        with psycopg.connect(told.owner) as owner:
+            owner.execute("insert into ledger.erasable values (49, %s, %s)", kept)
+            owner.execute("alter table ledger.erasable enable trigger user")
 
 
 def test_what_was_known_earlier_is_answered_and_said(visit):

@@ -213,12 +213,12 @@ def test_after_a_rebuild_that_was_killed_no_helper_of_it_writes_into_the_next(
     context = multiprocessing.get_context("fork")
     helping = context.Event()
 
-    def main_stands_still(conninfo, projections, upto, spans, done):
+    def main_stands_still(conninfo, projections, upto, spans, done, read):
         if multiprocessing.current_process().name == "main":
             time.sleep(60)
         helping.set()
         time.sleep(1)
-        as_ever(conninfo, projections, upto, spans, done)
+        as_ever(conninfo, projections, upto, spans, done, read)
 
     monkeypatch.setattr(rebuilding, "fold_into_shadows", main_stands_still)
     killed = context.Process(target=lambda: Rebuild(everything, PROJECTIONS).run(), name="main")

@@ -9,6 +9,7 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.guard import allows, is_open
 from ledger.acts.scope import Scope
 from ledger.acts.steps import is_asked, rights_among
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel.actors import Role
 from ledger.kernel.values import fold_marks
 from ledger.ledger import Ledger
@@ -134,7 +135,10 @@ def usual_first(groups: Sequence[ActGroup]) -> list[ActGroup]:
 def not_now(ledger: Ledger, hat: Hat, acts: Sequence[Action]) -> dict[str, str]:
     """Return in Vietnamese why acts are left to the search in every season of a role, by name."""
     seasons = (hat.season,) if hat.season else hat.seasons or ("",)
-    first, *others = (dict(_hindered(ledger, hat, acts, season)) for season in seasons)
+    try:
+        first, *others = (dict(_hindered(ledger, hat, acts, season)) for season in seasons)
+    except Damaged:  # all acts are offered then; the one that needs that stream is refused
+        return {}
     return {act: says for act, says in first.items() if all(act in other for other in others)}
 
 

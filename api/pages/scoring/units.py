@@ -41,7 +41,7 @@ from ledger.questions.inspecting.history import History, history
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.organising.present_roles import PresentRole, at_work
-from ledger.questions.scoring.card_page import CardPage, card_page
+from ledger.questions.scoring.card_page import CardPage, card_alone, card_page
 from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.scoring.own_card import AskedToExplain, OwnLine, asked_to_explain, own_lines
 from ledger.questions.scoring.scorecard import LayerPoints
@@ -142,7 +142,19 @@ def scorecard_page(
     request: Request, ledger: Asked, season: Code, unit: Code, cut: CutAsked
 ) -> Response:
     """Return a unit's result, and its card with the course of the total and of each line."""
-    whole = card_page(ledger, season, unit, **cut._asdict())
+    inspects = bool(inspecting_as(ledger, caller_of(request).person))
+    try:
+        whole = card_page(ledger, season, unit, **cut._asdict())
+        course, position = course_of(ledger, whole, cut), whole.explained.as_of.position
+        result, matters = ledger.kept.cached(
+            ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
+            partial(_result_and_matters, ledger, whole.explained, cut, inspects=inspects),
+            at=position,
+            source=(position, inspects and ledger.certificates.version()),
+        )
+    except Damaged:  # raised again if it is this unit's scorecard
+        whole = card_alone(ledger, season, unit, **cut._asdict())
+        course, result, matters = course_without_card(()), None, None
     explained, names = whole.explained, whole.names
     totals = _by_layer(explained.totals)
     scoring = rules_at_hand(ledger, season, cut.valid_on).scoring
@@ -150,17 +162,7 @@ def scorecard_page(
     drawn = {line.criterion: shown(line, layers) for line in explained.lines if not line.heading}
     page = _page_of("Phiếu chấm điểm", explained, names, cut, "scorecard")
     given = {at for line in drawn.values() for _, at, _ in line.cells if at}
-    course = course_of(ledger, whole, cut)
-    inspects = bool(inspecting_as(ledger, caller_of(request).person))
-    result = matters = None
-    with suppress(Damaged):  # they depend on the other units too
-        result, matters = ledger.kept.cached(
-            ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
-            partial(_result_and_matters, ledger, explained, cut, inspects=inspects),
-            at=explained.as_of.position,
-            source=(explained.as_of.position, inspects and ledger.certificates.version()),
-        )
-    own = _own_desk(request, ledger, whole, course) if cut == (None, None) else None
+    own = _own_desk(request, ledger, whole, course) if result and cut == (None, None) else None
     forms = own and (own.disagreeing, own.explaining, own.replies)
     around = (course._replace(rank=None), whole.papers, whole.charged, forms)
     return render(
@@ -202,15 +204,17 @@ def eligibility_page(
     answer = eligibility(ledger, season, unit, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
     page = _page_of("Điều kiện xét", answer, names, cut, "eligibility")
+    result = None
+    with suppress(Damaged):  # it depends on the other units too
+        at = answer.as_of.position
+        result = unit_result(ledger, season, unit, as_of=at, valid_on=cut.valid_on)
     return render(
         request,
         "eligibility.html",
         page,
         answer=answer,
         names=names,
-        result=unit_result(
-            ledger, season, unit, as_of=answer.as_of.position, valid_on=cut.valid_on
-        ),
+        result=result,
         disagreeing=cut == (None, None) and raising(request, ledger, season, "ELIGIBILITY", [unit]),
     )
 
@@ -224,12 +228,19 @@ def history_page(
         whole = card_page(ledger, season, unit, **cut._asdict())
     except Unknown:
         whole = None
+    except Damaged:
+        whole = card_alone(ledger, season, unit, **cut._asdict())
     as_of = whole.explained.as_of.position if whole else cut.as_of
     answer = history(ledger, season, unit, as_of=as_of, valid_on=cut.valid_on, to=to)
     names = whole.names if whole else names_in_season(ledger, season, **cut._asdict())
     page = _page_of("Lịch sử", answer, names, cut, "history", card=whole is not None)
     events = answer.entries
-    course = course_of(ledger, whole, cut, events) if whole else course_without_card(events)
+    course, result = None, None
+    with suppress(Damaged):  # they depend on other streams too
+        if whole:
+            result = result_on_card(ledger, whole.explained)
+            course = course_of(ledger, whole, cut, events)
+    course = course or course_without_card(events)
     around = course._replace(rank=None)
     once = (
         drawn_once(ledger, whole.explained, (to, _roles(request, ledger)), cut, around)
@@ -239,7 +250,7 @@ def history_page(
     return render(
         request, "history.html", page, answer=answer, names=names, voids=void_reasons(answer),
         whole=whole, course=course, once=once or (lambda _, caller: caller()),
-        result=whole and result_on_card(ledger, whole.explained),
+        result=result,
     )  # fmt: skip
 
 

@@ -15,6 +15,7 @@ from api.pages.starting.tasks import FIRST, Task, of_duties, of_objections, of_t
 from api.pages.working_year.narrowing import WAITING
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import INSPECTING
@@ -65,6 +66,8 @@ class RoleOverview(NamedTuple):
     """How much waits for others; counted only for a standing body that has no task of its own."""
     to_enter: Mapping[str | None, Sequence[Awaiting]] = {}
     """The papers of others that the clerk of a small office can enter, by cluster."""
+    is_damaged: bool = False
+    """Whether the tasks are missing, because they need a damaged stream."""
 
 
 def places(
@@ -84,8 +87,8 @@ def places(
     ]
     idle = [(role, None) for role in at.roles if not role.seasons]
     known: dict[tuple[str | None, str | None], Sequence[DutyView]] = {}
-    found = []
-    for role, season in (*working, *idle):
+
+    def overview(role: PresentRole, season: str | None) -> RoleOverview:
         if role.cluster and season and (season, role.cluster) not in known:
             known[season, role.cluster] = duties_of_cluster(ledger, season, role.cluster)
         mine = _together(d for d in known.get((season, role.cluster), ()) if waits_for(d, role))
@@ -107,7 +110,15 @@ def places(
             count = sum(map(len, others.values()))
             papers = papers_to_enter(ledger, hat, season)
             place = place._replace(rooms=rooms, tasks=tasks, awaited=count, to_enter=papers)
-        found.append(place)
+        return place
+
+    found = []
+    for role, season in (*working, *idle):
+        try:
+            found.append(overview(role, season))
+        except Damaged:  # the start page must still lead to the desk
+            links = [] if role.role in READERS else [MenuLink("Việc khác", desk(role))]
+            found.append(RoleOverview(role, [], [], 0, links, "", {}, season, is_damaged=True))
     return tuple(found)
 
 

@@ -4,9 +4,9 @@ In the demo a visitor chooses a person here and gets a session. Elsewhere people
 office's own service, and this page says so or names the missing setting.
 """
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Annotated, NamedTuple
+from typing import Annotated, NamedTuple, TypeVar
 
 from fastapi import APIRouter, Depends, Form
 from starlette.requests import Request
@@ -33,6 +33,7 @@ from ledger.acts.steps import rights_in
 from ledger.audit.signals.override_list import overrides_of_body, seasons_in_use
 from ledger.audit.signals.overriding import override_deed
 from ledger.audit.signals.query import signals as season_signals
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import INSPECTING
@@ -56,6 +57,8 @@ from ledger.questions.organising.present_roles import NOWHERE, PresentRole, at_w
 from ledger.questions.scoring.notified import outdated_notice
 from ledger.questions.scoring.own_card import own_disagreements
 from ledger.rulebook.regulation import Regulation
+
+_T = TypeVar("_T")
 
 router = APIRouter(include_in_schema=False, route_class=Route)
 
@@ -100,7 +103,17 @@ def start(request: Request, ledger: Asked) -> Response:
     names = names_now(ledger) if known else {}
     fictional = demo and identity.choosing.demo_only(ledger)
     seats = groups(listed, known, names) if demo and known else ()
-    if fictional and not caller and (shown := showcase(ledger)):
+    damages: list[Damaged] = []
+
+    def unless_damaged(read: Callable[[], _T]) -> _T | None:
+        """Return a part of the page. One damaged stream must not close the way to all others."""
+        try:
+            return read()
+        except Damaged as damage:
+            damages.append(damage)
+            return None
+
+    if fictional and not caller and (shown := unless_damaged(lambda: showcase(ledger))):
         page = Page("Trang đầu")
         return render(
             request, "doors.html", page, answer=known, names=names, groups=seats, shown=shown
@@ -113,7 +126,8 @@ def start(request: Request, ledger: Asked) -> Response:
         tasks += of_inquiries(ledger, caller.person, unit) if caller else ()
     waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
     inspected = next((p.season for p in own if p.role.role in INSPECTING and p.season), None)
-    signals = season_signals(ledger, inspected).signals if inspected else ()
+    signalled = unless_damaged(lambda: season_signals(ledger, inspected)) if inspected else None
+    signals = signalled.signals if signalled else ()
     concluded = (
         concluded_signals(ledger, caller.person, inspected, signals) if caller and inspected else {}
     )
@@ -122,6 +136,7 @@ def start(request: Request, ledger: Asked) -> Response:
     clerks = [
         Actor(person=caller.person, body=b, role=Role.STANDING_BODY) for b in bodies if caller
     ]
+    cards = [(p.season, p.role.body) for p in own if p.season and p.role.role is Role.MEMBER]
     presented = sum(form.presented is not None for form in waiting)
     return render(
         request,
@@ -141,7 +156,7 @@ def start(request: Request, ledger: Asked) -> Response:
         unhurried=[line for line in checklist if line.missing and line.path],
         unfounded=caller is None and is_awaited(ledger, identity.data),
         places=sorted(own, key=lambda place: place.role.role is Role.ADMIN),
-        inspected=inspected,
+        inspected=signalled and inspected,
         signals=signals,
         open_signals=[s for s in still_open(signals, concluded) if not s.changes_nothing],
         concluded=concluded,
@@ -151,30 +166,35 @@ def start(request: Request, ledger: Asked) -> Response:
             files=sum(len(files) for by in clerks for files in waiting_files(ledger, by)),
         ),
         objecting=(objecting := objecting_desks(ledger, caller.person) if caller else {}),
-        entered={
-            body: acts
-            for body in dict.fromkeys(r.body for r in at.roles if r.role in REPRESENTABLE)
-            if body in objecting and (acts := entered_for(ledger, body))
-        },
-        overridden={
-            body: overrides_of_body(ledger.reckoning(), seasons_in_use(ledger), body, roles)
-            for body in objecting
-            for roles in [{r.role for r in at.roles if r.body == body} & OBJECTING]
-        },
+        entered=unless_damaged(
+            lambda: {
+                body: acts
+                for body in dict.fromkeys(r.body for r in at.roles if r.role in REPRESENTABLE)
+                if body in objecting and (acts := entered_for(ledger, body))
+            }
+        )
+        or {},
+        overridden=unless_damaged(
+            lambda: {
+                body: overrides_of_body(ledger.reckoning(), seasons_in_use(ledger), body, roles)
+                for body in objecting
+                for roles in [{r.role for r in at.roles if r.body == body} & OBJECTING]
+            }
+        )
+        or {},
         override_deed=override_deed,
-        outdated=[
-            (place.season, place.role.body, told)
-            for place in own
-            if place.season and place.role.role is Role.MEMBER
-            if (told := outdated_notice(ledger.reckoning(), place.season, place.role.body))
-        ],
+        outdated=unless_damaged(
+            lambda: [
+                (season, unit, told)
+                for season, unit in cards
+                if (told := outdated_notice(ledger.reckoning(), season, unit))
+            ]
+        ),
         waiting=waiting,
-        disagreements=[
-            (place.season, place.role.body, one)
-            for place in own
-            if place.season and place.role.role is Role.MEMBER
-            for one in own_disagreements(ledger, place.season, place.role.body)
-        ],
+        disagreements=unless_damaged(
+            lambda: [(*card, one) for card in cards for one in own_disagreements(ledger, *card)]
+        ),
+        is_incomplete=bool(damages) or any(place.is_damaged for place in everywhere),
     )
 
 

@@ -16,6 +16,7 @@ from ledger.cli.in_english.awards import (
     result_said,
 )
 from ledger.cli.in_english.wording import EnglishWords, called, cited, listed, named, points
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
@@ -70,7 +71,10 @@ def _explanation(
     yield f"{words.name(answer.unit)}, season {answer.season}: {in_all}{total}"
     yield from _making_of_total(answer)
     if not line:
-        yield from result_said(words, answer)
+        try:
+            yield from result_said(words, answer)
+        except Damaged:
+            yield "Rank and result are unknown, because related data was tampered with."
     yield ""
     for step in line.steps if line else ():
         was = "" if step.before is None else f"{points(step.before)} → "
@@ -79,7 +83,7 @@ def _explanation(
     yield ""
     for due in (one for one in answer.lines if one.due is not None):
         yield f"{due.criterion} now computes to {points(due.due)}; the council has yet to decide."
-    with suppress(Unknown):  # the season's opening is void, but the card can still be read
+    with suppress(Unknown, Damaged):  # a void opening or a damaged batch; the card can be read
         at = answer.as_of.position
         for paper in reprimands(
             words.ledger, answer.season, unit=answer.unit, as_of=at, valid_on=answer.valid_on

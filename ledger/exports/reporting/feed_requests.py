@@ -1,21 +1,24 @@
 """A request for a feed, as the web and the command line both take it: a page, or all rows."""
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from datetime import date
 from typing import NamedTuple
 
 from ledger.exports.reporting.overrides_feed import OVERRIDES, override_rows
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel.refusals import Faults, Refused, Unknown
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view
+from ledger.questions.organising.directory import directory
 from ledger.questions.reporting.feed_definitions.declaration import Feed
-from ledger.questions.reporting.feed_tokens import ResumeToken, reached, subject_of
+from ledger.questions.reporting.feed_tokens import ResumeToken, masked, reached, subject_of
 from ledger.questions.reporting.feeds import (
     BY_DAY,
     FEEDS,
     LIMIT,
     FeedPage,
+    FeedRow,
     WholeFeed,
     feed,
     whole_feed,
@@ -118,10 +121,9 @@ def read_whole(ledger: Ledger, asked: FeedRequest) -> Iterator[WholeFeed]:
     after, _ = _start(ledger, asked)
     if asked.name in _SNAPSHOTS:
         _, at = ledger.cut(asked.as_of)
-        rows_of = _SNAPSHOTS[asked.name]
         is_past = ledger.day_asked(asked.as_of, None) < ledger.today()
         as_of = asked.as_of if is_past else at.position
-        rows = [*rows_of(ledger, as_of, asked.valid_on, asked.season, asked.cluster)]
+        rows = _snapshot(ledger, asked._replace(as_of=as_of))
         yield WholeFeed(at, asked.shape.columns, iter(rows))
         return
     with whole_feed(
@@ -130,6 +132,27 @@ def read_whole(ledger: Ledger, asked: FeedRequest) -> Iterator[WholeFeed]:
     ) as whole:  # fmt: skip
         live = asked.live or asked.is_snapshot
         yield whole._replace(rows=(r for r in whole.rows if not (live and r["deleted"])))
+
+
+def _snapshot(ledger: Ledger, asked: FeedRequest) -> list[FeedRow]:
+    """Return a snapshot's rows, without the seasons or clusters that need a lost stream."""
+    rows_of = _SNAPSHOTS[asked.name]
+    try:
+        return [*rows_of(ledger, asked.as_of, asked.valid_on, asked.season, asked.cluster)]
+    except Damaged as damage:
+        ledger.checked.raise_unless_lost(damage)
+    seasons = directory(ledger).seasons
+    parts = [asked._replace(season=one.season) for one in seasons if asked.season is None] + [
+        asked._replace(cluster=cluster.cluster)
+        for one in seasons
+        if one.season == asked.season and asked.cluster is None
+        for cluster in one.clusters
+    ]
+    rows: dict[tuple[object, ...], FeedRow] = {}  # a row may concern two clusters
+    for part in parts:
+        with suppress(Unknown):
+            rows |= {(*row.values(),): row for row in _snapshot(ledger, part)}
+    return [*rows.values()]
 
 
 def resume_after(ledger: Ledger, asked: FeedRequest, position: int) -> str | None:
@@ -143,7 +166,7 @@ def resume_after(ledger: Ledger, asked: FeedRequest, position: int) -> str | Non
 def _token(ledger: Ledger, asked: FeedRequest, position: int) -> ResumeToken:
     with ledger.glancing() as connection:
         mark = reached(ledger, connection, position, "as_of")
-    return ResumeToken(_subject(asked), position, position, mark)
+    return ResumeToken(_subject(asked), position, position, masked(mark, _mask(ledger)))
 
 
 def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
@@ -166,8 +189,15 @@ def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
     if asked.after is not None and asked.cursor is None:  # a link has both, and a cursor prevails
         raise Refused("chỉ dùng một trong hai: after hoặc resume", field="after")
     with ledger.glancing() as connection:
-        token = ResumeToken.checked(ledger, connection, asked.resume, _subject(asked))
+        token = ResumeToken.checked(
+            ledger, connection, asked.resume, _subject(asked), _mask(ledger)
+        )
     return token.after, token.cursor if asked.cursor is None else asked.cursor
+
+
+def _mask(ledger: Ledger) -> int:
+    """Return what ends all tokens after a repair or a loss, which change rows without an event."""
+    return ledger.checked.verdicts.read().repaired_at
 
 
 def _subject(asked: FeedRequest) -> str:

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
+from datetime import UTC, datetime
 from typing import NamedTuple
 
 import psycopg
@@ -48,7 +49,7 @@ def verify_and_note(
     fails too. Raises like `verify_ledger`.
     """
     checked = configured_read_check(settings)
-    before = checked.verdicts.read()
+    before, began = checked.verdicts.read(), datetime.now(UTC)
     is_full = request.signatures and not (request.quick or request.since)
     # A lost stream may have been repaired since; it is then verified like any other.
     damaged = _scan(checked, request.conninfo) if is_full and before.losses else None
@@ -65,19 +66,25 @@ def verify_and_note(
         for subject, finding in ((damaged or {}) | findings).items()
         if subject not in before.findings | before.losses
     }
-    checked.verdicts.note_failures((subject, f.says) for subject, f in tampering.items())
+    checked.verdicts.note_failures(((subject, f.says) for subject, f in tampering.items()), began)
     is_conclusive = judged.events and not {UNCOMPARED, NOT_REBUILT} & {*judged.remarks}
     has_passed = is_full and is_conclusive and judged.code != FORKED and not tampering
     if has_passed and (before.failures or losses != before.losses):
         passed = VerdictLine(
-            kind="passed", clears=before.length, losses=(*sorted(losses),), findings=(*findings,)
+            kind="passed",
+            clears=before.length,
+            began=began,
+            losses=(*sorted(losses),),
+            findings=(*findings,),
         )
         checked.verdicts.append(passed)
     return Verification(result, tampering)
 
 
-def verify_unattended(settings: Settings, owner: str, *, in_background: bool = False) -> bool:
-    """Verify fully, and return whether the verdict is free of failures. Raises NotVerified.
+def verify_unattended(
+    settings: Settings, owner: str, *, in_one_process: bool = False
+) -> Verification:
+    """Verify fully. Raises NotVerified.
 
     This is for backups and the background, which take the database as it is, without migrating.
     """
@@ -86,13 +93,11 @@ def verify_unattended(settings: Settings, owner: str, *, in_background: bool = F
             if unfinished(connection):
                 raise NotVerified("cơ sở dữ liệu chưa được nâng cấp («thidua migrate»)")
         request = verification_request(settings, owner)
-        request = replace(request, processes=0) if in_background else request
-        result, tampering = verify_and_note(settings, request)
+        return verify_and_note(
+            settings, replace(request, processes=0) if in_one_process else request
+        )
     except (psycopg.Error, OSError, MerkleError, KeyUnusable, EditedMigration) as error:
         raise NotVerified(settings.without_secrets(trouble_of(error))) from error
-    if in_background and NOT_REBUILT in result.remarks:  # a backup has no read models
-        raise NotVerified(NOT_REBUILT)
-    return not (tampering or configured_read_check(settings).verdicts.read().failures)
 
 
 def _tampering(findings: Sequence[Discrepancy]) -> dict[str, Discrepancy]:
@@ -116,7 +121,7 @@ def _scan(checked: CheckedReads, owner: str) -> dict[str, Discrepancy]:
 def _despite_missing_keys(request: Request, result: VerificationResult) -> VerificationResult:
     """Return the result without the findings that only a missing public key causes.
 
-    An entry by a stranger's key is not overlooked: `_scan` tells it from one by a missing key.
+    Whether an unknown key is missing or a stranger's is left to `_scan`, which judges as reads do.
     """
     if not any(finding.check == SIGNED for finding in result.findings):
         return result

@@ -39,10 +39,13 @@ class ResumeToken(NamedTuple):
         return f"{text}.{self.cursor}" if self.cursor else text
 
     @classmethod
-    def checked(cls, ledger: Ledger, connection: Connection[Any], text: str, subject: str) -> Self:
+    def checked(
+        cls, ledger: Ledger, connection: Connection[Any], text: str, subject: str, mask: int = 0
+    ) -> Self:
         """Return the token that a reader sent.
 
-        Refused: it is none, or one of another subject. Conflict: it is of another history.
+        Refused: it is none, or one of another subject. Conflict: it is of another history,
+        or was made with another `mask`.
         """
         parts = _WRITTEN.fullmatch(text)
         if not parts or not int(parts[2]) <= int(parts[3]) <= LAST_POSITION:
@@ -51,11 +54,21 @@ class ResumeToken(NamedTuple):
         if token.subject != subject:
             says = "mã đọc tiếp này là của luồng khác, hoặc của năm thi đua, cụm, khối, bộ lọc khác"
             raise Refused(f"{says}; hãy hỏi như lần trước, hoặc bỏ mã", field="resume")
-        if not same_history(connection, token.seen, token.mark):
+        if not same_history(connection, token.seen, masked(token.mark, mask)):
             ledger.checked.expect_genuine_at(connection, token.seen)
+            if mask:
+                says = (
+                    "sổ đã được sửa chữa hoặc khôi phục; hãy bỏ các dòng đã lấy và đọc lại từ đầu"
+                )
+                raise Conflict(says, field="resume")
             says = f"sổ cái không còn sự kiện số {token.seen} như lần đọc trước"
             raise Conflict(f"{says}: {_AGAIN}", field="resume")
         return token
+
+
+def masked(mark: bytes, mask: int) -> bytes:
+    """Return a mark that is valid only with this mask; masking it again gives the mark back."""
+    return (int.from_bytes(mark) ^ mask).to_bytes(len(mark)) if mark else mark
 
 
 def subject_of(name: str, season: str | None, cluster: str | None, *more: object) -> str:

@@ -33,7 +33,7 @@ from ledger.questions.awarding.eligibility import Eligibility, eligibilities_at
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import NamesView, names_in_season
 from ledger.questions.scoring.charges import charges_of
-from ledger.questions.scoring.explanation import Explanation, explained, in_its_cluster
+from ledger.questions.scoring.explanation import Explanation, explained, explanation, in_its_cluster
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands_of_card
 from ledger.questions.scoring.scorecard import card
@@ -145,6 +145,14 @@ def card_page(
         names=names_in_season(ledger, season, as_of, valid_on, known=year),
         history=of.history,
     )
+
+
+def card_alone(
+    ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> CardPage:
+    """Return a card without what stands around it, for when one of those streams is damaged."""
+    shown = explanation(ledger, season, unit, as_of=as_of, valid_on=valid_on)
+    return CardPage(shown, (), (), (), names_in_season(ledger, season, as_of, valid_on))
 
 
 def verdicts_on_card(

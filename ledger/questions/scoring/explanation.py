@@ -40,6 +40,7 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.scorecard.movements import lines_set, movements
 from ledger.aggregates.scorecard.statement import POSTING_KINDS, Posting, PostingKind, statement
+from ledger.journal.checked_reads import Damaged, sound_histories
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel import patterns as re
@@ -367,9 +368,19 @@ def _posted(
 
 def _fates(ledger: Ledger, cut: Cut, unit: str) -> list[AnyRecorded]:
     """Return what became of any papers, and of a unit's reprimands; any season may record it."""
+    try:
+        events = ledger.of_kinds(cut, ReprimandBatch, PaperRegister)
+    except Damaged:  # these only annotate figures, and every answer carries the ledger's warning
+        read = ledger.reckoning(cut)
+        streams = [
+            s for of in (ReprimandBatch, PaperRegister) for s in read.streams(of.stream_prefix())
+        ]
+        events = [
+            r for history in sound_histories(read.histories, streams)[0].values() for r in history
+        ]
     return [
         r
-        for r in standing(ledger.of_kinds(cut, ReprimandBatch, PaperRegister))
+        for r in standing(events)
         if PaperRegister.owns(r.stream)
         or (type(r.facts) is ReprimandDocumentWithdrawn and unit in r.facts.units)
     ]

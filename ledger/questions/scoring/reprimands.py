@@ -6,6 +6,7 @@ each unit that it names. If two batches bring it, the later ones are duplicates.
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date
+from functools import partial
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
@@ -13,6 +14,7 @@ from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded,
 from ledger.aggregates.scorecard import ReprimandApplied, Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.journal.checked_reads import Damaged, sound_histories
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, standing
@@ -78,9 +80,24 @@ def reprimands_in(
     batches = {s: h for s, h in every.items() if ReprimandBatch.part(s, "season") in here}
     named = {u for h in batches.values() for r in h for u in r.facts.concerns()}
     units = named if among is None else named.intersection(among)
-    cards = read.histories([Scorecard.stream_id(c, u) for c in here for u in sorted(units)])
-    states = reprimand_states(batches, cards, here, units)
-    return tuple(r for r in states if season in {r.belongs_to, r.season})
+    streams = [Scorecard.stream_id(c, u) for c in here for u in sorted(units)]
+    cards, damages = sound_histories(read.histories, streams)
+    return _of_season(season, reprimand_states(batches, cards, here, units), damages)
+
+
+def _of_season(
+    season: str, states: Iterable[ReprimandView], damages: Mapping[str, Damaged]
+) -> tuple[ReprimandView, ...]:
+    """Return the documents of a season. Damaged: one of them may have changed a damaged scorecard.
+
+    A damaged scorecard of another season does not stop this one otherwise.
+    """
+    documents = tuple(r for r in states if season in {r.belongs_to, r.season})
+    for document in documents if damages else ():
+        for of in filter(None, (season, document.belongs_to, document.season)):
+            if damage := damages.get(Scorecard.stream_id(of, document.unit)):
+                raise damage
+    return documents
 
 
 def reprimands_of_card(
@@ -112,10 +129,13 @@ def reprimands_of_card(
     if not any(unit in r.facts.concerns() for history in batches.values() for r in history):
         return ()
     cards: dict[str, Sequence[AnyRecorded]] = {Scorecard.stream_id(season, unit): card}
+    damages: dict[str, Damaged] = {}
     if others:
-        cards |= ledger.journal.histories([Scorecard.stream_id(c, unit) for c in others], cut)
+        load = partial(ledger.journal.histories, until=cut)
+        other_cards, damages = sound_histories(load, [Scorecard.stream_id(c, unit) for c in others])
+        cards |= other_cards
     states = reprimand_states(batches, cards, here)
-    return tuple(r for r in states if r.unit == unit and season in {r.belongs_to, r.season})
+    return _of_season(season, (r for r in states if r.unit == unit), damages)
 
 
 def _is(stream: str, kind: str) -> bool:

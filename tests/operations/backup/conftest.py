@@ -14,6 +14,12 @@ from ledger.settings import Settings
 from tests import server
 from tests.format_1.conftest import Stored, stored  # noqa: F401 — a fixture
 
+NOT_MIGRATED = (
+    "CHÚ Ý: chưa kiểm chứng được sổ trước khi sao lưu: "
+    "cơ sở dữ liệu chưa được nâng cấp («thidua migrate»)\n"
+)
+"""What a backup of a ledger in an older format warns of."""
+
 
 @pytest.fixture
 def thidua(monkeypatch, capfdbinary):

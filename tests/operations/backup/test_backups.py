@@ -19,7 +19,7 @@ from ledger.office.desk.local_accounts import accept, signed_in
 from ledger.office.reading_passes.secret import admit, admitted
 from ledger.operations import bootstrap
 from tests.opening import open_ledger
-from tests.operations.backup.conftest import answer
+from tests.operations.backup.conftest import NOT_MIGRATED, answer
 from tests.preloaded import THIDUA
 from tests.proofs.paper_signatures.signing import authority
 
@@ -42,7 +42,7 @@ def acted(thidua, on, tmp_path, name="PF"):
 def test_a_whole_ledger_comes_back_and_goes_on(stored, elsewhere, thidua, tmp_path):
     file = tmp_path / "so.backup"
     status, said, complained = thidua(stored, "backup", file)
-    assert (status, complained) == (0, "")
+    assert (status, complained) == (0, NOT_MIGRATED)
     assert f"sự kiện số {HEAD}" in said
     place = elsewhere(stored)
     status, said, complained = thidua(place, "restore", file, "--complete")
@@ -289,6 +289,9 @@ def test_a_file_that_is_there_is_replaced_only_when_told_to(stored, thidua, tmp_
     file.write_text("khác")
     status, _, complained = thidua(stored, "backup", file)
     assert (status, "đã có tệp" in complained, file.read_text()) == (2, True, "khác")
+    assert thidua(stored, "backup", file, "--replace")[0] == 2  # an old format is not verified
+    assert (file.read_text(), len([*tmp_path.glob("so.backup.unverified-*")])) == ("khác", 1)
+    assert thidua(stored, "migrate")[0] == 0
     assert thidua(stored, "backup", file, "--replace")[0] == 0
     assert (file.stat().st_mode & 0o777, file.stat().st_size > 100_000) == (0o600, True)
 

@@ -12,6 +12,7 @@ from ledger.kernel import durable
 from ledger.log.alarm import CannotRun
 from ledger.operations.backup.taking import new_file
 from tests.kernel.test_durable import files_in
+from tests.operations.backup.conftest import NOT_MIGRATED
 
 
 @pytest.fixture(params=[errno.EPERM, errno.EOPNOTSUPP], ids=["FAT", "share"])
@@ -35,7 +36,7 @@ def disk(request, monkeypatch, tmp_path):
 
 def test_a_backup_is_kept(stored, thidua, disk):
     status, _, complained = thidua(stored, "backup", disk / "so.backup")
-    assert (status, complained) == (0, "")
+    assert (status, complained) == (0, NOT_MIGRATED)
     assert [file.name for file in disk.iterdir()] == ["so.backup"]
     assert thidua(stored, "restore", disk / "so.backup", "--check")[0] == 0
 

@@ -155,7 +155,6 @@ def test_a_ledger_that_cannot_open_is_refused_told_and_tried_again(wards, tmp_pa
         ("thidua ledgers migrate", changed(move, move)),
         ("thiếu khóa ký", without_key()),
         ("Không ghi tiếp được", changed(f"{head} - 1", f"{head} + 1")),
-        ("đầu sổ là", changed(f"{head} + 7", f"{head} - 7")),
     ]
     for cause, damage in damages:
         with ExitStack() as service:

@@ -9,13 +9,14 @@ from psycopg import Connection
 
 from ledger.aggregates.award.procedure import FileState
 from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
-from ledger.projections.eligibility import case, known_now
+from ledger.projections.eligibility import case, known_now, own_streams
 from ledger.projections.past import Stood
 from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardStatus, register_row
 from ledger.questions.awarding.ground_conflicts import ConflictCode, ground_conflicts
@@ -118,6 +119,9 @@ def _add_verdicts(
     read = reckoning_on(ledger, connection, among)
     asked = {row["requested"] for row in rows}
     for season, named in units.items():
+        if among.params["damaged"]:  # the stored facts of a damaged stream are missing or in doubt
+            read.below(PartyRating.stream_prefix(season))
+            read.histories([stream for unit in named for stream in own_streams(season, unit)])
         for unit, known in known_now(connection, season, sorted(named), among).known.items():
             of = case(known, read.valid_on)
             conflicts = ground_conflicts(lambda: read, season, unit, known)

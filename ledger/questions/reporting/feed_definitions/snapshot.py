@@ -10,7 +10,7 @@ from typing import Any, cast
 from psycopg import Connection
 
 from ledger.journal.checked_reads import CheckedReads, beside
-from ledger.journal.event_rows import PLAIN, stream_ids
+from ledger.journal.event_rows import PLAIN
 from ledger.journal.journal import Cut, Journal
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
@@ -32,14 +32,14 @@ class _Snapshot:
         self._connection, self._checked, self._head = connection, checked, head
 
     def streams(self, prefix: str, _until: Cut) -> tuple[str, ...]:
-        return stream_ids(self._connection, prefix, self._head)
+        return self._checked.stream_ids(self._connection, prefix, self._head)
 
     def histories(
         self, streams: Sequence[str], _until: Cut, **_: bool
     ) -> dict[str, tuple[AnyRecorded, ...]]:
         histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in streams}
         events = self._events("originator_id", streams)
-        self._checked.expect_complete(self._connection, events)
+        self._checked.expect_complete(self._connection, events, streams)
         for recorded in events:
             histories[recorded.stream].append(recorded)
         return {stream: tuple(history) for stream, history in histories.items()}
