@@ -200,7 +200,7 @@ def render(
 ) -> HTMLResponse:
     """Return a page; an answer's cut goes into `Ledger-Position`, and its proof under the page.
 
-    The page of an error has a short menu: the database may be the very thing that failed.
+    The page of an error other than 423 has a short menu: the database may be what failed.
     """
     caller: Caller | None = getattr(request.state, "caller", None)
     ledger: Ledger = request.app.state.ledger
@@ -242,7 +242,7 @@ def render(
         ledger_warning=caller
         and not is_refused_as_damaged
         and ledger.checked.verdicts.last.warning,
-        day_in_use=None if template.startswith("guide/") else request.app.state.ledger.today(),
+        day_in_use=None if template.startswith("guide/") else ledger.today(),
         tour=strip(request, template, given) if invented and caller else None,
         **given,
     )

@@ -122,8 +122,8 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
         _show(found)
     else:
         _say(found, json=json)
-    if VerdictFile(settings.log_home).read().failures and not json:
-        complain(_STILL_FAILED_IN_ENGLISH if is_english() else _STILL_FAILED)
+    if not json:
+        _say_verdict(settings, found, is_own=not (policy or pin))
     if save and found.newest and found.code in {SOUND, ERASED}:
         replace(save, found.newest.bytes())
     raise typer.Exit(found.code)
@@ -134,13 +134,23 @@ def _verify(
 ) -> VerificationResult:
     """Verify. Only the ledger's own policy gives a verdict: a wrong one fails any ledger."""
     progress = _Progress(quiet=quiet)
-    if not is_own:
-        return verify_ledger(request, progress)
-    result, tampering = verify_and_note(settings, request, progress)
-    is_unexplained = not (tampering or VerdictFile(settings.log_home).read().code)
-    if is_unexplained and any(f.check == SIGNED and f.code == TAMPERED for f in result.findings):
-        complain("CHÚ Ý: có thể máy này chỉ thiếu khóa công khai (các tệp app*.vkey)")
-    return result
+    if is_own:
+        return verify_and_note(settings, request, progress).result
+    return verify_ledger(request, progress)
+
+
+def _say_verdict(settings: Settings, result: VerificationResult, *, is_own: bool) -> None:
+    """Print that the ledger stays marked as failed, or why findings did not mark it."""
+    verdict = VerdictFile(settings.log_home).read()
+    is_unsigned = any(f.check == SIGNED and f.code == TAMPERED for f in result.findings)
+    if verdict.failures:
+        complain(_STILL_FAILED_IN_ENGLISH if is_english() else _STILL_FAILED)
+    elif is_own and is_unsigned and not verdict.losses:
+        complain(
+            "Note: this host may only lack public keys (the files app*.vkey)"
+            if is_english()
+            else "CHÚ Ý: có thể máy này chỉ thiếu khóa công khai (các tệp app*.vkey)"
+        )
 
 
 def note_verdict(settings: Settings, result: VerificationResult) -> None:

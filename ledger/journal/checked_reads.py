@@ -124,10 +124,10 @@ forget_events = _cache_slot.cache_clear
 
 
 class CheckedReads:
-    """The only way from one ledger's stored bytes to events.
+    """Turns one ledger's stored rows, with the columns of `event_rows`, into events.
 
-    Rows have the columns of `event_rows`. Every method raises `Damaged`, and notes it in the
-    verdict.
+    The checks raise `Damaged`, and note it in the verdict. Only the events about keys and logs
+    are also decoded without them, to find the signing key and the current log.
     """
 
     def __init__(

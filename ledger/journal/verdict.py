@@ -34,8 +34,8 @@ class VerdictLine(BaseModel, frozen=True):
     says: str = ""
     clears: int = 0
     """Failures before this byte of the file are over. It is the length when the check began."""
-    began: AwareDatetime | None = None
-    """When the verification began. A slow one may report damage that was repaired meanwhile."""
+    began: int | None = None
+    """The file's length when a verification began: a slow one may report what is repaired now."""
     losses: tuple[str, ...] = ()
     """The subjects that the operator has accepted as lost, from this line on."""
     findings: tuple[str, ...] = ()
@@ -99,9 +99,7 @@ class VerdictFile:
             pass  # the health report names a broken disk; the last verdict stays
         return self.last
 
-    def note_failures(
-        self, failures: Iterable[tuple[str, str]], began: datetime | None = None
-    ) -> None:
+    def note_failures(self, failures: Iterable[tuple[str, str]], began: int | None = None) -> None:
         """Add failures, each as its subject and its message, unless they are known already."""
         verdict = self.read()
         known = {*verdict.failures, *verdict.losses, *verdict.findings}
@@ -133,12 +131,6 @@ class VerdictFile:
         self.read()
 
 
-def _is_over(offset: int, failure: VerdictLine, ruling: VerdictLine) -> bool:
-    """Return whether a failure was found before the check began that a later line reports."""
-    is_older = failure.began and ruling.began and failure.began < ruling.began
-    return offset < ruling.clears or bool(is_older)
-
-
 def _folded(content: bytes) -> LedgerVerdict:
     """Return the verdict after all complete lines; a line that cannot be read is a failure."""
     failures: dict[int, VerdictLine] = {}
@@ -149,11 +141,15 @@ def _folded(content: bytes) -> LedgerVerdict:
         except ValidationError:
             line = VerdictLine(kind="failed", subject=FILE_NAME, says="có dòng không đọc được")
         if line.kind == "failed":
-            failures[offset] = line
+            if line.began is None or line.began >= ruling.clears:
+                failures[offset] = line
         else:
+            failures = {
+                at: failure
+                for at, failure in failures.items()
+                if (at if failure.began is None else failure.began) >= line.clears
+            }
             ruling, repaired_at = line, offset
-        if line is ruling or line.began:
-            failures = {at: one for at, one in failures.items() if not _is_over(at, one, ruling)}
         offset += len(text) + 1
     losses, findings = frozenset(ruling.losses), frozenset(ruling.findings)
     accepted = losses | findings

@@ -103,9 +103,9 @@ class Vouching(OutsideEvidence):
             return {}
 
     def is_current(self, connection: Connection[Any]) -> bool:
-        """Return whether the log here has this ledger's history; if so, it counts against it.
+        """Return whether this host's log is the ledger's current one, or has the same history.
 
-        An old log has not, after `thidua log succeed`. A successor on this host is read from now.
+        Only then is it evidence against the database. A successor on this host is read from now.
         """
         if self._log is None:
             return False
@@ -151,13 +151,14 @@ class Vouching(OutsideEvidence):
                 return Entry.parse(entries[within]).k in self._trust.apps
         return False
 
-    def _is_promised(self, position: int, leaf: bytes) -> bool:
-        """Return whether the service noted this leaf beside the log when it recorded the event."""
+    def _is_promised(self, position: int, leaf: bytes) -> bool | None:
+        """Return whether the service noted this leaf beside the log; None if that is unreadable."""
         with suppress(OSError, MerkleError):
             if self._log:
                 promises = PromiseReader(promise_file_of(self._log.directory))
                 return (position, leaf) in promises.promised(position - 1)
-        return False
+        self._unchecked_position = position
+        return None
 
     def _size(self) -> int:
         with suppress(OSError, ValueError):  # the log reports its own damaged files

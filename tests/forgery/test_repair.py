@@ -129,6 +129,15 @@ def test_a_unit_whose_rating_is_lost_gets_no_verdict(place, reader, thidua):
     assert ("PX01" in before, "PX01" in judged()) == (True, False)
 
 
+def test_a_cluster_that_lost_a_whole_scorecard_has_no_ranks(place, reader, thidua):
+    of_card = f"select array_agg(notification_id) from ledger.events where originator_id = '{CARD}'"
+    positions = answer(place.owner, of_card)
+    as_owner(place.owner, *deleted(*positions)(place.owner))
+    assert accept(thidua, place, f"deleted/{CARD}", *map(str, positions))[0] == 0
+    rows = json.loads(reader.get("/v1/feeds/standings").text)["rows"]
+    assert {row["rank"] for row in rows} == {None}
+
+
 def test_a_feeds_reader_must_begin_again_after_a_repair(place, reader, thidua, backup):
     def token():
         return reader.request("GET", "/v1/feeds/scores").json()["resume"]

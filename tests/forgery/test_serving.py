@@ -3,7 +3,7 @@
 import ast
 import json
 import shutil
-from datetime import UTC, date, datetime
+from datetime import date
 
 import httpx2
 import pytest
@@ -88,6 +88,7 @@ def test_another_units_figures_and_the_start_page_open_whichever_stream_is_damag
     for address in "/", f"{unit}/scorecard", f"{unit}/history", f"/v1{unit}/scorecard/explanation":
         page = reader.get(address)
         assert (page.status, page.header) == (200, "failed"), address
+        assert "Chưa có gì để xét" not in page.text
     assert [
         thidua(place, *language, "explain", "2024", "PX03")[0]
         for language in ([], ["--lang", "en"])
@@ -95,14 +96,13 @@ def test_another_units_figures_and_the_start_page_open_whichever_stream_is_damag
 
 
 def test_a_slow_verification_does_not_report_what_was_repaired_meanwhile(tmp_path):
-    verdicts, (first, second, third) = (
-        VerdictFile(tmp_path),
-        (datetime(2027, 1, day, tzinfo=UTC) for day in (1, 2, 3)),
-    )
-    verdicts.note_failures([("reported before the pass", "")], first)
-    verdicts.append(VerdictLine(kind="passed", began=second))
-    verdicts.note_failures([("reported after the pass", "")], first)
-    verdicts.note_failures([("found later", "")], third)
+    verdicts = VerdictFile(tmp_path)
+    verdicts.note_failures([("repair", "")])
+    repaired = verdicts.read().length
+    verdicts.note_failures([("reported before the pass", "")], began=0)
+    verdicts.append(VerdictLine(kind="passed", clears=repaired))
+    verdicts.note_failures([("reported after the pass", "")], began=0)
+    verdicts.note_failures([("found later", "")], began=repaired)
     assert [*verdicts.read().failures] == ["found later"]
 
 

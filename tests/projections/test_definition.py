@@ -56,14 +56,17 @@ def test_rows_of_another_definition_are_rebuilt_at_start_and_it_is_said(stand, c
     stand.journal.decide(Unit, "unit/U1", rename, under=UNDER)
     with psycopg.connect(stand.owner, autocommit=True) as owner:
         owner.execute(SQL("update {} set name = 'cũ'").format(LIVE.of(UNIT)))
+        assert {f.check for f in check_ledger(stand.owner)} == {"read models"}
         owner.execute(SQL("comment on table {} is 'như phiên bản trước'").format(LIVE.of(UNIT)))
         with owner.transaction():
             assert tables.ensure(owner, PROJECTIONS) == ["directory"]
-    assert {f.check for f in check_ledger(stand.owner)} == {"read models"}
+    assert check_ledger(stand.owner) == []  # another release's rows differ without any tampering
     ensure_read_models(stand.owner)
     said = capsys.readouterr().err
     assert "bảng đọc directory" in said
     assert "thidua rebuild" in said
+    with psycopg.connect(stand.owner) as owner:
+        assert not tables.stale(owner, PROJECTIONS)
     assert check_ledger(stand.owner) == []
     ensure_read_models(stand.owner)
     assert capsys.readouterr().err == ""

@@ -4,6 +4,7 @@ Each answer is cached until something that it rests on is recorded.
 """
 
 from collections.abc import Callable, Hashable, Sequence
+from contextlib import suppress
 from datetime import date
 from decimal import Decimal
 from typing import NamedTuple, TypeVar
@@ -22,6 +23,7 @@ from api.pages.scoring.timeline import (
 )
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import MeetingHeld
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.journal import Cut
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import SCALE
@@ -115,7 +117,7 @@ def drawn_once(
 
 
 def course_without_card(events: tuple[HistoryEntry, ...]) -> UnitCourse:
-    """Return the course of a unit that has no scorecard."""
+    """Return the course of a unit whose scorecard is missing, or whose surroundings are damaged."""
     return UnitCourse(months_of(rows_of(None, events, (), ""), events), [])
 
 
@@ -174,7 +176,9 @@ def course_of(
     telling = days and (limits or claims or len(days) > 1 or days[0].delta)  # more than one dot
     chart = step_chart(days, limits, out_of, claims) if telling and card.way else None
     months = months_of(rows, events, grounds)
-    rank = _rank(ledger, card)
+    rank = None
+    with suppress(Damaged):  # another unit's scorecard
+        rank = _rank(ledger, card)
     return UnitCourse(months, days, chart, rank, verdicts, ground, disagreements, effect)
 
 

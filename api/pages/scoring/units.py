@@ -143,18 +143,20 @@ def scorecard_page(
 ) -> Response:
     """Return a unit's result, and its card with the course of the total and of each line."""
     inspects = bool(inspecting_as(ledger, caller_of(request).person))
-    try:
+    whole = own = result = matters = None
+    course = course_without_card(())
+    with suppress(Damaged):  # each step needs more streams; the page shows what it has got
         whole = card_page(ledger, season, unit, **cut._asdict())
         course, position = course_of(ledger, whole, cut), whole.explained.as_of.position
+        own = _own_desk(request, ledger, whole, course) if cut == (None, None) else None
         result, matters = ledger.kept.cached(
             ("unit's result", season, unit, cut.valid_on, ledger.day_asked(*cut), inspects),
             partial(_result_and_matters, ledger, whole.explained, cut, inspects=inspects),
             at=position,
             source=(position, inspects and ledger.certificates.version()),
         )
-    except Damaged:  # raised again if it is this unit's scorecard
-        whole = card_alone(ledger, season, unit, **cut._asdict())
-        course, result, matters = course_without_card(()), None, None
+    whole = whole or card_alone(ledger, season, unit, **cut._asdict())
+    course = course if result else course._replace(rank=None)
     explained, names = whole.explained, whole.names
     totals = _by_layer(explained.totals)
     scoring = rules_at_hand(ledger, season, cut.valid_on).scoring
@@ -162,7 +164,6 @@ def scorecard_page(
     drawn = {line.criterion: shown(line, layers) for line in explained.lines if not line.heading}
     page = _page_of("Phiếu chấm điểm", explained, names, cut, "scorecard")
     given = {at for line in drawn.values() for _, at, _ in line.cells if at}
-    own = _own_desk(request, ledger, whole, course) if result and cut == (None, None) else None
     forms = own and (own.disagreeing, own.explaining, own.replies)
     around = (course._replace(rank=None), whole.papers, whole.charged, forms)
     return render(

@@ -196,7 +196,7 @@ def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
 
 
 def _mask(ledger: Ledger) -> int:
-    """Return what ends all tokens after a repair or a loss, which change rows without an event."""
+    """Return what ends all tokens once a verdict is cleared: rows changed without an event."""
     return ledger.checked.verdicts.read().repaired_at
 
 

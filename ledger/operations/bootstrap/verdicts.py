@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import UTC, datetime
 from typing import NamedTuple
 
 import psycopg
@@ -49,7 +48,7 @@ def verify_and_note(
     fails too. Raises like `verify_ledger`.
     """
     checked = configured_read_check(settings)
-    before, began = checked.verdicts.read(), datetime.now(UTC)
+    before = checked.verdicts.read()
     is_full = request.signatures and not (request.quick or request.since)
     # A lost stream may have been repaired since; it is then verified like any other.
     damaged = _scan(checked, request.conninfo) if is_full and before.losses else None
@@ -66,14 +65,15 @@ def verify_and_note(
         for subject, finding in ((damaged or {}) | findings).items()
         if subject not in before.findings | before.losses
     }
-    checked.verdicts.note_failures(((subject, f.says) for subject, f in tampering.items()), began)
+    checked.verdicts.note_failures(
+        ((subject, f.says) for subject, f in tampering.items()), before.length
+    )
     is_conclusive = judged.events and not {UNCOMPARED, NOT_REBUILT} & {*judged.remarks}
     has_passed = is_full and is_conclusive and judged.code != FORKED and not tampering
     if has_passed and (before.failures or losses != before.losses):
         passed = VerdictLine(
             kind="passed",
             clears=before.length,
-            began=began,
             losses=(*sorted(losses),),
             findings=(*findings,),
         )

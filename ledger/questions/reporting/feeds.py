@@ -210,7 +210,8 @@ def _ruled(ledger: Ledger, shape: Feed, cut: Cut | None) -> dict[str, Any]:
     """Return the parameters of a feed's query that come from outside the read models."""
     verdict = ledger.checked.verdicts.read()
     regulations = of_regulations(ledger, cut) if "eligibility_fact" in shape.tables else {}
-    return {"damaged": [*verdict.failures, *verdict.losses], **regulations}
+    damaged = [*verdict.failures, *verdict.losses, *verdict.deleted_streams]
+    return {"damaged": damaged, **regulations}
 
 
 def _select(
