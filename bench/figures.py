@@ -115,6 +115,9 @@ DEFAULT = {
     ),
 }
 BY_NAME = {
+    "known-act-over-http": Figure(
+        partial(load, serving.self_score, 1, requests=1), [], turns=150, warming=130
+    ),
     "signals": Figure(
         partial(of_season, signals, "large"),
         [

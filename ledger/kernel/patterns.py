@@ -36,6 +36,9 @@ BUDGET_SECONDS = 15.0
 ALLOWANCE_PER_CALL, ALLOWANCE_PER_CHARACTER = 200e-6, 2e-6
 """A call within these seconds is free, so that no file is refused for its number of cells."""
 _LONGEST_ALLOWANCE = 1.0
+_HARMLESS_LENGTH = 8
+"""So short a text cannot backtrack for long. A command checks hundreds of codes and points, and
+reading the clock would take longer than matching them."""
 _PAUSE = 0.02
 """A call is tried once more with so many further seconds, before it lets other threads run."""
 
@@ -145,6 +148,8 @@ class Pattern(Generic[AnyStr]):
 
     def fullmatch(self, text: AnyStr) -> Match[AnyStr] | None:
         """Return the match of the whole text."""
+        if len(text) <= _HARMLESS_LENGTH:
+            return self._compiled.fullmatch(text, concurrent=False)
         return _limited(self._compiled.fullmatch, text, text)
 
     def search(self, text: AnyStr, pos: int = 0, endpos: int | None = None) -> Match[AnyStr] | None:

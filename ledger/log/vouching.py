@@ -4,9 +4,13 @@ A host may lack either. Then some checks are impossible, which is never taken fo
 read is served, and the health report says what was not checked (ADR 77).
 """
 
+import os
 import sqlite3
+import weakref
 from collections.abc import Callable, Collection, Mapping, Sequence
-from contextlib import closing, suppress
+from contextlib import suppress
+from pathlib import Path
+from threading import Lock
 from typing import Any
 
 from psycopg import Connection
@@ -50,6 +54,7 @@ class Vouching(OutsideEvidence):
         self._tiles: dict[int, bytes] = {}
         self._ends: tuple[object, dict[bytes, tuple[int, int]]] = None, {}
         """The state of the integrator's file, and what was looked up in that state."""
+        self._connections: dict[tuple[int, int], tuple[sqlite3.Connection, Lock]] = {}
         self._unchecked_position = 0
         self._is_log_outdated = False
 
@@ -175,12 +180,22 @@ class Vouching(OutsideEvidence):
         if stamp != cached_stamp:
             self._ends = stamp, (ends := {})
         if unread := [oid for oid in oids if oid not in ends]:
-            address = f"{file.absolute().as_uri()}?mode=ro"
-            with closing(sqlite3.connect(address, LOCK_SECONDS, uri=True)) as state:
+            state, lock = self._connection(file, status.st_ino)
+            with lock, state:
                 state.execute("begin")
                 for oid in unread:
                     ends[oid] = state.execute(_STREAM_END, (oid,)).fetchone() or (0, 0)
         return {oid: ends[oid] for oid in oids}
+
+    def _connection(self, file: Path, inode: int) -> tuple[sqlite3.Connection, Lock]:
+        """Return the open connection to the integrator's file; opening one slows each command."""
+        key = os.getpid(), inode  # a forked worker must not use its parent's connection
+        if (opened := self._connections.get(key)) is None:
+            address = f"{file.absolute().as_uri()}?mode=ro"
+            state = sqlite3.connect(address, LOCK_SECONDS, uri=True, check_same_thread=False)
+            weakref.finalize(self, state.close)
+            opened = self._connections[key] = state, Lock()
+        return opened
 
     def _is_signed(self, connection: Connection[Any], position: int, data: bytes) -> bool | None:
         """Return whether the right key signed an entry; None if this host lacks that key."""

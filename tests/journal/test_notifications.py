@@ -17,7 +17,7 @@ from psycopg.conninfo import conninfo_to_dict
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
 from ledger.journal import mapper, notifications
-from ledger.journal.checked_reads import CheckedReads
+from ledger.journal.checked_reads import CheckedReads, forget_events
 from ledger.journal.notifications import HistoryChanged
 from ledger.kernel.events import TOPICS, Chronicle
 from tests.journal.putting import CARD, UNDER, adjust, open_review, rename, submit
@@ -65,6 +65,7 @@ def test_a_filter_finds_old_events_under_the_topic_that_they_are_upcast_to(stand
         later.setitem(TOPICS, "unit.renamed.v2", TOPICS[RENAMED])
         later.setitem(mapper.UPCASTERS, RENAMED, lambda facts: ("unit.renamed.v2", facts))
         later.setattr(mapper, "_decoder", mapper._decoder.__wrapped__)
+        forget_events()  # a later release is a new process
         with ApplicationSubscription(application, topics=["unit.renamed.v2"]) as events:
             event, _ = next(events)
         others = application.recorder.select_notifications(None, 9, topics=[REGISTERED])
