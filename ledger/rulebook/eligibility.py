@@ -1,11 +1,19 @@
-"""Eligibility (xét điều kiện): what a unit can be proposed for, with every ground kept (B.III.1.2).
+"""Eligibility (xét điều kiện): which award a unit can be proposed for, and why (B.III.1.2).
 
-`assess` is a pure function of facts and regulation. It checks every rule, keeps every finding, and
-computes one conclusion from them (R-24). An exclusion, a deferral, an unmet condition, a lowering
-and a missing fact can all apply at once, and all are shown. `grade_of` gives the grade from the
-same grounds. What depends on the other units of a cluster is in `placing`.
+Several rules can count against a unit at once: an exclusion, a deferral, an unmet condition, a
+downgrade and a missing fact. All of them must be shown. So `assess`, a pure function of the facts
+and the regulation, checks every rule, keeps every finding, and derives one conclusion (R-24).
+`grade_of` derives the unit's grade from the same findings. Rules that depend on the other units of
+a cluster are in `placing`.
 
-A missing fact is pending only if the answer at its best differs from the answer at its worst.
+Awards form a ladder, highest first; a "rung" or "rank" is an index into it, so 0 is the best. For
+example, a unit with too few points for the award that it requested may earn the next one down, and
+a shortcoming then downgrades that award. A "title" is held in addition to an award, outside the
+ladder. A "ground" is a reason for the verdict. A "ceiling" is the best award or grade that a ground
+still allows.
+
+A missing fact makes a verdict pending only if its best and worst values give different results. The
+regulations shipped with the ledger are an exception: an award waits for every missing fact.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -38,7 +46,7 @@ PARTY_EXCLUSION = clause_about("party.exclude")
 CONDUCT_EXCLUSION = clause_about("conduct.exclude")
 
 Headline = Literal["EXCLUDED", "NOT_ELIGIBLE", "DEFERRED", "PENDING", "DOWNGRADED", "ELIGIBLE"]
-"""The conclusion on a unit's case, the gravest first (R-24)."""
+"""The overall conclusion of a verdict, listed from most to least severe (R-24)."""
 HEADLINES: dict[str, str] = {
     "EXCLUDED": "không xem xét khen thưởng",
     "NOT_ELIGIBLE": "không đủ điều kiện",
@@ -49,10 +57,10 @@ HEADLINES: dict[str, str] = {
 }
 name_codes(Headline, HEADLINES)
 ANY_HEADLINES = HEADLINES | {"DOWNGRADED": "hạ mức"}
-"""The same under an office's own regulation, which may lower by several steps."""
+"""The labels for an office's own regulation, which may downgrade by several levels."""
 
 Effect = Literal["EXCLUDES", "UNMET", "DEFERS", "PENDING", "LOWERS", "EXCEPTED", "HINT"]
-"""What a finding does to the case; EXCEPTED and HINT do nothing, but are to be read."""
+"""How a finding affects the verdict; EXCEPTED and HINT are for information only."""
 EFFECTS: dict[str, str] = {
     "EXCLUDES": "không xem xét",
     "UNMET": "chưa đạt điều kiện",
@@ -82,11 +90,12 @@ Ground = Literal[
 
 
 class EligibilityFinding(NamedTuple):
-    """A ground, an unmet condition, a cited exception or a hint; never a rule that was passed.
+    """One reason for a verdict, an approved exception, or a hint; never a rule that was passed.
 
-    `rule` is the reading R-nn, `clause` the id in the regulation, `fact` names the fact judged as
-    the calculator writes it (`inspections[0]`), `says` is Vietnamese, `positions` what it rests on.
-    Only shipped regulations have readings.
+    `rule` is the id (R-nn) of this project's interpretation of the clause; only shipped regulations
+    have these. `clause` is the clause's id in the regulation. `fact` names the judged input as the
+    calculator writes it (`inspections[0]`). `says` is the Vietnamese message. `positions` are the
+    journal positions of the events that the finding depends on.
     """
 
     rule: str | None
@@ -97,17 +106,20 @@ class EligibilityFinding(NamedTuple):
     fact: str
     positions: Positions = ()
     gist: str = ""
-    """A shorter wording that follows the unit's name, where there is one."""
+    """A shorter message to show after the unit's name; empty if there is none."""
 
 
 class CaseVerdict(NamedTuple):
-    """The case of one unit for one request.
+    """The result of checking one unit's eligibility for one requested award.
 
-    `award` is what it can get now, None under every headline but ELIGIBLE and DOWNGRADED, and
-    where it is lowered below the last award. `merit` is what it deserves before any lowering: a
-    missing rating does not lower it; None under EXCLUDED and NOT_ELIGIBLE, and while points that
-    matter are not known. `requested_met`: award equals request. `provisional` while the points
-    are not the council's.
+    `award` is what the unit can get now. It is None unless the headline is ELIGIBLE or DOWNGRADED,
+    and also None if the downgrade goes below the lowest award.
+
+    `merit` is the award earned before any downgrade; a missing party rating does not reduce it. It
+    is None under EXCLUDED and NOT_ELIGIBLE, and while points that matter are unknown.
+
+    `requested_met` is true if `award` is the requested award. `provisional` is true until the
+    council has determined the points.
     """
 
     headline: Headline
@@ -120,10 +132,11 @@ class CaseVerdict(NamedTuple):
 
 
 class GradeVerdict(NamedTuple):
-    """The grade (xếp loại) that the rules give a unit, whatever was decided.
+    """The grade (xếp loại) that the rules compute for a unit, ignoring any decided grade.
 
-    `grade` is None while `pending`, and where the unit gets none. `by_points` is what the points
-    alone give, `highest` the best grade that is still possible. `findings` say why it is no higher.
+    `grade` is None while `pending`, or if the unit gets no grade. `by_points` is the grade that the
+    points alone would give. `highest` is the best grade that is still possible. `findings` explain
+    why the grade is not higher.
     """
 
     grade: str | None
@@ -134,7 +147,9 @@ class GradeVerdict(NamedTuple):
 
 
 def assess(facts: Facts, regulation: Regulation) -> CaseVerdict:
-    """Return the verdict on a case: B.III.1.2-1 to -5, in the order of the guidance (R-16 to R-24).
+    """Decide whether a unit is eligible for the award that it requested, or for a lower one.
+
+    Applies clauses B.III.1.2-1 to -5, in the order of the official guidance (R-16 to R-24).
 
     >>> from ledger.rulebook.regulation import regulation
     >>> at_the_bar = Facts("CITY_FLAG", Decimal("900.00"), "EXCELLENT")
@@ -149,7 +164,7 @@ def assess(facts: Facts, regulation: Regulation) -> CaseVerdict:
 def assess_each(
     facts: Facts, regulation: Regulation, requests: Iterable[str]
 ) -> Iterator[tuple[str, CaseVerdict]]:
-    """Return the verdict on a case for each of these awards; the one in `facts` is ignored."""
+    """Yield each requested award with the unit's verdict for it, ignoring `facts.requested`."""
     grounds = UnitGrounds(facts, regulation)
     for requested in requests:
         yield requested, grounds.verdict(requested)
@@ -158,12 +173,12 @@ def assess_each(
 def assess_level(
     facts: Facts, regulation: Regulation, level: str, nominated: str | None = None
 ) -> tuple[str, CaseVerdict]:
-    """Return the verdict that an act on a level goes by, and the award it was judged for.
+    """Return the award code and verdict that a command on the award `level` must check against.
 
-    An award is lowered once (B.III.1.2-3, R-20). `nominated` is what the unit was nominated for
-    before any lowering: where that is higher than the level, the unit is lowered from there, and
-    not again from the level it was lowered to. A level that cannot be requested is judged as the
-    next higher one that can.
+    An award is downgraded only once (B.III.1.2-3, R-20). `nominated` is the award that the unit was
+    nominated for before any downgrade. If it is higher than `level` and a downgrade applies, the
+    unit is assessed for `nominated`, so that it is not downgraded again from `level`. A level that
+    cannot be requested is assessed as the next higher one that can.
 
     >>> from ledger.rulebook.case import Shortcoming
     >>> from ledger.rulebook.regulation import regulation
@@ -184,17 +199,24 @@ def assess_level(
 
 
 def grade_of(facts: Facts, regulation: Regulation) -> GradeVerdict:
-    """Return the grade that a unit's own facts give; limits on the number are in `placing`."""
+    """Compute a unit's grade from its own facts; quotas per grade are applied in `placing`."""
     return UnitGrounds(facts, regulation).grade()
 
 
 def to_confirm(regulation: Regulation) -> list[Condition]:
-    """Return what the ledger cannot know, and asks the person in charge about for each unit."""
+    """Return the conditions that the person in charge must confirm by hand for each unit.
+
+    The ledger has no data from which to evaluate them.
+    """
     return [*(c for c in regulation.conditions if c.fact is None), *_clauses_by_hand(regulation)]
 
 
 def _clauses_by_hand(regulation: Regulation) -> list[Condition]:
-    """Return the clauses that are applied by hand, as conditions without an effect."""
+    """Wrap each manually applied clause in a condition, so that a person is asked to confirm it.
+
+    These conditions do not affect the award. Clauses that already have a manually confirmed
+    condition are skipped.
+    """
     asked = {condition.clause for condition in regulation.conditions if condition.fact is None}
     return [
         Condition(clause=one.id, code=one.id, name=f"chưa đúng {regulation.cited(one.id)}")
@@ -204,7 +226,7 @@ def _clauses_by_hand(regulation: Regulation) -> list[Condition]:
 
 
 def effect_of(rule: Condition, regulation: Regulation) -> str:
-    """Return in Vietnamese what a condition does to a unit that it applies to; empty: nothing."""
+    """Describe in Vietnamese how a condition restricts a unit; empty if it has no effect."""
     effects = [_at_most(rule.ceiling, regulation)] if rule.ceiling else []
     if rule.excludes:
         return ", ".join([exclusion(regulation), *effects])
@@ -212,18 +234,21 @@ def effect_of(rule: Condition, regulation: Regulation) -> str:
 
 
 def effects_under(regulation: Regulation) -> dict[str, str]:
-    """Return the names of the effects."""
+    """Return the Vietnamese label of each `Effect` code, as worded for this regulation."""
     return EFFECTS if regulation.is_shipped else ANY_EFFECTS
 
 
 def exclusion(regulation: Regulation) -> str:
-    """Return in Vietnamese what an excluded unit loses: awards, or where there are none, grades."""
+    """Return the Vietnamese phrase for an exclusion: "not considered for awards".
+
+    If the regulation has grades but no awards, the phrase is "not graded".
+    """
     only_grades = regulation.grades and not regulation.awards
     return "không xếp loại" if only_grades else "không xét khen thưởng"
 
 
 def lowered_by(steps: int) -> str:
-    """Return in Vietnamese how far an award is lowered.
+    """Return the Vietnamese phrase for "downgraded by `steps` award levels".
 
     >>> lowered_by(1), lowered_by(2)
     ('hạ một mức', 'hạ 2 mức')
@@ -232,12 +257,13 @@ def lowered_by(steps: int) -> str:
 
 
 def condition_name(rule: Condition) -> str:
-    """Return a condition's name with the number of times or years that it speaks of."""
+    """Return a condition's display name, with its number of occurrences or years, if any."""
     numbers = [f"{n} {what}" for n, what in ((rule.count, "lần"), (rule.years, "năm")) if n]
     return f"{rule.name} ({', '.join(numbers)})" if numbers else rule.name
 
 
 def _at_most(ceiling: str, regulation: Regulation) -> str:
+    """Return the Vietnamese phrase for "no higher than" the award or grade `ceiling`."""
     if ceiling in regulation.rank:
         return f"không quá {regulation.awards[regulation.rank[ceiling]].name}"
     return f"không quá loại «{regulation.grades[regulation.grade_rank[ceiling]].name}»"
@@ -249,7 +275,12 @@ _FORM_RANK = {form: rank for rank, form in enumerate(DISCIPLINES)}
 
 
 class _Limits(NamedTuple):
-    """What grounds do to a case. Ceilings and the party rating are ranks, 0 being the highest."""
+    """The restrictions on a unit's award and grade; the defaults restrict nothing.
+
+    `points` is the unit's total. `party` (its party rating) and the ceilings `award` and `grade`
+    are ranks, 0 being the best. `steps` is the number of levels to downgrade by. `zero` assumes
+    that some criterion scored zero.
+    """
 
     points: Decimal = _ANY_POINTS
     party: int = 0
@@ -260,7 +291,7 @@ class _Limits(NamedTuple):
     zero: bool = False
 
     def together(self, other: "_Limits") -> "_Limits":
-        """Return the stricter of each limit; so several grounds lower only once."""
+        """Combine two sets of limits by taking the stricter of each, so downgrades never add up."""
         return _Limits(
             min(self.points, other.points),
             max(self.party, other.party),
@@ -273,7 +304,7 @@ class _Limits(NamedTuple):
 
 
 class _Ground(NamedTuple):
-    """A finding, and the limits that it sets, or would set if a missing fact turned out badly."""
+    """A finding and the limits that it imposes; for a missing fact, the worst-case limits."""
 
     finding: EligibilityFinding
     limits: _Limits
@@ -283,10 +314,10 @@ _NO_LIMITS, _EXCLUDED = _Limits(), _Limits(excluded=True)
 
 
 class UnitGrounds:
-    """All that speaks against a unit under a regulation, whatever award is requested."""
+    """Everything that counts against a unit, collected once and then queried for any award."""
 
     def __init__(self, facts: Facts, regulation: Regulation) -> None:
-        """Check every rule against the facts."""
+        """Check the facts against every rule, and collect the findings and the missing facts."""
         self.facts, self.rules = facts, regulation
         self._shipped = regulation.is_shipped
         total = regulation.scale.total
@@ -300,7 +331,7 @@ class UnitGrounds:
         self._limits = self._points()
         if facts.zero is None:
             self._unknown_zero()
-        # Most units have none of these facts, and every question on eligibility passes here.
+        # Hot path: every eligibility query runs this, and most units have none of these facts.
         if facts.shortcomings or facts.inspections or facts.matters:
             self._shortcomings()
             self._inspections()
@@ -316,11 +347,11 @@ class UnitGrounds:
 
     @property
     def lowers(self) -> bool:
-        """Whether anything lowers the unit's award."""
+        """Whether any finding downgrades the unit's award."""
         return self._limits.steps > 0
 
     def verdict(self, requested: str) -> CaseVerdict:
-        """Return the verdict on one award."""
+        """Return the unit's eligibility verdict for an award; NOT_ELIGIBLE for an unknown code."""
         facts, rules, limits = self.facts, self.rules, self._limits
         provisional = facts.points_provisional or facts.points is None
         rung = rules.rank.get(requested)
@@ -356,26 +387,35 @@ class UnitGrounds:
         )
 
     def at_best(self, requested: str) -> tuple[str | None, str | None]:
-        """Return the award before and after lowering, if every missing fact turns out well."""
+        """Return the award before and after any downgrade, if all missing facts are favourable.
+
+        None means no award. Deferrals are ignored.
+        """
         return self._outcome(self.rules.rank[requested], self._limits)
 
     def by_points(self, requested: str) -> str | None:
-        """Return the award that a request would come to if only the points counted."""
+        """Return the award that the unit would earn for this request if only its points counted.
+
+        Returns None if the points are unknown, or too few for any award.
+        """
         if self.facts.points is None:
             return None
         alone = UnitGrounds(self.facts._replace(grade=None, lacks=(), zero=False), self.rules)
         return alone._outcome(self.rules.rank[requested], _Limits(self.facts.points))[0]
 
     def admits(self, code: str) -> bool:
-        """Tell whether an award is open to the unit now, lowering and missing facts aside."""
+        """Return whether the unit now qualifies for exactly this award, before any downgrade.
+
+        Missing facts are assumed to be favourable. An excluded or deferred unit does not qualify.
+        """
         rung, limits = self.rules.rank[code], self._limits
         closed = limits.excluded or self._deferred or rung < limits.award
         return not closed and self._meets(self.rules.awards[rung], limits)
 
     def grade(self) -> GradeVerdict:
-        """Return the grade, and why it is no higher.
+        """Compute the unit's grade, with the findings that explain why it is not higher.
 
-        Exclusions, deferrals and lowering concern awards; only where there are none, the grade.
+        Exclusions, deferrals and downgrades affect the grade only if the regulation has no awards.
         """
         rules, limits = self.rules, self._limits
         codes: dict[int | None, str] = {n: grade.code for n, grade in enumerate(rules.grades)}
@@ -397,7 +437,11 @@ class UnitGrounds:
         )
 
     def against(self, code: str) -> list[EligibilityFinding]:
-        """Return the findings on an award, or those that keep the unit below a grade."""
+        """Return the findings that explain why the unit may not get the award or grade `code`.
+
+        If the regulation has awards, `code` is an award and all findings of its verdict are
+        returned. Otherwise `code` is a grade.
+        """
         if self.rules.awards:
             return [*self.verdict(code).findings]
         rank, closing = self.rules.grade_rank[code], ("EXCLUDES", "DEFERS", "LOWERS")
@@ -405,7 +449,11 @@ class UnitGrounds:
         return [*self._zero(self.rules.grades[rank]), *known]
 
     def mark(self, code: str) -> Decimal:
-        """Return the least total for an award or a grade, and for the grade that an award needs."""
+        """Return the minimum total points for an award or grade, on the scale of this scorecard.
+
+        If the award requires a grade that the unit lacks, and no grade has been decided yet, that
+        grade's threshold counts too. The result is rounded up to 0.01.
+        """
         rules, award = self.rules, self.rules.award(code)
         rule = award or rules.grades[rules.grade_rank[code]]
         marks = [rule.threshold or Decimal(0)]
@@ -420,25 +468,30 @@ class UnitGrounds:
         return max(marks).quantize(Decimal("0.01"), ROUND_CEILING)
 
     def _zero(self, grade: GradeRule) -> Iterator[EligibilityFinding]:
+        """Yield a finding if a criterion scored zero and this grade does not allow that."""
         if self.facts.zero and grade.no_zero:
             says = f"Có tiêu chí bị 0 điểm nên không đạt loại «{grade.name}»"
             yield self._about_points(grade.clause, "UNMET", says, "zero")
 
-    # What limits leave of an award or a grade.
+    # The award or grade that remains possible under given limits.
 
     def _outcome(self, rung: int, limits: _Limits) -> tuple[str | None, str | None]:
-        """Return the award that a request comes to, before and after lowering (R-16, R-20)."""
+        """Return the award earned under `limits`, before and after any downgrade (R-16, R-20).
+
+        Searches down the award ladder from `rung`, the requested award's index. None means no
+        award.
+        """
         if limits.excluded:
             return None, None
         awards = self.rules.awards
-        # Neither a title nor an award at the office's discretion is lowered.
+        # Titles and discretionary awards are never downgraded.
         if (wanted := awards[rung]).beside or wanted.at_discretion:
             title = wanted.code if rung >= limits.award and self._meets(wanted, limits) else None
             return title, title
         earned = False
         for n in range(rung, len(awards)):
             award = awards[n]
-            # An award that only lowering reaches is also reached by a ceiling that names it.
+            # A downgrade-only award can also be reached through a ceiling that names it.
             if award.beside or (award.lowered_only and not (earned and n == limits.award)):
                 continue
             if not self._meets(award, limits):
@@ -453,7 +506,7 @@ class UnitGrounds:
         return None, None
 
     def _grade(self, limits: _Limits) -> int | None:
-        """Return the rank of the grade; None: there is none."""
+        """Return the rank (0 is best) of the grade earned under `limits`, or None for no grade."""
         grades, alone = self.rules.grades, not self.rules.awards
         if alone and limits.excluded:
             return None
@@ -465,7 +518,10 @@ class UnitGrounds:
         return None
 
     def _meets(self, award: AwardRule, limits: _Limits, seen: tuple[str, ...] = ()) -> bool:
-        """Tell whether points, party rating, grade and titles are what an award asks for."""
+        """Return whether the unit has the points, party rating, grade and titles for an award.
+
+        `seen` lists the awards already being checked, to stop circular prerequisites.
+        """
         if award.party_least is not None and limits.party > _PARTY_RANK[award.party_least]:
             return False
         if award.needs and self._lacking(award, limits, seen):
@@ -473,7 +529,10 @@ class UnitGrounds:
         return self._reaches(award, limits.points)
 
     def _reaches(self, rule: AwardRule | GradeRule, points: Decimal) -> bool:
-        """Tell whether points reach a threshold, exactly; across scales in proportion."""
+        """Return whether `points` reach the threshold of an award or grade, without rounding.
+
+        If the scorecard's scale differs from the regulation's, the threshold is scaled to match.
+        """
         least, percent = rule.threshold, rule.threshold_percent
         if percent and self._scale and points * 100 < percent * self._scale:
             return False
@@ -482,7 +541,10 @@ class UnitGrounds:
         return least is None or points >= least
 
     def _lacking(self, award: AwardRule, limits: _Limits, seen: tuple[str, ...] = ()) -> list[str]:
-        """Return what an award needs and the unit lacks. A higher grade serves for a lower."""
+        """Return the codes of the grades and titles that an award requires and the unit lacks.
+
+        A higher grade satisfies a requirement for a lower one.
+        """
         rules, lacking = self.rules, []
         if grades := [rules.grade_rank[code] for code in award.needs if code in rules.grade_rank]:
             held = self._grade_held(limits)
@@ -500,13 +562,17 @@ class UnitGrounds:
         return lacking
 
     def _grade_held(self, limits: _Limits) -> int | None:
+        """Return the rank of the decided grade, or else of the computed one; None for no grade."""
         decided = self.rules.grade_rank.get(self.facts.grade or "")
         return self._grade(limits) if decided is None else decided
 
     # Findings that depend on the request.
 
     def _deciding(self, outcome: Callable[[_Limits], object]) -> list[EligibilityFinding]:
-        """Return the missing facts that could change an outcome, alone or else together."""
+        """Return the findings for the missing facts whose worst case would change `outcome`.
+
+        If no single fact would change it but all of them together would, return them all.
+        """
         known, best = self._limits, outcome(self._limits)
         deciding = [f for f, sets in self._missing if outcome(known.together(sets)) != best]
         worst = reduce(_Limits.together, [sets for _, sets in self._missing], known)
@@ -515,9 +581,10 @@ class UnitGrounds:
         return list(dict.fromkeys(deciding))
 
     def _pending(self, rung: int, merit: str | None) -> list[EligibilityFinding]:
-        """Return the missing facts that a request waits for.
+        """Return the findings for the missing facts that block a verdict on the requested award.
 
-        The shipped regulations tell every one, also of a unit that gets nothing (R-17, R-22).
+        Shipped regulations report every missing fact, even if the unit gets no award (R-17, R-22).
+        Other regulations report only those that could change the result.
         """
         rules, first = self.rules, self._missing[0].finding
         if self._shipped:
@@ -536,7 +603,11 @@ class UnitGrounds:
         return pending
 
     def _tell_grounds(self, rung: int, findings: list[EligibilityFinding]) -> None:
-        """Add the grounds that bear on an award: a ceiling if it is lower, a party rating once."""
+        """Append to `findings` the collected findings that are relevant to the award at `rung`.
+
+        A ceiling is relevant only if it is below that award, and an unmet party rating is not
+        repeated. Downgrades do not apply to titles or discretionary awards.
+        """
         for finding, sets in self._known:
             if finding.effect == "UNMET":
                 bears = rung < sets.award and not (
@@ -549,7 +620,7 @@ class UnitGrounds:
                 findings.append(finding)
 
     def _too_few_points(self, rung: int) -> list[EligibilityFinding]:
-        """Find that the points are too few for the requested award (B.III.1.2-1, R-16)."""
+        """Return a finding if the award at `rung` needs more points (B.III.1.2-1, R-16)."""
         points, awards = self._limits.points, self.rules.awards
         if self._reaches(wanted := awards[rung], points):
             return []
@@ -563,6 +634,7 @@ class UnitGrounds:
         return [self._about_points(wanted.clause, "UNMET", says)]
 
     def _asks(self, award: AwardRule) -> str:
+        """Describe an award's points threshold in Vietnamese."""
         if award.threshold_percent is None and not self._other_scale:
             return award.asks
         asked = [f"{viet(award.threshold_percent)} %"] if award.threshold_percent else []
@@ -572,7 +644,10 @@ class UnitGrounds:
         return f"{' và '.join(asked)} của {award.name}"
 
     def _unmet(self, wanted: AwardRule) -> list[EligibilityFinding]:
-        """Find that the party rating, its rater, a grade or a title is not what is asked (R-17)."""
+        """Return findings for the award's unmet requirements other than points (R-17).
+
+        These are the party rating, the organisation that issued it, and required grades or titles.
+        """
         rules, rating, least = self.rules, self.facts.party_rating, wanted.party_least
         found = []
         if rating is not None and least is not None and rules.party_levels:
@@ -590,7 +665,7 @@ class UnitGrounds:
         return [*found, *self._needed(wanted)] if wanted.needs else found
 
     def _needed(self, wanted: AwardRule) -> Iterator[EligibilityFinding]:
-        """Find the grade and the titles that an award needs and the unit lacks."""
+        """Yield findings for the grade and titles that an award requires and the unit lacks."""
         facts, rules = self.facts, self.rules
         for code in self._lacking(wanted, self._limits):
             if code in rules.rank:
@@ -610,37 +685,45 @@ class UnitGrounds:
             if not decided:
                 yield from (f for f in self.grade().findings if f.effect == "UNMET")
 
-    # Grounds that hold whatever is requested.
+    # Findings that apply whichever award is requested.
 
     def _finding(self, rule: str | None, clause: str | None, *about: Any) -> EligibilityFinding:  # noqa: ANN401 — its other fields
+        """Build a finding, keeping the R-nn id `rule` only under a shipped regulation."""
         return EligibilityFinding(rule if self._shipped else None, clause, *about)
 
     def _about_points(
         self, clause: str | None, effect: Effect, says: str, fact: str = "points"
     ) -> EligibilityFinding:
+        """Build a finding about the unit's points, linked to the events that set them."""
         rule, positions = "R-16" if self._shipped else None, self.facts.points_positions
         return EligibilityFinding(rule, clause, "SCORE", effect, says, fact, positions)
 
     def _about_party(
         self, rule: str, clause: str | None, effect: Effect, says: str, gist: str = ""
     ) -> EligibilityFinding:
+        """Build a finding about the unit's party rating, linked to the events that set it."""
         read, at = rule if self._shipped else None, self.facts.party_positions
         return EligibilityFinding(
             read, clause, "PARTY_RATING", effect, says, "party_rating", at, gist
         )
 
     def _sets(self, ceiling: str | None, *, excludes: bool = False, steps: int = 0) -> _Limits:
+        """Build the limits that a rule imposes; `ceiling` is an award or grade code, or None."""
         award, grade = (of.get(ceiling or "", 0) for of in (self.rules.rank, self.rules.grade_rank))
         return _Limits(award=award, grade=grade, steps=steps, excluded=excludes)
 
     def _add(self, finding: EligibilityFinding, sets: _Limits = _NO_LIMITS) -> None:
+        """Record a finding, and apply the limits `sets` to the unit."""
         self._known.append(_Ground(finding, sets))
         self._deferred |= finding.effect == "DEFERS"
         if sets is not _NO_LIMITS:
             self._limits = self._limits.together(sets)
 
     def _close(self, finding: EligibilityFinding, ceiling: str | None, *, excludes: bool) -> None:
-        """Add a ground that excludes, or has a ceiling, or excludes and caps the grade."""
+        """Record a finding that excludes the unit, caps its award or grade at `ceiling`, or both.
+
+        An excluded unit can only have its grade capped. Does nothing if neither applies.
+        """
         if ceiling and (not excludes or ceiling in self.rules.grade_rank):
             says = f"{finding.says}: {_at_most(ceiling, self.rules)}"
             capped = finding._replace(effect="EXCLUDES" if excludes else "UNMET", says=says)
@@ -649,12 +732,19 @@ class UnitGrounds:
             self._add(finding, _EXCLUDED)
 
     def _hint(self, ground: Ground, says: str, fact: str, positions: Positions) -> None:
-        """Add what the council may find a shortcoming in, where shortcomings count (R-20)."""
+        """Record a hint that the council might judge a fact to be a shortcoming (R-20).
+
+        A hint does not change the verdict. Does nothing if the regulation has no shortcomings of
+        the kind LIMITATION.
+        """
         if kind := self.rules.shortcoming.get("LIMITATION"):
             self._add(self._finding("R-20", kind.clause, ground, "HINT", says, fact, positions))
 
     def _points(self) -> _Limits:
-        """Return the points as a limit, or note that they or their scale are missing."""
+        """Return the initial limits, which hold only the unit's total points.
+
+        If the points or a required scale are unknown, record a missing fact and return no limits.
+        """
         points, rules = self.facts.points, self.rules
         if points is None:
             says = "Chưa có đủ điểm để xét"
@@ -664,18 +754,24 @@ class UnitGrounds:
             return _Limits(points)
         finding = self._about_points(rules.cite(THRESHOLD), "PENDING", says)
         self._missing.append(_Ground(finding, _Limits(Decimal(0))))
-        self._scale = self._scale or Decimal(100)  # on any scale, no points reach no share
+        self._scale = self._scale or Decimal(100)  # any scale will do: zero points are 0 %
         return _NO_LIMITS
 
     def _unknown_zero(self) -> None:
-        """Note that a total does not tell whether a criterion has no points, if a grade asks."""
+        """Record as a missing fact whether any criterion scored zero, if a grade depends on that.
+
+        Called for a scorecard that has only a total.
+        """
         if grade := next((one for one in self.rules.grades if one.no_zero), None):
             says = "Phiếu chỉ có tổng điểm, chưa biết có tiêu chí nào bị 0 điểm không"
             finding = self._about_points(grade.clause, "PENDING", says, "zero")
             self._missing.append(_Ground(finding._replace(ground="GRADE"), _Limits(zero=True)))
 
     def _shortcomings(self) -> None:
-        """Find what lowers: each is a ground, all together lower once (B.III.1.2-3, R-20)."""
+        """Record a finding for each shortcoming that the regulation penalises (B.III.1.2-3, R-20).
+
+        Several shortcomings downgrade the award only once. Some kinds exclude or cap it instead.
+        """
         downgrade = self.rules.downgrade
         for n, (kind, positions) in enumerate(self.facts.shortcomings):
             if (rule := self.rules.shortcoming.get(kind)) is None:
@@ -689,7 +785,10 @@ class UnitGrounds:
                 self._add(finding, _Limits(steps=downgrade.steps))
 
     def _inspections(self) -> None:
-        """Find what defers; an exception lifts only its own ground (B.III.1.2-4, R-21)."""
+        """Record a finding for each inspection that defers the award (B.III.1.2-4, R-21).
+
+        An approved exception lifts the deferral only for the inspection that it was granted for.
+        """
         for n, (signs, status, exception, positions) in enumerate(self.facts.inspections):
             rule = self.rules.deferral.get(status)
             if rule is None or (rule.with_signs_only and not signs):
@@ -706,7 +805,11 @@ class UnitGrounds:
             )
 
     def _matters(self) -> None:
-        """Find what defers until it is concluded, as far as the regulation names it (R-21)."""
+        """Record a deferral for each matter still under investigation, if its kind defers (R-21).
+
+        A confirmed violation gives only a hint. Under a shipped regulation, so does an open matter
+        of any other kind.
+        """
         for n, (kind, violation, positions) in enumerate(self.facts.matters):
             fact, rule = f"matters[{n}]", self.rules.matter.get(kind)
             if violation:
@@ -727,7 +830,10 @@ class UnitGrounds:
                 self._hint("MATTER", says, fact, positions)
 
     def _party(self) -> None:
-        """Find what the party rating closes or could (B.III.1.2-2, B.III.1.2-5+1, R-17, R-22)."""
+        """Record how the rating of the unit's Party organisation restricts its award or grade.
+
+        A missing rating is recorded with its worst case (B.III.1.2-2, B.III.1.2-5+1, R-17, R-22).
+        """
         rules, rating = self.rules, self.facts.party_rating
         if not rules.party_levels:
             return
@@ -742,7 +848,7 @@ class UnitGrounds:
                 sets = reduce(_Limits.together, each, _Limits(party=len(_PARTY_RANK) - 1))
             self._missing.append(_Ground(finding, sets))
             return
-        # A rating by the wrong body meets no award's condition.
+        # A rating issued by the wrong organisation satisfies no award's requirement.
         self._rater = self._other_rater()
         rank = len(_PARTY_RANK) if self._rater else _PARTY_RANK[rating]
         if rank:
@@ -753,7 +859,10 @@ class UnitGrounds:
             self._close(finding, level.ceiling, excludes=level.excludes)
 
     def _other_rater(self) -> str | None:
-        """Return who rated, if the regulation asks for the rating of another (B.III.1.2-2)."""
+        """Name who issued the party rating, if the regulation does not accept them (B.III.1.2-2).
+
+        Returns None if the issuer is acceptable or unknown.
+        """
         by = self.facts.rated_by
         if by is None or by in PERMITTED or not self.rules.party_committee_rates:
             return None
@@ -762,7 +871,10 @@ class UnitGrounds:
         return (ANY_RATERS if self.rules.construction else RATERS)[by]
 
     def _disciplines(self) -> None:
-        """Find what a discipline closes (B.III.1.2-5+2, R-23); any other is a hint."""
+        """Record the exclusions and ceilings caused by disciplined staff (B.III.1.2-5+2, R-23).
+
+        A disciplinary measure that causes neither gives only a hint.
+        """
         for n, case in enumerate(self.facts.disciplines):
             named, fact = self.rules.discipline.get(case.form), f"disciplines[{n}]"
             form = named.name if named else DISCIPLINES[case.form]
@@ -788,7 +900,11 @@ class UnitGrounds:
                 self._hint("DISCIPLINE", says, fact, case.positions)
 
     def _prosecutions(self) -> None:
-        """Find what criminal proceedings close, from the first stage that is named (R-23)."""
+        """Record the exclusions and ceilings caused by criminal proceedings against staff (R-23).
+
+        Proceedings count from the first stage that the regulation names, unless their outcome lifts
+        the restriction.
+        """
         rule = self.rules.prosecution
         for n, (stage, ended, positions) in enumerate(self.facts.prosecutions):
             if rule is None or ended in rule.lifted_by:
@@ -808,7 +924,11 @@ class UnitGrounds:
             self._close(finding, rule.ceiling, excludes=rule.ceiling is None)
 
     def _conditions(self) -> None:
-        """Find the regulation's further grounds, which the ledger knows or a person confirms."""
+        """Record a finding for each of the regulation's additional conditions that applies.
+
+        A condition is evaluated from ledger data or confirmed by a person. An unanswered condition
+        that could restrict the unit is a missing fact if `facts.must_confirm` is set.
+        """
         facts = self.facts
         answers = {answer.code: answer for answer in facts.confirmed}
         for rule in (*self.rules.conditions, *(_clauses_by_hand(self.rules) if answers else ())):
@@ -847,7 +967,10 @@ class UnitGrounds:
                 self._add(finding._replace(effect="HINT"))
 
     def _beyond(self, beyond: Beyond) -> None:
-        """Find that the cluster has no place left in a grade, or that the last one is tied."""
+        """Record that the unit falls outside its cluster's quota for a grade, so gets a lower one.
+
+        A tie for the last slot is recorded as a missing fact instead.
+        """
         rank = self.rules.grade_rank[beyond.grade]
         rule, sets = self.rules.grades[rank], _Limits(grade=rank + 1)
         gist = f"Loại «{rule.name}» không quá {beyond.number} đơn vị"
@@ -864,7 +987,7 @@ _MAY_BE_A_SHORTCOMING = "có thể là hạn chế, khuyết điểm, do Hội �
 
 
 def per_cent(points: Decimal, scale: Decimal) -> Decimal:
-    """Return points in per cent of a scale, rounded down to be shown; comparisons are exact.
+    """Return points as a percentage of `scale`, rounded down; for display, not for comparisons.
 
     >>> per_cent(Decimal("107.99"), Decimal(120))
     Decimal('89.99')
@@ -873,9 +996,10 @@ def per_cent(points: Decimal, scale: Decimal) -> Decimal:
 
 
 def _rows_for(case: Discipline, regulation: Regulation) -> list[DisciplineRung]:
-    """Return the rows that may close something for a discipline.
+    """Return the regulation's rules that may exclude or cap a unit for one disciplinary measure.
 
-    For each kind of person, a form without a row follows the next lighter one that has a row.
+    For each category of staff, a measure with no rule of its own uses the rule of the next lighter
+    measure that has one.
     """
     counts = {
         "ANYONE": True,
