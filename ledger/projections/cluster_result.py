@@ -1,10 +1,11 @@
-"""A cluster's year at a point in time: members, cards, verdicts, ranks, places and awards.
+"""A cluster's result for a season: its members' scores, verdicts, ranks and awards.
 
-It is a pure function of the events that bear on it. A supposition is the same function of other
-events, or the same value with another member put in.
+The units of a cluster compete for a limited number of award slots ("places"), so one unit's outcome
+depends on the others. The result is a pure function of the relevant events at a point in time. A
+what-if query passes other events, or substitutes one member's data.
 
-To read a unit's place, ask `result.has_places`, then `result.as_asked.placing.gives(unit)`.
-`result.placing` keeps the full quotas, and says what may still be asked for (ADR 63).
+To find a unit's award, check `result.has_places`, then call `result.as_asked.placing.gives(unit)`.
+`result.placing` uses the full quotas, and so shows what may still be requested (ADR 63).
 """
 
 from collections.abc import Container, Iterable, Mapping, Sequence
@@ -55,12 +56,12 @@ from ledger.rulebook.scale import Summing
 Histories = Mapping[str, Sequence[AnyRecorded]]
 NO_CLUSTER = ""
 OF_A_UNIT = (Scorecard, Award, Conduct, Matters, UnitGrade)
-"""The kinds of a unit's own streams that bear on its result."""
+"""The aggregate types that have one stream per unit and season, and affect its result."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class MemberResult:
-    """What is recorded of a unit in a season, as a regulation takes it."""
+    """One unit's score, eligibility facts and award state in a season, under one regulation."""
 
     season: str
     unit: str
@@ -72,22 +73,25 @@ class MemberResult:
 
     @cached_property
     def card(self) -> Scorecard:
-        """Its scorecard."""
+        """The unit's scorecard, folded from `card_events`."""
         return Scorecard.folded(Scorecard.stream_id(self.season, self.unit), self.card_events)
 
     @property
     def scored(self) -> AnyRecorded | None:
-        """The event that gave its present points."""
+        """The scorecard event that the unit's current score comes from, or None."""
         return next((r for r in self.card_events if r.position == self.score.position), None)
 
     @cached_property
     def facts(self) -> Facts:
-        """Its own case; without points while the card's present layer lacks some."""
+        """The unit's eligibility facts; without points if its current score layer is incomplete."""
         return case(self.known).facts
 
     @cached_property
     def entrant(self) -> Entrant:
-        """What it competes with, but for votes. Women are counted in the latest file that does."""
+        """The data with which the unit competes for award slots, except for ballot results.
+
+        The numbers of women and of people come from the latest award dossier that has a headcount.
+        """
         award, score = self.award, self.score
         files = [
             one.file for one in award.procedure.levels.values() if one.file and one.file.people
@@ -105,18 +109,26 @@ class MemberResult:
         return Entrant(self.unit, facts, women, people, ranks_by=ranks_by, criteria=criteria)
 
     def is_up_for(self, level: str) -> bool:
-        """Tell whether it was nominated for an award or lowered to it, proposed or decided on."""
+        """Return whether the unit has been a candidate for the award `level`.
+
+        It has if it was nominated for that award, downgraded to it, proposed for it or decided on.
+        """
         award = self.award
         return award.status(level) != "PREPARED" or level in {award.lowered_to, award.nominated_for}
 
     def is_only_lowered_from(self, level: str) -> bool:
-        """Tell whether a step took it as lowered from an award that nobody asked for it."""
+        """Return whether the award `level` appears only as the starting point of a downgrade.
+
+        That is, a recorded verdict treated the unit as downgraded from this award, although the
+        unit was never a candidate for it.
+        """
         return not self.is_up_for(level) and level in map(self.award.judged_from, self.award.levels)
 
     def _tie_points(self) -> dict[str, Decimal]:
-        """Return its points on each criterion that breaks ties and that its card has.
+        """Return the unit's points on each tie-breaking criterion that its scorecard has.
 
-        A group, such as II, has the lines II.1, II.2 and so on. It counts up to its cap and theirs.
+        A group of criteria, such as II, is the sum of II.1, II.2 and so on, limited by its own cap
+        and those of its subgroups. The result is empty if no score layer is complete.
         """
         if not self.rules.tie_criteria or self.score.whole_layer is None:
             return {}
@@ -133,7 +145,10 @@ class MemberResult:
 
 @dataclass(frozen=True, kw_only=True)
 class ClusterResult:
-    """The members of a cluster, and what the rules give them; those who left take no part."""
+    """A cluster's members, with the ranks, grades and awards that the regulation gives them.
+
+    Members that have left the cluster do not compete.
+    """
 
     cluster: str
     rules: Regulation
@@ -141,7 +156,7 @@ class ClusterResult:
     members: Sequence[MemberPlace]
     units: Mapping[str, MemberResult]
     ceilings: Mapping[str, int] = field(default_factory=dict)
-    """The most places of each award that its placings fill; see `as_asked`."""
+    """The maximum number of slots to fill for each award; see `as_asked`."""
     moved_on: frozenset[str] = frozenset()
     """The members that left for another cluster."""
 
@@ -152,12 +167,12 @@ class ClusterResult:
 
     @cached_property
     def counted(self) -> Mapping[str, MemberResult]:
-        """The members whose awards use its places: all but those that went to another cluster."""
+        """The members whose awards use this cluster's slots: all that did not move to another."""
         return {unit: one for unit, one in self.units.items() if unit not in self.moved_on}
 
     @cached_property
     def scores(self) -> Mapping[str, Score]:
-        """The totals of each member."""
+        """The score totals of each member, by unit."""
         return {unit: one.score for unit, one in self.units.items()}
 
     @cached_property
@@ -167,29 +182,33 @@ class ClusterResult:
 
     @property
     def has_places(self) -> bool:
-        """Whether the regulation or the quota paper gives the cluster places."""
+        """Whether the regulation or the quota document gives the cluster award slots to fill."""
         return has_places(self.rules, self.quotas)
 
     @property
     def is_placed(self) -> bool:
-        """Whether a unit's awards or grade may depend on others, so that readers need `placing`."""
+        """Whether a unit's awards or grade may depend on others, so callers need `placing`."""
         return self.has_places or depends_on_cluster(self.rules)
 
     @cached_property
     def numbered(self) -> frozenset[str]:
-        """The awards whose number the quota paper or the regulation sets, Giấy khen included."""
+        """The awards whose number of slots is set by the quota document or the regulation.
+
+        This can include the certificate of merit (Giấy khen).
+        """
         return frozenset(a.code for a in self.rules.awards if a.is_limited or a.code in self.quotas)
 
     @cached_property
     def omitted(self) -> frozenset[str]:
-        """The awards that no paper offers the cluster."""
+        """The awards that neither the quota document nor the regulation offers the cluster."""
         return omitted_awards(self.rules, self.quotas)
 
     @cached_property
     def requests(self) -> Mapping[str, frozenset[str]]:
-        """The units that are up for each of the `awards_on_request`.
+        """The candidate units for each award that is given only on request (`awards_on_request`).
 
-        One that also holds a numbered award from above the office is left out: it keeps that place.
+        A unit that holds such an award is left out if it also holds a quota-limited award from an
+        authority above the organising office, because it keeps that slot.
         """
         aside = {a.code for a in self.rules.awards if a.beside or a.granted_by == "DISTRICT"}
         numbered = self.numbered - aside
@@ -210,23 +229,29 @@ class ClusterResult:
 
     @cached_property
     def room_for_all(self) -> Mapping[str, int]:
-        """Quotas that let a placing go on below the awards whose number nobody has set yet."""
+        """Stand-in quotas, of one slot per member, for the awards whose quota is not set yet.
+
+        They let the allocation continue to the lower awards.
+        """
         return {c: len(self.members) for c, of in self.placing.awards.items() if of.unnumbered}
 
     @cached_property
     def open_placing(self) -> Placing:
-        """The placing with `room_for_all`."""
+        """The allocation of awards, assuming that each unset quota has room for every member."""
         return self.placing_with({}, self.room_for_all) if self.room_for_all else self.placing
 
     @cached_property
     def has_nominations(self) -> bool:
-        """Whether the ledger has a nomination of any member."""
+        """Whether a nomination of any current member is recorded, even one that has ended."""
         awards = (one.award for one in self.staying)
         return any(award.nominated or award.titles or award.ended for award in awards)
 
     @property
     def as_asked(self) -> "ClusterResult":
-        """The same without the awards that nobody asked for: a quota is a ceiling (ADR 63)."""
+        """This result with no slots filled for the awards that nobody requested.
+
+        A quota is a maximum, and need not be used (ADR 63).
+        """
         return self._capped or self
 
     @cached_property
@@ -240,7 +265,7 @@ class ClusterResult:
         return replace(self, ceilings=ceilings) if ceilings else None
 
     def _is_unasked(self, award: AwardRule) -> bool:
-        """Tell whether the recorded steps show that nobody asked for an award."""
+        """Return whether the events show that nobody requested an award."""
         code, aims = award.code, self._aims
         asked = {level for one in self.staying for level in (*aims[one.unit], *one.award.ended)}
         if code in asked or any(one.is_up_for(code) for one in self.staying):
@@ -260,18 +285,24 @@ class ClusterResult:
 
     @cached_property
     def is_decided(self) -> bool:
-        """Whether a grantor has decided on an award of any member."""
+        """Whether a granting authority has decided on an award for any current member."""
         return any(one.award.decisions for one in self.staying)
 
     @cached_property
     def went_unverified(self) -> bool:
-        """Whether an office decided on awards without verifying any card; none is then awaited."""
+        """Whether awards were decided with no scorecard verified, so none is awaited.
+
+        Always False under a built-in regulation.
+        """
         stages = (one.score.stage for one in self.staying)
         return not self.rules.is_shipped and self.is_decided and "VERIFIED" not in stages
 
     @cached_property
     def votes(self) -> Mapping[str, Mapping[str, Fraction]]:
-        """By unit and award, the share in favour: of the cluster's ballot, else the council's."""
+        """The share of votes in favour, by unit and award.
+
+        The cluster's ballots count if it voted on that award; otherwise the council's do.
+        """
         ballots = [
             (one.unit, recorded.facts)
             for one in self.staying
@@ -288,7 +319,7 @@ class ClusterResult:
 
     @cached_property
     def placing(self) -> Placing:
-        """Ranks, grades, the places of each award, and the grounds of each verdict."""
+        """The ranks, the grades, who gets each award, and the reasons for each verdict."""
         return self.placing_with({})
 
     def placing_with(
@@ -297,9 +328,10 @@ class ClusterResult:
         quotas: Mapping[str, int] | None = None,
         loser: str | None = None,
     ) -> Placing:
-        """Return the placing if some members had other points or facts, or with more quotas.
+        """Return the ranks and award allocation for a what-if scenario.
 
-        `loser` comes last in every tie that is still open.
+        `supposed` replaces the points and facts of some units. `quotas` adds to or overrides the
+        cluster's quotas. The unit `loser` comes last in every unresolved tie.
         """
         orders = {lv: order for (of, lv), order in self.guidance.ties.items() if of == self.cluster}
         # An order of units still holds if their tie moves to another award of the ladder.
@@ -323,9 +355,10 @@ class ClusterResult:
         return placing._replace(may_grow=has_room and not self.is_decided)
 
     def within(self, level: str, number: int | None, without: Container[str] = ()) -> Places:
-        """Return which of the members that are up for an award fit into a number of places.
+        """Return which candidates for the award `level` fit into `number` slots.
 
-        Women are counted in the file for that award.
+        Units in `without` are excluded. The share of women, a tie-breaker, comes from each unit's
+        dossier for that award.
         """
         entrants = []
         for one in self.staying:
@@ -346,9 +379,9 @@ def result_of(
     *,
     cards: Mapping[str, CardDraft] | None = None,
 ) -> ClusterResult:
-    """Return a cluster's result from the streams that bear on it; others are passed over.
+    """Compute a cluster's result from event histories, ignoring irrelevant streams.
 
-    `cards` are those among them that the caller has folded already.
+    `cards` holds the scorecard projections that the caller has already folded, by stream id.
     """
     facts, units = facts_by_unit(histories, season), {}
     for unit, _ in members:
@@ -371,7 +404,11 @@ def result_of(
 def cluster_result(
     read: Reckoning, season: str, cluster: str, rules: Regulation | None = None
 ) -> ClusterResult:
-    """Return a cluster's result; by default under the regulation of `valid_on`, or the last."""
+    """Load a cluster's ranks and awards for a season, at the point in time of `read`.
+
+    `rules` defaults to the regulation in force on `read.valid_on`, or without that date to the
+    season's last regulation.
+    """
     if rules is None:
         year = read.state(Season, season, undated=True)
         rules = read.regulations.of(year, read.valid_on or date.max)
@@ -381,7 +418,7 @@ def cluster_result(
 def result_around(
     read: Reckoning, season: str, unit: str, rules: Regulation
 ) -> ClusterResult | None:
-    """Return the result of the cluster in which a unit stays; None if it stays in none."""
+    """Return the result of the cluster that a unit currently belongs to; None if there is none."""
     homes = (c for c, of in rosters(read, season, read.valid_on).items() if (unit, None) in of)
     return next((cluster_result(read, season, cluster, rules) for cluster in homes), None)
 
@@ -399,7 +436,7 @@ def _result(read: Reckoning, season: str, cluster: str, regulation: str) -> Clus
 def own_results(
     read: Reckoning, season: str, units: Iterable[str], rules: Regulation
 ) -> Mapping[str, MemberResult]:
-    """Return what is recorded of some units, in whichever cluster they are, or in none."""
+    """Return each unit's own score, eligibility facts and award state, regardless of cluster."""
     members = [MemberPlace(unit, None) for unit in units]
     return result_among(read, season, NO_CLUSTER, members, rules).units if members else {}
 
@@ -407,14 +444,17 @@ def own_results(
 def result_among(
     read: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace], rules: Regulation
 ) -> ClusterResult:
-    """Return the result among some of a cluster's members; with `NO_CLUSTER`, among any units."""
+    """Compute ranks and awards as if only `members` competed in the cluster.
+
+    Pass `NO_CLUSTER` to compare arbitrary units.
+    """
     return result_of(season, cluster, members, rules, histories_of(read, season, cluster, members))
 
 
 def histories_of(
     read: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace]
 ) -> Histories:
-    """Return the streams that bear on that result."""
+    """Load the events needed to compute the result of these cluster members, by stream id."""
     ratings = PartyRating.stream_prefix(season)
     return read.histories(
         [

@@ -1,8 +1,9 @@
 """Read model of the facts that decide which awards a unit can be proposed for.
 
-`eligibility_fact` holds what each stream says about a unit; the points come from `score`. Verdicts
-are computed from both at each query, under the season's regulation, and never stored. So they are
-always up to date.
+Eligibility depends on several streams: conduct, party ratings, matters under verification, the
+grade and the season. `eligibility_fact` holds one row per stream and unit; the points come from
+`score`. Each query computes verdicts from both tables, under the season's regulation. Verdicts are
+never stored, so they cannot be stale.
 """
 
 from collections import defaultdict
@@ -65,7 +66,7 @@ FACT = Table(
 )
 REQUESTS: tuple[RequestedAward, ...] = get_args(RequestedAward)
 SEASON_ITSELF = ""
-"""The unit under which a season's own facts stand: they concern every unit of it."""
+"""The placeholder unit code for a season's own facts, which apply to all its units."""
 
 
 NOTHING_SAID = "{}"
@@ -80,7 +81,10 @@ class InForce(NamedTuple):
 
 
 class RatingFact(NamedTuple):
-    """A party rating that counts for a unit; by the event at `certificate`, if that is given."""
+    """A party organisation's rating that applies to a unit.
+
+    `certificate` is the position of the event that extended the rating to this unit, if any.
+    """
 
     organisation: str
     level: PartyLevel
@@ -92,7 +96,10 @@ class RatingFact(NamedTuple):
     order: tuple[int, int]
 
     def precedence(self) -> tuple[bool, tuple[int, int]]:
-        """Return its rank among a unit's ratings: official above provisional, then the latest."""
+        """Return the sort key for choosing a unit's rating: official first, then the latest.
+
+        The rating with the greatest key applies.
+        """
         return self.status == "OFFICIAL", self.order
 
 
@@ -104,7 +111,7 @@ class ReplacementFact(NamedTuple):
 
 
 class FactPeriod(NamedTuple):
-    """The first and the last day of the ground that begins at a position."""
+    """The date range of a fact that affects eligibility, keyed by its first event's position."""
 
     position: int
     since: date
@@ -112,7 +119,7 @@ class FactPeriod(NamedTuple):
 
 
 class ConductGrounds(NamedTuple):
-    """The grounds of a conduct record that count."""
+    """The entries of a unit's conduct record that currently count for its eligibility."""
 
     shortcomings: tuple[Shortcoming, ...] = ()
     inspections: tuple[Inspection, ...] = ()
@@ -123,7 +130,10 @@ class ConductGrounds(NamedTuple):
 
 
 class StreamFacts(Struct, frozen=True, omit_defaults=True):
-    """What one stream says of a unit or a season. SQL reads `grade` and `adopted` from its JSON."""
+    """The eligibility facts that one stream contributes for a unit or a season.
+
+    They are stored as JSON, from which SQL queries read `grade` and `adopted` by name.
+    """
 
     rating: RatingFact | None = None
     conduct: ConductGrounds | None = None
@@ -137,7 +147,7 @@ class StreamFacts(Struct, frozen=True, omit_defaults=True):
 
 _NOTHING, _NO_CONDUCT = StreamFacts(), ConductGrounds()
 said_in = lru_cache(maxsize=4_096)(json.Decoder(StreamFacts).decode)
-"""Return what a row says; nothing in it may have to be erased."""
+"""Decode a row's JSON. Caching is safe because it holds no data that may have to be erased."""
 S = TypeVar("S", bound=State)
 
 
@@ -155,11 +165,14 @@ class _FactDraft(StateDraft[S]):
         return {FACT.name: {(season, u, self.stream): (json.encode(f).decode(),) for u, f in said}}
 
     def said(self) -> Mapping[str, StreamFacts]:
-        """Return what the state says, by unit."""
+        """Return the eligibility facts in the aggregate's current state, by unit."""
         raise NotImplementedError(type(self).__name__)
 
     def periods(self, grounds: Iterable[Sequence[int]]) -> tuple[FactPeriod, ...]:
-        """Return the periods of the grounds with these events, as far as anybody gave days."""
+        """Return the date range of each fact, omitting facts whose events state no dates.
+
+        Each item of `grounds` lists the positions of one fact's events.
+        """
         days = {at[0]: [d for p in at for d in _days(self._events[p]) if d] for at in grounds}
         return tuple(FactPeriod(at, min(its), max(its)) for at, its in days.items() if its)
 
@@ -176,12 +189,12 @@ def _days(recorded: AnyRecorded) -> tuple[date | None, ...]:
 
 
 class ConductFacts(_FactDraft[Conduct]):
-    """What a conduct record says."""
+    """Projects a unit's conduct record into eligibility facts."""
 
     kind = Conduct
 
     def said(self) -> Mapping[str, StreamFacts]:
-        """Return the grounds that count, with the positions of their events."""
+        """Return the conduct entries that count for eligibility, with event positions, by unit."""
         c = self.state
         if not (c.codes or c.confirmed):
             return {}
@@ -219,12 +232,12 @@ class ConductFacts(_FactDraft[Conduct]):
 
 
 class MatterFacts(_FactDraft[Matters]):
-    """What is or was being verified about a unit."""
+    """Projects a unit's open and concluded verification matters into eligibility facts."""
 
     kind = Matters
 
     def said(self) -> Mapping[str, StreamFacts]:
-        """Return the matters with the positions of their events."""
+        """Return the open and concluded verification matters, with event positions, by unit."""
         matters = tuple(
             VerifiedMatter(m.kind, m.violation, m.positions) for m in self.state.matters.values()
         )
@@ -233,23 +246,23 @@ class MatterFacts(_FactDraft[Matters]):
 
 
 class GradeFacts(_FactDraft[UnitGrade]):
-    """The grade that was decided for a unit."""
+    """Projects the grade that was decided for a unit into eligibility facts."""
 
     kind = UnitGrade
 
     def said(self) -> Mapping[str, StreamFacts]:
-        """Return the grade with the position of its decision."""
+        """Return the decided grade and the decision's position, by unit; empty if undecided."""
         decided, at = self.state.decided, self.state.position
         return {self.path[2]: StreamFacts(grade=decided.grade, graded_at=(at,))} if decided else {}
 
 
 class RatingFacts(_FactDraft[PartyRating]):
-    """What a party rating says of each unit it covers."""
+    """Projects a party rating into eligibility facts for each unit that it covers."""
 
     kind = PartyRating
 
     def said(self) -> Mapping[str, StreamFacts]:
-        """Return the rating for each unit."""
+        """Return the party organisation's current rating for each unit that it covers."""
         if (r := self.state.rating) is None:
             return {}
         fact = RatingFact(
@@ -263,12 +276,15 @@ class RatingFacts(_FactDraft[PartyRating]):
 
 
 class SeasonFacts(_FactDraft[Season]):
-    """Under which regulations the season's verdicts are, each from its day; the season's days."""
+    """Projects a season's dates and adopted regulations into eligibility facts."""
 
     kind = Season
 
     def said(self) -> Mapping[str, StreamFacts]:
-        """Return every regulation adopted, each with the day from which it is in force."""
+        """Return the season's dates and its regulations, each with its effective date.
+
+        The only key is `SEASON_ITSELF`, because these facts apply to every unit.
+        """
         adopted = tuple(InForce(r.from_day, r.regulation) for r in self.state.regulations)
         first, last = self.state.starts_on, self.state.ends_on
         days = (first, last) if first and last else None
@@ -286,11 +302,11 @@ ELIGIBILITIES = Projection("eligibility", (FACT,), DRAFTS)
 
 
 class UnitCase(NamedTuple):
-    """Everything known about one unit's case, for any award.
+    """Everything needed to assess one unit's eligibility for any award.
 
-    `regulation` is the one in force, `since` its first day, `previous` what was in force before it;
-    None where the season adopted none. `day` is the day of the season it is asked for: the nearest
-    one, or the last.
+    `regulation` is the regulation in force, `since` its effective date, and `previous` the one
+    before it; the last two are None if the season adopted no such regulation. `day` is the
+    requested date clamped to the season, or the season's last day if no date was requested.
     """
 
     facts: Facts
@@ -303,10 +319,12 @@ class UnitCase(NamedTuple):
 
 
 class KnownFacts(NamedTuple):
-    """What is recorded of a unit: the points that stand on its card, and the facts of each stream.
+    """The raw eligibility data of a unit: its current points, and the facts from each stream.
 
-    `at` is the event its points rest on, 0 without one, `moved` the one that last moved them; facts
-    are (JSON, position). `scale` is the card's, and `zero` says that a criterion has no points.
+    `at` is the position of the last scorecard event that the points depend on, or 0 if there is
+    none. `moved` is the position of the event that last changed them. `facts` holds (JSON,
+    position) pairs. `scale` is the scorecard's maximum total, and `zero` is whether some criterion
+    scored zero.
     """
 
     points: Decimal | None
@@ -319,20 +337,20 @@ class KnownFacts(NamedTuple):
     own: Decimal | None = None
     """The total of the self-score."""
     marks: Sequence[tuple[str, str]] = ()
-    """The streams in which its grounds may conflict, each with its periods as JSON."""
+    """The streams whose facts about the unit may conflict, each with date ranges as JSON."""
     stage: str | None = None
 
 
 NOTHING_KNOWN = KnownFacts(None, None, 0, 0, ())
 _OPEN = TAKES | OPEN_FOR_UNIT
-"""The stages in which the cluster can still change lines, whatever the council has decided."""
+"""The stages in which the cluster can still change points, whatever the council has decided."""
 
 
 def case(known: KnownFacts, on: date | None = None) -> UnitCase:
-    """Return the case from the recorded facts, under the regulation in force on a day.
+    """Combine a unit's recorded facts into the input for an eligibility assessment.
 
-    Without a day, under the last one adopted, which holds at the season's end. A day before the
-    first one's goes by the first.
+    `on` selects the regulation in force on that date. None selects the last one adopted, which
+    applies at the season's end. A date before the first regulation selects the first.
     """
     rating: RatingFact | None = None
     conduct, matters, position = _NO_CONDUCT, _NOTHING.matters, known.moved
@@ -390,9 +408,9 @@ def _day_of_season(days: tuple[date, date] | None, on: date | None) -> date | No
 
 
 def verdicts(of: UnitCase, under: Regulation | None = None) -> Iterator[tuple[str, CaseVerdict]]:
-    """Return the verdict on each award that can be requested.
+    """Return the unit's eligibility verdict for each award that can be requested.
 
-    `under` may be left out only where the case is under a shipped regulation.
+    `under` may be omitted only if the case's regulation is a built-in one.
     """
     rules = under or regulation(of.regulation)
     return assess_each(of.facts, rules, rules.requestable)
@@ -401,20 +419,25 @@ def verdicts(of: UnitCase, under: Regulation | None = None) -> Iterator[tuple[st
 def verdict_for(
     of: UnitCase, level: str, nominated: str | None, under: Regulation | None = None
 ) -> tuple[str, CaseVerdict]:
-    """Return the verdict that an act on a level goes by, and the award it was judged for.
+    """Return the award to assess and its eligibility verdict, for a command on the award `level`.
 
-    `nominated` is what the unit was nominated for before any lowering (B.III.1.2-3).
+    The assessed award can be higher than `level`. `nominated` is the award that the unit was
+    nominated for before any downgrade; a unit is downgraded only once, from there (B.III.1.2-3).
     """
     return assess_level(of.facts, under or regulation(of.regulation), level, nominated)
 
 
 def streams_about(journal: Journal, season: str, unit: str, cut: Cut | None = None) -> list[str]:
-    """Return the streams that can concern a unit's eligibility in a season."""
+    """Return the ids of the streams that can affect a unit's eligibility in a season."""
     return [*own_streams(season, unit), *journal.streams(PartyRating.stream_prefix(season), cut)]
 
 
 def own_streams(season: str, unit: str) -> list[str]:
-    """Return the same without the party ratings, whose ids do not name the unit."""
+    """Return the ids of the streams that affect a unit's eligibility, except party ratings.
+
+    The ids of party rating streams do not name the unit, so they need a lookup: see
+    `streams_about`.
+    """
     return [
         Season.stream_id(season),
         Scorecard.stream_id(season, unit),
@@ -427,7 +450,10 @@ def own_streams(season: str, unit: str) -> list[str]:
 def known_in_memory(
     histories: Mapping[str, Sequence[AnyRecorded]], season: str, unit: str
 ) -> KnownFacts | None:
-    """Return what the histories of the streams about a unit give; None when they hold nothing."""
+    """Compute a unit's eligibility data from event histories, without using the read models.
+
+    Returns None if the histories hold nothing about the unit.
+    """
     own = {
         stream: history
         for stream, history in histories.items()
@@ -442,7 +468,10 @@ def known_in_memory(
 def facts_by_unit(
     histories: Mapping[str, Sequence[AnyRecorded]], season: str
 ) -> Mapping[str, list[tuple[str, int]]]:
-    """Return for any unit what some streams other than cards say of it, as `KnownFacts` has it."""
+    """Project event histories into eligibility facts: (JSON, position) pairs, by unit.
+
+    Scorecards are ignored. Looking up a unit that has no facts gives an empty list.
+    """
     facts = defaultdict(list)
     for stream, history in histories.items():
         if history and (draft := DRAFTS.get(kind_of(stream))):
@@ -453,7 +482,7 @@ def facts_by_unit(
 
 
 def known_of(row: Sequence[Any] | None, facts: Sequence[tuple[str, int]]) -> KnownFacts:
-    """Return what is known of a unit from its row of `score`, if it has one, and other facts."""
+    """Combine a unit's row of the `score` table (None if it has none) with its other facts."""
     if not row:
         return NOTHING_KNOWN._replace(facts=facts)
     card = SCORE.by_name(row)
@@ -464,13 +493,13 @@ def known_of(row: Sequence[Any] | None, facts: Sequence[tuple[str, int]]) -> Kno
 
 
 class Now(NamedTuple):
-    """What the read models hold of units, by unit, and up to where they are."""
+    """The units' eligibility data from the read models, with the journal head when it was read."""
 
     known: dict[str, KnownFacts]
     position: int
     recorded_at: datetime
     is_disputed: bool = True
-    """False if no disagreement of the season is about one of the units, at present."""
+    """False if no dispute in the season currently concerns any of the units."""
 
 
 _NO_CARD = (None, None, 0, 0, None, False, None, None)
@@ -503,9 +532,10 @@ _MANY = _NOW.format(
 def known_now(
     connection: Connection[Any], season: str, units: Sequence[str], among: Stood = NOW
 ) -> Now:
-    """Return what the read models hold of units; those of which nothing is recorded are left out.
+    """Load the units' eligibility data from the read models, omitting units that have none.
 
-    One statement: the facts and the head are of one state.
+    A single SQL statement reads the facts and the journal's head, so that they are consistent. Pass
+    `among` to read the tables as they were at an earlier point in time.
     """
     query, asked = (_ONE, units[0]) if len(units) == 1 else (_MANY, list(units))
     cursor = connection.cursor(binary=True)
@@ -517,7 +547,7 @@ def known_now(
     marks: dict[str, list[tuple[str, str]]] = {}
     said: set[str] = set()
     for _, _, _, unit, figure, layer, rests_on, moved, contents, scale, zero, own, stage in rows:
-        if contents and layer:  # a mark has its source in that column
+        if contents and layer:  # A `ground_mark` row has its source stream in `layer`.
             marks.setdefault(unit, []).append((layer, contents))
             continue
         if contents is not None:

@@ -1,7 +1,7 @@
-"""Read model of the list of events: who did what, when, on which document, and which points moved.
+"""Read model for searching events: who did what, when, on which document, and to which points.
 
-There is one row for each event. It holds what lists are filtered and sorted by; what a list shows
-is read from the journal. Nothing here may have to be erased.
+There is one row for each event. It holds only the columns that lists filter and sort by; the
+content to display is read from the journal. It must hold no data that may have to be erased.
 """
 
 from collections.abc import Iterable, Sequence
@@ -42,32 +42,41 @@ EVENT = Table(
     key=1,
     indexes=("voids", "words", "behalf", "stands_at"),
 )
-"""`criteria` are the codes between blanks. `papers` are the documents as `fold_marks` gives them,
-each on a line, and `words` the words of all of them, with their codes. `lowered` and `raised` are
-the sums of the points that its lines lost and gained; both are None unless the event changed a
-figure. `voids` is what it declares entered in error. `behalf` is the body for which it was
-recorded, and `represented` that body's role. `stands_at` is set if a correction recorded it, or if
-it was inserted. `recorded_on` is the day of a step's first entry."""
+"""One row per event, with these less obvious columns.
+
+`criteria` holds criterion codes, each surrounded by spaces. `papers` holds the cited documents, one
+per line, normalised by `fold_marks`; `words` is the search vector of their words and codes.
+
+`lowered` and `raised` are the total points that criteria lost and gained; both are None unless the
+event changed points. `voids` is the position of the event that it declares entered in error.
+
+`behalf` is the organisation on whose behalf the event was recorded, and `represented` is that
+organisation's role. `stands_at` is the sort position of an event that was recorded by a correction
+or inserted into the past. `recorded_on` is the date of first recording, before any correction.
+"""
 
 _SEASONED = 3
-"""Streams with a season have three parts or more, kind, season, code; but for its own."""
+"""A stream id with at least this many parts (kind/season/code) names a season.
+
+The season's own streams, in `_OF_A_SEASON`, have shorter ids.
+"""
 _OF_A_SEASON = frozenset({"season", "guidance", "paper"})
 _CLUSTER_AT = {"cluster": 1, "year": 2, "criteria": 2, "calendar-feed": 2}
 """The index of the cluster in the stream's id, for streams about one cluster."""
 _criterion_of = attrgetter("criterion")
 _NOTHING = Decimal("0.00")
 _AHEAD = timedelta(hours=7)
-"""Vietnam's clocks are so far ahead of the recorded instants, which are in UTC, all year round."""
+"""Vietnam's offset from UTC, in which timestamps are recorded. It is the same all year."""
 
 
 class EventDraft(RowBuilder):
-    """The rows of the events of one stream."""
+    """Builds the `event` table's rows for one stream."""
 
     tables: ClassVar[tuple[Table, ...]] = (EVENT,)
     append_only = True
 
     def __init__(self, stream: str) -> None:
-        """Know whose stream it is."""
+        """Extract the season and the cluster from the stream id, if it names them."""
         super().__init__(stream)
         kind = self.path[0]
         seasoned = len(self.path) >= _SEASONED or kind in _OF_A_SEASON
@@ -75,11 +84,11 @@ class EventDraft(RowBuilder):
         self.cluster = self.path[_CLUSTER_AT[kind]] if kind in _CLUSTER_AT else None
 
     def fold(self, recorded: AnyRecorded) -> None:
-        """Add the event's row."""
+        """Add the event's row to the searchable list of events."""
         self.fold_all((recorded,))
 
     def fold_all(self, events: Sequence[AnyRecorded]) -> None:
-        """Add a row for each event."""
+        """Add one row per event to the searchable list of events."""
         rows, season, cluster, stream = self.rows["event"], self.season, self.cluster, self.stream
         for recorded in events:
             envelope = vars(recorded)  # the attributes of a model are slow to read
@@ -118,7 +127,10 @@ class EventDraft(RowBuilder):
 
 
 def _lost_and_gained(lines: Iterable[LineMovement]) -> tuple[Decimal | None, Decimal | None]:
-    """Return the points that lines lost and gained; None and None if no figure changed."""
+    """Return the total points that criteria lost and gained, or (None, None) if none changed.
+
+    Scoring a criterion for the first time does not count as a change.
+    """
     lost = gained = _NOTHING
     for _, _, before, after, _ in lines:
         if before is None or after == before:
@@ -131,10 +143,10 @@ def _lost_and_gained(lines: Iterable[LineMovement]) -> tuple[Decimal | None, Dec
 
 
 LISTED_KINDS = sorted(STREAMS.keys() - {"log"})
-"""All kinds of streams but the transparency log's own, which says nothing of a season."""
+"""All stream types except that of the transparency log, which holds no data about a season."""
 EVENTS = Projection("events", (EVENT,), dict.fromkeys(LISTED_KINDS, EventDraft))
 
 
 def cluster_of(event: AnyRecorded) -> str | None:
-    """Return the cluster that an event's row names."""
+    """Return the cluster named by an event's stream id or else by its payload, or None."""
     return EventDraft(event.stream).cluster or vars(event.facts).get("cluster")

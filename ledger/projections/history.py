@@ -1,7 +1,8 @@
-"""Read model of a unit's history: every event in words, with the points before and after it.
+"""Read model of a unit's history: a description of each event, with points before and after.
 
-There is one row for each event and each unit that it concerns. Everything else about an event is
-read from the journal at the same position. The words contain nothing that may have to be erased.
+The events about a unit are spread over many streams, so this table has one row for each event and
+each unit that it concerns. Other details are read from the journal at the same position. The
+descriptions must hold no data that may have to be erased.
 """
 
 from collections.abc import Sequence
@@ -28,17 +29,20 @@ HISTORY = Table(
 )
 
 _SEASONED = 3
-"""Streams with a season have three parts or more, kind, season, code; but for its own."""
+"""A stream id with at least this many parts (kind/season/code) names a season.
+
+The season's own streams, in `_OF_A_SEASON`, have shorter ids.
+"""
 
 
 class HistoryDraft(RowBuilder):
-    """The history rows of one stream."""
+    """Builds the `history` table's rows for one stream."""
 
     tables: ClassVar[tuple[Table, ...]] = (HISTORY,)
     append_only = True
 
     def __init__(self, stream: str) -> None:
-        """Know whose stream it is."""
+        """Extract the season and the owning unit from the stream id, if it names them."""
         super().__init__(stream)
         seasoned = len(self.path) >= _SEASONED or self.path[0] in _OF_A_SEASON
         self.season = self.path[1] if seasoned else ""
@@ -46,11 +50,11 @@ class HistoryDraft(RowBuilder):
         self.owner = () if owner is None else (self.path[owner],)
 
     def fold(self, recorded: AnyRecorded) -> None:
-        """Add the event's rows."""
+        """Add the event to the history of each unit that it concerns."""
         self.fold_all((recorded,))
 
     def fold_all(self, events: Sequence[AnyRecorded]) -> None:
-        """Add a row for each event and each unit that it concerns."""
+        """Add a history row for each event and each unit that the event concerns."""
         rows, season, owner = self.rows["history"], self.season, self.owner
         for envelope in map(vars, events):  # the attributes of a model are slow to read
             facts, position = envelope["facts"], envelope["position"]
@@ -70,7 +74,7 @@ class HistoryDraft(RowBuilder):
 
 
 def units_of(recorded: AnyRecorded) -> tuple[str, ...]:
-    """Return the units in whose histories an event stands, each once."""
+    """Return the units whose histories include this event, without duplicates."""
     path = recorded.stream.split("/")
     owner = _OWNERS.get(path[0])
     own = () if owner is None else (path[owner],)
@@ -78,7 +82,7 @@ def units_of(recorded: AnyRecorded) -> tuple[str, ...]:
 
 
 _OF_A_SEASON = frozenset({"season", "guidance", "paper"})
-"""Kinds of which a season has one stream: kind, season."""
+"""The stream types with one stream per season, whose ids are kind/season."""
 
 _OWNERS = {
     "scorecard": 2, "conduct": 2, "matter": 2, "award": 2, "evidence": 2, "unit": 1,
