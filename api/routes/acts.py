@@ -1,4 +1,10 @@
-"""Routes that record acts: each act has its own POST, below the thing that it concerns."""
+"""The HTTP write API: one POST route for each command (an "act" in the code).
+
+The routes are generated from the command registry, `ACTIONS`, so that they cannot drift from the
+commands. Each path lies below the resource that the command changes, for example:
+
+    POST /v1/seasons/2024/units/PA/scorecard/adjustments
+"""
 
 import inspect
 from collections.abc import Callable, Coroutine
@@ -36,7 +42,7 @@ from ledger.proofs.signing.promises import PromisesBroken
 from ledger.questions.inspecting.proof import ProofView, awaited
 
 WAIT_SECONDS = 20
-"""How long a request may wait for the witnesses; its events are already in the journal."""
+"""How long a request may wait for witnesses to cosign the log after its events are stored."""
 
 Wait = Annotated[
     Literal["witnessed"] | None,
@@ -45,7 +51,7 @@ Wait = Annotated[
 
 
 class EventRecorded(Value):
-    """An event that an act recorded."""
+    """A summary of one event that a command recorded."""
 
     position: int
     stream: str
@@ -57,24 +63,27 @@ class EventRecorded(Value):
 
 
 class ActAnswer(Value):
-    """What an act recorded; `again` is true if a repeated request gets its first answer back."""
+    """The result of a command; `again` is true if a retried request gets its original result."""
 
     events: tuple[EventRecorded, ...]
     position: int
     again: bool
     notices: tuple[str, ...] = ()
-    """Notes for the author, such as events that cite one declared entered in error."""
+    """Warnings for the author, such as that other events cite an event that was voided."""
     proof: ProofView | None = None
-    """How far its proof has come; only given if the request had `wait`."""
+    """The status of the proof that the events are in the log. Set only for requests with `wait`."""
     tlog_proof: str | None = None
-    """The proof of its last event (C2SP tlog-proof), once it is witnessed and was waited for."""
+    """The last event's inclusion proof (C2SP tlog-proof), if `wait` was set and it is witnessed."""
 
 
 class ActRoute(Route):
-    """The route of an act. If only part of a body can be read, the rules still check that part."""
+    """A command's route, which reports malformed fields and broken business rules together."""
 
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
-        """Return the handler, extended by the errors from the readable rest of a body."""
+        """Return a handler that also checks business rules when some request fields are malformed.
+
+        The client thus gets both kinds of error in one response.
+        """
         handle = super().get_route_handler()
 
         async def telling(request: Request) -> Response:
@@ -88,7 +97,11 @@ class ActRoute(Route):
 
 
 def _besides(request: Request, name: str, partly: PartlyReadError) -> list[dict[str, Any]]:
-    """Return the rules' refusals for the readable rest of a body, as errors of its fields."""
+    """Check the well-formed fields of a partly malformed request against the business rules.
+
+    Return the violations of the command `name` in FastAPI's validation error format. The list is
+    empty if the request has no identified author.
+    """
     if (by := acting_in(request)) is None:
         return []
     unread = [d["loc"][1:] for d in partly.errors()]
@@ -102,7 +115,7 @@ def _besides(request: Request, name: str, partly: PartlyReadError) -> list[dict[
 
 @cache
 def routes() -> APIRouter:
-    """Return a route for every act."""
+    """Build the router, with one POST route for each registered command."""
     router = APIRouter(prefix="/v1", route_class=ActRoute)
     for action in ACTIONS.values():
         router.add_api_route(
@@ -142,7 +155,12 @@ _HEADERS = {
 
 
 def _endpoint(action: Action) -> Callable[..., ActAnswer]:
-    """Return a function with the act's own path, headers and body as its parameters."""
+    """Build the FastAPI endpoint function that submits one command.
+
+    Its signature is generated from the command's path parameters, headers and request body, so that
+    FastAPI can validate and document them. It responds with 201 if it recorded events, and with 200
+    for a retried request or a command that recorded nothing.
+    """
 
     def endpoint(
         ledger: Asked,
@@ -151,7 +169,7 @@ def _endpoint(action: Action) -> Callable[..., ActAnswer]:
         by: Acting,
         idempotency_key: IdempotencyKey,
         wait: Wait = None,
-        **given: Any,  # noqa: ANN401 — what the act's own signature says
+        **given: Any,  # noqa: ANN401 — the types come from the command's signature
     ) -> ActAnswer:
         body, version = given.pop("sent"), given.pop("if_match", None)
         path = {name: str(value) for name, value in given.items()}
@@ -171,7 +189,7 @@ def _endpoint(action: Action) -> Callable[..., ActAnswer]:
             response.status_code = 200
         answer = recorded(receipt, ledger.journal.head()[0] if not receipt.events else 0)
         if wait is not None:
-            answer = _waited(request, ledger, answer)
+            answer = _with_awaited_proof(request, ledger, answer)
         response.headers["Ledger-Position"] = str(answer.position)
         if receipt.events:
             response.headers["ETag"] = etag(_shown(action, path, receipt).version)
@@ -203,7 +221,10 @@ def _endpoint(action: Action) -> Callable[..., ActAnswer]:
 
 
 def recorded(receipt: Receipt, head: int) -> ActAnswer:
-    """Return what an act recorded; if it recorded nothing, the journal's last position."""
+    """Convert a command's receipt into the API response that lists the recorded events.
+
+    `head` is the journal's last position, which is reported if the command recorded no events.
+    """
     return ActAnswer(
         events=tuple(
             EventRecorded(
@@ -223,16 +244,17 @@ def recorded(receipt: Receipt, head: int) -> ActAnswer:
     )
 
 
-def _waited(request: Request, ledger: Ledger, answer: ActAnswer) -> ActAnswer:
-    """Return the answer with its proof, once the proof is witnessed or the time is up.
+def _with_awaited_proof(request: Request, ledger: Ledger, answer: ActAnswer) -> ActAnswer:
+    """Wait for witnesses to cosign the command's events, and add the proof to the response.
 
-    If the log has stopped, the answer says so; the act is recorded and has not failed.
-    A client that hangs up ends the wait, so that another one can have its slot.
+    On a timeout, or if the transparency log has stopped, the response reports the proof's status.
+    That is not a failure: the events are already recorded. The wait ends early if the client
+    disconnects, to free one of the limited waiting slots.
     """
     has_left = partial(from_thread.run, request.is_disconnected)
     with only_waiting() as may_wait:
         seconds = WAIT_SECONDS if may_wait else 0
-        with suppress(PromisesBroken):  # the next act is refused over it, and says what to do
+        with suppress(PromisesBroken):  # the next command fails on this, and explains the fix
             ledger.journal.wait_promised(answer.position, seconds)
         proof = awaited(ledger, answer.position, seconds, has_left=has_left)
     written = None
@@ -243,10 +265,11 @@ def _waited(request: Request, ledger: Ledger, answer: ActAnswer) -> ActAnswer:
 
 
 def _put(act: Callable[[], Receipt]) -> Receipt:
+    """Run a command, and raise `Invalid` if Pydantic rejects an event that the command builds."""
     try:
         return act()
     except ValidationError as error:
-        # The event that the decision made cannot be: a list is empty, a part has a wrong shape.
+        # The command built an invalid event, for example with an empty list or a malformed field.
         wrong = [fault_of(e) for e in error.errors(include_url=False)]
         invalid = Invalid(wrong[0].says)
         invalid.tell(wrong)
@@ -254,7 +277,11 @@ def _put(act: Callable[[], Receipt]) -> Receipt:
 
 
 def _shown(action: Action, path: dict[str, str], receipt: Receipt) -> AnyRecorded:
-    """Return the act's last event on the stream that If-Match is about, or else its last event."""
+    """Return the recorded event whose stream version becomes the response's ETag.
+
+    This is the command's last event on the stream that If-Match refers to. If there is no such
+    event, it is the command's last event on any stream.
+    """
     stream = action.stream.format(**path) if action.stream else None
     return max(receipt.events, key=lambda event: (event.stream == stream, event.position))
 
@@ -262,6 +289,6 @@ def _shown(action: Action, path: dict[str, str], receipt: Receipt) -> AnyRecorde
 async def no_precondition(
     if_match: Annotated[str | None, Header(include_in_schema=False)] = None,
 ) -> None:
-    """Refuse If-Match (412) on an act that does not concern exactly one stream."""
+    """Reject an If-Match header with 412, for commands that have no single stream to compare."""
     if if_match is not None:
         raise NotServed(412, "việc này không gắn với một phiên bản nào, không dùng được If-Match")

@@ -1,4 +1,10 @@
-"""Units and clusters of a season: scores and why, eligibility, history, standings, criteria."""
+"""The HTTP read API for a season's results: scores, eligibility, awards, rankings and history.
+
+A unit is an organisation that is scored each season, and a cluster is a group of units that are
+ranked together. Each query can also be run as of an earlier point in time, for example:
+
+    GET /v1/seasons/2024/units/PA/scorecard?valid_on=2024-12-05
+"""
 
 from typing import Annotated, NamedTuple
 
@@ -44,7 +50,10 @@ Cluster = Annotated[Code, Path(description="Mã cụm, khối.", examples=["C01"
 
 
 class Versions(NamedTuple):
-    """Which two versions of a criteria set are compared."""
+    """The two versions of a criteria set to compare.
+
+    `of_season` is the season of the earlier version, or None if both are in the same season.
+    """
 
     earlier: int
     later: int
@@ -81,13 +90,13 @@ def scorecard(
     unit: Unit,
     as_of: AsOf = None,
     valid_on: ValidOn = None,
-    if_none_match: Annotated[str | None, Header()] = None,  # noqa: ARG001 — for the description
+    if_none_match: Annotated[str | None, Header()] = None,  # noqa: ARG001 — for the OpenAPI schema
 ) -> Response:
-    """Return a unit's scorecard in all its layers."""
-    # No route is asked more often, and FastAPI takes long to resolve `Asked` and `AskedFor`.
+    """Return a unit's scorecard: its self-scored, reviewed, agreed and council points."""
+    # This is the busiest route, so it avoids the slow dependencies `Asked` and `AskedFor`.
     answer = scorecards.scorecard(ledger_of(request), season, unit, as_of=as_of, valid_on=valid_on)
     answer = with_objections(ledger_of(request), answer)
-    content = answer.model_dump_json(by_alias=True)  # once, for the tag and for the answer
+    content = answer.model_dump_json(by_alias=True)  # serialise once, for the ETag and the body
     response = Response(content, media_type="application/json")
     response.headers["ETag"] = etag(answer.version, content)
     response.headers["Ledger-Position"] = str(answer.as_of.position)
@@ -108,7 +117,7 @@ def explanation(
     cut: AskedFor,
     criterion: Annotated[Code | None, Query(description="Chỉ một tiêu chí.")] = None,
 ) -> Explanation:
-    """Return every figure with the events that it comes from."""
+    """Explain a unit's score: return the points of each criterion and the events behind them."""
     answer = explanations.explanation(ledger, season, unit, criterion, **cut._asdict())
     return marked(response, answer)
 
@@ -122,7 +131,7 @@ def explanation(
 def eligibility(
     ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor
 ) -> Eligibility:
-    """Return the verdict on each award with its findings, clauses and events."""
+    """Return whether a unit is eligible for each award, with the reasons, clauses and events."""
     answer = eligibilities.eligibility(ledger, season, unit, **cut._asdict())
     return marked(response, answer)
 
@@ -136,7 +145,10 @@ def eligibility(
 def result(
     ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor
 ) -> UnitResult:
-    """Return what a unit gets, all that keeps it from the next award, and who took the place."""
+    """Return a unit's award outcome, and every reason why it misses the next higher award.
+
+    This includes which units received the limited award slots instead.
+    """
     return marked(response, unit_result(ledger, season, unit, **cut._asdict()))
 
 
@@ -149,7 +161,7 @@ def result(
 def history(
     ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor, to: Sees
 ) -> History:
-    """Return every event about a unit in a season, with persons' names for those who may see."""
+    """Return every event about a unit in a season; only authorised readers see people's names."""
     answer = histories.history(ledger, season, unit, **cut._asdict(), to=to)
     return marked(response, answer)
 
@@ -161,7 +173,7 @@ def history(
     responses=READ,
 )
 def awards(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> AwardRegister:
-    """Return the quotas of the season, and each award with its steps and contradictions."""
+    """Return the season's award quotas, and each award with its history and rule violations."""
     answer = registers.award_register(ledger, season, **cut._asdict())
     return marked(response, answer)
 

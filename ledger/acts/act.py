@@ -1,12 +1,16 @@
-"""An act (a command): a function, the path to which it is sent, and who may submit it.
+"""Declare commands ("acts" in the code), and provide the context in which they record events.
+
+The HTTP routes, request bodies, permission matrix and command line must all agree on what a command
+is. They are therefore generated from one registry, which the `act` decorator fills:
 
     @act("scorecard.adjust", "seasons/{season}/units/{unit}/scorecard/adjustments",
          says="Điều chỉnh điểm", about="score.review", may=(HEAD, DEPUTY))
     def adjust(desk, season, unit, *, criterion: Code, points: Points, ...): ...
 
-The routes, the request bodies, the policy matrix and the command line are generated from this
-table. Parameters before the star are in the path; those after it form the request body.
-`docs/programmer/changing.md` lists the steps for adding an act.
+Parameters before the star come from the URL path; those after it form the request body. `desk` is
+the command context. The handler passes it decisions: functions from an aggregate's state to new
+events. An `Action` is a registered command; an `Act` is one decision bound to one stream.
+`docs/programmer/changing.md` lists the steps for adding a command.
 """
 
 import inspect
@@ -51,52 +55,56 @@ _Versions = Mapping[str, int] | None
 
 
 class _Private:
-    """Marks a field that is left out of a command's fingerprint."""
+    """Marks a field to omit from the fingerprint (hash) that identifies a retried command."""
 
 
 PRIVATE = _Private()
-"""A field with this mark is too private even for the fingerprint."""
+"""Annotates a field that is too sensitive to include even in the command's fingerprint."""
 
 
 class _JudgesOthers:
-    """Marks a field on which the checks of other fields depend."""
+    """Marks a field that is needed to validate the other fields."""
 
 
 JUDGES_OTHERS = _JudgesOthers()
-"""If a field with this mark, or any date, cannot be read, the other fields are not checked."""
+"""If a field with this mark, or any date, is malformed, the other fields are not checked."""
 
 EVERY_VERSION = range(1, LAST_POSITION + 1)
-"""The author accepts any version of a stream that has events (`If-Match: *`)."""
+"""The expected version for `If-Match: *`, which matches any stream that has events."""
 
 
 @dataclass(frozen=True, slots=True)
 class Desk(ActContext):
-    """The context of an act, with the one function that records facts."""
+    """The context passed to a command handler, through which it reads state and records events."""
 
     content: bytes | None = None
     versions: Mapping[str, int] = field(default_factory=dict)
-    """Versions of streams that the author saw (If-Match); the act is refused if one has changed."""
+    """The version that the author saw (If-Match), by stream. A mismatch raises `Stale`."""
     faults: Faults = field(default_factory=Faults)
-    """Errors found before the decision, reported together with those of the decision."""
+    """Validation errors found so far, to be reported together with the aggregate's errors."""
     implies_opening: bool = False
-    """Whether a review is opened only so that the act's other steps can be recorded."""
+    """Whether a review is opened implicitly, only so that other events can be recorded."""
     by_meeting: bool | None = None
-    """Whether the figures are from a meeting's minutes; None until a table or correction says."""
+    """Whether the points come from meeting minutes. None unless a table or correction sets it."""
     agreeing: Collection[str] | None = None
-    """The units whose cards those minutes agree, if known. On others they change the review."""
+    """The units whose scores those minutes agree, or None if unknown.
+
+    For any other unit, the minutes change the review's points rather than the agreed points.
+    """
     replays: bool = False
-    """Whether the act is decided in a stored entry's place, where old conflicts block nothing."""
+    """Whether the command replaces or replays a stored one, so old conflicts must not block it."""
     minds_days: bool = False
-    """Whether a decision that goes by points of a later day raises `BehindLaterStep`."""
+    """Whether to raise `BehindLaterStep` if a decision depends on points set at a later date."""
     inserts: bool = False
-    """Whether the act is decided on the cards of its day, before their later steps."""
+    """Whether the command sees scorecards as of its effective date, without later events."""
     _cards: dict[str, int] = field(default_factory=dict, init=False)
-    """The versions of the cards read so far. A copy, as for a part or a retry, starts empty."""
+    """The version of each scorecard read so far. Empty in a copy, as for a sub-command or retry."""
 
     def state(self, kind: type[S], stream: str) -> S:
-        """Return a stream's state. If it is a card that changes meanwhile, the act is tried again.
+        """Load an aggregate's state; for a scorecard, track its version to detect conflicts.
 
-        `states` relies on nothing: a bulk act need not wait for the cards that it passes over.
+        If that scorecard changes before the command commits, the command is retried. `states`
+        tracks no versions, so a bulk command is not held up by scorecards that it skips.
         """
         [state] = self.states(kind, [stream])
         if kind is Scorecard:
@@ -104,7 +112,7 @@ class Desk(ActContext):
         return state
 
     def on(self, kind: type[S], *codes: str | None) -> "_OnStream[S]":
-        """Return the stream with these codes, to record a decision on it."""
+        """Return a handle for recording a decision on the aggregate identified by `codes`."""
         return _OnStream(self, kind, kind.stream_id(*codes))
 
     def decide(
@@ -115,7 +123,10 @@ class Desk(ActContext):
         *,
         relies_on: Mapping[str, int] | None = None,
     ) -> Receipt:
-        """Record one decision on one stream."""
+        """Run `decision` on one aggregate's state, and record the events that it returns.
+
+        This is shorthand for `record` with a single stream.
+        """
         return self.record([Act(kind, stream, decision)], relies_on=relies_on)
 
     def record(
@@ -127,28 +138,37 @@ class Desk(ActContext):
         unflagged: Container[str] = (),
         gathered: bool = False,
     ) -> Receipt:
-        """Record decisions, their consequences, and the rows `beside` them, in one transaction.
+        """Run decisions on their aggregates, and record all resulting events in one transaction.
 
-        `unflagged` are the streams of awards that get no flag. `gathered` decisions have passed
-        here as parts of a whole, so their days are checked and their consequences are among them.
+        Derived events are added: recomputed points, and flags on awards that need another review.
 
-        Stale: the stream whose version the author named has changed, as found under the append
-        lock. Moved: another stream that the act relied on has changed; `put` then tries again.
+        Args:
+            acts: The decisions, each bound to its stream.
+            relies_on: The expected versions of other streams that the command has read.
+            beside: Extra database writes to commit in the same transaction.
+            unflagged: The award streams that must not be flagged.
+            gathered: True if the decisions already passed through here as parts of a combined
+                command, so their dates are checked and their derived events are included.
+
+        Raises:
+            Stale: The stream that the author gave a version for (If-Match) has changed. This is
+                checked under the append lock.
+            Moved: Another stream that the command relied on has changed. `put` then retries.
         """
         void = set[int]()
-        in_time = acts if gathered else [self._in_order(act, void) for act in acts]
+        date_checked = acts if gathered else [self._in_order(act, void) for act in acts]
         if self.faults:
             with self.faults.at():
-                judged(in_time, self.ledger.journal.histories([a.stream for a in acts]))
+                judged(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
             self.faults.refuse()
-        following, read = ([], {}) if gathered else consequences(self, in_time, unflagged)
-        expected = {**read, **(relies_on or {})}  # the version read first is the one relied on
+        derived_acts, read = ([], {}) if gathered else consequences(self, date_checked, unflagged)
+        expected = {**read, **(relies_on or {})}  # on a clash, the version read first wins
         expected |= {s: min(v, expected.get(s, v)) for s, v in self._cards.items()}
         if stale := [s for s, v in self.versions.items() if expected.get(s, v) != v]:
             raise _stale(stale[0])
         try:
             return self.ledger.journal.record(
-                [*in_time, *following],
+                [*date_checked, *derived_acts],
                 under=self.mandate,
                 content=self.content,
                 relies_on={**expected, **self.versions},
@@ -160,11 +180,15 @@ class Desk(ActContext):
             raise
         except (Refused, Conflict):
             if len(acts) > 1:
-                judged(in_time, self.ledger.journal.histories([a.stream for a in acts]))
+                judged(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
             raise
 
     def _in_order(self, act: Act[Any], void: set[int]) -> Act[Any]:
-        """Return the act with a check that no event is dated before one it follows or replaces."""
+        """Wrap a decision with checks that its events' effective dates are in order.
+
+        An event must not be dated before an event that it follows or, except in a replay, one that
+        it supersedes. `void` collects the positions that this transaction voids.
+        """
         on, dated = act.on or self.mandate.on, bool(self.mandate.dated)
         decision = in_order(act.decision, on, dated=dated)
         if not self.replays:
@@ -192,7 +216,7 @@ def _parameters(path: str) -> tuple[str, ...]:
 
 @dataclass(frozen=True, slots=True)
 class Action:
-    """An entry in the table of acts."""
+    """A registered command: its handler, URL path, request body model and permissions."""
 
     name: str
     path: str
@@ -200,41 +224,46 @@ class Action:
     clause: str | None
     may: tuple[Right, ...]
     stream: str | None
-    """The stream whose version `If-Match` gives; None if the act takes no version."""
+    """The ID template of the stream that `If-Match` refers to; None if it is not supported."""
     function: Callable[..., Receipt]
     body: type[BaseModel]
     names: tuple[str, ...] = ()
-    """Fields of the body that name what the act concerns, in addition to the path."""
+    """The request body fields that identify the command's target, in addition to the path."""
     ends_with_season: bool = False
-    """Whether the act is refused once the season is closed."""
+    """Whether the command is refused once the season is closed."""
     hints: Mapping[str, Any] = field(default_factory=dict)
     """The types of the parameters in the path."""
     looks_ahead: bool = False
-    """Whether the act decides what will apply, so that its own date may be in the future."""
+    """Whether the command may have an effective date in the future."""
     locks: str | None = None
-    """What nobody can do any more afterwards, in Vietnamese; the author confirms it on a page."""
+    """A Vietnamese warning of what becomes impossible afterwards, for the author to confirm."""
     then: tuple[str, ...] = ()
-    """The acts that usually come next, whoever submits them."""
+    """The names of the commands that usually come next, whoever submits them."""
     stages: Collection[str] = ()
-    """The scorecard stages in which the act is possible; empty if the stage does not matter.
+    """The scorecard stages that allow the command; empty if the stage does not matter.
 
-    The decision refuses the others; offers and bulk acts ask the guard, which reads these.
+    The aggregate enforces this. The guard reads this list so that web pages and bulk commands can
+    tell in advance.
     """
     records: Collection[str] = ()
-    """The topics of its events, without versions; a correction opens its form for one of them."""
+    """The unversioned topics of its events, used to find the form for correcting an event."""
 
     @property
     def offer(self) -> Offering:
-        """Return when pages offer it."""
+        """Return the conditions under which web pages offer this command to a user."""
         return offer_of(self.name)
 
     @property
     def parameters(self) -> tuple[str, ...]:
-        """Return the names in the path, in order."""
+        """Return the names of the URL path parameters, in order."""
         return _parameters(self.path)
 
     def barred(self, ledger: Ledger, scope: Scope) -> WrongStage | None:
-        """Return why its regulation, a card without points or a closed season refuses the act."""
+        """Return an error if this command is unavailable in `scope`, or None if it is available.
+
+        It is unavailable if the regulation in force has no such procedure, if a reviewer must first
+        enter the unit's initial points, or if it needs an open season and the season is closed.
+        """
         if step := lacks(scope.rules, self.name):
             return WrongStage(f"quy định đang áp dụng {step}, nên không có việc «{self.says}»")
         needs_points = scope.unit and needs_first_points(scope, self.name)
@@ -251,7 +280,7 @@ class Action:
         return None
 
     def located(self, path: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the path's parameters, converted to their types. Unknown: a value is invalid."""
+        """Parse the URL path parameters into their types. Raise `Unknown` if one is invalid."""
         found = {}
         for name in self.parameters:
             try:
@@ -264,10 +293,10 @@ class Action:
 _adapter = cache(TypeAdapter)
 
 ACTIONS: dict[str, Action] = {}
-"""Every act by name; filled by importing `ledger.acts`."""
+"""The registry of all commands, by name. Importing `ledger.acts` fills it."""
 
 
-def act(  # noqa: PLR0913 — each is a fact of the table
+def act(  # noqa: PLR0913 — one parameter per field of the registry
     name: str,
     path: str,
     *,
@@ -286,13 +315,17 @@ def act(  # noqa: PLR0913 — each is a fact of the table
     offer: Offering = ALWAYS,
     entering: Entering = "PAPER",
 ) -> Callable[[Callable[..., Receipt]], Callable[..., Receipt]]:
-    """Register a function in the table of acts and in the policy table.
+    """Return a decorator that registers a command handler and its permissions.
 
-    `about` is the topic of the regulation that covers the act; `clause` names a clause directly.
-    `locks` says in Vietnamese what nobody can do any more afterwards; `then` names the acts that
-    usually come next. `stages` are those of the scorecard in which the act is possible. `records`
-    are the topics of its events, without versions and with spaces between them. `offer` says
-    when pages offer it, `entering` what the standing body needs to enter it for its holder.
+    The handler's keyword-only parameters become the request body. The decorator raises `TypeError`
+    if the name is taken, the path does not match the signature, or a date field is neither a
+    `PastDay` nor an `EffectiveDay`.
+
+    `says` is the command's Vietnamese title, and `may` lists who may submit it. `about` is a topic
+    by which to look up the governing clause of the regulation; `clause` names it directly.
+    `records` lists the unversioned topics of the command's events, separated by spaces. `offer`
+    sets when web pages offer the command. `entering` is the evidence that the council's secretariat
+    needs to submit it on another's behalf. See `Action` for the other options.
     """
     clause = clause_about(about) if about else clause
 
@@ -339,7 +372,7 @@ _STOOD_FOR = CodeOf("behalf")
 
 
 class _Body(Value):
-    """The base class of the bodies of all acts."""
+    """The base class of every command's request body."""
 
     model_config = ConfigDict(json_schema_extra=list_needed)
 
@@ -363,11 +396,11 @@ _ENTERED: Mapping[str, Any] = {
     "represented": (Annotated[Role | None, _REPRESENTED, NeededWhen("khi có hơn một")], None),
     "source": (Annotated[DocumentRef | None, _SOURCE, _WITHOUT_OWN, JUDGES_OTHERS], None),
 }
-"""The further fields of an act that the standing body can enter for others."""
+"""Extra request fields of commands that the council's secretariat can submit for others."""
 
 
 class Corrects(Value):
-    """The wrong entry in whose place an act is recorded."""
+    """Identifies the wrong event that a command replaces, with options for the correction."""
 
     position: Annotated[Position, Called("Sự kiện ghi nhầm", "Số của sự kiện cần sửa.", 305)]
     whole: Annotated[
@@ -403,15 +436,18 @@ _INSERTING: Mapping[str, Any] = {
     "late": (Annotated[bool | None, _LATE], None),
     "keep_agreed": (Annotated[bool | None, _KEEP_AGREED], None),
 }
-"""The further fields of an act that can be put before a card's steps of later days."""
+"""Extra request fields of commands that can be inserted before a scorecard's later-dated events."""
 _ON_CARDS = ("scorecard.", "dispute.council-decision-issued", "dispute.disagreement-settled")
-"""Such an act records one of these."""
+"""A command gets the `_INSERTING` fields if it records a topic with one of these prefixes."""
 ENVELOPE = ("on", "on_behalf_of", *_ENTERED, *_CORRECTING, *_INSERTING)
-"""The fields of a body that an act's function does not take."""
+"""The request fields that are command metadata, and are not passed to the handler."""
 
 
 def _behalf(row: PolicyRow) -> str:
-    """Return in Vietnamese when the author must name the body for which they act."""
+    """Return the Vietnamese help text for a command's `on_behalf_of` field.
+
+    It explains which roles may or must name the organisation that they act for.
+    """
     asked = [r for r in row.may if r.behalf is not None]
     rules = [
         f"{'Bắt buộc' if r.behalf.required else 'Có thể nêu'} khi {r.role.viet} {r.behalf.viet}."
@@ -430,7 +466,12 @@ def carry_out(
     fields: Mapping[str, Any],
     version: int | Container[int] | None = None,
 ) -> Receipt:
-    """Check the version, the regulation's steps and the season, then call the act's function."""
+    """Check a command's preconditions, then call its handler and return the receipt.
+
+    `where` holds the path parameters, `fields` the request body, and `version` the If-Match value.
+    Raises `Stale` on a version mismatch, and `WrongStage` if the command is unavailable (see
+    `Action.barred`). The handler's refusals are raised together with those in `desk.faults`.
+    """
     ledger, mandate, scope, faults = desk.ledger, desk.mandate, desk.scope, desk.faults
     versions = versions_seen(action, ledger, where, version)
     if refusal := action.barred(ledger, scope):
@@ -455,7 +496,12 @@ def scope_named(
     fields: Mapping[str, Any],
     under: Mandate,
 ) -> Scope:
-    """Return what an act concerns; an outgoing Head who names no season means their own."""
+    """Resolve a command's target (season, cluster, unit and so on) from its path and body.
+
+    If the outgoing head of a cluster names no season, use the season in which they were its head.
+    Raises `Unknown` if the path names something that does not exist, and `Refused` if the body
+    does.
+    """
     on, by = under.on, under.by
     body = under.on_behalf_of or by.body
     if "position" in where:
@@ -480,7 +526,11 @@ def scope_named(
 def versions_seen(
     action: Action, ledger: Ledger, where: Mapping[str, Any], version: int | Container[int] | None
 ) -> dict[str, int]:
-    """Return the version that the author saw, by stream. Stale: the stream has changed since."""
+    """Check the If-Match version, and return it as {stream: version} to check again on commit.
+
+    The result is empty if no version was given or any version is accepted. Raises `Stale` if the
+    stream's version does not match, and `Refused` if the command does not support If-Match.
+    """
     if version is None:
         return {}
     if action.stream is None:

@@ -1,4 +1,9 @@
-"""What follows from facts by rule, whoever brings them: recomputed lines, and flags on awards."""
+"""Derive the events that must follow automatically from a command, whichever command it is.
+
+A change to one stream can make others out of date. For example, a new self-score changes the points
+of criteria that compare units, and a lower score can undermine an award already granted. The
+recomputed points and the review flags on awards are recorded in the command's transaction.
+"""
 
 from collections import defaultdict
 from collections.abc import Container, Sequence
@@ -23,22 +28,30 @@ from ledger.rulebook.leaf import compares
 def consequences(
     desk: ActContext, acts: Sequence[Act[Any]], unflagged: Container[str]
 ) -> tuple[list[Act[Any]], dict[str, int]]:
-    """Return the acts that follow from some acts, and the versions of streams that they rely on."""
+    """Work out which points to recompute, and which awards to flag, as a result of `acts`.
+
+    Return the additional decisions to record, and the versions of the streams that they depend on,
+    for optimistic concurrency. Award streams in `unflagged` are never flagged. Nothing is recorded
+    here.
+    """
     cards, ratings = (_histories(desk, kind, acts) for kind in (Scorecard, PartyRating))
     reliance = versions(ratings)
     criteria = comparing_in(
         desk, {Cluster.part(a.stream, "cluster") for a in acts if Cluster.owns(a.stream)}
     )
     rated = {s: {unit for r in h for unit in r.facts.concerns()} for s, h in ratings.items()}
-    # Only its event tells whom a new rating covers, and under which criteria a card is sent.
+    # Dry-run the decisions: only their events show which units a new party rating covers, and
+    # which criteria set a self-score uses.
     for act in acts:
         try:
             if act.stream in ratings:
                 events = events_of(act.decision(act.kind.folded(act.stream, ratings[act.stream])))
                 rated[act.stream].update(unit for event in events for unit in event.concerns())
             elif act.kind is Scorecard:
-                criteria += _sent_under(act, Scorecard.folded(act.stream, cards[act.stream]))
-        except LedgerError:  # on the same versions the journal refuses it too, with all faults
+                criteria += _comparing_criteria_submitted(
+                    act, Scorecard.folded(act.stream, cards[act.stream])
+                )
+        except LedgerError:  # at these versions the journal will refuse it too, with all errors
             return [], reliance | versions(cards)
 
     lines = lines_after(desk, acts, cards, criteria)
@@ -54,12 +67,17 @@ def consequences(
 
 
 def _histories(desk: ActContext, kind: type[State], acts: Sequence[Act[Any]]) -> Histories:
+    """Load the events of each stream of aggregate type `kind` that the decisions target."""
     streams = [act.stream for act in acts if kind.owns(act.stream)]
     return desk.ledger.journal.histories(streams) if streams else {}
 
 
-def _sent_under(act: Act[Scorecard], card: Scorecard) -> list[str]:
-    """Return the criteria set of a self-score that an act sends, if that set compares units."""
+def _comparing_criteria_submitted(act: Act[Scorecard], card: Scorecard) -> list[str]:
+    """Dry-run a decision to find the criteria set of the self-score that it submits.
+
+    The list is empty unless it submits a self-score with a criterion whose formula compares units.
+    Such a self-score can change the points of other units.
+    """
     events = events_of(act.decision(card)) if card.stage in OPEN_FOR_UNIT else ()
     sent = (event for event in events if isinstance(event, SelfScoreSubmitted))
     return [event.criteria for event in sent if any(compares(line.rule) for line in event.lines)]
