@@ -1,13 +1,13 @@
-"""A cache of answers; each is valid until something that it has read gets a new event (ADR 70).
+"""A query cache; a result stays valid until a stream that it read gets a new event (ADR 70).
 
-Every page asks who its reader is, what things are called, and which acts may come next. All that
-depends on streams that change rarely, such as roles and clusters, while on the last day of a season
-scorecards change all the time.
+Every page needs to know who the user is, what things are called, and which commands are allowed
+next. All that depends on streams that change rarely, such as roles and clusters, while on the last
+day of a season scorecards change all the time. So a new score must not invalidate cached roles.
 
 Only a request that has called `look` to check for new events uses the cache. For all other callers
-each question goes to the database. Everything is dropped when the head has gone back, when a known
-position has another event, and when another server answers: an answer may be newer than the last
-look, and come from events that a failover has lost.
+each query goes to the database. The whole cache is dropped when the head position has moved back,
+when a known position holds a different event, and when a different database server responds: a
+result may be newer than the last check, and come from events that a failover has lost.
 """
 
 from collections.abc import Callable, Collection, Hashable
@@ -28,35 +28,36 @@ from ledger.journal.recorder import LedgerRecorder
 T = TypeVar("T")
 
 MOST = 20_000
-"""The most answers that are cached: a ledger has many pages and may not change for months."""
+"""The limit on cached results: a ledger has many pages and may not change for months."""
 _FAR = 1_000
 """After more new events than this, the whole cache is cleared."""
 _ERASES = all_under(ErasureRegister.stream_prefix())
-"""The streams whose events take words out of any other, so they clear the whole cache."""
+"""The erasure streams. Their events can erase text in any stream, so they clear the whole cache."""
 _NAMING = (all_under(NameRegister.stream_prefix()),)
 _TABLES: dict[str, Collection[str]] = {
-    "ledger.head": (),  # an answer may name another position with the same content
+    "ledger.head": (),  # a cached result may report another position with the same data
     "ledger.reading_lock": (),
     "ledger.events": (ANY,),
     "ledger.erasable": (),
     "ledger.names": _NAMING,
     "ledger.earlier_names": _NAMING,
-    "ledger.files": (),  # they are found by their content's hash
+    "ledger.files": (),  # files are looked up by content hash
 }
-"""For the tables that are no read models, the streams whose events change them."""
+"""For each table that is not a read model, the streams whose events change it."""
 _SINCE = (
     "select notification_id, originator_id, salt, originator_version from ledger.events"
     " where notification_id between (select %s::bigint) and (select position from ledger.head)"
     f" order by notification_id desc limit {_FAR + 1}"
 )
-"""The events back to a known one. The random salt tells an event from another at its position as
-its hash does, without a second table. With both ends in subqueries the server plans it only once.
+"""Selects the events from the head back to a known position. The random salt identifies an event
+as well as its hash would, without a second table. With both bounds in subqueries, the server plans
+the statement only once.
 """
 _LOOKED: ContextVar["Kept | None"] = ContextVar("looked", default=None)
 
 
 class _Answer(NamedTuple):
-    """An answer that was right at a position, with what it read and what it was given."""
+    """A cached result, with the position it was computed at, its dependencies and its input."""
 
     since: int
     value: Any
@@ -66,7 +67,10 @@ class _Answer(NamedTuple):
 
 @dataclass(slots=True)
 class _Cache:
-    """Answers from one history. It is replaced, never emptied: other threads still write to it."""
+    """The cached results for one version of the event history.
+
+    It is replaced rather than emptied, because other threads may still be writing to it.
+    """
 
     history: int
     begun: int
@@ -80,31 +84,35 @@ class _Cache:
         self.memory = ReckonedMemory(self.begun)
 
     def last_change(self, reads: Collection[str]) -> int:
-        """Return the position from which on these reads give what they give now."""
+        """Return the position at which any of the dependencies in `reads` last changed.
+
+        Earlier changes are unknown, so the result is at least the position where this cache began.
+        """
         return max([*map(self.changed.get, reads, repeat(0)), self.begun])
 
 
 class Kept:
-    """The kept answers of one ledger in one process."""
+    """The query cache of one ledger in one process."""
 
     def __init__(self, recorder: LedgerRecorder) -> None:
-        """Keep nothing yet."""
+        """Start with an empty cache."""
         self._recorder = recorder
         self._lock = Lock()
         self._looked, self._verdict_length = 0.0, 0
         self._cache = _Cache(-1, -1, (-1, None))
 
     def look(self, since: float | None = None) -> None:
-        """Check for new or lost events with one statement, and enable the cache for this request.
+        """Invalidate outdated results, and enable the cache for the current request.
 
-        `since` is when the request arrived, by `time.monotonic`. Under load, another request has
-        often checked since then, and the statement is skipped.
+        One SQL statement checks for new or lost events. `since` is when the request arrived, by
+        `time.monotonic`. Under load, another request has often checked since then, and the
+        statement is skipped.
         """
         if since is not None and self._looked > since:
             self.go_on()
             return
         looked, recorder = monotonic(), self._recorder
-        # A repair changes answers without an event, and always extends the verdict.
+        # A repair changes results without an event, but always extends the integrity verdict file.
         if (length := recorder.checked.verdicts.read().length) != self._verdict_length:
             self._verdict_length = length
             recorder.history_changed()
@@ -115,7 +123,7 @@ class Kept:
             if known > 0 and not rows:  # the head has gone back
                 rows = connection.execute(_SINCE, (0,), prepare=True).fetchall()
         upto, _, salt, _ = rows[0] if rows else (0, "", None, 0)
-        is_other = known > 0 and not (rows and rows[-1][2] == mark)  # or too far back to tell
+        is_other = known > 0 and not (rows and rows[-1][2] == mark)  # or too far back to check
         changes = {
             position: changed_by(stream, is_first=version == 1)
             for position, stream, _, version in reversed(rows)
@@ -133,7 +141,7 @@ class Kept:
                 far = upto - known > _FAR or seen.history != history
                 if far or len(cache.changed) > MOST or _ERASES in changed:
                     self._cache = _Cache(history, upto, (upto, salt))
-                else:  # the head last: other threads read without the lock
+                else:  # update the head last, because other threads read without the lock
                     cache.changed |= dict.fromkeys(changed, upto)
                     cache.memory.changes += [of for at, of in changes.items() if at > cache.head[0]]
                     cache.head = upto, salt
@@ -141,16 +149,23 @@ class Kept:
         self.go_on()
 
     def head_since(self, since: float) -> int:
-        """Return the last position as it was seen after an instant; callers share one `look`."""
+        """Return the event store's last position, as read after the monotonic time `since`.
+
+        Concurrent callers share one database check.
+        """
         self.look(since)
         return self._cache.head[0]
 
     def go_on(self) -> None:
-        """Enable the cache in this context; its request called `look` in another thread."""
+        """Enable the cache in this context, for a request that called `look` in another thread."""
         _LOOKED.set(self)
 
     def memory_at(self, position: int) -> ReckonedMemory | None:
-        """Return the memory that reckonings share, if it knows the changes up to a position."""
+        """Return the shared cache of `@reckoned` (memoised) functions, for use at `position`.
+
+        Return None if this request has not enabled caching, if the event history was replaced, or
+        if the cache does not cover that position.
+        """
         if _LOOKED.get() is not self:
             return None
         if position > self._cache.head[0]:
@@ -166,11 +181,12 @@ class Kept:
     def cached(
         self, key: Hashable, ask: Callable[[], T], *, at: int | None = None, source: object = None
     ) -> T:
-        """Return the answer to a question; it is asked again when something it read has changed.
+        """Return the cached result of the query `ask`, running it if its dependencies have changed.
 
-        `at` is the position that it is asked for, if not the present one. What `ask` is given and
-        does not read belongs in `key`, or else in `source`, of which only the last is kept. An
-        answer that reads what no event changes, such as a draft, is not cached and warns.
+        `at` is the event position that the query is for; None means the latest. Any input that
+        `ask` does not read from the database belongs in `key`, or else in `source`. Only the result
+        for the latest `source` is cached under each key. A query that reads data that events do not
+        control, such as a draft, is not cached and issues a warning.
         """
         cache = self._cache
         if _LOOKED.get() is not self or cache.history != self._recorder.history():
@@ -186,7 +202,7 @@ class Kept:
         ):
             value: T = known.value
             note(known.reads)
-            if known.source is not source:  # the same objects compare quicker than equal ones
+            if known.source is not source:  # identical objects compare faster than equal ones
                 cache.answers[key] = known._replace(source=source)
             return value
         value, reads = traced(ask)
@@ -198,7 +214,10 @@ class Kept:
         return value
 
     def _streams(self, reads: set[str], key: Hashable) -> Collection[str] | None:
-        """Return reads with each table replaced by the streams behind it; None if one has none."""
+        """Return the streams that a query depends on, replacing each table by its source streams.
+
+        Warn and return None if a table has no known sources: the result could never be invalidated.
+        """
         tables = {name for name in reads if "/" not in name and "." in name}
         known = {**_TABLES, **self._recorder.read_models.sources} if tables else {}
         if untraced := tables - known.keys():

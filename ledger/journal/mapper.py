@@ -1,4 +1,8 @@
-"""Convert events to stored bytes and back: one JSON of envelope and facts, one of erasable fields.
+"""Serialise events to the exact bytes that are stored and signed, and decode them again.
+
+A signed event can never change, yet some of its fields must be erasable. So an event is stored as
+up to two JSON documents: the envelope with the payload (`facts`), and the erasable fields. The
+envelope holds only a salted hash (`commitment`) of the erasable fields.
 
 The JSON is canonical: keys sorted, no spaces, UTF-8, absent fields instead of null, decimals as
 strings, instants in UTC with `Z` and microseconds. The stored bytes are the ones that are signed;
@@ -23,12 +27,12 @@ from ledger.rulebook.regulation import Regulation, regulation
 
 
 def commitment(salt: bytes, body: bytes) -> str:
-    """Return base64 of HMAC-SHA256 over the stored bytes, with the salt as key."""
+    """Return a salted hash of `body`: its HMAC-SHA256 with `salt` as the key, in base64."""
     return base64_of(committed(salt, body))
 
 
 class Stored(NamedTuple):
-    """The row of one event, and its erasable part if it has one."""
+    """The database row of one event, with its erasable fields if it has any."""
 
     stream: str
     version: int
@@ -46,7 +50,8 @@ class Stored(NamedTuple):
 class Mandate:
     """The metadata of a command.
 
-    Who issued it, its effective date, on whose behalf, its id, and the regulation that applies.
+    It holds the author, the effective date, on whose behalf the author acts, the command's id, and
+    the regulation that applies.
     """
 
     by: Actor
@@ -57,18 +62,18 @@ class Mandate:
     causation: int | None = None
     regulation: str | None = None
     dated: bool | None = None
-    """True: the author named the date; False: it was filled in."""
+    """True if the author gave the effective date; False if it was filled in by default."""
     rules: Regulation | None = field(default=None, compare=False, repr=False)
     """The regulation that `regulation` names; it is not stored."""
     represented: Role | None = None
     source: DocumentRef | None = None
     clerk: Actor | None = None
-    """Who enters the act, while it is decided as that of `by`; `Act.under` swaps the two."""
+    """The person who enters a command that is validated as `by`'s; `Act.under` swaps the two."""
     corrects: InPlace | None = None
     inserted_at: int | None = None
 
     def clause_of(self, event: Event) -> str | None:
-        """Return the clause of the regulation in force that an event falls under."""
+        """Return the clause of the applicable regulation to cite for `event`, or None."""
         award = getattr(event, "level", None)
         return (self.rules or regulation()).cite_for(award, event.happens_under())
 
@@ -76,15 +81,18 @@ class Mandate:
 def seal(
     event: Event, mandate: Mandate, stream: str, version: int, position: int, recorded_at: datetime
 ) -> tuple[AnyRecorded, Stored]:
-    """Return an event in its envelope and its stored bytes, for a known position and time."""
+    """Wrap an event in its metadata envelope, and return the envelope and the row to store."""
     return Sealer(mandate, recorded_at).seal(event, stream, version, position)
 
 
 class Sealer:
-    """Seals events with one mandate and time; what their envelopes share is prepared once."""
+    """Wraps and serialises one command's events, preparing their shared metadata only once."""
 
     def __init__(self, mandate: Mandate, recorded_at: datetime, first: int = 0) -> None:
-        """Take the metadata of the command, and the time and first position of its act."""
+        """Prepare the envelope fields that all events of the command share.
+
+        `first` is the position of the command's first event; 0 leaves it out of the envelope.
+        """
         self.mandate, self._recorded_at = mandate, recorded_at
         by = mandate.by
         given = {n: value for n in _OPTIONAL if (value := getattr(mandate, n)) is not None}
@@ -112,7 +120,11 @@ class Sealer:
     def seal(
         self, event: Event, stream: str, version: int, position: int
     ) -> tuple[AnyRecorded, Stored]:
-        """Return an event in its envelope, and its stored bytes."""
+        """Wrap an event in its metadata envelope, and return the envelope and the row to store.
+
+        Erasable fields are serialised separately; the event's own bytes hold only their salted
+        hash.
+        """
         envelope, dumped, topic, erasable, names_cause = _kind(type(event))
         facts = dumped(event, mode="json", exclude_none=True)
         private = {name: value for name in erasable if (value := facts.pop(name, None))}
@@ -148,7 +160,7 @@ _OPTIONAL = (
 
 
 UPCASTERS: dict[str, Callable[[dict[str, Any]], tuple[str, dict[str, Any]]]] = {}
-"""Upcasters: an old topic, and the function that converts its facts to the next topic's fields.
+"""Upcasters: an old topic, and the function that converts its payload to the next topic's.
 They run when events are read; stored bytes never change.
 """
 
@@ -159,7 +171,7 @@ def _envelope(kind: type[Event]) -> type[AnyRecorded]:
 
 
 class _Kind(NamedTuple):
-    """What sealing needs to know of a class of events."""
+    """The details of an event class that are needed to serialise its events."""
 
     envelope: type[AnyRecorded]
     dumped: Callable[..., dict[str, Any]]
@@ -186,21 +198,25 @@ def _decoder(topic: str) -> Callable[[bytes], AnyRecorded] | None:
 
 
 def decode(topic: str, state: bytes) -> AnyRecorded:
-    """Return a stored event without its erasable part, which is enough to compute results.
+    """Decode a stored event without its erasable fields, which no computation needs.
 
-    LookupError: the code does not know the topic. History is never skipped silently.
+    Raises LookupError if the topic (event type) is unknown: history is never skipped silently.
     """
     decoder = _decoder(topic)
     return decoder(state) if decoder else _upcast(topic, state)
 
 
 def decode_whole(topic: str, state: bytes, erasable: bytes | None) -> AnyRecorded:
-    """Return a stored event with its erasable part, or marked `erased` if that part is gone."""
+    """Decode a stored event with its erasable fields, or mark it `erased` if they are gone."""
     return with_erasable(decode(topic, state), erasable)
 
 
 def with_erasable(recorded: AnyRecorded, erasable: bytes | None) -> AnyRecorded:
-    """Return an event with its erasable part, or marked `erased` if that part is gone."""
+    """Merge the separately stored erasable fields into a decoded event.
+
+    If the event had such fields and `erasable` is None, return it marked `erased`. Raises
+    LookupError if it had such fields but its class declares none.
+    """
     if recorded.commitment is None:
         return recorded
     if erasable is None:
