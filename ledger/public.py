@@ -1,6 +1,6 @@
-"""The Python API: open a ledger, put an act, ask a question, verify. See `docs/python.md`.
+"""The stable Python API: open a ledger, submit commands, run queries, and verify the ledger.
 
-These names and their signatures stay in every later release.
+These names and their signatures stay in every later release. See `docs/python.md`.
 """
 
 import json
@@ -135,15 +135,15 @@ __all__ = [
 def open_ledger(
     settings: Settings | None = None, *, write: bool = False
 ) -> AbstractContextManager[Ledger]:
-    """Open the ledger that the settings name; without settings, the one that `thidua` opens.
+    """Open the ledger that `settings` point to; by default, the one that the `thidua` CLI opens.
 
-    Only `write` needs the application's key. CannotRun: there is no such ledger.
+    The application's key is needed only with `write`. Raises CannotRun if there is no such ledger.
     """
     return configured(settings or Settings(), write=write)
 
 
 class _GivenSettings(Settings):
-    """Settings that come from their arguments alone."""
+    """Settings that use only their constructor arguments, and ignore the environment."""
 
     @classmethod
     def settings_customise_sources(cls, *kind: Any, **sources: Any) -> tuple[Any, ...]:  # noqa: ANN401
@@ -154,8 +154,9 @@ class _GivenSettings(Settings):
 def temporary_ledger(admin: Actor, *, council: str, from_day: date) -> Iterator[Settings]:
     """Yield the settings of a new ledger on an embedded PostgreSQL, and delete it afterwards.
 
-    It has what `thidua init` records: a council, `admin.body` as its standing body, and `admin`.
-    Only THIDUA_PG_BIN is read from the environment, so it is never somebody's real ledger.
+    The ledger starts with what `thidua init` records: a council, the organisation `admin.body` as
+    the council's secretariat, and the administrator `admin`. Only THIDUA_PG_BIN is taken from the
+    environment, so this never opens a real ledger.
     """
     with TemporaryDirectory(prefix="thidua-") as directory:
         settings = _GivenSettings(THIDUA_DATA=Path(directory), THIDUA_PG_BIN=Settings().pg_bin)
@@ -174,11 +175,12 @@ def put(
     key: str | None = None,
     version: int | None = None,
 ) -> Receipt:
-    """Record an act such as `scorecard.adjust`, with the checks and rights of the HTTP API.
+    """Execute a command such as `scorecard.adjust`, validated and authorised as in the HTTP API.
 
-    `path` has the parameters of the act's address, `body` the fields of its request; points may be
-    `Decimal` and days `date`. An act that is repeated with the same `key` is recorded once.
-    `version` is that of the stream which the author saw. After a LedgerError nothing was recorded.
+    `path` holds the command's URL path parameters, and `body` its request fields; points may be
+    `Decimal` and dates `date`. `key` is an idempotency key: a command repeated with the same key is
+    recorded once. `version` is the stream version that the author saw (optimistic concurrency).
+    If a LedgerError is raised, nothing was recorded.
     """
     if act not in acts.ACTIONS:
         raise Unknown(f"không có việc {act}; có: {', '.join(sorted(acts.ACTIONS))}")
@@ -199,25 +201,26 @@ def _as_text(value: object) -> str:
 
 
 def application_of(ledger: Ledger, *, whole: bool = False) -> type[LedgerApplication]:
-    """Return an open ledger as a read-only application class of `eventsourcing`.
+    """Expose an open ledger as a read-only application class of the `eventsourcing` library.
 
-    Its events are `Recorded`. Only with `whole` do they have free text and references to persons;
-    a lawful erasure does not reach the copies that a projection makes of those.
+    Its events are `Recorded` objects. They include free text and references to persons only if
+    `whole` is true. A lawful erasure of that data does not reach copies made by a projection.
     """
     return ledger.application(whole=whole)
 
 
 def rebuild(settings: Settings | None = None) -> int:
-    """Rebuild the read models from the events, as `thidua rebuild` does; return the position."""
+    """Rebuild the read models, as `thidua rebuild` does, and return the event position reached."""
     settings = settings or Settings()
     with addresses(settings, there=True) as where:
         return bootstrap.rebuild(where.owner, [], checked=configured_read_check(settings))
 
 
 def sign_log(settings: Settings | None = None) -> bool:
-    """Put the new events under a signed and witnessed checkpoint, as a running service does.
+    """Cover the new events with a signed and witnessed checkpoint, as a running service does.
 
-    False: another process or machine runs the log, or it has a fault (`thidua log status`).
+    Return False if another process or machine is running the log, or if the log has a fault (see
+    `thidua log status`).
     """
     settings = settings or Settings()
     with addresses(settings, there=True) as where:
@@ -226,9 +229,9 @@ def sign_log(settings: Settings | None = None) -> bool:
 
 
 def verify(settings: Settings | None = None, *, policy: Path | None = None) -> VerificationResult:
-    """Verify the whole ledger against its log and witnesses, as `thidua verify` does.
+    """Verify the whole ledger against its signed log and witnesses, as `thidua verify` does.
 
-    `policy` is a file that says whose signatures to trust; without it the log's own policy counts.
+    `policy` is a file that lists whose signatures to trust. The default is the log's own policy.
     """
     settings = settings or Settings()
     with addresses(settings, there=True, despite_damage=True) as where:

@@ -1,7 +1,8 @@
-"""Read models as of a past position or day, for queries in SQL.
+"""Lets SQL queries run against the read models as of a past position or effective date.
 
-Each row depends on the events of one stream only. So the live tables are right for streams without
-later events. The other streams are folded in memory up to that point in time.
+The tables hold only the present state. But each row depends on the events of one stream only, so
+the live rows are still right for streams without later events. The other streams (called "moved")
+are folded in memory up to that point in time. A `with` clause combines both sets of rows.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -38,27 +39,31 @@ _STREAM_OF = {
     "dispute": "'dispute/' || season || '/' || code",
     "award": "'award/' || season || '/' || unit",
 }
-"""The stream that a row of a table comes from, in SQL."""
+"""For each table, the SQL expression for the id of the stream that a row comes from."""
 _MOVED = f"""select originator_id from ledger.events where notification_id > %(upto)s
   union select stream from {SCHEMA}.event where %(valid_on)s::date is not null
     and (starts_with(stream, 'season/')
       or on_day > %(valid_on)s and split_part(stream, '/', 1) <> all(%(registers)s))"""  # noqa: S608 — our own text
-"""The streams whose live rows are not those of the point in time."""
+"""Selects the streams whose live rows may differ from their rows at the requested time."""
 
 
 class Stood(NamedTuple):
-    """Where the rows of the read models are: what goes before a query and before its tables."""
+    """The source of a query's tables: the live read models, or their state at a past time.
+
+    `before` is the `with` clause to prepend, `params` its parameters, and `schema` the prefix of
+    table names.
+    """
 
     before: str
     schema: str
     params: Mapping[str, Any]
 
     def over(self, query: str) -> str:
-        """Return a query on `{at}score` and the like as it is put to the database."""
+        """Return executable SQL for a query template that names its tables like `{at}score`."""
         return self.before + _in_schema(query, self.schema)
 
 
-@lru_cache(maxsize=64)  # as many as there are queries, and more
+@lru_cache(maxsize=64)  # larger than the number of distinct queries
 def _in_schema(query: str, schema: str) -> str:
     return query.format(at=schema)
 
@@ -75,10 +80,12 @@ def stood(
     valid_on: date | None = None,
     checked: CheckedReads | None = None,
 ) -> Stood:
-    """Return the tables as of a position, on a connection with a fixed snapshot.
+    """Return a `with` clause that reconstructs `tables` as of the position `upto`.
 
-    With `valid_on`, events of later days are left out. Registers keep them, since they go by their
-    own periods; instead each season ends on that day, so that its members are those of then.
+    The connection must have a fixed snapshot. With `valid_on`, events that take effect after that
+    date are left out. Directory streams (units, clusters and so on) keep such events, since they
+    record their own validity periods. Instead, each season's row is made to end on that date, so
+    that queries find the members of that date.
     """
     params: dict[str, Any] = {"upto": upto, "valid_on": valid_on, "registers": [*DIRECTORY.drafts]}
     keeps = Cut(upto, valid_on).keeps
@@ -109,7 +116,10 @@ def stood(
 
 
 def _end_on(day: date, season: Season, rows: Rows) -> None:
-    """Give a season's row the last day and the regulation that it has for a reader of that day."""
+    """Edit a season's row in place so that it ends on `day`, under the regulation then in force.
+
+    A `day` outside the season is clamped to the season's first or last day.
+    """
     adopted = season.regulation(last := season.within(day))
     for row in rows.values() if season.ends_on else ():
         then = {"ends_on": last, "regulation": adopted.regulation if adopted else None}
@@ -122,8 +132,11 @@ def _moved(
     kinds: Collection[str],
     params: Mapping[str, Any],
 ) -> Histories:
-    """Return the streams that have moved, each with its events up to the position."""
-    # A stream whose later events were deleted would not seem to have moved.
+    """Yield each stream whose live rows may differ from the requested past state, with its events.
+
+    Only streams of the given `kinds` are read, and only up to the position `params["upto"]`.
+    """
+    # A stream whose later events were deleted would wrongly look unchanged.
     checked.expect_no_gaps(connection, params["upto"] + 1, on_damage=checked.raise_unless_lost)
     with connection.cursor(name="moved", binary=True) as cursor:
         cursor.itersize = _FETCH
@@ -138,7 +151,10 @@ def _moved(
 
 
 def _clause(table: Table, rows: Sequence[Sequence[Any]]) -> tuple[str, dict[str, Any]]:
-    """Return what a table held, as a clause of `with`, and its parameters."""
+    """Return a `with` entry that holds a table's past contents, and its SQL parameters.
+
+    It combines the live rows of unchanged streams with `rows`, which were folded in memory.
+    """
     held = (
         f"select * from {SCHEMA}.{table.name}"  # noqa: S608 — our own text
         f" where {_STREAM_OF[table.name]} not in (select originator_id from moved)"

@@ -1,12 +1,16 @@
-"""The contract of a projection: tables, and a fold that turns the history of one stream into rows.
+"""Defines a projection: tables, and a fold that turns the events of one stream into rows.
 
-Every row is a function of the history of one stream (verdicts across streams are derived from such
-rows, see `ledger.projections.eligibility`). So one fold serves three drivers: in the writing
-transaction, where a stream's rows before and after the new events are compared and the difference
-is written; in bulk, stream by stream, by COPY into shadow tables; and in memory, up to a cut or
-with events left out.
+A read model must give the same rows however it is built. So every row is a function of the events
+of one stream (verdicts that span streams are derived from such rows, see
+`ledger.projections.eligibility`), and the same fold is used in three ways:
 
-The last column of every table is `position`: the event that last changed the row.
+- On write: a stream's rows before and after the new events are compared, and the difference is
+  written in the same transaction as the events.
+- On rebuild: rows are loaded in bulk, stream by stream, by COPY into shadow tables.
+- In memory: up to a past point in time, or with some events left out.
+
+The last column of every table is `position`: that of the event that last changed the row.
+In names, a "draft" is a `RowBuilder`.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -20,9 +24,10 @@ Rows = dict[Key, list[Any]]
 
 
 class Table(NamedTuple):
-    """A table of a read model.
+    """The definition of a read model's table.
 
-    Its columns with SQL types, how many of the first are its key, further indexes.
+    `columns` are pairs of name and SQL type. The first `key` columns form the primary key.
+    `indexes` are additional indexes.
     """
 
     name: str
@@ -36,7 +41,7 @@ class Table(NamedTuple):
         return tuple(name for name, _ in self.columns)
 
     def by_name(self, row: Sequence[Any]) -> dict[str, Any]:
-        """Return the values of a row without its key, by column."""
+        """Map the names of the non-key columns to the values in `row`, which excludes the key."""
         return dict(zip(self.names[self.key :], row, strict=True))
 
     @property
@@ -46,11 +51,14 @@ class Table(NamedTuple):
 
 
 class RowBuilder:
-    """The rows of one stream while its events are folded in. Mutable, inside a driver only."""
+    """Accumulates one stream's read-model rows as its events are applied.
+
+    It is mutable, so it is used only inside the code that runs the fold.
+    """
 
     tables: ClassVar[tuple[Table, ...]] = ()
     append_only: ClassVar[bool] = False
-    """True if each event only adds rows of its own, independent of all other events."""
+    """True if each event only adds new rows, independently of all other events."""
     folds: ClassVar[Mapping[type, Callable[[Any, AnyRecorded, Any], None]]] = {}
 
     def __init__(self, stream: str) -> None:
@@ -71,9 +79,10 @@ class RowBuilder:
             self.fold(recorded)
 
     def succeed(self, before: "RowBuilder", position: int) -> None:
-        """Replace the builder `before` after a declaration of error at `position`.
+        """Set the rows' `position` column after a rebuild that left out a voided event.
 
-        Rows that the declaration changed get that position; the others keep their old one.
+        `before` is the builder that this one replaces. New and changed rows get `position`, that of
+        the error declaration. Unchanged rows keep the position that they had in `before`.
         """
         for name, rows in self.rows.items():
             known = before.rows[name]
@@ -88,7 +97,7 @@ class RowBuilder:
 
 @dataclass(frozen=True, slots=True)
 class Projection:
-    """A read model: its name, its tables, and which draft folds which kind of stream."""
+    """A read model: its name, its tables, and the row builder for each kind of stream."""
 
     name: str
     tables: tuple[Table, ...]
@@ -96,17 +105,18 @@ class Projection:
 
 
 def kind_of(stream: str) -> str:
-    """Return the kind of a stream: the first part of its id."""
+    """Return the kind of a stream: the part of its id before the first slash."""
     return stream.partition("/")[0]
 
 
 def carry_on(
     draft: RowBuilder, so_far: Sequence[AnyRecorded], new: Sequence[AnyRecorded]
 ) -> RowBuilder:
-    """Fold new events into a draft of the history so far.
+    """Apply `new` events to a row builder that has already folded the events `so_far`.
 
-    If an event declares another one entered in error, the rows are rebuilt from the valid events.
-    Rows that change get the declaration's position.
+    If an event declares another one entered in error, the rows are rebuilt from the valid events,
+    and rows that change get the declaration's position. That creates a new builder, so callers must
+    use the returned one.
     """
     if draft.append_only:
         draft.fold_all(new)
@@ -126,7 +136,7 @@ def carry_on(
 
 
 def drafted(kind: type[RowBuilder], stream: str, history: Sequence[AnyRecorded]) -> RowBuilder:
-    """Return the finished draft of a whole history."""
+    """Fold all of a stream's events with a new row builder, and return it with its rows final."""
     draft = carry_on(kind(stream), (), history)
     draft.finish()
     return draft
@@ -135,5 +145,8 @@ def drafted(kind: type[RowBuilder], stream: str, history: Sequence[AnyRecorded])
 def in_memory(
     kind: type[RowBuilder], stream: str, history: Sequence[AnyRecorded]
 ) -> dict[str, Rows]:
-    """Return the rows of a stream after its history; used for past points in time and scenarios."""
+    """Compute a stream's read-model rows, by table name, without touching the database.
+
+    This serves queries about past points in time and what-if scenarios.
+    """
     return drafted(kind, stream, history).rows

@@ -1,12 +1,20 @@
-"""Read model of points: each unit's points in each layer and on each criterion.
+"""The read model of scores, so that queries can list and rank units without folding scorecards.
 
-`score_line` has a row for each criterion with points, `score` one for each scorecard with its
-totals. A layer is None until the card has reached it, and where a figure is missing; an early
-decision begins the council's layer while lower ones are still None. Units are
-ranked by `whole_sum`: the sum of `whole_layer`, the last complete layer, before it is limited to
-the scale. A criterion that the card no longer has keeps an empty row, so that clients of the feed
-learn of its removal. `scale` is the card's points in all; `zero` says that a criterion other than
-bonus or deduction has no points in the layer that stands; it is None where a card has only a total.
+`score_line` has a row for each criterion that carries points, with a column for each scoring layer
+(self, review, agreed, council). A criterion that was removed from the scorecard keeps an empty row,
+so that clients of the feed learn of its removal. `score` has a row of totals for each scorecard.
+
+A layer's column is None until the scorecard reaches that layer, and where points are missing. An
+early decision of the council starts the council's layer while lower layers are still None.
+
+Other columns of `score`:
+
+- `layer`, `figure`, `lacking`: the latest layer, its total, and how many criteria it lacks.
+- `whole_layer`, `whole_sum`: the last complete layer, and its sum before it is limited to the
+  scale. Units are ranked by `whole_sum`.
+- `scale`: the scorecard's full marks.
+- `zero`: whether a criterion, other than a bonus or deduction, scores 0 in the latest layer. It is
+  None if the scorecard has only a total.
 """
 
 from decimal import Decimal
@@ -72,15 +80,16 @@ _REACHED = {
 
 
 class CardDraft(RowBuilder):
-    """The rows of a card. Its points come from the aggregate's own fold, `Figures.after`.
+    """Builds the rows of one scorecard, using the aggregate's own fold (`Figures.after`).
 
-    `changed` has the last event of each line that the card has or once had, `at` that of the card.
+    `changed` maps each current or former criterion to the position of its last change. `at` is the
+    position of the scorecard's last change, and `reached` the number of layers reached.
     """
 
     tables: ClassVar[tuple[Table, ...]] = (SCORE_LINE, SCORE)
 
     def __init__(self, stream: str) -> None:
-        """Start without a card."""
+        """Start with an empty scorecard."""
         super().__init__(stream)
         _, self.season, self.unit = self.path
         self.card = Figures(stream=stream)
@@ -88,10 +97,10 @@ class CardDraft(RowBuilder):
         self.reached = self.at = 0
 
     def fold(self, recorded: AnyRecorded) -> None:
-        """Fold an event into the card, and note which lines it changes."""
+        """Apply an event to the scorecard, and record which criteria's rows it changes."""
         e, at, before, reached = recorded.facts, recorded.position, self.card, self.reached
         self.card = card = before.after(recorded)
-        if type(e) is CouncilScoreDetermined:  # it begins its layer, though it verifies nothing
+        if type(e) is CouncilScoreDetermined:  # starts the council layer, even if unverified
             self.reached = reached if e.early else len(_LAYERS)
             lines = [line.criterion for line in e.lines]
         elif type(e) in BEGIN_A_STAGE:
@@ -108,7 +117,11 @@ class CardDraft(RowBuilder):
         self.changed |= dict.fromkeys(lines, at)
 
     def succeed(self, before: RowBuilder, position: int) -> None:
-        """Keep empty rows for lines that the card no longer has; feeds report them as removed."""
+        """Take over from the builder `before`, after a rebuild that left out a voided event.
+
+        Changed rows get `position`, that of the error declaration. Criteria that the scorecard no
+        longer has keep empty rows, so that feeds report them as removed.
+        """
         key = self.season, self.unit
         if key in before.rows["score"] and key not in self.rows["score"]:
             self.rows["score"][key] = []
@@ -118,7 +131,10 @@ class CardDraft(RowBuilder):
         self.changed = {c: row[-1] for (_, _, c), row in self.rows["score_line"].items()}
 
     def finish(self) -> None:
-        """Write the rows; `rests_on` is the last event that counts."""
+        """Build the `score_line` and `score` rows from the folded scorecard.
+
+        The `rests_on` column is the position of the last valid event that affected the scores.
+        """
         card, key, changed = self.card, (self.season, self.unit), self.changed
         layers = {layer: card.figures(layer) for layer in _LAYERS[: self.reached]}
         if card.early and card.leaves:
@@ -136,7 +152,11 @@ class CardDraft(RowBuilder):
             self.rows["score"][key] = [*row, known[-1] if known and known[:-1] == row else self.at]
 
     def _totals(self, layers: dict[Layer, dict[str, Decimal]]) -> list[object]:
-        """Return the columns from `self` to `scale`. A layer that lacks a line has no total."""
+        """Return the values of the `score` table's columns from `self` to `scale`.
+
+        They are each layer's total, then summaries of the latest layer and the last complete one.
+        A layer that lacks points for any criterion has the total None.
+        """
         leaves, summing = self.card.leaves, self.card.summing
         totals: dict[Layer, Decimal | None] = dict.fromkeys(_LAYERS)
         lacking, whole = 0, list[object]((None, None))
@@ -150,7 +170,10 @@ class CardDraft(RowBuilder):
         return [*totals.values(), *standing, lacking, *whole, scale]
 
     def _has_zero(self, layers: dict[Layer, dict[str, Decimal]]) -> bool | None:
-        """Tell whether a criterion, bonus and deductions aside, has 0 in the layer that stands."""
+        """Return whether any criterion scores 0 in the latest layer, ignoring bonus and deductions.
+
+        Return None if that is unknown, because the scorecard has only a non-zero total.
+        """
         leaves, figures = self.card.leaves, [*layers.values()][-1] if layers else {}
         without_points = [c for c in leaves if c not in figures or not figures[c]]
         if self.card.is_total_only and not without_points:
@@ -158,7 +181,7 @@ class CardDraft(RowBuilder):
         return any(c in figures and leaves[c].type not in OUTSIDE_BASE for c in without_points)
 
     def latest(self) -> dict[str, Decimal]:
-        """Return by criterion the points of the last layer that has some, once it is finished."""
+        """Return each criterion's points in the last layer that has any. Call `finish` first."""
         return {
             criterion: points
             for (_, _, criterion), row in self.rows["score_line"].items()

@@ -1,4 +1,8 @@
-"""The writing driver: read models written in the transaction that writes the events."""
+"""Updates the read models in the transaction that appends the events, so that they never lag.
+
+Each affected stream is folded with and without its new events, and only the rows that differ are
+written.
+"""
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
@@ -25,7 +29,7 @@ from ledger.projections.tables import LIVE, SCHEMA, TableSet
 
 
 class Difference:
-    """What an act changes: rows to write and keys to take away, by table."""
+    """The read-model changes that a command causes: rows to upsert and keys to delete, by table."""
 
     def __init__(self) -> None:
         """Start without changes."""
@@ -33,13 +37,13 @@ class Difference:
         self.gone: dict[Table, list[Key]] = defaultdict(list)
 
     def add(self, table: Table, was: Mapping[Key, tuple[Any, ...]], now: Rows) -> None:
-        """Compare the rows of one stream before and after."""
+        """Record the upserts and deletions that turn a stream's old rows (`was`) into `now`."""
         if changed := [(*key, *row) for key, row in now.items() if was.get(key) != tuple(row)]:
             self.changed[table] += changed
         self.gone[table] += [key for key in was if key not in now]
 
     def write(self, cursor: Cursor[Any], place: TableSet = LIVE) -> None:
-        """Write the changes to the live tables or others; deleted keys come first."""
+        """Execute the deletions, then the upserts, on the table set `place` (by default, live)."""
         for table, keys in self.gone.items():
             if keys:
                 cursor.execute(_delete(table, place), columns(keys))
@@ -47,7 +51,7 @@ class Difference:
 
 
 def _upsert(table: Table, rows: Sequence[tuple[Any, ...]], place: TableSet) -> Write:
-    """Return what inserts rows, or replaces those with the same keys."""
+    """Return the SQL statement and parameters that upsert `rows` into a table."""
     if len(rows) == 1:
         return _one(table, place), rows[0]
     return _many(table, place), [
@@ -58,7 +62,7 @@ def _upsert(table: Table, rows: Sequence[tuple[Any, ...]], place: TableSet) -> W
 
 @cache
 def _insert(table: Table, place: TableSet, values: str) -> str:
-    """Return the statement that inserts `values`, or replaces the rows with the same keys."""
+    """Return the SQL that upserts into a table; `values` is a `values` or `select` clause."""
     rest = table.names[table.key :]
     statement = SQL("insert into {} ({}) {} on conflict ({}) do update set {}").format(
         place.of(table),
@@ -95,10 +99,10 @@ def _delete(table: Table, place: TableSet) -> str:
 
 
 class ReadModelsInStep:
-    """All read models, written with the events."""
+    """Updates all read models synchronously, in the transaction that appends the events."""
 
     def __init__(self, projections: Sequence[Projection]) -> None:
-        """Take the projections."""
+        """Index the row builders by stream kind, and record which streams feed each table."""
         self._drafts: dict[str, list[tuple[Projection, type[RowBuilder]]]] = defaultdict(list)
         self.sources: dict[str, set[str]] = {}
         for projection in projections:
@@ -113,7 +117,10 @@ class ReadModelsInStep:
         before: Mapping[str, Sequence[AnyRecorded]],
         new: Sequence[AnyRecorded],
     ) -> None:
-        """Update every row that the new events affect."""
+        """Update every read-model row that the `new` events affect.
+
+        `before` maps each affected stream to its earlier events.
+        """
         by_stream: dict[str, list[AnyRecorded]] = defaultdict(list)
         for recorded in new:
             by_stream[recorded.stream].append(recorded)
@@ -129,7 +136,7 @@ class ReadModelsInStep:
         fresh: Sequence[AnyRecorded],
         into: Difference,
     ) -> None:
-        """Add to a difference what new events change in one stream's rows."""
+        """Add to `into` the row changes from appending `fresh` to a stream's events `before`."""
         for _projection, kind in self._drafts.get(kind_of(stream), ()):
             draft = kind(stream)
             was: dict[str, dict[Key, tuple[Any, ...]]] = {}

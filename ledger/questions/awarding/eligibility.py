@@ -1,4 +1,11 @@
-"""Query: the awards that a unit can be proposed for, and the grounds."""
+"""Query: which awards may a unit be proposed for, and why?
+
+The rules are in `ledger.rulebook.eligibility`. This module loads a unit's data as of a point in
+time, applies the rules, and presents one verdict for each award, with its reasons. For example, a
+unit may have enough points for an award, but be downgraded one level because of a shortcoming.
+
+A regulation is either shipped with the program or issued by an office (a custom regulation).
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -61,13 +68,16 @@ from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 
 _PLACE = "PLACE"
-"""The ground of the hint that a unit's place does not give it an award."""
+"""The `ground` code of the hint that a unit ranks too low in its cluster for an award."""
 
 
-# These two are not frozen, which makes them three times quicker to build; an answer has many.
+# These two classes are not frozen, which makes them three times faster to build; a result has many.
 @dataclass(kw_only=True, unsafe_hash=True)
 class EligibilityFindingView:
-    """A ground, an unmet condition, a cited exception or a hint, with the events it rests on."""
+    """One reason behind a verdict, with the positions of the events that support it.
+
+    It may be a rule that applies, an unmet condition, a cited exception or a hint.
+    """
 
     rule: str | None
     clause: str | None
@@ -76,12 +86,12 @@ class EligibilityFindingView:
     says: str
     positions: tuple[int, ...] = ()
     double_effect: tuple[int, ...] = ()
-    """Where a reprimand that the finding is drawn from had cost points already (R-20)."""
+    """Positions of the events where a reprimand behind this finding already cost points (R-20)."""
 
 
 @dataclass(kw_only=True, unsafe_hash=True)
 class VerdictView:
-    """The verdict on one award."""
+    """The verdict on whether a unit is eligible for one award."""
 
     requested: str
     headline: str
@@ -91,15 +101,16 @@ class VerdictView:
     provisional: bool
     findings: tuple[EligibilityFindingView, ...]
     name: str | None = None
-    """The award's name under an office's own regulation, where `says` is the verdict in words."""
+    """The award's name. Set only under a custom regulation, as is `says`, the verdict's message."""
     says: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class ConfirmationView:
-    """What the person in charge is asked about a unit, with its clause's `text`, and the answer.
+    """A condition that the person in charge must confirm by hand for a unit, and their answer.
 
-    `applies` is None until it is answered. `effect` is what follows if it does, in Vietnamese.
+    `text` is the text of the clause. `applies` is None until the question is answered. `effect`
+    describes, in Vietnamese, the consequence if the condition applies.
     """
 
     condition: str
@@ -112,7 +123,7 @@ class ConfirmationView:
 
 
 class UnderPrevious(Value):
-    """What the regulation in force before would say, where it says something else.
+    """The verdicts and grade that would be different under the previous regulation.
 
     It is shown with the verdicts, so that a new regulation never changes a verdict unnoticed.
     """
@@ -125,9 +136,10 @@ class UnderPrevious(Value):
 
 
 class Lowered(Value):
-    """What a nominated unit is lowered to: it may be proposed for just that, and granted it.
+    """The award to which a nominated unit is downgraded; it may be proposed for it and granted it.
 
-    The verdict on that award alone would lower the unit once more; B.III.1.2-3 lowers it once.
+    Taken alone, the verdict on that lower award would downgrade the unit again, but clause
+    B.III.1.2-3 downgrades it only once.
     """
 
     nominated: str
@@ -135,18 +147,26 @@ class Lowered(Value):
     clause: str | None
     says: str
     fitting: tuple[str, ...] = Field(default=(), exclude=True)
-    """That award and all below it."""
+    """The codes of `award` and of all lower awards."""
 
 
 def fits_lowered(verdict: VerdictView, lowered: Lowered | None) -> bool:
-    """Return whether an award is at most the one to which a nominated unit was lowered."""
+    """Return whether a DOWNGRADED verdict can be disregarded, as the unit was downgraded already.
+
+    That is so if the requested award is no higher than the award to which the unit's nomination was
+    lowered. `lowered` is None if no nomination was lowered.
+    """
     if lowered is None or verdict.headline != "DOWNGRADED":
         return False
     return verdict.requested in lowered.fitting
 
 
 def verdict_tone(verdict: VerdictView, lowered: Lowered | None = None) -> str:
-    """Return how a page marks a verdict: by its headline, or as less than was asked for."""
+    """Return the CSS class with which a page displays a verdict.
+
+    It is "eligible" if the award fits a nomination that was already downgraded, and "lower" if the
+    unit gets a lesser award or ranks too low. Otherwise it is the headline in lower case.
+    """
     if fits_lowered(verdict, lowered):
         return "eligible"
     outside = verdict.name and any(f.ground == _PLACE for f in verdict.findings)
@@ -155,9 +175,9 @@ def verdict_tone(verdict: VerdictView, lowered: Lowered | None = None) -> str:
 
 
 def verdict_words(verdict: VerdictView, lowered: Lowered | None = None) -> str:
-    """Return a verdict in plain Vietnamese, the same on pages and on the command line.
+    """Describe a verdict in plain Vietnamese, for both web pages and the command line.
 
-    `lowered`: the unit was nominated, and lowered once already (B.III.1.2-3).
+    Pass `lowered` if the unit's nomination was already downgraded once (B.III.1.2-3).
     """
     said = HEADLINES[verdict.headline].capitalize()
     if fits_lowered(verdict, lowered):
@@ -172,15 +192,16 @@ def verdict_words(verdict: VerdictView, lowered: Lowered | None = None) -> str:
 
 
 class Eligibility(Answer):
-    """A unit's verdicts on each award, and the figures they rest on.
+    """A unit's verdict on each award, and the data that the verdicts depend on.
 
-    `regulation` is the one in force on `valid_on`, else at the season's end; `regulation_status`
-    says whether it comes from a document or a construction of the ledger's.
-    `party_basis` says, where there is no party rating, which organisation covers the unit, if one
-    does, and what would be accepted.
-    `lowered`: from what to what a unit that was nominated is lowered, which is once.
-    The verdicts are on the unit's own case. `place` is what its rank in the cluster gives it,
-    `grade` its grade and `grade_findings` why that is no higher, under such regulations.
+    `regulation` is the one in force on `valid_on`, or else at the season's end. `regulation_status`
+    says whether it comes from a document or is the ledger's own reconstruction.
+    If there is no party rating, `party_basis` says which party organisation covers the unit, if
+    any, and what would be accepted.
+    `lowered` describes the downgrade of the unit's nomination, which happens only once.
+    The verdicts consider the unit alone. Under regulations that rank or grade units, `place` is
+    what its rank in the cluster earns it, `grade` is its grade, and `grade_findings` explain why
+    the grade is no higher.
     """
 
     season: str
@@ -202,17 +223,17 @@ class Eligibility(Answer):
     grade_findings: tuple[EligibilityFindingView, ...] = ()
     confirmations: tuple[ConfirmationView, ...] = ()
     referred: tuple[Referral, ...] = ()
-    """The council's decisions that a body has yet to answer; meanwhile its fact counts."""
+    """Council requests to reconsider an entry, not yet answered; meanwhile the entry is valid."""
     conflicts: tuple[GroundConflict, ...] = ()
-    """What is unsettled about the grounds; the verdicts go by them all the same."""
+    """Unresolved conflicts in the underlying data; the verdicts use that data regardless."""
 
 
 def eligibility(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Eligibility:
-    """Return a unit's eligibility.
+    """Return a unit's verdict on each award in a season, with the reasons.
 
-    Unknown: nothing was recorded of the unit in the season by then.
+    Raises Unknown if nothing was recorded about the unit in that season by the requested time.
     """
     known, around = _known(ledger, season, [unit], as_of, valid_on)
     if unit not in known:
@@ -229,7 +250,10 @@ def eligibilities(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> list[Eligibility]:
-    """Return the eligibility of several units at one point in time, without those unknown then."""
+    """Return the award eligibility of several units, all as of the same point in time.
+
+    Units about which nothing was recorded by then are omitted.
+    """
     known, around = _known(ledger, season, units, as_of, valid_on)
     return [_judged(ledger, season, u, known[u], around) for u in units if u in known]
 
@@ -243,9 +267,10 @@ def eligibilities_at(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> list[Eligibility]:
-    """Return the same for the position of another answer to the same `as_of` and `valid_on`.
+    """Return the units' award eligibility as of `position`, to match another query's result.
 
-    What holds now is found quickest; it is asked again if something was recorded in between.
+    That query must have used the same `as_of` and `valid_on`. They are tried first, since reading
+    the present is fastest. If events were recorded in between, the query is rerun at `position`.
     """
     found = eligibilities(ledger, season, units, as_of=as_of, valid_on=valid_on)
     if all(one.as_of.position == position for one in found):
@@ -256,17 +281,18 @@ def eligibilities_at(
 def _known(
     ledger: Ledger, season: str, units: Sequence[str], as_of: Moment, valid_on: date | None
 ) -> tuple[Mapping[str, KnownFacts], "_Around"]:
-    """Return the facts of those units that have any: stored for the present, folded for the past.
+    """Load each unit's eligibility data, and the season context that the units share.
 
-    Folding the present too would be many times slower (ADR 3). It is done only while the ledger
-    has a verdict, because the stored facts may then be forged or left out.
+    Units without data are omitted. The present is read from the read model, and the past is folded
+    from events. Folding the present too would be many times slower (ADR 3). That is done only while
+    the ledger is flagged by an integrity check, because stored rows may then be forged or missing.
     """
     if as_of is None and valid_on is None and not ledger.checked.verdicts.read().code:
         with ledger.glancing() as connection:
             now = known_now(connection, season, units)
         around = _Around(ledger, season, AsOf(now.position, now.recorded_at), None)
         if not now.is_disputed:
-            around.referrals = {}  # spares reading all disagreements of the season
+            around.referrals = {}  # avoids reading all of the season's disputes
         return now.known, around
     cut, at = ledger.cut(as_of, valid_on)
     known = {}
@@ -280,14 +306,14 @@ def _known(
 
 
 class _Around:
-    """What several units of a season share at a point in time; each part is read when needed."""
+    """The season data that several units share at one point in time; each part is loaded lazily."""
 
     def __init__(self, ledger: Ledger, season: str, at: AsOf, valid_on: date | None) -> None:
         self._ledger, self._season = ledger, season
         self.at, self.cut = at, Cut(at.position, valid_on)
         self._read: Reckoning | None = None
         self.conflicts: Mapping[str, tuple[GroundConflict, ...]] = {}
-        """By unit, if the facts were folded and so have no marks."""
+        """Conflicts by unit. Set only for data folded from events, which has no conflict marks."""
 
     @cached_property
     def bases(self) -> PartyBases:
@@ -313,7 +339,7 @@ class _Around:
 def _judged(
     ledger: Ledger, season: str, unit: str, known: KnownFacts, around: _Around
 ) -> Eligibility:
-    """Return the verdicts on what is known of a unit."""
+    """Apply the regulation to a unit's loaded data, and build its full eligibility result."""
     cut = around.cut
     of = case(known, cut.valid_on)
     rules = ledger.regulations.by_id(of.regulation)
@@ -380,7 +406,10 @@ def _confirmations(facts: Facts, rules: Regulation) -> tuple[ConfirmationView, .
 def _under_previous(
     ledger: Ledger, of: UnitCase, now: tuple[tuple[str, CaseVerdict], ...]
 ) -> UnderPrevious | None:
-    """Return the verdicts that differ under the previous regulation; None if none differs."""
+    """Return the verdicts and grade that would be different under the previous regulation.
+
+    `now` holds the current verdicts. Return None if nothing differs or no regulation came before.
+    """
     if of.previous is None or of.since is None:
         return None
     since = of.previous.since
@@ -417,7 +446,10 @@ def verdict_views(
     unit: str,
     cost: Mapping[int, tuple[int, ...]] | None = None,
 ) -> tuple[VerdictView, ...]:
-    """Return a unit's verdicts; the words say where its place does not give it the award."""
+    """Convert a unit's verdicts to views, noting each award that its rank in the cluster denies it.
+
+    `placing` is the cluster's result; with None, rank is ignored. For `cost`, see `verdict_view`.
+    """
     if placing is None:
         return tuple([verdict_view(code, v, cost, rules) for code, v in found])
     grounds, views = placing.grounds[unit], []
@@ -445,10 +477,11 @@ def verdict_view(
     rules: Regulation | None = None,
     in_cluster: UnitGrounds | None = None,
 ) -> VerdictView:
-    """Return a verdict for an answer; `cost` is the result of `double_effects`, if it is shown.
+    """Convert the rulebook's verdict on the award `requested` to a view for a query result.
 
-    `in_cluster` are the unit's grounds with the limits of its cluster. Where these close the award,
-    words and hints say so; the verdict stays that on the unit's own case.
+    `cost` is the result of `double_effects`: the points deductions to show beside the findings.
+    `in_cluster` evaluates the unit with its cluster's limits applied. If those limits deny the
+    award, the message and hints say so, but the verdict itself still considers the unit alone.
     """
     findings, name, says = verdict.findings, None, None
     if rules is not None and not rules.is_shipped:
@@ -472,7 +505,7 @@ def verdict_view(
 
 
 def _words(requested: str, verdict: CaseVerdict, rules: Regulation) -> str:
-    """Return a verdict under an office's own regulation in plain Vietnamese."""
+    """Describe a verdict in plain Vietnamese, using the award names of a custom regulation."""
     award = rules.award(verdict.award) if verdict.award else None
     by_place = ", theo thứ hạng" if award and award.by_place else ""
     if verdict.headline == "DOWNGRADED":
@@ -487,7 +520,7 @@ def _words(requested: str, verdict: CaseVerdict, rules: Regulation) -> str:
 
 
 def _how_far(verdict: CaseVerdict, rules: Regulation) -> str:
-    """Return how many rungs of the ladder a verdict lowers, in Vietnamese."""
+    """Return a Vietnamese phrase for the number of award levels by which a verdict downgrades."""
     if verdict.merit is None or verdict.award is None:
         return "hạ mức"
     between = rules.awards[rules.rank[verdict.merit] : rules.rank[verdict.award]]
@@ -522,7 +555,11 @@ def _cost(
     found: Sequence[tuple[str, CaseVerdict]],
     cut: Cut,
 ) -> Mapping[int, tuple[int, ...]]:
-    """Return where reprimands that findings are drawn from had cost points; asked if any lowers."""
+    """Find reprimands that count twice: as a shortcoming in a verdict, and as a points deduction.
+
+    Map the position of each such shortcoming to the positions of the deductions. Nothing is read
+    unless a verdict cites a shortcoming.
+    """
     lowering = {
         p for _, v in found for f in v.findings if f.ground in SHORTCOMINGS for p in f.positions
     }
@@ -536,7 +573,11 @@ def _lowered(
     rules: Regulation,
     cut: Cut,
 ) -> Lowered | None:
-    """Return to what a unit is lowered from its nomination; asked only where something lowers."""
+    """Return the award to which a unit's nomination is downgraded; `about` is (season, unit).
+
+    Return None if the unit was not nominated, its nomination is not downgraded, or no lower award
+    remains. The nomination is read only if some verdict is a downgrade.
+    """
     lowered = {requested: v for requested, v in found if v.headline == "DOWNGRADED"}
     if not lowered:
         return None
