@@ -1,4 +1,9 @@
-"""A point in time up to which the journal is read: a position, and optionally an effective date."""
+"""A point in time up to which the journal is read.
+
+Each event has a position (when it was recorded) and an effective date (when it took effect). A
+query about the past can limit both: `Cut(1400, date(2024, 11, 30))` asks what was true on 30
+November, as far as the ledger knew at position 1400.
+"""
 
 from datetime import date
 from typing import NamedTuple
@@ -9,16 +14,16 @@ _FROM_THE_START = frozenset({EnteredInError.topic, NameCorrected.topic})
 
 
 class Cut(NamedTuple):
-    """Events up to a position; with `valid_on`, only those effective on or before that date."""
+    """A point in time: the last position to read and, optionally, the last effective date."""
 
     position: int
     valid_on: date | None = None
 
     def keeps(self, recorded: AnyRecorded) -> bool:
-        """Tell whether an event is included.
+        """Return whether an event is visible at this point in time.
 
-        A declaration that an event was entered in error, and the correction of a misspelt name,
-        count from when they were recorded, whatever their effective date.
+        Error declarations and corrections of a misspelt name are visible as soon as they are
+        recorded, whatever their effective date.
         """
         if recorded.position > self.position:
             return False
