@@ -1,4 +1,10 @@
-"""Submit an act: check the request and its author's right, then run it or correct with it."""
+"""The pipeline that every command passes through, from the request to the recorded events.
+
+All commands need the same handling: idempotency, authorisation, retries after concurrent changes,
+and errors that point at request fields. `put` provides it, so a command handler such as
+`scorecard.adjust` only has to gather its inputs and decide. Any request that corrects a wrong
+entry, or enters a document late, is routed from here to `correcting/`.
+"""
 
 from collections.abc import Container, Iterator, Mapping
 from contextlib import contextmanager, suppress
@@ -41,7 +47,7 @@ from ledger.ledger import Ledger
 from ledger.questions.inspecting.entry import positions_named
 
 TRIES = 4
-"""How often an act is tried when streams that it relied on change meanwhile."""
+"""The maximum number of attempts at a command whose streams keep changing concurrently."""
 
 
 def put(
@@ -54,11 +60,17 @@ def put(
     command: str | None = None,
     version: int | Container[int] | None = None,
 ) -> Receipt:
-    """Submit an act: check the policy, then decide and record.
+    """Authorise and run the command called `name`, and return a receipt of the recorded events.
 
-    NotAllowed says who may submit it. Stale: the stream is not at the version, or at one of the
-    versions, that the author saw. Refused and Conflict come from the decision. After any of these,
-    nothing was recorded. A repeated command with the same content gets its first result.
+    `path` and `body` are the request's path parameters and body. `command` is an idempotency key:
+    repeating it with the same content returns the first result. `version` is the stream version, or
+    versions, that the author expects. Nothing is recorded if any of these errors is raised.
+
+    Raises:
+        NotAllowed: The author may not submit this command. The message says who may.
+        Stale: The stream is not at an expected version.
+        Refused: The request is invalid, or breaks a business rule.
+        Conflict: The request conflicts with the current state.
     """
     action = ACTIONS[name]
     private = {*fields_with(type(body), PRIVATE)}
@@ -83,8 +95,8 @@ def put(
         dated=True if day else None,
     )
     if first := ledger.journal.first_answer(mandate, content):
-        return _own_first(first)
-    where, body = _as_it_stands(ledger, action.located(path), body)
+        return _with_own_events_first(first)
+    where, body = _with_current_positions(ledger, action.located(path), body)
     fields = {name: value for name, value in body if name not in ENVELOPE}
     request = _Request(action, where, body, fields, version)
     try:
@@ -92,23 +104,30 @@ def put(
     except LedgerError:
         # The same command may have been recorded in the meantime.
         if first := ledger.journal.first_answer(mandate, content):
-            return _own_first(first)
+            return _with_own_events_first(first)
         raise
-    if not ledger.journal.has_read_models:  # the acts of a series have no receipts
+    if not ledger.journal.has_read_models:  # Notices need read models; a series has none.
         return receipt
     receipt = receipt._replace(notices=(*receipt.notices, *notices_on(ledger, receipt.events)))
-    return receipt if isinstance(ledger.journal, Judging) else _own_first(receipt)
+    return receipt if isinstance(ledger.journal, Judging) else _with_own_events_first(receipt)
 
 
-def _own_first(receipt: Receipt) -> Receipt:
-    """Return a receipt in which a late paper precedes what only made room for it."""
+def _with_own_events_first(receipt: Receipt) -> Receipt:
+    """Reorder a receipt so that it lists the command's own events first.
+
+    Inserting a late document also records events that only make room for it. These go last.
+    """
     return receipt._replace(events=tuple(sorted(receipt.events, key=attrgetter("makes_room"))))
 
 
-def _as_it_stands(
+def _with_current_positions(
     ledger: Ledger, where: dict[str, Any], body: BaseModel
 ) -> tuple[dict[str, Any], BaseModel]:
-    """Return a path and a body that name the copy of each step which a late paper has moved."""
+    """Return a request's path parameters and body, with outdated event positions updated.
+
+    Inserting a late document replays later events at new positions. This keeps a request valid if
+    it refers to such an event by its old position.
+    """
     in_path = {name: at for name, at in where.items() if type(at) is int}
     moved = as_copied(ledger, [*in_path.values(), *positions_named(body)])
     where = where | {name: moved[at] for name, at in in_path.items() if at in moved}
@@ -116,7 +135,14 @@ def _as_it_stands(
 
 
 class _Request(NamedTuple):
-    """An act as its author sent it. `fields` are those of the body that its function takes."""
+    """A command as its author sent it.
+
+    Attributes:
+        action: The command's definition.
+        where: The path parameters.
+        fields: The body fields that the handler takes, without the metadata common to all commands.
+        version: The stream version or versions that the author expects. None skips the check.
+    """
 
     action: Action
     where: Mapping[str, Any]
@@ -126,10 +152,14 @@ class _Request(NamedTuple):
 
 
 def _submit(request: _Request, desk: Desk) -> Receipt:
-    """Decide and record an act in its stream's turn; try again if another stream moved."""
+    """Run a command, retrying if a stream that it depends on changes concurrently.
+
+    It makes at most `TRIES` attempts, and queues behind other commands if the stream is contended.
+    Errors are raised with their field paths and citations of the regulation that applies.
+    """
     action = request.action
     stream = action.stream.format(**request.where) if action.stream else ""
-    unusable, desk = _unusable_parts(request.body, desk)
+    unusable, desk = _validate_body(request.body, desk)
     tries_left = TRIES
     while True:
         scope = Scope()
@@ -144,15 +174,19 @@ def _submit(request: _Request, desk: Desk) -> Receipt:
             if isinstance(answer, Moved) and tries_left:
                 stream = answer.stream
                 continue
-            _place_errors(answer, request)
+            _add_field_paths(answer, request)
             answer.cite(scope.regulation, scope.rules.cite)
             raise
 
 
 def _placed(request: _Request, desk: Desk) -> Receipt:
-    """Record an act where it belongs: in a wrong entry's place, at its own day, or last."""
+    """Run a command as a correction, as a possibly late document, or as a plain append.
+
+    A correction replaces a wrong entry. A command with an explicit effective date may be inserted
+    before events with later dates. Any other command is appended.
+    """
     action, given = request.action, vars(request.body)
-    # A series has no read models, and brings its papers in order.
+    # A series of commands runs without read models, and enters its documents in date order.
     has_day = "late" in given and desk.mandate.dated and desk.ledger.journal.has_read_models
     if not (has_day or given.get("corrects")):
         return _decide(request, desk)
@@ -169,11 +203,12 @@ def _placed(request: _Request, desk: Desk) -> Receipt:
     return at_its_day(desk, partial(_decide, request), decide, seen, **choices)
 
 
-def _unusable_parts(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
-    """Return the errors of a body that need no rule, and the desk on which to check the rest.
+def _validate_body(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
+    """Validate a request body, and return its errors and the command context to continue with.
 
-    These are a future day of something that has happened, a file that is not stored, and a damaged
-    text. If there is one, the desk records nothing.
+    The errors are those that need no business rule: a future date for something that has already
+    happened, a file that is not stored, and corrupted text. If there are any, the returned context
+    is a dry run, so the command can report its other errors but records nothing.
     """
     ledger, mandate, faults = desk.ledger, desk.mandate, Faults()
     for refused in (*unkept_files(ledger, body), *damaged_texts(body)):
@@ -189,7 +224,10 @@ def _unusable_parts(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
 
 @contextmanager
 def _beside(unusable: Faults) -> Iterator[None]:
-    """Refuse unusable parts of a body, if there are any, together with the errors of the block."""
+    """Run the block, then raise the validation errors in `unusable` together with its own.
+
+    The author thus sees all errors at once. If `unusable` is empty, the block runs unaffected.
+    """
     if not unusable:
         yield
         return
@@ -199,7 +237,10 @@ def _beside(unusable: Faults) -> Iterator[None]:
 
 
 def _decide(request: _Request, desk: Desk) -> Receipt:
-    """Check the author's right and paper, then carry the act out."""
+    """Authorise the author, then run the command's handler and record its events.
+
+    A clerk who enters a command for somebody else must also cite a source document.
+    """
     action, ledger, mandate, scope = request.action, desk.ledger, desk.mandate, desk.scope
     row = TABLE[action.name]
     mandate = authorised(ledger, row, holders(scope, action.name), mandate, scope, request.fields)
@@ -209,8 +250,12 @@ def _decide(request: _Request, desk: Desk) -> Receipt:
     return carry_out(action, desk, request.where, request.fields, request.version)
 
 
-def _place_errors(answer: LedgerError, request: _Request) -> None:
-    """Give each error of a refusal its place in the body, and add what else the body lacks."""
+def _add_field_paths(answer: LedgerError, request: _Request) -> None:
+    """Update the exception `answer` so that each of its errors points at a request field.
+
+    Also add an error for each required field that was omitted. Only `Refused` and `Conflict` are
+    changed, and not the stream version conflicts `Stale` and `Moved`.
+    """
     if not isinstance(answer, Refused | Conflict) or isinstance(answer, Stale | Moved):
         return
     body = request.body

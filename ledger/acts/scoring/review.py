@@ -1,4 +1,10 @@
-"""Acts of the review (rà soát) by the Head, the Deputy and the scoring bodies."""
+"""Command handlers for the review (rà soát), in which a cluster checks its units' self-scores.
+
+The cluster's head and deputy adjust points and apply reprimands; other organisations score the
+criteria assigned to them. A scorecard sees only its own stream, so each handler first loads what
+else the decision needs. For example, `adjust` checks that the cited meeting had a quorum. The
+scorecard's own rules are in `aggregates/scorecard/review.py`.
+"""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from decimal import Decimal
@@ -106,7 +112,7 @@ REPRIMANDS = clause_about("reprimand.batch")
     then=("scorecard.adjust", "scorecard.complete-review"),
 )
 def open_review(desk: Desk, season: SeasonCode, unit: UnitCode) -> Receipt:
-    """Begin the review of the latest submission."""
+    """Open the review of the unit's latest self-score."""
     return desk.on(Scorecard, season, unit).decide(lambda card: card.open_review())
 
 
@@ -137,9 +143,9 @@ def score(
     documents: Documents = (),
     reason: ReasonText | None = None,
 ) -> Receipt:
-    """Give a criterion its first figure, as the body whose figure counts for it.
+    """Give the first points to a criterion that the author's organisation scores, not the unit.
 
-    If the criteria set computes the points from what was measured, they may be omitted.
+    `points` may be omitted if the criterion has a formula that computes them from `measured`.
     """
     others, relies_on = others_measured(desk, season, unit, measured)
 
@@ -160,7 +166,11 @@ def score(
 
 
 def scorer(desk: Desk, card: Scorecard, criterion: str) -> str:
-    """Return the body that scores a criterion. NotAllowed: the author belongs to another."""
+    """Check that the author may score a criterion, and return the scorer's code for the event.
+
+    Raises NotAllowed if the criterion is assigned to another scorer. Criteria that are unknown or
+    self-scored pass this check, because the scorecard rejects them itself.
+    """
     by = desk.mandate.by
     leaf = card.leaves.get(criterion)
     named = leaf.scored_by if leaf else "SELF"
@@ -203,10 +213,13 @@ def adjust(  # noqa: PLR0913 — each is a field of the body
     cited_numbers: CitedNumbers = None,
     for_other: ForOther = False,
 ) -> Receipt:
-    """Set other points on a criterion; `seen` is the figure that the author saw.
+    """Change the points of one criterion on a unit's scorecard during the review.
 
-    If the criteria set computes the points, they follow from the new measured value. A cut takes
-    its points for the reprimands that it cites, and a raise gives theirs back.
+    `seen` is the points that the author last saw (optimistic concurrency). If `measured` gives a
+    corrected result, `points` must match what the criterion's formula computes from it.
+
+    A deduction counts as the penalty for the reprimands that it cites. An increase gives back the
+    points deducted for reprimands, unless `for_other` says that it has another reason.
     """
     at, relies_on = _at_meeting(desk, season, meeting)
     others, versions = others_measured(desk, season, unit, measured)
@@ -261,11 +274,13 @@ def adjust_all(  # noqa: PLR0913 — each is a field of the body
     with_deputy: WithDeputy = False,
     table: TableSteps = (),
 ) -> Receipt:
-    """Adjust lines of several units in one act: all of them or none.
+    """Adjust criteria on the scorecards of several units in a cluster, atomically.
 
-    The act's reason and documents apply to every line that has none of its own. `table` has the
-    other steps that the same paper shows, from self-scores to nominations; each needs the right to
-    its own act. That paper is `source`, or else the first of `documents`.
+    `reason` and `documents` are the defaults for entries of `lines` that have none of their own.
+
+    `table` lists other actions that the same source document reports, from self-scores to
+    nominations. The author needs permission for each action's own command. The source document is
+    `source`, or else the first of `documents`.
     """
     if table or not meeting:
         documents = documents or tuple(filter(None, [desk.mandate.source]))
@@ -302,9 +317,10 @@ def on_lines(
     *,
     relies_on: Mapping[str, int] | None = None,
 ) -> Receipt:
-    """Record a decision on each card that the lines of an act name; `units` has the unit of each.
+    """Run `decision` once on each scorecard that a bulk request names, and record the events.
 
-    Its errors name the places of the card's lines in the act's `lines`.
+    `units` gives the unit of each entry in the request's `lines`, so that errors can point at the
+    right entry. `relies_on` gives the expected versions of other streams that were read.
     """
     acts = acts_on_lines(desk, season, units, decision)
     return desk.record(acts, relies_on=relies_on)
@@ -319,7 +335,12 @@ def acts_on_lines(
     in_their_stead: bool = False,
     also: Collection[str] = (),
 ) -> list[Act[Scorecard]]:
-    """Return the acts of `on_lines`, perhaps on behalf of each unit, and `also` of outsiders."""
+    """Build one pending decision for each scorecard that a bulk request names, recording nothing.
+
+    `units` gives the unit of each entry in the request's `lines`, so that errors can point at the
+    right entry. A unit that this cluster does not handle is reported as an error and left out,
+    unless it is in `also`. With `in_their_stead`, each decision is made on its unit's behalf.
+    """
     ours = {*also, *with_cards_here(desk, [None if u in also else u for u in units], "lines")}
     return [
         Act(
@@ -335,20 +356,29 @@ def acts_on_lines(
 
 
 def _is_agreed(desk: Desk, unit: str) -> bool:
-    """Tell whether a meeting's figures on a card are agreed ones; only a lock makes those count."""
+    """Return whether points from meeting minutes go into this unit's AGREED layer, not REVIEW.
+
+    Agreed points count only once the agreement locks the scorecard. So the regulation must have an
+    agreement stage, and the minutes must agree this unit's scorecard (assumed if unknown).
+    """
     return desk.scope.rules.scoring.agreed and (desk.agreeing is None or unit in desk.agreeing)
 
 
 def _by_meeting(desk: Desk, season: str, meeting: str | None) -> bool | None:
-    """Tell whether a figure is a meeting's own, as is each one changed at the conference."""
+    """Return whether a change of points was decided by a meeting rather than by the author.
+
+    This is always so at the year-end conference. Otherwise the command context says whether the
+    points come from meeting minutes, and None means that it is not known.
+    """
     return True if meeting and scoring_kind(desk, season, meeting) == "YEAREND" else desk.by_meeting
 
 
 def _at_meeting(desk: Desk, season: str, meeting: str | None) -> tuple[str | None, dict[str, int]]:
-    """Return the meeting at which an adjustment is made, and the versions relied on.
+    """Validate the meeting that an adjustment cites, and return its stream id and version.
 
-    A meeting without a quorum agrees nothing, so no figure can be changed at it either (A.I.3,
-    R-05).
+    The version is keyed by stream id, for the concurrency check. Returns (None, {}) if no meeting
+    is cited. Adds an error to `desk.faults` if the meeting had no quorum: such a meeting can agree
+    nothing, so it cannot change points either (A.I.3, R-05).
     """
     if meeting is None:
         return None, {}
@@ -364,7 +394,11 @@ def _at_meeting(desk: Desk, season: str, meeting: str | None) -> tuple[str | Non
 
 
 def _seen(desk: Desk, seen: Decimal | None, points: Decimal | None) -> Decimal | None:
-    """Return the figure to check; an amount that is typed late fits any that its day had."""
+    """Return the points to expect in the optimistic concurrency check, or None to skip it.
+
+    The check is skipped when a late document is inserted with an amount instead of new `points`. An
+    amount is relative, so it applies to whatever points the criterion had on that date.
+    """
     return None if desk.inserts and points is None else seen
 
 
@@ -400,14 +434,15 @@ def apply_reprimand(  # noqa: PLR0913 — each is a field of the body
     reason: ReasonText | None = None,
     with_deputy: WithDeputy = False,
 ) -> Receipt:
-    """Apply a reprimand document of a batch to a criterion's points, before the cluster's lock.
+    """Deduct points from a criterion for a reprimand, before the cluster locks the scorecard.
 
-    The line loses the `amount`, unless its figure has `included` that already. A request may give
-    the line's new `points` instead. With both, as a table has them, a correction of an earlier
-    step keeps the figure and not the amount.
+    `batch` and `document` identify the reprimand. The criterion loses `amount`, unless `included`
+    says that its points already reflect the deduction. A request may give the new `points` instead.
+    If it gives both, as a score table does, then correcting an earlier event preserves the points
+    rather than the amount.
 
-    A document counts in the season of its own date, whichever batch contains it (R-28). A January
-    batch may contain one of December, so `batch_season` may be another season.
+    A reprimand counts in the season of its own date, whichever batch contains it (R-28). A January
+    batch may contain a reprimand from December, so `batch_season` may differ from `season`.
     """
     known = desk.state(Scorecard, CARD.format(season=season, unit=unit))
     paper = paper_for(desk, unit, batch_season or season, batch, document)
@@ -470,10 +505,10 @@ def reverse_reprimand(  # noqa: PLR0913 — each is a field of the body
     reason: Reason = None,
     with_deputy: WithDeputy = False,
 ) -> Receipt:
-    """Answer the withdrawal of a document that cost points, before the cluster's lock (R-28).
+    """Give back the points deducted for a reprimand that has since been withdrawn (R-28).
 
-    The criterion is the one whose points the document changed. After the lock, the council answers
-    with a determination that cites the withdrawal.
+    The points return to the criterion that lost them. This is possible until the cluster locks the
+    scorecard. After that, the council must make a determination that cites the withdrawal.
     """
     known = desk.state(Scorecard, CARD.format(season=season, unit=unit))
     paper = withdrawal_of(desk, withdrawal, "withdrawal", unit)
@@ -522,14 +557,18 @@ def reverse_reprimand(  # noqa: PLR0913 — each is a field of the body
 def complete_review(
     desk: Desk, season: SeasonCode, unit: UnitCode, *, with_deputy: WithDeputy = False
 ) -> Receipt:
-    """Close the review with its total."""
+    """Complete the review of a unit's scorecard, and record its reviewed total."""
     return desk.on(Scorecard, season, unit).decide(
         lambda card: card.complete_review(with_deputy=with_deputy, conflict=conflict(desk, unit))
     )
 
 
-def _sent_here(desk: Desk, season: str) -> Sequence[str]:
-    """Return the units of the cluster but those that are recorded as having sent no self-score."""
+def _default_units_to_notify(desk: Desk, season: str) -> Sequence[str]:
+    """Return the units whose results are notified when the request names none.
+
+    These are the cluster's units, except those recorded as having sent no self-score. If that
+    leaves none, all the cluster's units are returned.
+    """
     here = cards_here(desk)
     cards = desk.states(Scorecard, [CARD.format(season=season, unit=unit) for unit in here])
     return [card.code(2) for card in cards if card.stage is not CardStage.MISSING] or here
@@ -558,8 +597,12 @@ def notify(
     addressees: ResultAddressees,
     document: Document | None = None,
 ) -> Receipt:
-    """Notify the addressees of the figures of these units, or of the whole cluster, in one act."""
-    del cluster  # it is the scope
+    """Record that the addressees were notified of the review results of `units`, atomically.
+
+    If `units` is empty, it covers the cluster's units, except those recorded as having sent no
+    self-score.
+    """
+    del cluster  # Already resolved into `desk.scope`.
     desk.faults.once(units, field="units")
     ours = with_cards_here(desk, units, "units")
     of_cluster(desk, (a.code if a.kind == "UNIT" else None for a in addressees), "addressees")
@@ -581,7 +624,7 @@ def notify(
                 CARD.format(season=season, unit=unit),
                 of_part(telling, "units", n) if units else telling,
             )
-            for n, unit in enumerate(units or _sent_here(desk, season))
+            for n, unit in enumerate(units or _default_units_to_notify(desk, season))
             if not units or unit in ours
         ]
     )
