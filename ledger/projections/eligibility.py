@@ -324,7 +324,7 @@ class KnownFacts(NamedTuple):
     `at` is the position of the last scorecard event that the points depend on, or 0 if there is
     none. `moved` is the position of the event that last changed them. `facts` holds (JSON,
     position) pairs. `scale` is the scorecard's maximum total, and `zero` is whether some criterion
-    scored zero.
+    scored zero, ignoring bonuses and deductions (None if unknown).
     """
 
     points: Decimal | None
