@@ -1,8 +1,10 @@
-"""The errors with which the ledger refuses to record something.
+"""The exceptions with which the ledger rejects a command.
 
-After each of them, nothing was recorded. They are answers to the user, not errors of the program;
-an unavailable database or a violated invariant is not among them. `Faults` collects all errors in
-an act, so that its author sees them together.
+A user whose command is rejected needs to know what is wrong, in which field, and under which clause
+of the regulation. These exceptions carry that, and each means that nothing was recorded. They do
+not cover program failures, such as an unavailable database or a violated invariant.
+
+`Faults` collects all the errors in a command, so that its author sees them together.
 """
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
@@ -13,10 +15,10 @@ from typing import Any, ClassVar, Literal, NamedTuple, TypedDict, TypeVar, Unpac
 T = TypeVar("T")
 
 Path = tuple[str | int, ...]
-"""The path to a part of an act's body: field names and list indexes, from the outside in."""
+"""The path to a value in a request body: field names and list indexes, outermost first."""
 
 SHOWN = 5
-"""How many errors one sentence lists; all of them are in `errors`."""
+"""The most errors that a combined message lists. `LedgerError.errors` has all of them."""
 
 
 FaultCode = Literal[
@@ -24,11 +26,11 @@ FaultCode = Literal[
     "conflict", "stale", "not-allowed", "unknown", "invalid",
     "required", "required-here", "not-taken", "duplicate", "incomplete", "wrong-sum", "wrong-day",
 ]  # fmt: skip
-"""The kinds of faults, for programs: those of refusals, then finer ones. `api.md` lists them."""
+"""Machine-readable error codes: those of the exceptions, then finer ones. See `api.md`."""
 
 
 class FaultDetail(TypedDict, total=False):
-    """What a fault tells a program, which cannot read its message. See `Fault`."""
+    """The machine-readable details of an error, as keyword arguments. See `Fault`."""
 
     code: FaultCode
     first_act: str | None
@@ -38,7 +40,7 @@ class FaultDetail(TypedDict, total=False):
 
 
 def place(path: Path) -> str:
-    """Return a list index as people count, from one.
+    """Format a field path for a Vietnamese error message, counting list items from one.
 
     >>> place(("lines", 0, "points"))
     'lines, mục 1, points'
@@ -47,14 +49,18 @@ def place(path: Path) -> str:
 
 
 class Fault(NamedTuple):
-    """One error in an act: the message, the clause, and the place in its body.
+    """One error in a command, with a message for people and details for client programs.
 
-    `line` is the line in the file from which the body was read. `standing` is what the ledger holds
-    now, as the body would have it, if the author saw something else there.
-
-    The rest is for programs. `first_act` names the act that must be recorded before this one.
-    `expected` has the codes that would fit, or that a list lacks; `minimum` and `maximum` are the
-    bounds of a number or a day.
+    Attributes:
+        says: The message, in Vietnamese.
+        under: The clause of the regulation that was violated.
+        path: Where the error is in the request body.
+        line: The line number, if the request body was read from a file.
+        standing: The current value, in the request's format, if the author saw a different one.
+        first_act: The command that must be recorded before this one.
+        expected: The codes that would be accepted, or that a list is missing.
+        minimum: The lowest number or earliest date allowed.
+        maximum: The highest number or latest date allowed.
     """
 
     says: str
@@ -69,7 +75,7 @@ class Fault(NamedTuple):
     maximum: Decimal | date | None = None
 
     def __str__(self) -> str:
-        """Return the error as text for people; programs get the path.
+        """Return the message, prefixed with the line number and field path if it has a path.
 
         >>> str(Fault("quá điểm tối đa", path=("lines", 17, "points"), line=20))
         'dòng 20, trường lines, mục 18, points: quá điểm tối đa'
@@ -79,10 +85,10 @@ class Fault(NamedTuple):
 
 
 class LedgerError(Exception):
-    """The ledger refuses an act; nothing was recorded."""
+    """The base class for rejections of a command. Nothing was recorded."""
 
     code: ClassVar[FaultCode]
-    """The kind of refusal, for programs. It never changes, and `api.md` lists it."""
+    """The machine-readable error code. It never changes, and `api.md` lists it."""
 
     def __init__(
         self,
@@ -94,10 +100,10 @@ class LedgerError(Exception):
         standing: str | None = None,
         **detail: Unpack[FaultDetail],
     ) -> None:
-        """Take the message in Vietnamese, the clause, and the field.
+        """Create an error from a Vietnamese message (`says`) and the violated clause (`under`).
 
-        `path` is the path to a part of a field, such as `("lines", 17, "points")`. `standing` is
-        what the ledger holds now, if the author saw something else there.
+        `field` names the invalid field; use `path` for a nested one, such as `("lines", 17,
+        "points")`. `standing` is the current value, if the author saw a different one.
         """
         super().__init__(says)
         self.says = says
@@ -105,84 +111,90 @@ class LedgerError(Exception):
         way = path or ((field,) if field else ())
         detail.setdefault("code", getattr(self, "code", "refused"))
         self.errors: tuple[Fault, ...] = (Fault(says, under, way, standing=standing, **detail),)
-        """All errors; only one unless several were collected."""
+        """All the errors: just one, unless `Faults` collected several."""
         self.regulation: str | None = None
-        """The regulation that applies to the act's subject, if known."""
+        """The regulation that applies to the command's subject, if known."""
         self.rules: Any = None
         """That `Regulation`, once it has been looked up to show the clauses."""
 
     def tell(self, faults: Sequence[Fault]) -> None:
-        """Replace the message by these errors; the first one determines the clause."""
+        """Replace this exception's errors with `faults`, and rebuild its message from them.
+
+        The exception then cites the first fault's clause.
+        """
         self.errors = tuple(faults)
         self.says = together([f.says for f in faults])
         self.args = (self.says,)
         self.under = faults[0].under
 
     def cite(self, regulation: str | None, clause_in: Callable[[str | None], str | None]) -> None:
-        """Name the regulation that applies, and give each error its clause in that one."""
+        """Set the regulation that applies, and convert every cited clause to its numbering.
+
+        `clause_in` maps a clause to the corresponding clause of that regulation.
+        """
         self.regulation = regulation
         self.under = clause_in(self.under)
         self.errors = tuple(fault._replace(under=clause_in(fault.under)) for fault in self.errors)
 
     @property
     def field(self) -> str | None:
-        """Return the first error's field, the innermost one with a name."""
+        """Return the innermost field name in the first error's path, or None if it has none."""
         return next((s for s in reversed(self.errors[0].path) if isinstance(s, str)), None)
 
 
 class Refused(LedgerError):
-    """The act breaks a rule (422). The common kinds of broken rules have subclasses."""
+    """The command breaks a business rule (422). Common kinds of violation have subclasses."""
 
     code: ClassVar[FaultCode] = "refused"
 
 
 class WrongStage(Refused):
-    """The act comes too early or too late for its subject, or the regulation lacks its step."""
+    """The command comes too early or too late, or the regulation has no such procedural stage."""
 
     code = "wrong-stage"
 
 
 class OutOfRange(Refused):
-    """Points or a measured value lie outside what the criterion, card or reprimand allows."""
+    """Points or a measured value are outside what the criterion, scorecard or reprimand allows."""
 
     code = "out-of-range"
 
 
 class Unjustified(Refused):
-    """The act lacks the reason or document that it must rest on."""
+    """The command lacks a required reason or supporting document."""
 
     code = "missing-reason-or-document"
 
 
 class KeyReused(Refused):
-    """The command's id (idempotency key) was used for other content."""
+    """The command's id (idempotency key) was already used for a different request."""
 
     code = "key-reused"
 
 
 class Conflict(LedgerError):
-    """Concurrency conflict: the figure or stream has changed since the author saw it (409)."""
+    """Concurrency conflict: the points or the stream changed after the author saw them (409)."""
 
     code: ClassVar[FaultCode] = "conflict"
 
 
 class Stale(Conflict):
-    """The stream is no longer at the version that the author named (412)."""
+    """The stream is no longer at the version that the author expected (412)."""
 
     code = "stale"
 
 
 class Moved(Conflict):
-    """Concurrency conflict: a stream that the act relied on changed; a retry may succeed (409)."""
+    """A stream that the command relied on changed concurrently. A retry may succeed (409)."""
 
     def __init__(self, says: str, *, stream: str) -> None:
-        """Take the stream."""
+        """Create the error from a message and the id of the stream that changed."""
         super().__init__(says)
         self.stream = stream
 
 
 class NotAllowed(LedgerError):
-    """The person may not perform this act in this role; the message says who may (403)."""
+    """The person may not run this command in this role. The message says who may (403)."""
 
     code = "not-allowed"
 
@@ -194,13 +206,13 @@ class Unknown(LedgerError):
 
 
 class Invalid(LedgerError):
-    """A value is malformed, so no rule was checked (422)."""
+    """A value is malformed, so no business rule was checked (422)."""
 
     code = "invalid"
 
 
 class Faults:
-    """Collects the errors in an act, so that one refusal reports all of them.
+    """Collects the errors in a command, so that one exception reports all of them.
 
         faults = Faults("B.II.3")
         for n, line in enumerate(lines):
@@ -208,16 +220,16 @@ class Faults:
                 leaf.check(line.criterion, line.points)
         if faults.check(meeting, "phải nêu cuộc họp", field="meeting"):
             faults.check(quorate, "cuộc họp không đủ thành viên", under="A.I.3", field="meeting")
-        document = faults.document(document, "quyết định điểm")
+        document = faults.paper(document, "quyết định điểm")
         faults.refuse()
 
-    Only errors that can be corrected together are collected. Some refusals are raised at once and
-    alone: the author has no right, the subject does not exist, it is too late for the act, or a
-    stream has changed meanwhile.
+    Only errors that can be corrected together are collected. Others are raised immediately: the
+    author lacks permission, the subject does not exist, it is too late for the command, or a
+    stream has changed concurrently.
     """
 
     def __init__(self, under: str | None = None) -> None:
-        """Begin without errors; `under` is the default clause for errors."""
+        """Start with no errors. `under` is the regulation clause that errors cite by default."""
         self._under = under
         self._found: list[Refused | Conflict] = []
 
@@ -225,11 +237,15 @@ class Faults:
         return bool(self._found)
 
     def at(self, *path: str | int) -> "_At":
-        """Catch a refusal raised in this block, and add it for the part of the body at `path`."""
+        """Return a context manager that catches and collects an error raised in its block.
+
+        It catches `Refused` and `Conflict`, except `Stale` and `Moved`, and prefixes the error's
+        field path with `path`.
+        """
         return _At(self, path)
 
     def add(self, answer: Refused | Conflict, *path: str | int) -> None:
-        """Add a refusal for the part of the body at `path`."""
+        """Collect an exception to report later, prefixing its errors' field paths with `path`."""
         answer.errors = tuple(f._replace(path=(*path, *f.path)) for f in answer.errors)
         self._found.append(answer)
 
@@ -243,7 +259,7 @@ class Faults:
         path: Path = (),
         **detail: Unpack[FaultDetail],
     ) -> bool:
-        """Return whether a condition holds; add an error if not."""
+        """Return whether the condition `sound` holds, and collect the error `says` if not."""
         if not sound:
             under = under or self._under
             self._found.append(Refused(says, under=under, field=field, path=path, **detail))
@@ -252,9 +268,10 @@ class Faults:
     def given(
         self, value: T | None, says: str, *, under: str | None = None, field: str | None = None
     ) -> T:
-        """Return a required value; add an error if it is missing. Zero points are a value.
+        """Return a required value, and collect the error `says` if it is None or an empty string.
 
-        If it is missing, the result must not be used; `refuse` raises before that.
+        Zero counts as a value. If the value is missing, the result must not be used: call `refuse`
+        first, which raises.
         """
         self.check(value is not None and value != "", says, under=under, field=field)
         return cast("T", value)
@@ -268,17 +285,26 @@ class Faults:
         field: str | None = None,
         path: Path = (),
     ) -> T:
-        """Return a required reason or document, as `given` does; the error is `Unjustified`."""
+        """Return a required reason or document, and collect an `Unjustified` error if it is empty.
+
+        As with `given`, call `refuse` before using the result.
+        """
         if not value:
             self.add(Unjustified(says, under=under or self._under, field=field, path=path))
         return cast("T", value)
 
     def paper(self, document: T | None, act: str, *, under: str | None = None) -> T:
-        """Return the document that an act requires; add an error if there is none."""
+        """Return a required supporting document, and collect an error if it is missing.
+
+        `act` names the command in the Vietnamese error message.
+        """
         return self.basis(document, f"{act} phải dẫn văn bản", under=under, field="document")
 
     def reason(self, reason: str | None, act: str, *, under: str | None = None) -> str:
-        """Return the reason that an act requires; add an error if there is none."""
+        """Return a required reason, and collect an error if it is empty.
+
+        `act` names the command in the Vietnamese error message.
+        """
         return self.basis(reason, f"{act} phải nêu lý do", under=under, field="reason")
 
     def once(
@@ -289,7 +315,7 @@ class Faults:
         under: str | None = None,
         field: str,
     ) -> None:
-        """Add an error for each code that occurs more than once in a field's list."""
+        """Collect an error for each duplicate in `codes`, the list in `field`. None is ignored."""
         known: set[Hashable] = set()
         for n, code in enumerate(codes):
             if code in known:
@@ -299,7 +325,10 @@ class Faults:
                 known.add(code)
 
     def refuse(self) -> None:
-        """Raise all errors as one, with the first one's code; return if there are none."""
+        """Raise the collected errors as one exception, or do nothing if there are none.
+
+        The exception has the first error's code.
+        """
         if not self._found:
             return
         first = self._found[0]
@@ -312,7 +341,7 @@ class Faults:
 
 
 class _At:
-    """The context manager of `Faults.at`, reusable because acts with many lines enter it often."""
+    """The context manager of `Faults.at`. It is reusable, since large commands enter it often."""
 
     __slots__ = ("_faults", "_path")
 
@@ -332,7 +361,11 @@ class _At:
 
 
 def resting_on(document: T | None, reason: str | None, act: str, under: str) -> tuple[T, str]:
-    """Return the required document and reason of an act; refuse it if one is missing."""
+    """Check that a command has both a supporting document and a reason, and return them.
+
+    Raises Unjustified if either is missing. The error names the command as `act`, and cites the
+    clause `under`.
+    """
     faults = Faults(under)
     paper, why = faults.paper(document, act), faults.reason(reason, act)
     faults.refuse()
@@ -340,7 +373,9 @@ def resting_on(document: T | None, reason: str | None, act: str, under: str) -> 
 
 
 def together(says: Sequence[str], more: int = 0) -> str:
-    """Return all errors as one sentence; `more` are only counted.
+    """Join error messages into one Vietnamese sentence, which lists at most `SHOWN` of them.
+
+    `more` is the number of further errors to include in the count.
 
     >>> together(["thiếu lý do", "thiếu văn bản"])
     '2 chỗ chưa đúng: thiếu lý do; thiếu văn bản'
